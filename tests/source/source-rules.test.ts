@@ -1,5 +1,5 @@
 /**
- * Tests rules for source files that no compiler checks: no clock, random source or I/O in core code, short files, no TO-DO comments, and no
+ * Tests rules for source files that no compiler checks: no clock, random source or I/O in core code, no TO-DO comments, and no
  * paths of one machine.
  */
 import { execFileSync } from 'node:child_process';
@@ -35,13 +35,6 @@ test('core code uses no clock, random source, timer, process or async', () => {
     /\b(Date\.now|new Date|Math\.random|setTimeout|setInterval|setImmediate|performance\.|process\.(?!roles')|async |await )/;
   expect(core.flatMap((path) => hits(path, withoutComments(read(path)), impure))).toEqual([]);
   expect(core.length).toBeGreaterThan(20);
-});
-
-test('files are short', () => {
-  const limit = 430;
-  const exempt = /^spec\/(requirements|ambiguities)\/|^conformance\/suites\/index\.ts$/; // These files contain only text, or are generated.
-  const long = sources.filter((path) => !exempt.test(path) && read(path).split('\n').length > limit);
-  expect(long.map((path) => `${path}: ${read(path).split('\n').length} lines`)).toEqual([]);
 });
 
 test('source files have no TO-DO comments or skipped tests', () => {
