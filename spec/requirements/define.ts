@@ -6,8 +6,18 @@
  * Source  RFC 2119, RFC 8174 for the levels.
  */
 export type Level = 'MUST' | 'SHOULD' | 'MAY';
-/** Which subjects have to meet it: `protocol` every implementation, `disk` drop-in directories, `apache` Apache Kafka itself. */
-export type Profile = 'protocol' | 'disk' | 'apache';
+/**
+ * Which subjects have to meet it: `protocol` every implementation, because clients depend on it; `internal` nodes that share a cluster with
+ * those of Apache Kafka; `disk` drop-in directories; `apache` Apache Kafka itself.
+ */
+export const profiles = ['protocol', 'internal', 'disk', 'apache'] as const;
+export type Profile = (typeof profiles)[number];
+/**
+ * The worst direct effect of a violation, from the most harmful: `data` records or offsets are lost, repeated or wrong; `client` a client
+ * stalls or ends; `crash` the broker ends or stops answering; `other` none of these.
+ */
+export const harms = ['data', 'client', 'crash', 'other'] as const;
+export type Harm = (typeof harms)[number];
 export type Mode = 'zk' | 'kraft';
 /** By which means a test can observe the requirement. */
 export type Door = 'wire' | 'disk' | 'lifecycle' | 'time' | 'inspect' | 'mechanism';
@@ -18,6 +28,7 @@ export interface RequirementText {
   readonly text: string;
   readonly why: string;
   readonly profile: Profile;
+  readonly harm?: Harm;
   readonly applies: { readonly modes: readonly Mode[]; readonly since: string; readonly until?: string };
   readonly seenBy: readonly Door[];
   /** `kafka@<commit>:path#symbol`, `KIP-nnn`, `KAFKA-nnnnn`. */
