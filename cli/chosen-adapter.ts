@@ -8,6 +8,7 @@ import { launchAdapter } from '../adapters/launch/launch-adapter.ts';
 import { loadAdapter } from '../adapters/plug-in/load-adapter.ts';
 import type { Adapter } from '../conformance/driver/operations.ts';
 import { CommandError, exitCodes } from './exit.ts';
+import { withStatedFacts } from './stated-facts.ts';
 import { controlOf, launchOf, type SubjectFile } from './subject-file.ts';
 import { type AnySubject, anyAdapterFor } from './subjects.ts';
 
@@ -28,7 +29,7 @@ export async function chosenAdapter({
 }: Choice): Promise<{ readonly address: string; readonly adapter: Adapter<AnySubject> }> {
   if (file !== undefined) {
     const adapter = await loadAdapter(file);
-    return { address: address ?? adapter.scheme, adapter };
+    return { address: address ?? adapter.scheme, adapter: withStatedFacts(adapter, described?.file) };
   }
   if (address === undefined)
     throw new CommandError(
@@ -36,7 +37,7 @@ export async function chosenAdapter({
       'The subject is missing: name an address, or a file with --adapter.',
     );
   const adapter = described && describedAdapter(address, described.path, described.file);
-  return { address, adapter: adapter ?? (await anyAdapterFor(address)) };
+  return { address, adapter: withStatedFacts(adapter ?? (await anyAdapterFor(address)), described?.file) };
 }
 
 /** A subject file can say how the broker is started, and what it supports. */

@@ -9,6 +9,7 @@ import { Ajv2020 } from 'ajv/dist/2020.js';
 import { type Document, isMap, isNode, LineCounter, parseDocument } from 'yaml';
 import type { Control, LaunchOptions } from '../adapters/launch/launch-adapter.ts';
 import type { LaunchCommand } from '../adapters/launch/launched-broker.ts';
+import type { Waits } from '../conformance/driver/operations.ts';
 import type { Profile } from '../spec/requirements/define.ts';
 import schema from '../spec/schemas/subject.schema.json' with { type: 'json' };
 import { CommandError, exitCodes } from './exit.ts';
@@ -22,6 +23,7 @@ export interface SubjectFile {
   readonly claims?: { readonly profiles: readonly Profile[]; readonly release?: string };
   readonly launch?: Omit<LaunchCommand, 'cwd'> & { readonly cwd?: string };
   readonly control?: readonly string[];
+  readonly waits?: Waits;
 }
 
 /** Reads and checks the file. */

@@ -6,7 +6,7 @@
  * Errors  a missing toolchain is `SubjectUnavailable` in a clear sentence.
  */
 import { mkdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { type Adapter, type Subject, SubjectUnavailable } from '../../conformance/driver/operations.ts';
 import { fileHandlers } from '../common/files.ts';
 import type { Links } from '../common/links.ts';
@@ -20,6 +20,7 @@ import { ApacheCluster, type RunningCluster } from './cluster.ts';
 import { MigratingCluster } from './migrating-cluster.ts';
 import { memberOfEither } from './reference-member.ts';
 import { resolveToolchain } from './toolchain.ts';
+import { wipeHome } from './wipe.ts';
 import { ZkCluster } from './zk-cluster.ts';
 
 /** The adapter; the flags come after its own, which suit many small clusters. */
@@ -105,6 +106,7 @@ export function openSubject(parts: SubjectParts): Subject {
     capabilities: [
       ...(['wire', 'lifecycle', 'config', 'disk', 'time', 'crash', 'nodes', 'pause', 'links'] as const),
       'listen',
+      'wipe',
       isKraft ? 'controllers' : 'zookeeper',
       ...(migrates ? (['migration'] as const) : []),
     ],
@@ -166,6 +168,11 @@ const nodeHandlers = (current: () => RunningCluster): Handlers => ({
   },
   'node.resume': async ({ node }) => {
     current().node(node).resume();
+    return {};
+  },
+  'node.wipe': async ({ node }) => {
+    if (current().node(node).running) throw new Refused('NODE_RUNS', `node ${node} must be stopped first`);
+    wipeHome(dirname(current().directory(node, 0)));
     return {};
   },
   'link.set': async ({ from, to, ...state }) => {

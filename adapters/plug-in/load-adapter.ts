@@ -109,6 +109,7 @@ function watchedBroker(file: string, subject: Subject, { timeoutScale = 1 }: Ada
     capabilities: new Set(subject.capabilities),
     clock: subject.clock,
     ...(subject.keepsTopics === undefined ? {} : { keepsTopics: subject.keepsTopics }),
+    ...(subject.waits && { waits: subject.waits }),
     call,
     diagnostics: () => subject.diagnostics(),
     stop: async () =>

@@ -98,6 +98,12 @@ const nodeHandlers = (current: () => ReferenceProcesses): Handlers => ({
     current().node(node).resume();
     return {};
   },
+  'node.wipe': async ({ node }) => {
+    const { exit, home } = current().node(node);
+    if (exit === undefined) throw new Refused('NODE_RUNS', `node ${node} must be stopped first`);
+    rmSync(home, { recursive: true, force: true });
+    return {};
+  },
   'link.set': async ({ from, to, ...state }) => {
     linksOf(current()).set(from, to, state);
     return {};

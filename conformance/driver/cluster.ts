@@ -1,3 +1,5 @@
+import type { Waits } from './operations.ts';
+
 /** Stops, starts and damages the subject's nodes. A call for which the subject lacks the capability ends the case as untestable. */
 export interface Cluster {
   /** The ids of the brokers. In ZooKeeper mode the controller is the first, so they are not always sorted. */
@@ -8,6 +10,8 @@ export interface Cluster {
   readonly controller?: number;
   /** ZooKeeper, in ZooKeeper mode. It can be stopped, started, paused and cut off like the others. */
   readonly zookeeper?: number;
+  /** The times that the subject states, not yet scaled. One that it does not state is absent. */
+  readonly waits: Waits;
   /** Stops a node. `bySignal` says whether a signal ended the process. */
   stop(node: number, how: 'clean' | 'kill'): Promise<{ bySignal: boolean }>;
   start(node: number, config?: Readonly<Record<string, string>>): Promise<void>;
@@ -18,6 +22,8 @@ export interface Cluster {
   /** Freezes a node: its connections stay open, but it does nothing until `resume`. */
   pause(node: number): Promise<void>;
   resume(node: number): Promise<void>;
+  /** Empties the disk of a stopped node: it starts with the same id and without data. */
+  wipe(node: number): Promise<void>;
   /** Holds back all bytes that `from` sends to `to`. */
   cut(from: number, to: number): Promise<void>;
   /** Delays all bytes that `from` sends to `to`. */

@@ -43,6 +43,7 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
     controllers,
     ...(controllers[0] === undefined ? {} : { controller: controllers[0] }),
     ...(zookeeper === undefined ? {} : { zookeeper }),
+    waits: subject.waits ?? {},
     stop,
     start,
     restart: async (node, how, between) => {
@@ -55,6 +56,7 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
       forgetConnections();
     },
     resume: async (node) => void (await perform(subject, 'node.resume', { node })),
+    wipe: async (node) => void (await perform(subject, 'node.wipe', { node })),
     cut: async (from, to) => void (await perform(subject, 'link.set', { from, to, isCut: true })),
     slow: async (from, to, delayMs) => void (await perform(subject, 'link.set', { from, to, delayMs })),
     mend: async (from, to) => void (await perform(subject, 'link.set', { from, to })),

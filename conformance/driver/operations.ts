@@ -12,6 +12,7 @@ export type Capability =
   | 'config'
   | 'disk'
   | 'time'
+  /** `node.stop` can kill a node. */
   | 'crash'
   /** Clusters of several brokers. */
   | 'nodes'
@@ -19,6 +20,8 @@ export type Capability =
   | 'controllers'
   /** `node.pause` and `node.resume`. */
   | 'pause'
+  /** `node.wipe`. */
+  | 'wipe'
   /** `link.set`. */
   | 'links'
   /** ZooKeeper mode: `cluster.start` names ZooKeeper. */
@@ -75,6 +78,8 @@ export interface Operations {
   /** Freezes the process (SIGSTOP, or its simulation): its connections stay open. Returns when it does nothing any more. */
   'node.pause': { args: { node: number }; ok: Record<never, never> };
   'node.resume': { args: { node: number }; ok: Record<never, never> };
+  /** Empties the disk of a stopped node: it starts with the same id and without data. */
+  'node.wipe': { args: { node: number }; ok: Record<never, never> };
   /**
    * Sets the link from one node to another: the bytes that `from` sends to `to`, on all connections between them. A cut link holds them
    * back and delivers them when it is open again; `delayMs` delays them. Without these fields the link is normal.
@@ -134,6 +139,16 @@ export type Answer<Name extends OperationName> =
   | { error: OperationError }
   | { unsupported: { feature: string; reason: string } };
 
+/** The longest times that a subject states for its background work, in milliseconds of its clock. */
+export interface Waits {
+  /** Until a lost leader or coordinator is replaced. */
+  readonly failoverMs?: number;
+  /** Until retention has been applied to a log. */
+  readonly retentionMs?: number;
+  /** Until a log that can be compacted has been cleaned. */
+  readonly compactionMs?: number;
+}
+
 /** The broker or cluster under test, as its adapter provides it. */
 export interface Subject {
   readonly name: string;
@@ -144,6 +159,7 @@ export interface Subject {
   readonly clock: 'virtual' | 'real';
   /** Topics outlive a cluster that the runner stops, so each case deletes its own. */
   readonly keepsTopics?: boolean;
+  readonly waits?: Waits;
   call<Name extends OperationName>(operation: Name, args: Operations[Name]['args']): Promise<Answer<Name>>;
   /** The subject's standard error output since the last call, at most 64 KiB. */
   diagnostics(): string;

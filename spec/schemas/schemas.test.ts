@@ -149,6 +149,7 @@ describe('operations and answers', () => {
     ['node.alive', { node: 1 }, { alive: false, exit: 'signal 9' }],
     ['node.pause', { node: 1 }, {}],
     ['node.resume', { node: 1 }, {}],
+    ['node.wipe', { node: 1 }, {}],
     ['link.set', { from: 1, to: 2, isCut: true, delayMs: 5 }, {}],
     [
       'link.record',

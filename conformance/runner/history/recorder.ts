@@ -21,6 +21,7 @@ export interface RecordedSession {
   readonly advertised: readonly (readonly [string, { readonly min: number; readonly max: number }])[];
   readonly capabilities: readonly string[];
   readonly clock: Subject['clock'];
+  readonly waits?: Subject['waits'];
   /** The configurations that topics of the cases need on this cluster, if any case has asked for them. */
   readonly defaults?: Readonly<Record<string, string>> | undefined;
   /** The prefix of the case's topics, and whether it deletes them. */
@@ -48,12 +49,13 @@ export class Recorder {
 
   constructor(session: Session, naming: Pick<RecordedSession, 'prefix' | 'tidy'>) {
     const { subject, advertised } = session;
-    const { capabilities, clock } = subject;
+    const { capabilities, clock, waits = {} } = subject;
     this.#facts = {
       cluster: dataOf(session),
       advertised: [...advertised],
       capabilities: [...capabilities],
       clock,
+      waits,
       ...naming,
     };
     const call: Subject['call'] = async (operation, args) => {
@@ -80,6 +82,7 @@ export class Recorder {
         address,
         capabilities,
         clock,
+        waits,
         call,
         diagnostics: () => subject.diagnostics(),
         stop: async () => await subject.stop(),

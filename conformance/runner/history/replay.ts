@@ -60,7 +60,7 @@ export class Replay {
 
   /** The session as the case saw it. `release` is the one whose requirements are judged. */
   session(subject: Pick<Subject, 'name' | 'version' | 'address'>, release: string): Session {
-    const { cluster, advertised, capabilities, clock } = this.facts;
+    const { cluster, advertised, capabilities, clock, waits = {} } = this.facts;
     const ranges = new Map(advertised);
     return {
       ...cluster,
@@ -68,6 +68,7 @@ export class Replay {
         ...subject,
         capabilities: new Set(capabilities as readonly Capability[]),
         clock,
+        waits,
         call: async (operation, args) => (await this.#answer(operation, args)) as never,
         diagnostics: () => '',
         stop: async () => undefined,
