@@ -15,6 +15,7 @@ import type { AlterConfigsCommand, AlteredResource } from '../metadata/admin.ts'
 import type { MetadataImage } from '../metadata/image.ts';
 import { BROKER_RESOURCE, type MetadataRecord, TOPIC_RESOURCE } from '../metadata/records.ts';
 import { topicNameFault } from '../metadata/topic-name.ts';
+import { clearElrRecords, minIsrFault } from './min-isr-changes.ts';
 import { batchFault, settingsFault } from './record-bounds.ts';
 import type { TopicConfigs } from './topic-configs.ts';
 import { isTopicFault, type TopicFault, topicFault } from './topic-fault.ts';
@@ -57,7 +58,9 @@ function decideOne(
   const ofTopic =
     resource.type === TOPIC_RESOURCE ? topicFaultOf(resource.name, next, image, configs) : undefined;
   const fault = ofTopic ?? settingsFault(next);
-  return fault ?? recordsOf(resource, current, next); // CFG-003
+  if (fault !== undefined) return fault; // CFG-003
+  const records = recordsOf(resource, current, next);
+  return minIsrFault(records, image) ?? [...records, ...clearElrRecords(records, image)];
 }
 
 /** Name, values, existence; the first fault is returned. */
