@@ -57,8 +57,6 @@ export interface ZkBrokerOptions extends BrokerServerOptions {
 /** What is known before the logs are opened. */
 export interface PreparedBroker extends BrokerIdentity {
   readonly cache: MetadataCache;
-  /** Topics whose settings are in the image of the cache. */
-  readonly topics: readonly string[];
   readonly brokerEpoch: () => number;
   readonly isStopping: () => boolean;
 }
@@ -153,7 +151,9 @@ function connected(
   zookeeper.listen(controller);
   const applySettings = current.before(replicas);
   const settings: StoredSettings = new StoredSettings({
-    ...{ zookeeper, image: cache.image, brokerId: nodeId, topics: prepared.topics },
+    zookeeper,
+    image: cache.image,
+    brokerId: nodeId,
     changed: (delta, then) => {
       const before = config().boolean('unclean.leader.election.enable');
       applySettings.publish(delta, cache.image, then);

@@ -2,7 +2,7 @@
  * The settings of topics and brokers in ZooKeeper.
  *
  *     yield* loadSettings(image, brokerId);            // at start: all topics, this broker, and the default of all brokers
- *     settings.ensure(['orders'], then);               // before a topic is used for the first time: no notification tells a new one
+ *     settings.read(['orders'], now, then);            // before a topic is used for the first time: no notification tells a new one
  *
  * Shape   an actor that follows the notifications in `/config/changes`. Each names an entity whose settings are read again.
  * Units   a notification is kept for 15 minutes.
@@ -60,22 +60,19 @@ function* readSettings(entities: readonly Entity[]): Steps<readonly ReadEntity[]
   }));
 }
 
-/** Reads what a broker needs before it opens its logs. Returns the topics that have settings. */
-export function* loadSettings(image: MutableImage, brokerId: number): Steps<readonly string[]> {
+/** Reads what a broker needs before it opens its logs. */
+export function* loadSettings(image: MutableImage, brokerId: number): Steps<void> {
   const listed = yield* ask({ op: 'getChildren', path: '/config/topics' });
   const topics = isZkFailure(listed) ? [] : listed.children;
   const brokers = [DEFAULT_ENTITY, String(brokerId)].map((name) => ({ type: 'brokers', name }) as const);
   const entities = [...brokers, ...topics.map((name) => ({ type: 'topics', name }) as const)];
   for (const entity of yield* readSettings(entities)) put(image, entity);
-  return topics;
 }
 
 export interface StoredSettingsOptions {
   readonly zookeeper: ZkConnection;
   readonly image: MutableImage;
   readonly brokerId: number;
-  /** The topics that `loadSettings` has read. */
-  readonly topics: readonly string[];
   readonly changed: (delta: MetadataDelta, now: Now) => void;
 }
 
@@ -83,8 +80,6 @@ export class StoredSettings implements Actor, ZkSessionListener {
   readonly name = 'stored-settings';
   readonly #options: StoredSettingsOptions;
   readonly #steps: StepRunner;
-  /** Topics whose settings are known, also if they have none. */
-  readonly #topics: Set<string>;
   /** When each notification was created. */
   readonly #changes = new Map<string, number>();
   #lastChange = -1;
@@ -94,33 +89,28 @@ export class StoredSettings implements Actor, ZkSessionListener {
   constructor(options: StoredSettingsOptions) {
     this.#options = options;
     this.#steps = new StepRunner(options.zookeeper);
-    this.#topics = new Set(options.topics);
     options.zookeeper.listen(this);
   }
 
-  /** Calls `then` when the settings of the topics are known, at once if they are. */
-  ensure(topics: readonly string[], now: Now, then: (now: Now) => void): void {
-    const missing = [...new Set(topics)].filter((name) => !this.#topics.has(name));
-    if (missing.length === 0) {
+  /** Reads the settings of the topics, whatever is known under their names, and calls `then`; at once if there is no topic. */
+  read(topics: readonly string[], now: Now, then: (now: Now) => void): void {
+    if (topics.length === 0) {
       then(now);
       return;
     }
-    const entities = missing.map((name) => ({ type: 'topics', name }) as const);
+    const entities = topics.map((name) => ({ type: 'topics', name }) as const);
     const isRead = (read: readonly ReadEntity[], later: Now): void => {
-      for (const entity of read) {
-        this.#topics.add(entity.name);
-        put(this.#options.image, entity);
-      }
+      for (const entity of read) put(this.#options.image, entity);
       then(later);
     };
     // A session that ends is followed by another one.
-    this.#steps.run(readSettings(entities), isRead, (later) => this.ensure(topics, later, then));
+    this.#steps.run(readSettings(entities), isRead, (later) => this.read(topics, later, then));
   }
 
-  /** The topic is gone. One with the same name has settings of its own. */
+  /** The topic is gone, unless another one has its name already. */
   forget(topic: string): void {
-    this.#topics.delete(topic);
-    this.#options.image.configs.delete(resourceOf({ type: 'topics', name: topic }));
+    const { image } = this.#options;
+    if (!image.topics.has(topic)) image.configs.delete(resourceOf({ type: 'topics', name: topic }));
   }
 
   connected(): void {
@@ -177,9 +167,10 @@ export class StoredSettings implements Actor, ZkSessionListener {
       const entity = path === undefined ? undefined : entityOf(path);
       if (path !== undefined && entity !== undefined) entities.set(path, entity);
     }
+    yield* this.#deleteOld(names, wallMs);
+    // The last step: what is read must not be applied after something that was read later.
     const read = yield* readSettings([...entities.values()]);
     if (fresh.length > 0) this.#lastChange = numberOf(fresh.at(-1)!);
-    yield* this.#deleteOld(names, wallMs);
     return read;
   }
 
@@ -200,10 +191,8 @@ export class StoredSettings implements Actor, ZkSessionListener {
       const isOwn = entity.name === DEFAULT_ENTITY || entity.name === String(brokerId);
       if (entity.type === 'brokers' && !isOwn) continue;
       put(image, entity);
-      if (entity.type === 'topics') {
-        this.#topics.add(entity.name);
-        delta.changedTopicConfigs.add(entity.name);
-      } else delta.changedBrokerConfigs.add(entity.name === DEFAULT_ENTITY ? '' : entity.name);
+      if (entity.type === 'topics') delta.changedTopicConfigs.add(entity.name);
+      else delta.changedBrokerConfigs.add(entity.name === DEFAULT_ENTITY ? '' : entity.name);
     }
     if (!delta.isEmpty) changed(delta, now);
   }

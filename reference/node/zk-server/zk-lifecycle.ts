@@ -24,10 +24,6 @@ import { type OpenBroker, openBroker, type ZkBrokerOptions } from './open-broker
 import { checkAddresses, register } from './registration.ts';
 import { loadSettings } from './stored-settings.ts';
 
-interface Prepared extends BrokerIdentity {
-  readonly topics: readonly string[];
-}
-
 export class ZkLifecycle implements Actor, ZkSessionListener {
   readonly name = 'broker-lifecycle';
   readonly #options: ZkBrokerOptions;
@@ -122,19 +118,19 @@ export class ZkLifecycle implements Actor, ZkSessionListener {
   }
 
   #prepare(): void {
-    const prepared = (result: Prepared | Refused, now: Now): void => this.#open(accepted(result), now);
+    const prepared = (result: BrokerIdentity | Refused, now: Now): void => this.#open(accepted(result), now);
     this.#steps.run(this.#preparation(), prepared, () => this.#prepare());
   }
 
-  *#preparation(): Steps<Prepared | Refused> {
+  *#preparation(): Steps<BrokerIdentity | Refused> {
     const identity = yield* identify(this.#options);
     if ('refused' in identity) return identity;
-    const topics = yield* loadSettings(this.#cache.image, identity.nodeId);
+    yield* loadSettings(this.#cache.image, identity.nodeId);
     const taken = yield* checkAddresses(identity.nodeId, endPointsOf(this.#options));
-    return taken ?? { ...identity, topics };
+    return taken ?? identity;
   }
 
-  #open(prepared: Prepared, now: Now): void {
+  #open(prepared: BrokerIdentity, now: Now): void {
     if (this.#state !== 'starting') return;
     const cache = this.#cache;
     const brokerEpoch = (): number => this.#epoch;
