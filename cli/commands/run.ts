@@ -7,7 +7,7 @@ import { Progress, standardScreen } from '../../conformance/reports/terminal.ts'
 import { durationsOf } from '../../conformance/runner/durations.ts';
 import type { Selection } from '../../conformance/runner/plan.ts';
 import { parseShard, type Shard } from '../../conformance/runner/shards.ts';
-import type { Level, Profile } from '../../spec/requirements/define.ts';
+import { type Level, type Profile, profiles } from '../../spec/requirements/define.ts';
 import { readBaseline } from '../baseline-file.ts';
 import { chosenAdapter } from '../chosen-adapter.ts';
 import { continuedRun } from '../continued-run.ts';
@@ -102,7 +102,11 @@ export function runCommand(): Command {
       .description('test a broker against the specification and write a report')
       .argument('[subject]', 'what to test, for example tcp:127.0.0.1:9092'),
   )
-    .option('--profile <list>', 'requirement profiles to enforce: protocol, disk, apache', profiles)
+    .option(
+      '--profile <list>',
+      'requirement profiles to enforce: protocol, internal, disk, apache',
+      profileList,
+    )
     .option('--release <version>', 'Kafka release whose requirements apply, for example 3.9', release)
     .option(
       '--jobs <n>',
@@ -267,7 +271,7 @@ function oneOf<Word extends string>(
 }
 
 const levels = oneOf<Level>(['MUST', 'SHOULD', 'MAY'], (text) => text.toUpperCase());
-const profiles = oneOf<Profile>(['protocol', 'disk', 'apache'], (text) => text.toLowerCase());
+const profileList = oneOf<Profile>(profiles, (text) => text.toLowerCase());
 
 function release(value: string): string {
   const fault = unknownRelease(value);

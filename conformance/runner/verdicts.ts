@@ -44,9 +44,12 @@ export interface Judgement {
 export function isEnforced(requirement: Requirement, claims: Claims): boolean {
   const { modes, since, until } = requirement.applies;
   const isOfThisMode = claims.mode === undefined || modes.includes(claims.mode);
-  return (
-    isOfThisMode && claims.profiles.includes(requirement.profile) && appliesTo(claims.release, since, until)
-  );
+  return isOfThisMode && isClaimed(requirement.profile, claims) && appliesTo(claims.release, since, until);
+}
+
+/** Whether the subject claims the profile. `apache` includes `internal`. */
+export function isClaimed(profile: Profile, { profiles }: Pick<Claims, 'profiles'>): boolean {
+  return profiles.includes(profile) || (profile === 'internal' && profiles.includes('apache'));
 }
 
 /** Decides the verdict of one run of a case. */

@@ -18,6 +18,7 @@ export const bat = area('BAT', {
       such a batch and MUST return it in the same layout.`,
     why: `Producers, brokers, consumers and log directories of all vendors exchange these bytes unchanged.`,
     profile: 'protocol',
+    harm: 'data',
     applies: both,
     seenBy: ['wire', 'mechanism'],
     source: [
@@ -35,6 +36,7 @@ export const bat = area('BAT', {
       new checksum.`,
     why: 'A broker that verifies the wrong range stores damaged batches.',
     profile: 'protocol',
+    harm: 'data',
     applies: both,
     seenBy: ['wire', 'mechanism'],
     source: [
@@ -50,6 +52,7 @@ export const bat = area('BAT', {
     why: `A reader that ignores bit 3 returns the time of the producer instead of that of the broker, and lookups
       by time find the wrong record.`,
     profile: 'protocol',
+    harm: 'data',
     applies: both,
     seenBy: ['wire', 'mechanism'],
     source: [
@@ -65,6 +68,7 @@ export const bat = area('BAT', {
       any state.`,
     why: 'Compaction leaves gaps and empty batches, and later releases may use the other bits.',
     profile: 'protocol',
+    harm: 'client',
     applies: both,
     seenBy: ['mechanism'],
     source: [`${record}/DefaultRecordBatch.java#iterator`, 'KIP-534'],
@@ -80,6 +84,7 @@ export const bat = area('BAT', {
     why: `The checksum only proves that the producer sent these bytes. One unreadable batch in the log stops every
       consumer of the partition.`,
     profile: 'protocol',
+    harm: 'data',
     applies: both,
     seenBy: ['wire', 'mechanism'],
     source: [
@@ -94,6 +99,7 @@ export const bat = area('BAT', {
       header, footer or padding. Each batch MUST equal, byte for byte, what a Fetch returns.`,
     why: 'Tools and other implementations read the file without an index.',
     profile: 'disk',
+    harm: 'data',
     applies: both,
     seenBy: ['disk'],
     source: [`${record}/FileRecords.java#append`, `${record}/FileLogInputStream.java#nextBatch`],
@@ -107,6 +113,7 @@ export const bat = area('BAT', {
       back every key, value, header and timestamp.`,
     why: 'Producers choose the codec, and all consumers have to be able to read it.',
     profile: 'protocol',
+    harm: 'client',
     applies: { modes: ['zk', 'kraft'], since: '2.1' },
     seenBy: ['wire', 'mechanism'],
     source: [
@@ -123,6 +130,7 @@ export const bat = area('BAT', {
     why: `A Fetch response and, after a crash, a log file can end inside a batch. A batch length of zero never
       occurs.`,
     profile: 'protocol',
+    harm: 'client',
     applies: both,
     seenBy: ['mechanism'],
     source: [
@@ -138,6 +146,7 @@ export const bat = area('BAT', {
       header checksum.`,
     why: 'Old segments can be years older than their producers.',
     profile: 'disk',
+    harm: 'data',
     applies: { modes: ['zk', 'kraft'], since: '0.10' },
     seenBy: ['mechanism'],
     source: [
@@ -152,6 +161,7 @@ export const bat = area('BAT', {
       fields, as BAT-005 requires for uncompressed ones.`,
     why: 'Consumers use the length to find the next record.',
     profile: 'protocol',
+    harm: 'other',
     applies: both,
     seenBy: ['wire', 'mechanism'],
     source: [`${record}/DefaultRecord.java#readPartiallyFrom`],
@@ -168,6 +178,7 @@ export const bat = area('BAT', {
       that this log uses, without further bytes.`,
     why: 'Brokers of all releases rebuild their state from these records.',
     profile: 'disk',
+    harm: 'data',
     applies: { modes: ['zk', 'kraft'], since: '0.11' },
     seenBy: ['disk'],
     source: [
@@ -190,6 +201,7 @@ export const bat = area('BAT', {
     why: `A snapshot replaces the log before it. With an incomplete one the metadata of the cluster would be
       incomplete.`,
     profile: 'disk',
+    harm: 'data',
     applies: { modes: ['kraft'], since: '2.8' },
     seenBy: ['disk'],
     source: [
@@ -207,6 +219,7 @@ export const bat = area('BAT', {
     why: `Libraries write such streams when they flush, when they compress in parallel, and when somebody joins
       their output. A reader that stops at the first part loses records without an error.`,
     profile: 'protocol',
+    harm: 'client',
     applies: both,
     seenBy: ['wire', 'mechanism'],
     source: [

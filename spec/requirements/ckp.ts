@@ -22,6 +22,7 @@ export const ckp = area('CKP', {
       contain the log end offset of every partition, and replication-offset-checkpoint its high watermark.`,
     why: 'Every broker that gets the directory reads these files.',
     profile: 'disk',
+    harm: 'other',
     applies: both,
     seenBy: ['disk', 'lifecycle'],
     source: [checkpointFile],
@@ -31,6 +32,7 @@ export const ckp = area('CKP', {
     text: 'The broker MUST ignore a file <checkpoint>.tmp at startup, whatever it contains.',
     why: 'A crash between writing and renaming leaves such a file.',
     profile: 'disk',
+    harm: 'crash',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [checkpointFile],
@@ -40,7 +42,8 @@ export const ckp = area('CKP', {
     text: `When all checkpoint files and the clean-shutdown marker were deleted while the broker was stopped, the
       next start MUST NOT lose a record and MUST rebuild the leader epochs from the batches.`,
     why: 'Checkpoints only make the start faster.',
-    profile: 'protocol',
+    profile: 'disk',
+    harm: 'data',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [
@@ -53,6 +56,7 @@ export const ckp = area('CKP', {
       at most its log end offset.`,
     why: 'With a recovery point beyond the log, the next recovery would skip damaged batches.',
     profile: 'disk',
+    harm: 'data',
     applies: both,
     seenBy: ['disk', 'lifecycle'],
     source: [`${checkpointFile}`],
@@ -62,7 +66,8 @@ export const ckp = area('CKP', {
     text: `When replication-offset-checkpoint contains a high watermark above the log end offset, the broker MUST
       start and use the log end offset as high watermark.`,
     why: 'After a crash the checkpoint can be ahead of the log.',
-    profile: 'protocol',
+    profile: 'disk',
+    harm: 'data',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#updateHighWatermark'],
@@ -76,6 +81,7 @@ export const ckp = area('CKP', {
       log start MAY have no entry.`,
     why: 'Truncation after a change of leader is decided by this file.',
     profile: 'disk',
+    harm: 'data',
     applies: { modes: ['zk', 'kraft'], since: '1.0' },
     seenBy: ['disk', 'lifecycle'],
     source: [
@@ -95,6 +101,7 @@ export const ckp = area('CKP', {
       the metadata log.`,
     why: 'A node that forgets its epoch or vote could vote twice in one epoch.',
     profile: 'disk',
+    harm: 'data',
     applies: { modes: ['kraft'], since: '2.8' },
     seenBy: ['disk'],
     source: [
@@ -110,6 +117,7 @@ export const ckp = area('CKP', {
       MUST refuse to start.`,
     why: 'With a guessed epoch the node could act twice in the same one.',
     profile: 'apache',
+    harm: 'other',
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [`${quorumStore}#readStateFromFile`],
@@ -122,6 +130,7 @@ export const ckp = area('CKP', {
     why: `The batches of the metadata log contain their epochs, and with one voter there is nobody else it could
       have voted for.`,
     profile: 'apache',
+    harm: 'crash',
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [
@@ -138,6 +147,7 @@ export const ckp = area('CKP', {
       refuse to start, whatever the metadata log contains. The file may be missing.`,
     why: `It determines the format in which metadata is written. Other nodes could not read a different one.`,
     profile: 'apache',
+    harm: 'other',
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [
@@ -152,6 +162,7 @@ export const ckp = area('CKP', {
     why: `Without log start offsets deleted records would be served again, and without recovery points damage
       would be missed.`,
     profile: 'apache',
+    harm: 'other',
     applies: both,
     seenBy: ['disk', 'lifecycle'],
     source: [

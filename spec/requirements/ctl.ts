@@ -20,7 +20,8 @@ export const ctl = area('CTL', {
     text: `The controller MUST NOT send a broker its next request before the broker has answered the last one. If the
       connection ends without the response, the controller MUST send the same request again, before later ones.`,
     why: 'Requests that overtake each other, or are lost, would leave the broker with an old state.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'client',
     applies: zk,
     seenBy: ['wire'],
     source: [`${CHANNEL}#RequestSendThread`],
@@ -31,7 +32,8 @@ export const ctl = area('CTL', {
     text: `When the state of a partition changes, the controller MUST send LeaderAndIsr to the live brokers that hold a
       replica of it and to no others, and then UpdateMetadata to every live broker.`,
     why: 'Only replicas can lead or follow, but clients ask every broker for the leader.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'client',
     applies: zk,
     seenBy: ['wire'],
     source: [`${CHANNEL}#AbstractControllerBrokerRequestBatch`],
@@ -42,7 +44,8 @@ export const ctl = area('CTL', {
     text: `In the first LeaderAndIsr for a new partition is_new MUST be true. It MUST be false when the controller repeats a
       partition for a broker that has returned.`,
     why: 'A broker that has lost a log directory must not create the replicas again that were in it.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'other',
     applies: zk,
     seenBy: ['wire'],
     source: [`${CHANNEL}#addLeaderAndIsrRequestForBrokers`, 'KIP-112'],
@@ -53,7 +56,8 @@ export const ctl = area('CTL', {
     text: `If a broker answers LeaderAndIsr with KAFKA_STORAGE_ERROR (56) for a partition that it leads, the controller MUST
       elect another in-sync replica.`,
     why: 'The other directories of the broker still work, so that its session does not end.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'client',
     applies: zk,
     seenBy: ['wire'],
     source: [`${CONTROLLER}#processLeaderAndIsrResponseReceived`, 'KIP-112'],
@@ -64,7 +68,8 @@ export const ctl = area('CTL', {
       registration and not −1, the broker MUST answer STALE_BROKER_EPOCH (77) and change nothing, whatever the
       controller epoch is.`,
     why: 'The request was meant for the process before the last restart.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'data',
     applies: zk,
     seenBy: ['wire'],
     source: [`${APIS}#isBrokerEpochStale`, 'KIP-380', 'KAFKA-9839'],
@@ -75,7 +80,8 @@ export const ctl = area('CTL', {
     text: `If the controller epoch in LeaderAndIsr, UpdateMetadata or StopReplica is lower than the highest one that the
       broker has received in any of them, the broker MUST answer STALE_CONTROLLER_EPOCH (11) and change nothing.`,
     why: 'A controller that was paused continues to send requests until it notices that it was replaced.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'data',
     applies: zk,
     seenBy: ['wire'],
     source: [
@@ -90,7 +96,8 @@ export const ctl = area('CTL', {
     text: `If the leader epoch of a partition in LeaderAndIsr is not higher than the one that the broker has, the broker
       MUST answer STALE_CONTROLLER_EPOCH (11) for this partition and leave it as it is.`,
     why: 'After each failover the controller repeats what the broker knows. Nothing must begin again because of it.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'data',
     applies: zk,
     seenBy: ['wire'],
     source: [`${REPLICAS}#becomeLeaderOrFollower`],
@@ -101,7 +108,8 @@ export const ctl = area('CTL', {
     text: `If LeaderAndIsr has another topic id than the log of the partition, the broker MUST answer
       INCONSISTENT_TOPIC_ID (103) for this partition, whatever its leader epoch is.`,
     why: 'The topic was deleted and created again under its name while the broker was away.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'data',
     applies: zk,
     seenBy: ['wire'],
     source: [`${REPLICAS}#becomeLeaderOrFollower`, 'KIP-516'],
@@ -112,7 +120,8 @@ export const ctl = area('CTL', {
     text: `If the broker is not in the replicas of a partition in LeaderAndIsr, it MUST answer UNKNOWN_TOPIC_OR_PARTITION
       (3) for this partition.`,
     why: 'The request was meant for another broker.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'other',
     applies: zk,
     seenBy: ['wire'],
     source: [`${REPLICAS}#becomeLeaderOrFollower`],
@@ -123,7 +132,8 @@ export const ctl = area('CTL', {
     text: `After LeaderAndIsr with a higher leader epoch the broker MUST accept records of producers in this epoch if it is
       the leader. Otherwise it MUST answer them with NOT_LEADER_OR_FOLLOWER (6) and fetch from the leader.`,
     why: 'This request is the only way by which a broker learns its role.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'data',
     applies: zk,
     seenBy: ['wire'],
     source: [`${REPLICAS}#makeLeaders`, `${REPLICAS}#makeFollowers`],
@@ -134,7 +144,8 @@ export const ctl = area('CTL', {
     text: `The response to LeaderAndIsr MUST contain exactly one error code for each partition of the request, and an error
       of one partition MUST NOT affect the others.`,
     why: 'The controller marks replicas as lost or found by these results.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'other',
     applies: zk,
     seenBy: ['wire'],
     source: [`${REPLICAS}#becomeLeaderOrFollower`],
@@ -144,7 +155,8 @@ export const ctl = area('CTL', {
     text: `If the leader epoch of a partition in StopReplica is lower than that of the broker and neither −1 nor −2, the
       broker MUST answer FENCED_LEADER_EPOCH (74) for this partition and leave it as it is.`,
     why: 'The partition may have returned to the broker since. Its new records would be deleted.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'data',
     applies: { ...zk, since: '3.9' },
     seenBy: ['wire'],
     source: [`${REPLICAS}#stopReplicas`, 'KIP-570'],
@@ -155,7 +167,8 @@ export const ctl = area('CTL', {
     text: `After StopReplica with delete_partition the broker MUST NOT have the records of the partition any more, also if a
       later LeaderAndIsr creates it again. Without delete_partition it MUST keep them.`,
     why: 'Brokers get the request without delete_partition whenever they stop, and must find their records again.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'data',
     applies: zk,
     seenBy: ['wire', 'disk'],
     source: [`${REPLICAS}#stopPartitions`],
@@ -165,7 +178,8 @@ export const ctl = area('CTL', {
     title: 'StopReplica for an unknown partition succeeds',
     text: `For a partition that the broker does not have, StopReplica MUST return error 0.`,
     why: 'The controller repeats the request until it succeeds. Otherwise the topic would never be deleted.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'other',
     applies: zk,
     seenBy: ['wire'],
     source: [`${REPLICAS}#stopReplicas`],
@@ -176,7 +190,8 @@ export const ctl = area('CTL', {
     text: `After UpdateMetadata, Metadata MUST list exactly the live brokers of the request and show its partitions. A
       partition with the leader −2 MUST disappear, and partitions that the request does not name MUST stay.`,
     why: 'Brokers in ZooKeeper mode have no other source for what they tell clients.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'client',
     applies: zk,
     seenBy: ['wire'],
     source: [`${CACHE}#updateMetadata`],
@@ -187,7 +202,8 @@ export const ctl = area('CTL', {
     text: `While a registered broker does not answer, the controller MUST leave its partitions as they are and MUST continue
       to send requests to the other brokers. When the broker answers again, it MUST get the requests that it has missed.`,
     why: 'Only ZooKeeper decides whether a broker is alive. A slow one must not hold back the others.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'client',
     applies: zk,
     seenBy: ['wire', 'lifecycle'],
     source: [`${CHANNEL}#RequestSendThread`],

@@ -8,7 +8,7 @@
 export type Level = 'MUST' | 'SHOULD' | 'MAY';
 /**
  * Which subjects have to meet it: `protocol` every implementation, because clients depend on it; `internal` nodes that share a cluster with
- * those of Apache Kafka; `disk` drop-in directories; `apache` Apache Kafka itself.
+ * those of Apache Kafka; `disk` drop-in directories; `apache` Apache Kafka itself, which includes `internal`.
  */
 export const profiles = ['protocol', 'internal', 'disk', 'apache'] as const;
 export type Profile = (typeof profiles)[number];
@@ -28,7 +28,7 @@ export interface RequirementText {
   readonly text: string;
   readonly why: string;
   readonly profile: Profile;
-  readonly harm?: Harm;
+  readonly harm: Harm;
   readonly applies: { readonly modes: readonly Mode[]; readonly since: string; readonly until?: string };
   readonly seenBy: readonly Door[];
   /** `kafka@<commit>:path#symbol`, `KIP-nnn`, `KAFKA-nnnnn`. */
@@ -36,6 +36,8 @@ export interface RequirementText {
   /** What real releases answered; it beats the source. */
   readonly observed?: readonly string[];
   readonly ambiguity?: string;
+  /** Requirements that contained this rule in an earlier release. Baselines may still name them. */
+  readonly splitFrom?: readonly string[];
   readonly status?: { readonly withdrawn: string };
 }
 

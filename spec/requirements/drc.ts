@@ -20,6 +20,7 @@ export const drc = area('DRC', {
       offset MUST be served, and a Fetch below it MUST get OFFSET_OUT_OF_RANGE (1).`,
     why: 'The caller has to be sure that deleted records can no longer be read.',
     profile: 'protocol',
+    harm: 'data',
     applies: both,
     seenBy: ['wire'],
     source: [partition, 'KIP-107'],
@@ -30,6 +31,7 @@ export const drc = area('DRC', {
       log.flush.start.offset.checkpoint.interval.ms has passed.`,
     why: 'Applications treat deleted records as gone for good.',
     profile: 'protocol',
+    harm: 'data',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#checkpointLogStartOffsets'],
@@ -40,6 +42,7 @@ export const drc = area('DRC', {
       offset as low_watermark, and MUST NOT change anything.`,
     why: 'A client that did not receive the response repeats the request.',
     profile: 'protocol',
+    harm: 'other',
     applies: both,
     seenBy: ['wire'],
     source: [
@@ -50,9 +53,10 @@ export const drc = area('DRC', {
   'DRC-004': must({
     title: 'DeleteRecords accepts offsets from 0 to the high watermark, and −1',
     text: `For an offset above the high watermark or below −1, DeleteRecords MUST return OFFSET_OUT_OF_RANGE (1)
-      with low_watermark −1 and MUST NOT change anything. The offset −1 MUST mean the high watermark.`,
+      and MUST NOT change anything. The offset −1 MUST mean the high watermark.`,
     why: 'Records above the high watermark are not committed yet.',
     profile: 'protocol',
+    harm: 'other',
     applies: both,
     seenBy: ['wire'],
     source: [partition],
@@ -64,6 +68,7 @@ export const drc = area('DRC', {
       does not exist it MUST return UNKNOWN_TOPIC_OR_PARTITION (3).`,
     why: 'The first records of a compacted log can be the current values of their keys.',
     profile: 'protocol',
+    harm: 'data',
     applies: both,
     seenBy: ['wire'],
     source: [partition, `${replicaManager}#deleteRecordsOnLocalLog`],
@@ -74,6 +79,7 @@ export const drc = area('DRC', {
       sequence number and SHOULD recognise a repeated batch as a duplicate.`,
     why: 'The producer does not know that its records were deleted.',
     profile: 'apache',
+    harm: 'client',
     applies: { modes: ['zk', 'kraft'], since: '2.4' },
     seenBy: ['wire'],
     source: [
@@ -86,7 +92,8 @@ export const drc = area('DRC', {
     text: `DeleteRecords MUST return success for a partition only when the log start offset of every replica whose broker is
       not fenced has reached the requested offset. low_watermark is the lowest of them.`,
     why: 'After an election the deleted records would be there again.',
-    profile: 'protocol',
+    profile: 'apache',
+    harm: 'data',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DelayedDeleteRecords.scala#tryComplete'],
@@ -97,7 +104,8 @@ export const drc = area('DRC', {
     text: `If a living replica has not followed within timeout_ms, DeleteRecords MUST answer REQUEST_TIMED_OUT (7). The log
       start offset of the leader stays where it was moved.`,
     why: 'The client learns that it may have to repeat the request.',
-    profile: 'protocol',
+    profile: 'apache',
+    harm: 'other',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
     source: [`${replicaManager}#deleteRecords`],

@@ -18,7 +18,8 @@ export const fen = area('FEN', {
     text: `If the replica epoch in a Fetch is not −1 and lower than the broker epoch that the leader knows for this
       follower, the leader MUST answer NOT_LEADER_OR_FOLLOWER (6) without records.`,
     why: 'A broker may have lost its records since. What its former process had fetched must not count.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'data',
     applies: kraft,
     seenBy: ['wire', 'lifecycle'],
     source: [
@@ -31,7 +32,8 @@ export const fen = area('FEN', {
     text: `If the broker epoch in BrokerHeartbeat or AlterPartition differs from that of the registration of the broker,
       the controller MUST answer STALE_BROKER_EPOCH (77) and change nothing.`,
     why: 'A request of a process that was replaced could otherwise change partitions of the new one.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'data',
     applies: bothModes,
     seenBy: ['wire', 'lifecycle'],
     source: [
@@ -45,7 +47,8 @@ export const fen = area('FEN', {
       partition epoch below it INVALID_UPDATE_VERSION (95), and either epoch above it NOT_CONTROLLER (41). The
       partition MUST NOT change.`,
     why: 'The sender is no longer the leader, or decided on old data. With a higher epoch the receiver is an old controller.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'data',
     applies: bothModes,
     seenBy: ['wire', 'lifecycle'],
     source: [`${replicationControl}#validateAlterPartitionData`, 'KIP-497', 'KAFKA-14154'],
@@ -55,7 +58,8 @@ export const fen = area('FEN', {
     text: `If AlterPartition names a replica with a broker epoch other than −1 that is not the one registered, the
       controller MUST answer INELIGIBLE_REPLICA (107) for the partition and MUST NOT change it.`,
     why: 'The replica may have been started again without its records after its last Fetch.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'data',
     applies: kraft,
     seenBy: ['wire', 'lifecycle'],
     source: [`${replicationControl}#ineligibleReplicasForIsr`, 'KIP-903', 'KAFKA-15221'],

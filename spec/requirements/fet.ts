@@ -22,6 +22,7 @@ export const fet = area('FET', {
     why: `A consumer at the end of the log waits for new records. A consumer outside the log has to choose a new
       position.`,
     profile: 'protocol',
+    harm: 'data',
     applies: both,
     seenBy: ['wire'],
     source: [`${localLog}#read`],
@@ -33,6 +34,7 @@ export const fet = area('FET', {
       name the high watermark from before the read, which the records may have passed.`,
     why: 'A record above the high watermark can still be lost in a leader change.',
     profile: 'protocol',
+    harm: 'data',
     applies: both,
     seenBy: ['wire'],
     source: [`${partition}#fetchRecords`, 'KIP-101'],
@@ -44,6 +46,7 @@ export const fet = area('FET', {
       partition_max_bytes and max_bytes.`,
     why: 'Otherwise one large batch would stop its consumers for ever.',
     profile: 'protocol',
+    harm: 'client',
     applies: both,
     seenBy: ['wire'],
     source: [`${server}/ReplicaManager.scala#readFromLog`, 'KIP-74'],
@@ -55,6 +58,7 @@ export const fet = area('FET', {
       those of a partition MUST NOT exceed its partition_max_bytes.`,
     why: 'Clients limit their memory with these settings.',
     profile: 'protocol',
+    harm: 'client',
     applies: both,
     seenBy: ['wire'],
     source: [`${server}/ReplicaManager.scala#readFromLog`, 'KIP-74'],
@@ -65,6 +69,7 @@ export const fet = area('FET', {
       may be incomplete.`,
     why: `Clients ignore an incomplete batch at the end and fetch it again. They cannot recover from a gap.`,
     profile: 'protocol',
+    harm: 'client',
     applies: both,
     seenBy: ['wire'],
     source: [`${segment}#read`],
@@ -76,6 +81,7 @@ export const fet = area('FET', {
       earlier. With min_bytes=0 or max_wait_ms ≤ 0 it MUST respond at once.`,
     why: 'Waiting at the broker gives idle consumers few requests and new records a low latency.',
     profile: 'protocol',
+    harm: 'client',
     applies: both,
     seenBy: ['wire', 'time'],
     source: [`${server}/DelayedFetch.scala#tryComplete`, `${server}/ReplicaManager.scala#fetchMessages`],
@@ -86,6 +92,7 @@ export const fet = area('FET', {
       match), a broker MUST respond at once and include the available records of the other partitions.`,
     why: 'The client has to react to the error, and the other partitions must not be delayed by it.',
     profile: 'protocol',
+    harm: 'client',
     applies: both,
     seenBy: ['wire', 'time'],
     source: [`${server}/ReplicaManager.scala#fetchMessages`],
@@ -95,10 +102,10 @@ export const fet = area('FET', {
     title: 'High watermark, last stable offset and log start offset are consistent',
     text: `For a partition without an error a response MUST contain its high watermark, from version 4 on its last
       stable offset and from version 5 on its log start offset, with log start offset ≤ last stable offset ≤
-      high watermark. Within one leader epoch these offsets MUST NOT decrease. A partition with an error MUST
-      have high watermark −1.`,
+      high watermark. Within one leader epoch these offsets MUST NOT decrease.`,
     why: 'Clients compute lag, isolation and truncation from these three offsets.',
     profile: 'protocol',
+    harm: 'client',
     applies: both,
     seenBy: ['wire'],
     source: [`${partition}#fetchRecords`],
@@ -110,6 +117,7 @@ export const fet = area('FET', {
       accepted.`,
     why: 'A consumer with outdated metadata must not read from a different history of the log.',
     profile: 'protocol',
+    harm: 'client',
     applies: { modes: ['zk', 'kraft'], since: '2.1' },
     seenBy: ['wire'],
     source: [`${partition}#checkCurrentLeaderEpoch`, 'KIP-320'],
@@ -122,6 +130,7 @@ export const fet = area('FET', {
       with the same name.`,
     why: 'A consumer of a deleted topic must not continue in its successor unnoticed.',
     profile: 'protocol',
+    harm: 'data',
     applies: { modes: ['zk', 'kraft'], since: '3.1' },
     seenBy: ['wire'],
     source: [`${server}/KafkaApis.scala#handleFetchRequest`, 'KIP-516'],
@@ -132,6 +141,7 @@ export const fet = area('FET', {
       MUST return the same bytes of a batch, with a valid checksum.`,
     why: `The checksum protects records from producer to consumer only if the broker does not rewrite them.`,
     profile: 'protocol',
+    harm: 'data',
     applies: both,
     seenBy: ['wire'],
     source: [`${segment}#read`],
@@ -142,16 +152,18 @@ export const fet = area('FET', {
       batch that contains it.`,
     why: `A batch is stored and checksummed as a unit. Consumers skip the records before their offset.`,
     profile: 'protocol',
+    harm: 'data',
     applies: both,
     seenBy: ['wire'],
     source: [`${segment}#read`, `${segment}#translateOffset`],
   }),
-  'FET-020': must({
+  'FET-020': should({
     title: 'An unknown isolation level gets an error',
-    text: `An isolation_level other than 0 and 1 MUST get an error, and the broker MUST continue to serve other
+    text: `An isolation_level other than 0 and 1 SHOULD get an error, and the broker SHOULD continue to serve other
       requests.`,
     why: 'With a guessed isolation level a consumer could read aborted records.',
     profile: 'protocol',
+    harm: 'crash',
     applies: both,
     seenBy: ['wire'],
     source: ['kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/IsolationLevel.java#forId'],
@@ -163,16 +175,18 @@ export const fet = area('FET', {
       happens between the first check and the start of the wait.`,
     why: 'A missed notification delays every record by up to max_wait_ms.',
     profile: 'protocol',
+    harm: 'client',
     applies: both,
     seenBy: ['wire', 'time'],
     source: [`${server}/DelayedFetch.scala#tryComplete`, 'KAFKA-14334'],
   }),
-  'FET-023': must({
+  'FET-023': should({
     title: 'A Fetch without partitions is answered at once',
-    text: `A Fetch without partitions and without a session MUST be answered at once with error 0 and no
+    text: `A Fetch without partitions and without a session SHOULD be answered at once with error 0 and no
       partitions, whatever its max_wait_ms.`,
     why: 'There is no partition to wait for.',
     profile: 'protocol',
+    harm: 'other',
     applies: both,
     seenBy: ['wire', 'time'],
     source: [`${server}/ReplicaManager.scala#fetchMessages`],
@@ -183,6 +197,7 @@ export const fet = area('FET', {
       partition and MUST NOT create the topic.`,
     why: 'Reading must not have side effects.',
     profile: 'protocol',
+    harm: 'client',
     applies: both,
     seenBy: ['wire'],
     source: [`${server}/KafkaApis.scala#handleFetchRequest`],
@@ -194,6 +209,7 @@ export const fet = area('FET', {
       In both cases every partition of the request MUST be answered.`,
     why: 'Sessions are an optimisation. Clients must be able to work without them.',
     profile: 'protocol',
+    harm: 'client',
     applies: { modes: ['zk', 'kraft'], since: '1.1' },
     seenBy: ['wire'],
     source: [`${server}/FetchSession.scala#newContext`, 'KIP-227'],
@@ -204,18 +220,20 @@ export const fet = area('FET', {
       top-level error, session id 0 and no partitions.`,
     why: 'The client then sends its full list of partitions again.',
     profile: 'protocol',
+    harm: 'client',
     applies: { modes: ['zk', 'kraft'], since: '1.1' },
     seenBy: ['wire'],
     source: [`${server}/FetchSession.scala#newContext`, 'KIP-227'],
     observed: ['3.9.2, 4.3.1: session 77 with epoch 3 answers 70'],
   }),
-  'FET-027': must({
+  'FET-027': should({
     title: 'Aborted transactions are listed only for READ_COMMITTED',
-    text: `With isolation_level 1 the list of aborted transactions of a partition MUST be present, and empty if
-      there are none in the returned records. With isolation_level 0 it MUST NOT contain any (Apache Kafka
+    text: `With isolation_level 1 the list of aborted transactions of a partition SHOULD be present, and empty if
+      there are none in the returned records. With isolation_level 0 it SHOULD NOT contain any (Apache Kafka
       returns null).`,
-    why: 'Clients use the list to filter out aborted records.',
+    why: 'Clients treat a null list like an empty one; a strict decoder may not. MARK-007 says what the list contains.',
     profile: 'protocol',
+    harm: 'client',
     applies: both,
     seenBy: ['wire'],
     source: [`${server}/KafkaApis.scala#handleFetchRequest`, 'KIP-98'],
@@ -225,7 +243,8 @@ export const fet = area('FET', {
     text: `A Fetch with the id of a broker that is not a replica of the partition SHOULD get NOT_LEADER_OR_FOLLOWER
       (6), or UNKNOWN_LEADER_EPOCH (75) if it contains a leader epoch, and no records.`,
     why: 'The leader must not count a broker that is not a replica as one.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'other',
     applies: { modes: ['zk', 'kraft'], since: '3.3' },
     seenBy: ['wire'],
     source: [`${partition}#fetchRecords`, 'KIP-903'],
@@ -237,6 +256,7 @@ export const fet = area('FET', {
       records without waiting, and its high watermark MUST be above them.`,
     why: 'With one replica the log end offset is the high watermark.',
     profile: 'protocol',
+    harm: 'data',
     applies: both,
     seenBy: ['wire'],
     source: [`${partition}#appendRecordsToLeader`],
@@ -248,6 +268,7 @@ export const fet = area('FET', {
     why: `A closed segment does not grow. A consumer that reads old records would otherwise wait max_wait_ms at
       the end of each segment.`,
     profile: 'apache',
+    harm: 'other',
     applies: both,
     seenBy: ['wire', 'time'],
     source: [`${server}/DelayedFetch.scala#tryComplete`],
@@ -260,6 +281,7 @@ export const fet = area('FET', {
     why: `Consumers ask again as soon as they have an answer. One deleted topic among many would turn their long
       polls into a busy loop until they have new metadata.`,
     profile: 'apache',
+    harm: 'client',
     applies: both,
     seenBy: ['wire', 'time'],
     source: [`${server}/KafkaApis.scala#handleFetchRequest`, `${server}/ReplicaManager.scala#fetchMessages`],
@@ -272,6 +294,7 @@ export const fet = area('FET', {
       first partition of the request that exists, also when max_bytes is negative.`,
     why: 'No number of bytes is below zero; a client that sends one has a fault that should be seen.',
     profile: 'apache',
+    harm: 'other',
     applies: both,
     seenBy: ['wire'],
     source: [`${segment}#read`, `${server}/ReplicaManager.scala#readFromLog`],
@@ -284,7 +307,8 @@ export const fet = area('FET', {
     text: `A replica that does not lead MUST answer a Fetch of a consumer from version 11 on with the records below the high
       watermark that it knows, and with NOT_LEADER_OR_FOLLOWER (6) in earlier versions.`,
     why: 'Consumers can read from a near replica. Older ones do not know that a follower may be behind.',
-    profile: 'protocol',
+    profile: 'apache',
+    harm: 'client',
     applies: { modes: ['zk', 'kraft'], since: '2.4' },
     seenBy: ['wire', 'lifecycle'],
     source: [
@@ -299,6 +323,7 @@ export const fet = area('FET', {
       not the leader, has the rack_id of the request as its \`broker.rack\`. Otherwise it MUST answer with records and −1.`,
     why: 'Traffic between racks or data centres is slow and costs money.',
     profile: 'apache',
+    harm: 'other',
     applies: { modes: ['zk', 'kraft'], since: '2.4' },
     seenBy: ['wire', 'lifecycle'],
     source: [
@@ -312,6 +337,7 @@ export const fet = area('FET', {
     text: `preferred_read_replica MUST NOT name a replica that is not in the ISR.`,
     why: 'The consumer would fall behind together with the replica, and would be sent to it again and again.',
     profile: 'protocol',
+    harm: 'client',
     applies: { modes: ['zk', 'kraft'], since: '3.5' },
     seenBy: ['wire', 'lifecycle'],
     source: [
@@ -325,6 +351,7 @@ export const fet = area('FET', {
       records.`,
     why: 'After an election the leader may know a lower high watermark than the consumer. An error would make it begin anew.',
     profile: 'protocol',
+    harm: 'data',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
     source: [`${partition}#fetchRecords`, 'KAFKA-725'],

@@ -14,7 +14,8 @@ export const fov = area('FOV', {
     title: 'A new controller first names the live brokers',
     text: `The first request of a new controller to each broker MUST be UpdateMetadata with the live brokers.`,
     why: 'A follower that does not know the address of its leader cannot follow it.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'client',
     applies: zk,
     seenBy: ['wire'],
     source: [`${CONTROLLER}#onControllerFailover`],
@@ -25,7 +26,8 @@ export const fov = area('FOV', {
     text: `After its election a controller MUST send each live broker LeaderAndIsr with every partition that has a replica
       on it, and UpdateMetadata with all partitions.`,
     why: 'The former controller may have ended between its write to ZooKeeper and its request to the broker.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'client',
     applies: zk,
     seenBy: ['wire'],
     source: [
@@ -42,6 +44,7 @@ export const fov = area('FOV', {
       delete the topics in /admin/delete_topics, and continue the reassignments that the topic znodes contain.`,
     why: 'The former controller may have ended in the middle of each of them.',
     profile: 'apache',
+    harm: 'client',
     applies: zk,
     seenBy: ['wire'],
     source: [`${CONTROLLER}#initializeControllerContext`, `${CONTROLLER}#onControllerFailover`],

@@ -19,6 +19,7 @@ export const idx = area('IDX', {
       offset of the segment. Offsets and positions MUST increase from entry to entry.`,
     why: 'Reading starts at the position. With a wrong one the reader gets invalid data.',
     profile: 'disk',
+    harm: 'data',
     applies: both,
     seenBy: ['disk'],
     source: [`${internals}/OffsetIndex.java#append`, `${internals}/LogSegment.java#append`],
@@ -30,6 +31,7 @@ export const idx = area('IDX', {
       without a restart of the broker in between.`,
     why: 'Too many entries cost memory, too few make every lookup scan the log.',
     profile: 'disk',
+    harm: 'other',
     applies: both,
     seenBy: ['disk'],
     source: [`${internals}/LogSegment.java#append`],
@@ -42,6 +44,7 @@ export const idx = area('IDX', {
       entry. The last entry of a closed segment MUST hold its largest timestamp.`,
     why: 'A lookup by time skips everything before the entry.',
     profile: 'disk',
+    harm: 'data',
     applies: both,
     seenBy: ['disk'],
     source: [
@@ -54,7 +57,8 @@ export const idx = area('IDX', {
     text: `When all .index and .timeindex files were deleted while the broker was stopped, every Fetch and
       ListOffsets MUST be answered as before.`,
     why: 'Indexes can be computed from the log.',
-    profile: 'protocol',
+    profile: 'disk',
+    harm: 'data',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [
@@ -66,7 +70,8 @@ export const idx = area('IDX', {
     text: `When the broker was killed and the index files of the last segment contain garbage, Fetch and
       ListOffsets MUST be answered as before.`,
     why: 'Above the recovery point a crash can damage any file, and only the log has checksums.',
-    profile: 'protocol',
+    profile: 'disk',
+    harm: 'data',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [
@@ -79,6 +84,7 @@ export const idx = area('IDX', {
       start of the segment if there is none.`,
     why: 'The following scan of the log then cannot miss the target.',
     profile: 'disk',
+    harm: 'data',
     applies: both,
     seenBy: ['mechanism'],
     source: [`${internals}/AbstractIndex.java#largestLowerBoundSlotFor`],

@@ -27,6 +27,7 @@ export const mig = area('MIG', {
     text: 'A KRaft controller MUST go through the steps of the migration only as the table of states permits.',
     why: 'Each step relies on the ones before: brokers must not get requests before the metadata are copied.',
     ...migrating,
+    harm: 'other',
     seenBy: ['mechanism'],
     source: [`${DRIVER}#isValidStateChange`, 'KIP-866'],
   }),
@@ -36,6 +37,7 @@ export const mig = area('MIG', {
       zk_migration_ready.`,
     why: 'A controller without the setting would end the migration as soon as it is elected.',
     ...migrating,
+    harm: 'data',
     source: [`${DRIVER}#isControllerQuorumReadyForMigration`, 'KIP-919'],
   }),
   'MIG-003': must({
@@ -44,6 +46,7 @@ export const mig = area('MIG', {
       replica has registered with it, with is_migrating_zk_broker.`,
     why: 'A broker that does not know the KRaft controller would be left without a controller.',
     ...migrating,
+    harm: 'data',
     source: [`${DRIVER}#areZkBrokersReadyForMigration`],
   }),
   'MIG-004': must({
@@ -52,6 +55,7 @@ export const mig = area('MIG', {
       and BROKER_ID_NOT_REGISTERED (102) to the registration of a broker in KRaft mode.`,
     why: 'What it decided without the metadata could contradict them.',
     ...migrating,
+    harm: 'data',
     source: [`${ACTIVATION}#recordsForEmptyLog`, REGISTRATION],
   }),
   'MIG-005': must({
@@ -61,6 +65,7 @@ export const mig = area('MIG', {
     why: `The higher epoch makes void what the last controller still sends and writes. A persistent znode stays while the quorum
       elects another leader, so that no broker becomes controller.`,
     ...migrating,
+    harm: 'data',
     source: [`${CLIENT}#tryRegisterKRaftControllerAsActiveController`, 'KIP-866'],
   }),
   'MIG-006': must({
@@ -69,6 +74,7 @@ export const mig = area('MIG', {
       later.`,
     why: 'A controller that was paused may still believe that it leads the quorum.',
     ...migrating,
+    harm: 'data',
     source: [`${CLIENT}#tryRegisterKRaftControllerAsActiveController`],
   }),
   'MIG-007': must({
@@ -77,6 +83,7 @@ export const mig = area('MIG', {
       ZooKeeper to the metadata log in one metadata transaction, which also sets the migration state to 1.`,
     why: 'A controller that ends in between leaves a transaction that the next one aborts, and not half of a cluster.',
     ...migrating,
+    harm: 'data',
     source: [`${COPY}#readAllMetadata`, 'KIP-866', 'KIP-868'],
   }),
   'MIG-008': must({
@@ -84,6 +91,7 @@ export const mig = area('MIG', {
     text: 'The controller MUST NOT copy topics in /admin/delete_topics.',
     why: 'KRaft has no unfinished deletions.',
     ...migrating,
+    harm: 'data',
     source: [
       'kafka@3.9:core/src/main/scala/kafka/zk/migration/ZkTopicMigrationClient.scala#iterateTopics',
       'KAFKA-16120',
@@ -95,6 +103,7 @@ export const mig = area('MIG', {
       /latest_producer_id_block.`,
     why: 'Two producers with one id would have their batches taken for duplicates.',
     ...migrating,
+    harm: 'data',
     source: [`${COPY}#migrateProducerId`, 'KAFKA-15552'],
   }),
   'MIG-010': must({
@@ -104,6 +113,7 @@ export const mig = area('MIG', {
       versions of its own last writes.`,
     why: 'The cluster can go back to ZooKeeper mode without a loss, and a former controller cannot overwrite newer state.',
     ...migrating,
+    harm: 'data',
     source: [`${CLIENT}#retryMigrationRequestsUntilConnected`, 'KIP-866'],
   }),
   'MIG-011': must({
@@ -112,6 +122,7 @@ export const mig = area('MIG', {
       makes any other change.`,
     why: 'Writes that a former controller has sent expect the version before, and fail from then on.',
     ...migrating,
+    harm: 'data',
     source: [DRIVER, 'KAFKA-16171', 'KAFKA-16667'],
   }),
   'MIG-012': must({
@@ -120,6 +131,7 @@ export const mig = area('MIG', {
       /migration.`,
     why: 'An operator sees there whether ZooKeeper is up to date before the cluster goes back.',
     ...migrating,
+    harm: 'data',
     source: [`${CLIENT}#updateMigrationState`],
     observed: [
       '3.9.2: {"version":0,"kraft_metadata_offset":…,"kraft_controller_id":…,"kraft_metadata_epoch":…,"kraft_controller_epoch":…}',
@@ -131,6 +143,7 @@ export const mig = area('MIG', {
       single changes.`,
     why: 'Its predecessor may have committed changes that it could not write to ZooKeeper any more.',
     ...migrating,
+    harm: 'data',
     source: [
       'kafka@3.9:metadata/src/main/java/org/apache/kafka/metadata/migration/KRaftMigrationZkWriter.java',
     ],
@@ -142,6 +155,7 @@ export const mig = area('MIG', {
       then on send AlterPartition and the administrative requests of clients to them.`,
     why: 'The brokers go on to serve while they are moved to KRaft mode one after another.',
     ...migrating,
+    harm: 'client',
     applies: { modes: ['zk'], since: '3.4', until: '4.0' },
     source: ['kafka@3.9:core/src/main/scala/kafka/server/ZkBrokerEpochManager.scala', 'KIP-866'],
   }),
@@ -151,6 +165,7 @@ export const mig = area('MIG', {
       for each change, with is_kraft_controller and the controller epoch of its take-over.`,
     why: 'These brokers do not read the metadata log.',
     ...migrating,
+    harm: 'client',
     source: ['kafka@3.9:core/src/main/scala/kafka/migration/MigrationPropagator.scala', 'KIP-866'],
   }),
   'MIG-016': must({
@@ -160,6 +175,7 @@ export const mig = area('MIG', {
       -stray.`,
     why: 'Their topics were deleted, or about to be, when the metadata were copied.',
     ...migrating,
+    harm: 'data',
     applies: { modes: ['zk'], since: '3.7', until: '4.0' },
     source: [
       'kafka@3.9:core/src/main/scala/kafka/server/ReplicaManager.scala#becomeLeaderOrFollower',
@@ -173,6 +189,7 @@ export const mig = area('MIG', {
       BrokerRegistration with is_migrating_zk_broker.`,
     why: 'It sends no requests to brokers, and such a broker would never learn of its partitions.',
     ...migrating,
+    harm: 'other',
     applies: { modes: ['kraft'], since: '3.4' },
     seenBy: ['wire'],
     source: [REGISTRATION],
@@ -183,6 +200,7 @@ export const mig = area('MIG', {
       migration state to 3, and MUST NOT write to ZooKeeper.`,
     why: 'From then on ZooKeeper is outdated, and no controller may continue the migration.',
     ...migrating,
+    harm: 'data',
     source: [`${ACTIVATION}#recordsForNonEmptyLog`, 'KIP-866'],
   }),
   'MIG-019': must({
@@ -191,6 +209,7 @@ export const mig = area('MIG', {
       it.`,
     why: 'It would overwrite the metadata in ZooKeeper with those of another cluster.',
     ...migrating,
+    harm: 'other',
     source: [`${ACTIVATION}#recordsForNonEmptyLog`],
   }),
   'MIG-020': must({
@@ -199,6 +218,7 @@ export const mig = area('MIG', {
       when no controller answers. When the znode is deleted they MUST elect one, with a higher controller epoch.`,
     why: 'So an operator takes the cluster back to ZooKeeper mode.',
     ...migrating,
+    harm: 'client',
     applies: { modes: ['zk'], since: '3.4', until: '4.0' },
     seenBy: ['wire'],
     source: [

@@ -21,7 +21,8 @@ export const quo = area('QUO', {
     text: `A voter MUST write its epoch, its vote and the leader that it follows to quorum-state, and flush the file, before it
       sends a request or a response that depends on them.`,
     why: 'A voter that forgets its vote after a power failure could vote twice, and an epoch could have two leaders.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: kraft,
     seenBy: ['mechanism'],
     source: [`${STATE}#durableTransitionTo`, 'KIP-595'],
@@ -31,7 +32,8 @@ export const quo = area('QUO', {
     title: 'A node changes its role only along the table',
     text: 'A node MUST change its role in the quorum only as the table of roles permits.',
     why: 'A leader that became a candidate in its own epoch could be elected in it a second time.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: { modes: ['kraft'], since: '4.0' },
     seenBy: ['mechanism'],
     source: [STATE, 'KIP-595', 'KIP-996'],
@@ -43,7 +45,8 @@ export const quo = area('QUO', {
       epoch.`,
     why: `It may have lost records that it had not flushed. New ones at the same offsets and in the same epoch could not be told
       from those that others have.`,
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: kraft,
     seenBy: ['mechanism'],
     source: [`${STATE}#initialize`, 'KAFKA-10527'],
@@ -53,7 +56,8 @@ export const quo = area('QUO', {
     title: 'Each voter has an id of its own',
     text: 'A node MUST NOT start if controller.quorum.voters names an id twice.',
     why: 'Two nodes with one id would count as one vote, or vote twice.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: kraft,
     seenBy: ['mechanism'],
     source: [
@@ -66,7 +70,8 @@ export const quo = area('QUO', {
       a record of the epoch of the leader is among those that the majority have.`,
     why: `A record of an older epoch can be on a majority and still be removed by a later leader, unless a newer record follows
       it there.`,
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: kraft,
     seenBy: ['mechanism'],
     source: [`${LEADER}#maybeUpdateHighWatermark`, 'KIP-595'],
@@ -77,7 +82,8 @@ export const quo = area('QUO', {
     text: `A node MUST NOT remove records that it knows to be committed, whatever the log of the leader says. It MUST stop
       instead.`,
     why: 'The quorum has lost records that controllers and brokers have acted on. To go on would hide it.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: kraft,
     seenBy: ['mechanism'],
     source: [`${RAFT}#handleFetchResponse`, 'KAFKA-12460'],
@@ -88,7 +94,8 @@ export const quo = area('QUO', {
     text: `A node MUST ask for pre-votes in the epoch that it has. A node that gets such a request in its own epoch MUST NOT change
       its epoch or its vote.`,
     why: 'A voter that was cut off returns without ending the epoch of a leader that the others follow.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'client',
     applies: { modes: ['kraft'], since: '4.0' },
     seenBy: ['mechanism'],
     source: ['KIP-996'],
@@ -99,7 +106,8 @@ export const quo = area('QUO', {
     text: `To Vote, BeginQuorumEpoch and EndQuorumEpoch a controller MUST answer INCONSISTENT_CLUSTER_ID (104) for another
       cluster id and INVALID_REQUEST (42) for any partition but that of the metadata log, and MUST keep its epoch and leader.`,
     why: 'A node with the address of a former cluster must not disturb the new one.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: kraft,
     seenBy: ['wire'],
     source: [`${RAFT}#handleVoteRequest`, 'KIP-595'],
@@ -109,7 +117,8 @@ export const quo = area('QUO', {
     text: `To Vote, BeginQuorumEpoch and EndQuorumEpoch with an epoch below its own a controller MUST answer
       FENCED_LEADER_EPOCH (74), with its own epoch and the leader that it knows.`,
     why: 'The sender was cut off or slept, and learns from the response whom to follow.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: kraft,
     seenBy: ['wire'],
     source: [`${RAFT}#validateVoterOnlyRequest`, 'KIP-595'],
@@ -120,7 +129,8 @@ export const quo = area('QUO', {
       vote, a controller MUST answer INVALID_REQUEST (42), and MUST keep its epoch and leader, whatever the epoch of the
       vote is.`,
     why: 'A vote of a later epoch ends the work of the leader. No such candidate exists.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'crash',
     applies: kraft,
     seenBy: ['wire'],
     source: [`${RAFT}#handleVoteRequest`, 'KIP-595'],
@@ -129,7 +139,8 @@ export const quo = area('QUO', {
     title: 'A voter answers only under its own id',
     text: `To Vote and BeginQuorumEpoch with the voter id of another node a controller MUST answer INVALID_VOTER_KEY (125).`,
     why: 'Another node had this address before. Its vote must not be counted twice.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['wire'],
     source: [`${RAFT}#isValidVoterKey`, 'KIP-853'],
@@ -139,7 +150,8 @@ export const quo = area('QUO', {
     text: `A leader, and a voter that has fetched from the leader of its epoch, MUST NOT grant a Vote of the same epoch, and MUST
       NOT grant a pre-vote.`,
     why: 'A node that was cut off alone returns with an intact log, and would replace a leader that all others follow.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'client',
     applies: kraft,
     seenBy: ['wire'],
     source: [`${RAFT}#handleVoteRequest`, 'KIP-595', 'KIP-996'],
@@ -149,7 +161,8 @@ export const quo = area('QUO', {
     text: `A voter that has granted its vote MUST NOT grant a Vote of the same epoch to another candidate, also after it was killed
       and started again. It MUST grant it again to the same candidate.`,
     why: 'With two leaders in one epoch, the quorum would have two logs.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: kraft,
     seenBy: ['wire', 'lifecycle'],
     source: [
@@ -162,7 +175,8 @@ export const quo = area('QUO', {
     text: `A voter MUST NOT grant its vote if the log of the candidate ends in an earlier epoch than its own, or in the same epoch at
       a smaller offset.`,
     why: 'Every committed record is on a majority, so a candidate that a majority supports has them all.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: kraft,
     seenBy: ['wire', 'lifecycle'],
     source: [
@@ -175,7 +189,8 @@ export const quo = area('QUO', {
     text: `To a Fetch of the metadata log whose offset or last epoch is not in the log of the leader, the leader MUST answer without
       records and with diverging_epoch: the last epoch in its log that is not above that of the Fetch, and its end offset.`,
     why: 'The follower has records that were never committed, and has to remove them.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: kraft,
     seenBy: ['wire', 'lifecycle'],
     source: [`${RAFT}#validateFetchOffsetAndEpoch`, 'KIP-595'],
@@ -185,7 +200,8 @@ export const quo = area('QUO', {
     text: `To Fetch of the metadata log with its own epoch, a controller that does not lead MUST answer NOT_LEADER_OR_FOLLOWER (6), with
       the leader and the epoch that it knows.`,
     why: 'Brokers and voters ask any controller to find the leader.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'client',
     applies: kraft,
     seenBy: ['wire'],
     source: [`${RAFT}#validateLeaderOnlyRequest`, 'KIP-595'],
@@ -198,7 +214,8 @@ export const quo = area('QUO', {
       size.`,
     ambiguity: 'AMB-QUO-1',
     why: 'A snapshot can be larger than a response may be.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'client',
     applies: kraft,
     seenBy: ['wire'],
     source: [`${RAFT}#handleFetchSnapshotRequest`, 'KIP-630'],
@@ -208,7 +225,8 @@ export const quo = area('QUO', {
     text: `To a Fetch of the metadata log from offset 0 a leader that has written a snapshot MUST answer without records and with
       the snapshot_id of its latest snapshot.`,
     why: 'The records before the snapshot are gone or are about to be deleted.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: kraft,
     seenBy: ['wire'],
     source: [`${RAFT}#validateFetchOffsetAndEpoch`, 'KIP-630'],
@@ -218,7 +236,8 @@ export const quo = area('QUO', {
     text: `A controller that is not active MUST answer NOT_CONTROLLER (41) to administrative requests that change the cluster, and to
       BrokerRegistration and BrokerHeartbeat, and MUST NOT change anything.`,
     why: 'Brokers and tools then look for the active controller.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'client',
     applies: kraft,
     seenBy: ['wire'],
     source: [
@@ -231,7 +250,8 @@ export const quo = area('QUO', {
     text: `When the active controller is lost and a majority of the voters is left, another one MUST become active in a later epoch,
       with all changes that were acknowledged, and MUST serve administrative requests.`,
     why: 'A cluster without a controller can replace no lost leader.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: kraft,
     seenBy: ['wire', 'lifecycle'],
     source: [RAFT, 'KIP-595'],
@@ -241,7 +261,8 @@ export const quo = area('QUO', {
     text: `A controller that was active, was frozen for so long that another one became active, and goes on, MUST answer
       NOT_CONTROLLER (41) to administrative requests that reached it meanwhile, and MUST NOT carry them out.`,
     why: 'Two active controllers would take back the decisions of each other.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: kraft,
     seenBy: ['wire', 'lifecycle'],
     source: [
@@ -254,7 +275,8 @@ export const quo = area('QUO', {
     text: `A change of the cluster MUST NOT be acknowledged before a majority of the voters has its records. A leader from which no
       majority fetches MUST give up its epoch.`,
     why: 'The other voters may have elected another leader, which does not know the change.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: kraft,
     seenBy: ['wire', 'lifecycle'],
     source: [
@@ -268,7 +290,8 @@ export const quo = area('QUO', {
     text: `When BeginQuorumEpoch or EndQuorumEpoch names another leader than the one of this epoch, a controller MUST keep its
       leader, and MUST NOT end.`,
     why: 'An epoch has one leader. A single wrong request must not end a controller.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: kraft,
     seenBy: ['wire'],
     source: [`${RAFT}#maybeTransition`, 'KIP-595'],
@@ -280,7 +303,8 @@ export const quo = area('QUO', {
       log, and for an epoch that is not its own.`,
     ambiguity: 'AMB-QUO-1',
     why: 'The pieces of a snapshot come from one leader.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'other',
     applies: kraft,
     seenBy: ['wire'],
     source: [`${RAFT}#handleFetchSnapshotRequest`, 'KIP-630'],
@@ -290,7 +314,8 @@ export const quo = area('QUO', {
     text: `When a controller gets a well-formed Vote of a later epoch, it MUST move to that epoch without a leader, also if it
       leads or does not grant the vote.`,
     why: 'A majority may have elected another leader already.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: kraft,
     seenBy: ['wire'],
     source: [`${RAFT}#handleVoteRequest`, 'KIP-595'],
@@ -300,7 +325,8 @@ export const quo = area('QUO', {
     text: `To DescribeCluster with endpoint_type 2 a controller MUST answer with the registered controllers and with the active one. With
       endpoint_type 1 it MUST answer MISMATCHED_ENDPOINT_TYPE (114).`,
     why: 'Tools can reach the quorum without a broker (--bootstrap-controller).',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'other',
     applies: { modes: ['kraft'], since: '3.7' },
     seenBy: ['wire'],
     source: [
@@ -313,7 +339,8 @@ export const quo = area('QUO', {
     text: `When UpdateFeatures raises kraft.version to 1, and all voters support it, the leader MUST accept changes of the voters from then
       on. It MUST answer INVALID_UPDATE_VERSION (95) to a lower level.`,
     why: 'A cluster of an earlier release gets controllers with other disks or addresses without a stop.',
-    profile: 'protocol',
+    profile: 'apache',
+    harm: 'other',
     applies: { modes: ['kraft'], since: '4.1' },
     seenBy: ['wire'],
     source: [
@@ -327,6 +354,7 @@ export const quo = area('QUO', {
       and the voters, of which the leader is one. For any other partition it MUST answer UNKNOWN_TOPIC_OR_PARTITION (3).`,
     why: 'kafka-metadata-quorum asks a broker, also where the only one is the controller, too.',
     profile: 'protocol',
+    harm: 'other',
     applies: { modes: ['kraft'], since: '3.3' },
     seenBy: ['wire'],
     source: [`${RAFT}#handleDescribeQuorumRequest`, 'KIP-595', 'KIP-836'],
@@ -336,7 +364,8 @@ export const quo = area('QUO', {
     text: `While a change of the voters is not committed, or the leader has not committed a record of its own epoch, the leader
       MUST answer AddRaftVoter and RemoveRaftVoter with REQUEST_TIMED_OUT (7) and leave the voters as they are.`,
     why: 'Two sets that differ by more than one voter could have majorities without a common voter, and elect two leaders.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['wire', 'time'],
     source: [`${ADD_VOTER}#handleAddVoterRequest`, `${REMOVE_VOTER}#handleRemoveVoterRequest`, 'KIP-853'],
@@ -346,7 +375,8 @@ export const quo = area('QUO', {
     text: `A node MUST use the last set of voters in its log, committed or not. When it removes that record, it MUST use the set
       before it again.`,
     why: 'The new majority commits the change. A node that waited for the commit would count by another majority.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['mechanism'],
     source: [
@@ -360,7 +390,8 @@ export const quo = area('QUO', {
     text: `A leader that is removed from the voters MUST lead until the new set is committed, without counting itself in
       majorities, and then resign.`,
     why: 'Nobody else could commit the change without an election first.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['wire', 'time'],
     source: [`${REMOVE_VOTER}#highWatermarkUpdated`, 'KIP-853'],
@@ -372,7 +403,8 @@ export const quo = area('QUO', {
       VOTER_NOT_FOUND (127) if the node and directory are no voter. With kraft.version 0 both MUST get UNSUPPORTED_VERSION
       (35).`,
     why: 'A replaced disk is another voter: removing by the id alone could remove the new one.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'other',
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['wire'],
     source: [`${ADD_VOTER}#handleAddVoterRequest`, `${REMOVE_VOTER}#handleRemoveVoterRequest`, 'KIP-853'],

@@ -18,7 +18,8 @@ export const rep = area('REP', {
     text: `If the log of a follower and that of its leader have different records from an offset on, the follower MUST
       remove its records from that offset on, and MUST NOT remove a record below it.`,
     why: 'A leader that died may have records that nobody else had. Two replicas would return different records for one offset.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [`${fetcher}#getOffsetTruncationState`, 'KIP-101', 'KIP-279'],
@@ -29,7 +30,8 @@ export const rep = area('REP', {
     text: `If the log end offset of a follower is below the log start offset of its leader, the follower MUST remove all
       its records and continue at the log start offset of the leader.`,
     why: 'The records between the two were deleted on the leader, so no replica can deliver them.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [`${fetcher}#fetchOffsetAndTruncate`],
@@ -40,6 +42,7 @@ export const rep = area('REP', {
       contain an offset above its log end offset when it appends the next record.`,
     why: 'After a crash new records would count as committed because removed ones at the same offsets were.',
     profile: 'disk',
+    harm: 'data',
     applies: both,
     seenBy: ['disk', 'lifecycle'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#truncateTo', 'KAFKA-14704'],
@@ -49,7 +52,8 @@ export const rep = area('REP', {
     text: `If a Fetch response contains a batch with a wrong checksum, or with offsets that do not follow the log of the
       follower, the follower MUST NOT append it, and MUST fetch from its log end offset again.`,
     why: 'Damage on one disk or in the network must not reach the other replicas.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
     source: [`${fetcher}#processFetchRequest`, `${unifiedLog}#analyzeAndValidateRecords`],
@@ -59,7 +63,8 @@ export const rep = area('REP', {
     text: `A follower MUST NOT append a batch whose partition leader epoch is higher than the current leader epoch in its
       Fetch request.`,
     why: 'The leader may have changed while it read the records, so they may not follow the log of the follower.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: { modes: ['kraft'], since: '4.1' },
     seenBy: ['wire', 'lifecycle'],
     source: ['KAFKA-18723'],
@@ -69,7 +74,8 @@ export const rep = area('REP', {
     text: `If the log start offset of the leader is inside a batch, a follower without records MUST store this batch
       whole and begin at that log start offset.`,
     why: 'DeleteRecords can move the log start offset into a batch. New replicas could otherwise never join.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [
@@ -83,6 +89,7 @@ export const rep = area('REP', {
       the directory of the partition.`,
     why: 'Its records would take disk space, and become wrong.',
     profile: 'apache',
+    harm: 'other',
     applies: { modes: ['kraft'], since: '3.3' },
     seenBy: ['disk', 'lifecycle'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#applyDelta'],
@@ -92,7 +99,8 @@ export const rep = area('REP', {
     text: `To a Fetch of a replica of the partition the leader MUST return the records up to its log end offset, also those
       at or above the high watermark.`,
     why: 'The high watermark can only rise when the followers have these records.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'client',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
     source: [
@@ -104,7 +112,8 @@ export const rep = area('REP', {
     text: `The leader MUST regard the fetch offset of a follower as its log end offset. The Fetch response contains the high
       watermark from before this Fetch.`,
     why: 'A follower that only received records may not have stored them.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
     source: [`${partition}#updateFollowerFetchState`],
@@ -116,7 +125,8 @@ export const rep = area('REP', {
       offset, or is missing there, the leader MUST answer with the diverging epoch and its end offset and without records,
       and MUST NOT regard the fetch offset as the log end offset of the follower.`,
     why: 'The follower has other records at these offsets. They would count as copies.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
     source: [`${partition}#readRecords`, 'KIP-595', 'KAFKA-13141'],
@@ -127,7 +137,8 @@ export const rep = area('REP', {
     text: `In its Fetch requests a follower MUST send its log end offset as fetch offset, with the leader epoch that its log
       has last and the leader epoch of the partition.`,
     why: 'The leader recognises by both whether the logs are equal up to there.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
     source: [`${fetcher}#processFetchRequest`, 'KIP-595'],
@@ -138,7 +149,8 @@ export const rep = area('REP', {
     text: `A follower MUST take over the high watermark of a Fetch response, but not above its own log end offset, and the
       log start offset if it is higher than its own.`,
     why: 'It may be the next leader, and must neither return uncommitted nor deleted records.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'client',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [
@@ -150,7 +162,8 @@ export const rep = area('REP', {
     text: `A follower MUST NOT append, truncate or move its high watermark by a Fetch response that it had asked for in an
       earlier leader epoch of the partition.`,
     why: 'The former leader may have had other records.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
     source: [`${fetcher}#processFetchRequest`, 'KAFKA-18991'],
@@ -160,7 +173,8 @@ export const rep = area('REP', {
     text: `If the diverging epoch in a Fetch response is one of which the follower has no records, the follower MUST truncate
       its log to the end of its largest lower epoch, and no further, and fetch from there with this epoch.`,
     why: 'After several quick elections neither log has all epochs. Only the next answer says where they part.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
     source: [`${fetcher}#getOffsetTruncationState`, 'KIP-279', 'KAFKA-6361', 'KAFKA-7164'],
@@ -170,7 +184,8 @@ export const rep = area('REP', {
     text: `When a follower has removed all its records and continues at the log start offset of the leader, its high
       watermark MUST be at least this offset.`,
     why: 'It may be elected before the next Fetch response. With a lower high watermark it could not lead.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'data',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
     source: [`${unifiedLog}#truncateFullyAndStartAt`, 'KAFKA-9491'],
@@ -181,7 +196,8 @@ export const rep = area('REP', {
       this session, with an epoch that is higher by 1, and MUST list only the partitions whose fetch offset, last fetched
       epoch, log start offset or leader epoch differs from that in the last Fetch that listed them.`,
     why: 'Most partitions of a broker are idle. Their entries would be most of the traffic between brokers.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'other',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
     source: [
@@ -196,7 +212,8 @@ export const rep = area('REP', {
     text: `After a Fetch response with FETCH_SESSION_ID_NOT_FOUND (70) or INVALID_FETCH_SESSION_EPOCH (71) a follower MUST
       list all partitions that it fetches from this leader in the next Fetch, and MUST NOT continue the session.`,
     why: 'The leader may have restarted, or given the slot to another client. It no longer knows the partitions.',
-    profile: 'protocol',
+    profile: 'internal',
+    harm: 'client',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
     source: [

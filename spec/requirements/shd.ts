@@ -16,7 +16,8 @@ export const shd = area('SHD', {
     text: `A broker that stops in good order MUST send ControlledShutdown to the controller, and MUST serve its partitions
       until the controller has answered.`,
     why: 'Partitions move while their old leader still works, so that clients wait for milliseconds and not for a session.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'client',
     applies: zk,
     seenBy: ['wire', 'lifecycle'],
     source: [`${SERVER}#controlledShutdown`],
@@ -28,7 +29,8 @@ export const shd = area('SHD', {
       leads, remove the broker from the ISR of all its partitions that have another in-sync replica, and return the
       partitions with several replicas that the broker still leads.`,
     why: 'The broker may ask again while partitions remain, and then stops in any case.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'client',
     applies: zk,
     seenBy: ['wire'],
     source: [`${CONTROLLER}#doControlledShutdown`],
@@ -39,7 +41,8 @@ export const shd = area('SHD', {
       BROKER_NOT_AVAILABLE (8) for a broker that is not registered if the broker epoch is −1, and STALE_CONTROLLER_EPOCH
       (11) at a broker that is not the controller.`,
     why: 'A delayed request of the former process would take the partitions from the new one.',
-    profile: 'apache',
+    profile: 'internal',
+    harm: 'other',
     applies: zk,
     seenBy: ['wire'],
     source: [`${CONTROLLER}#doControlledShutdown`, 'KIP-380'],

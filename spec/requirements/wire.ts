@@ -26,6 +26,7 @@ export const wire = area('WIRE', {
       response.`,
     why: 'TCP is a stream of bytes. One read may return half a request or three of them.',
     profile: 'protocol',
+    harm: 'client',
     applies: bothModes,
     seenBy: ['wire'],
     source: [
@@ -42,7 +43,8 @@ export const wire = area('WIRE', {
       limit MUST be read.`,
     why: `Four bytes that are no length, such as the "GET " of an HTTP client, must not reserve a gigabyte of
       memory.`,
-    profile: 'protocol',
+    profile: 'apache',
+    harm: 'crash',
     applies: bothModes,
     seenBy: ['wire'],
     source: [
@@ -58,6 +60,7 @@ export const wire = area('WIRE', {
       never as a compact string.`,
     why: 'The header is read first. With one wrong byte here no modern client can connect.',
     profile: 'protocol',
+    harm: 'client',
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${TYPE_GENERATOR}#generateHeaderVersion`, 'KIP-482'],
@@ -71,6 +74,7 @@ export const wire = area('WIRE', {
     why: `Clients match responses to requests by this number. ApiVersions is answered before the client knows
       which versions the broker supports, so its response header can never change.`,
     profile: 'protocol',
+    harm: 'client',
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${TYPE_GENERATOR}#generateHeaderVersion`, 'KIP-511'],
@@ -80,6 +84,7 @@ export const wire = area('WIRE', {
     text: `On one connection a broker MUST send its responses in the order in which it received the requests.`,
     why: 'Clients keep a queue of requests in flight and match each response to the first of them.',
     profile: 'protocol',
+    harm: 'client',
     applies: bothModes,
     seenBy: ['wire', 'time'],
     source: [`${SOCKET_SERVER}#processCompletedReceives`, 'KAFKA-7639'],
@@ -90,6 +95,7 @@ export const wire = area('WIRE', {
       cannot be parsed, an Apache broker MUST close the connection without sending a byte.`,
     why: `The protocol has no generic error response. Without a known schema there is no field for an error code.`,
     profile: 'apache',
+    harm: 'other',
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${SOCKET_SERVER}#processException`, `${REQUEST_CONTEXT}#parseRequest`, 'KIP-896'],
@@ -101,16 +107,18 @@ export const wire = area('WIRE', {
       field, in the header, the body and nested structs, and MUST respond as if the field were absent.`,
     why: 'Newer clients use tagged fields to extend a request without a new version.',
     profile: 'protocol',
+    harm: 'client',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
     source: [`${CLIENTS}/protocol/Readable.java#readUnknownTaggedField`, 'KIP-482'],
   }),
-  'WIRE-008': must({
+  'WIRE-008': should({
     title: 'Every flexible struct ends with its tagged fields',
     text: `In a flexible request each struct, including nested ones, ends with a count of tagged fields, zero if
-      there are none. A broker MUST reject a request without that count as malformed.`,
+      there are none. A broker SHOULD reject a request without that count as malformed.`,
     why: 'A parser that assumes the missing byte reads all following fields from the wrong position.',
     profile: 'protocol',
+    harm: 'other',
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${READER_GENERATOR}#generateClassReader`, 'KIP-482'],
@@ -122,6 +130,7 @@ export const wire = area('WIRE', {
     text: 'A broker SHOULD ignore bytes that follow a complete body inside its frame.',
     why: 'Apache Kafka has always accepted them, and clients exist that send them.',
     profile: 'apache',
+    harm: 'other',
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${CLIENTS}/requests/AbstractRequest.java#doParseRequest`],
@@ -133,6 +142,7 @@ export const wire = area('WIRE', {
       hold (32,767 bytes), or that is not valid UTF-8, MUST NOT affect requests on other connections.`,
     why: 'The client id is a free-form label for quotas and logs.',
     profile: 'protocol',
+    harm: 'client',
     applies: bothModes,
     seenBy: ['wire'],
     source: ['kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests/RequestHeader.java#parse'],
@@ -144,18 +154,20 @@ export const wire = area('WIRE', {
       MUST NOT read it as empty. Where the schema allows both, a broker MUST distinguish null from empty.`,
     why: 'In several APIs null means "all" and an empty list means "none".',
     profile: 'protocol',
+    harm: 'client',
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${READER_GENERATOR}#generateVariableLengthReader`],
     observed: ['4.3.1: a null topic array closes in Metadata v0, CreateTopics, DeleteTopics and ListOffsets'],
     ambiguity: 'AMB-WIRE-1',
   }),
-  'WIRE-012': must({
+  'WIRE-012': should({
     title: 'An unsigned varint has at most five bytes',
-    text: `A broker MUST reject as malformed a request in which an unsigned varint continues after its fifth byte,
+    text: `A broker SHOULD reject as malformed a request in which an unsigned varint continues after its fifth byte,
       or in which the size of a tagged field exceeds the rest of the frame.`,
     why: `Lengths without an end, or beyond the end of the frame, are a common cause of crashes in parsers.`,
     profile: 'protocol',
+    harm: 'crash',
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${BYTE_UTILS}#readUnsignedVarint`],
@@ -167,6 +179,7 @@ export const wire = area('WIRE', {
     text: `Whatever is sent on one connection, a broker MUST continue to answer requests on other connections.`,
     why: 'A broker serves many independent clients. One faulty client must not interrupt the others.',
     profile: 'protocol',
+    harm: 'crash',
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${SOCKET_SERVER}#processException`],
@@ -178,6 +191,7 @@ export const wire = area('WIRE', {
       MUST be answered.`,
     why: 'There is no other read timeout, so slow clients are not disconnected.',
     profile: 'apache',
+    harm: 'other',
     applies: bothModes,
     seenBy: ['wire', 'time'],
     source: [`${CLIENTS}/network/Selector.java#maybeCloseOldestConnection`],
@@ -189,19 +203,21 @@ export const wire = area('WIRE', {
       NOT leave the request unanswered on an open connection and MUST NOT process it as a different request.`,
     why: `A client can react to a closed connection and to an error. Without either it waits for its own timeout.`,
     profile: 'protocol',
+    harm: 'client',
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${SOCKET_SERVER}#processException`, 'KIP-896'],
     observed: ['4.3.1, 3.9.2, 2.8.2: close'],
     ambiguity: 'AMB-WIRE-1',
   }),
-  'WIRE-016': must({
+  'WIRE-016': should({
     title: 'An array length beyond the end of the frame is rejected',
-    text: `A broker MUST reject as malformed an array whose element count exceeds the number of bytes left in the
-      frame, and MUST NOT allocate memory for that count.`,
+    text: `A broker SHOULD reject as malformed an array whose element count exceeds the number of bytes left in the
+      frame, and SHOULD NOT allocate memory for that count.`,
     why: `A frame of thirty bytes that claims two billion elements must not use more memory than a frame of thirty
       bytes.`,
     profile: 'protocol',
+    harm: 'crash',
     applies: bothModes,
     seenBy: ['wire'],
     source: [`${READER_GENERATOR}#generateVariableLengthReader`],
@@ -216,6 +232,7 @@ export const wire = area('WIRE', {
       connection when it receives one.`,
     why: 'Without an authorizer, any client could otherwise move partition leaders.',
     profile: 'apache',
+    harm: 'other',
     applies: { modes: ['kraft'], since: '3.3' },
     seenBy: ['wire'],
     source: [
@@ -224,12 +241,13 @@ export const wire = area('WIRE', {
     ],
     observed: ['4.3.1 KRaft: keys 4, 6, 7, 52, 58 and 62 close'],
   }),
-  'WIRE-018': must({
+  'WIRE-018': should({
     title: 'A frame too short for a request header closes the connection',
-    text: `A broker MUST NOT answer a frame that is too short to hold the api key, version and correlation id (8
-      bytes), or whose client id reaches past the end of the frame. It MUST close the connection.`,
+    text: `A broker SHOULD NOT answer a frame that is too short to hold the api key, version and correlation id (8
+      bytes), or whose client id reaches past the end of the frame. It SHOULD close the connection.`,
     why: 'Without a correlation id the client could not match a response.',
     profile: 'protocol',
+    harm: 'other',
     applies: bothModes,
     seenBy: ['wire'],
     source: [
@@ -245,6 +263,7 @@ export const wire = area('WIRE', {
       fields in ascending order and MUST leave out those that have their default value.`,
     why: 'Nothing in the bytes says which field begins where.',
     profile: 'protocol',
+    harm: 'client',
     applies: bothModes,
     seenBy: ['mechanism'],
     source: [
@@ -258,8 +277,24 @@ export const wire = area('WIRE', {
       alphabet and without padding.`,
     why: 'Brokers and tools of all vendors read these files.',
     profile: 'disk',
+    harm: 'other',
     applies: bothModes,
     seenBy: ['mechanism'],
     source: [`${CLIENTS}/Uuid.java#toString`],
+  }),
+  'WIRE-021': should({
+    title: 'Offsets and addresses beside an error are −1 or empty',
+    text: `Beside an error, the high watermark in Fetch, the low watermark in DeleteRecords, and the node id and port in
+      FindCoordinator SHOULD be −1, and the host SHOULD be empty.`,
+    why: 'No known client reads these fields beside an error. One that forgets to check the error code cannot use −1 by mistake.',
+    profile: 'protocol',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests/FetchResponse.java#partitionResponse',
+    ],
+    splitFrom: ['FET-009', 'DRC-004', 'TOP-026'],
+    observed: ['4.3.1: as stated'],
   }),
 });

@@ -24,6 +24,7 @@ export const zkt = area('ZKT', {
       children (pzxid).`,
     why: 'The czxid of its znode is the broker epoch, which tells two lives of a broker apart.',
     ...ofZooKeeper,
+    harm: 'data',
     source: [`${SERVER}/DataTree.java#createNode`, 'KIP-380'],
   }),
   'ZKT-002': must({
@@ -32,6 +33,7 @@ export const zkt = area('ZKT', {
       with a version other than −1 MUST fail with BadVersion (−103) if the znode has another one.`,
     why: 'Controllers and brokers change the state of a partition only if nobody else has changed it since they read it.',
     ...ofZooKeeper,
+    harm: 'data',
     source: [`${SERVER}/PrepRequestProcessor.java#checkAndIncVersion`],
   }),
   'ZKT-003': must({
@@ -41,6 +43,7 @@ export const zkt = area('ZKT', {
       the znode has children.`,
     why: 'Of several brokers that create /controller, one alone succeeds.',
     ...ofZooKeeper,
+    harm: 'data',
     source: [`${SERVER}/PrepRequestProcessor.java#pRequest2TxnCreate`],
   }),
   'ZKT-004': must({
@@ -49,6 +52,7 @@ export const zkt = area('ZKT', {
       before, deleted ones included.`,
     why: 'Notifications of changed configurations and ISRs are sequential znodes. A reader remembers the last number.',
     ...ofZooKeeper,
+    harm: 'other',
     source: [`${SERVER}/PrepRequestProcessor.java#pRequest2TxnCreate`],
   }),
   'ZKT-005': must({
@@ -57,6 +61,7 @@ export const zkt = area('ZKT', {
       and no others.`,
     why: 'A broker that stops in good order disappears from /brokers/ids without a delay.',
     ...ofZooKeeper,
+    harm: 'client',
     source: [`${SERVER}/DataTree.java#killSession`],
   }),
   'ZKT-006': must({
@@ -65,6 +70,7 @@ export const zkt = area('ZKT', {
       ephemeral znodes. It MUST answer the next connect request of this session with timeout 0.`,
     why: 'Only so are lost brokers and controllers replaced. The server decides, because the client may be asleep.',
     ...ofZooKeeper,
+    harm: 'client',
     source: [`${SERVER}/SessionTrackerImpl.java`, `${SERVER}/ZooKeeperServer.java#finishSessionInit`],
   }),
   'ZKT-007': must({
@@ -73,6 +79,7 @@ export const zkt = area('ZKT', {
       the same session with its ephemeral znodes.`,
     why: 'A short failure of the network must not cost a broker its leaders.',
     ...ofZooKeeper,
+    harm: 'client',
     source: [`${SERVER}/ZooKeeperServer.java#reopenSession`],
   }),
   'ZKT-008': must({
@@ -80,6 +87,7 @@ export const zkt = area('ZKT', {
     text: `A server MUST report one change to each watch, and later changes only after the client has set another one.`,
     why: 'Clients read again after an event, and set the next watch with this read.',
     ...ofZooKeeper,
+    harm: 'client',
     source: [`${SERVER}/watch/WatchManager.java#triggerWatch`],
   }),
   'ZKT-009': must({
@@ -89,6 +97,7 @@ export const zkt = area('ZKT', {
       deleted.`,
     why: 'Brokers watch /controller, the controller also the lists of brokers and topics.',
     ...ofZooKeeper,
+    harm: 'client',
     source: [`${SERVER}/DataTree.java#createNode`, `${SERVER}/DataTree.java#deleteNode`],
   }),
   'ZKT-010': must({
@@ -96,6 +105,7 @@ export const zkt = area('ZKT', {
     text: `A client MUST get the event of a watch before any answer that shows the change.`,
     why: 'A controller that reads a new state without its event would take the event for another change.',
     ...ofZooKeeper,
+    harm: 'client',
     source: [`${SERVER}/FinalRequestProcessor.java#processRequest`],
   }),
   'ZKT-011': must({
@@ -104,6 +114,7 @@ export const zkt = area('ZKT', {
       The server MUST report at once each watched change since then, and set the other watches.`,
     why: 'Watches end with their connection. Without this a broker could miss that the controller has changed.',
     ...ofZooKeeper,
+    harm: 'client',
     source: [`${CLIENT}#primeConnection`, `${SERVER}/DataTree.java#setWatches`],
   }),
   'ZKT-012': must({
@@ -113,6 +124,7 @@ export const zkt = area('ZKT', {
       those before it.`,
     why: 'Every write of a controller checks /controller_epoch in the same multi, so a former controller cannot write.',
     ...ofZooKeeper,
+    harm: 'data',
     source: [`${SERVER}/PrepRequestProcessor.java#pRequest`, `${SERVER}/DataTree.java#processTxn`],
   }),
   'ZKT-013': must({
@@ -121,6 +133,7 @@ export const zkt = area('ZKT', {
       them, and give each session its whole timeout again.`,
     why: 'Topics exist only in ZooKeeper. Sessions that ended with the server would take all brokers out of the cluster.',
     ...ofZooKeeper,
+    harm: 'data',
     source: [`${SERVER}/SyncRequestProcessor.java`, `${SERVER}/SessionTrackerImpl.java`],
   }),
   'ZKT-014': must({
@@ -129,6 +142,7 @@ export const zkt = area('ZKT', {
       cannot be read MUST get MarshallingError (−5), and the session MUST go on.`,
     why: 'One wrong client must not stop the cluster.',
     ...ofZooKeeper,
+    harm: 'crash',
     source: [`${SERVER}/NIOServerCnxn.java#readLength`, `${SERVER}/PrepRequestProcessor.java#pRequest`],
   }),
   'ZKT-015': must({
@@ -136,6 +150,7 @@ export const zkt = area('ZKT', {
     text: `A server MUST close the connection of a client whose last seen zxid is above its own.`,
     why: 'The server has lost data, or is another one. The client would go back in time.',
     ...ofZooKeeper,
+    harm: 'data',
     source: [`${SERVER}/ZooKeeperServer.java#processConnectRequest`],
   }),
 });

@@ -4,7 +4,7 @@ import type { Tree } from '../../wire/tree.ts';
 export default defineCase({
   id: 'controller/coordinators',
   why: 'Clients connect to the returned coordinator, so it has to be an existing broker.',
-  checks: ['TOP-026', 'TOP-027'],
+  checks: ['TOP-026', 'TOP-027', 'WIRE-021'],
   axes: { version: { api: 'FindCoordinator' }, keyType: [0, 1, 9, -1] },
   minEvidence: { answers: 1 },
 
@@ -30,7 +30,8 @@ export default defineCase({
     for (const { errorCode, nodeId, host, port } of rows) {
       const place = [nodeId, host, port];
       if (errorCode === 0) expect('TOP-026', place, 'coordinator').oneOf(brokers);
-      else expect('TOP-026', place, `coordinator beside error ${errorCode}`).equals([-1, '', -1]);
+      const isNamed = errorCode !== 0 && (nodeId !== -1 || host !== '' || port !== -1);
+      expect('WIRE-021', isNamed ? place : null, `coordinator beside error ${errorCode}`).equals(null);
       if (version === 0 || keyType === 0 || keyType === 1) {
         const honest = ['NONE', 'COORDINATOR_NOT_AVAILABLE'];
         expect('TOP-026', errorCode, 'error code').isOneOfErrors(honest, 'AMB-TOP-2');

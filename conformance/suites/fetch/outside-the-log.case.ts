@@ -5,7 +5,7 @@ import { fewVersions, versionAt } from './versions.ts';
 export default defineCase({
   id: 'fetch/outside-the-log',
   why: 'A consumer with an invalid offset needs an error; one at the end of the log waits for records.',
-  checks: ['FET-001', 'FET-009'],
+  checks: ['FET-001', 'FET-009', 'WIRE-021'],
   axes: { version: fewVersions },
 
   async run({ client, expect, axis, topicName }) {
@@ -17,7 +17,7 @@ export default defineCase({
       const result = await client.fetch(topic, 0, offset, { version, maxWaitMs: 500 });
       expect('FET-001', result.errorCode, `error code at offset ${offset}`).isError('OFFSET_OUT_OF_RANGE');
       expect('FET-001', result.records.length, `bytes of records at offset ${offset}`).equals(0);
-      expect('FET-009', result.highWatermark, `high watermark at offset ${offset}`).equals(-1n);
+      expect('WIRE-021', result.highWatermark, `high watermark at offset ${offset}`).equals(-1n);
     }
     const atTheEnd = await client.fetch(topic, 0, 6n, { version, maxWaitMs: 0 });
     expect(

@@ -15,7 +15,7 @@ export default defineCase({
     for (const acks of [2, -2, 32_767, -32_768]) {
       const result = await client.produce(topic, 0, bytes, { acks, version: Number(axis.version) });
       expect('PRD-002', result.errorCode, `error code for acks=${acks}`).isError('INVALID_REQUIRED_ACKS');
-      expect('PRD-002', result.baseOffset, `base offset for acks=${acks}`).equals(-1n);
+      expect('PRD-029', result.baseOffset, `base offset for acks=${acks}`).equals(-1n);
       expect('PRD-029', result.logAppendTimeMs, `log append time for acks=${acks}`).equals(-1n);
     }
     expect('PRD-002', await endOffset(client, topic), 'log end offset').equals(0n);

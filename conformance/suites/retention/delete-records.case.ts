@@ -9,7 +9,7 @@ const maxInt64 = 2n ** 63n - 1n;
 export default defineCase({
   id: 'retention/delete-records',
   why: 'Deleted records can no longer be read, and the request can be repeated.',
-  checks: ['DRC-001', 'DRC-003', 'DRC-004'],
+  checks: ['DRC-001', 'DRC-003', 'DRC-004', 'WIRE-021'],
   axes: { version: { api: 'DeleteRecords' } },
   minEvidence: { unchanged: 2, refused: 4 },
 
@@ -48,12 +48,10 @@ export default defineCase({
       }
       for (const wrong of target === 6n ? [13n, maxInt64, -2n, -maxInt64] : []) {
         const refused = await deleteRecords(client, topic, wrong, { version });
-        const answer = [refused.errorCode, refused.lowWatermark, await earliest(context, topic)];
-        expect('DRC-004', answer, `error, low watermark and start after a deletion up to ${wrong}`).equals([
-          1,
-          -1n,
-          6n,
-        ]);
+        const answer = [refused.errorCode, await earliest(context, topic)];
+        expect('DRC-004', answer, `error and start after a deletion up to ${wrong}`).equals([1, 6n]);
+        if (refused.errorCode !== 0)
+          expect('WIRE-021', refused.lowWatermark, 'low watermark beside an error').equals(-1n);
         evidence('refused');
       }
     }
