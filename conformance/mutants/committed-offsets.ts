@@ -127,7 +127,7 @@ export const committedOffsetMutants: readonly Mutant[] = [
     id: 'GOF-013-b',
     requirement: 'GOF-013',
     file: shard,
-    from: 'if (value === null && group.offsets.size === 0) this.groups.delete(id);',
+    from: 'if (value === null && group.offsets.isEmpty) this.groups.delete(id);',
     to: 'if (value === null) this.groups.set(id, known ?? group);',
     killedBy: 'committed-offsets/after-cleaning',
   },

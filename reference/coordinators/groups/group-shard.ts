@@ -166,7 +166,7 @@ export class GroupShard implements CoordinatorState, GroupPartition {
     if (value === null && known instanceof ConsumerGroup) return;
     const group = new Group(id, known?.offsets);
     if (value !== null) restoreGroup(group, value);
-    if (value === null && group.offsets.size === 0) this.groups.delete(id);
+    if (value === null && group.offsets.isEmpty) this.groups.delete(id);
     else this.groups.set(id, group);
   }
 

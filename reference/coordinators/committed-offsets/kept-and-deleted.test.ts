@@ -1,0 +1,17 @@
+/**
+ * Goal    an offset that was committed stays, and one that was deleted or aborted does not come back.
+ * Method  requests to a simulated broker, which is killed and started again.
+ */
+import { expect, test } from 'vitest';
+import { CoordinatorClient } from '../../testing/coordinator-client.ts';
+
+test('an offset of an open transaction survives a restart after its group has changed the protocol', () => {
+  const client = new CoordinatorClient();
+  const producer = client.init('p');
+  expect(client.commitInTransaction(producer, 'g', 7)).toBe(0);
+  client.beat('g', 'a');
+  client.end(producer, true);
+  expect(client.fetch('g')).toBe(7);
+  client.restart();
+  expect(client.fetch('g')).toBe(7);
+});
