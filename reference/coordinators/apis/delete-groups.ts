@@ -40,6 +40,5 @@ function deleteGroup(
     done(errorCodes.NON_EMPTY_GROUP); // GRP-021
     return;
   }
-  const all = [...group.offsets.entries()].map(([topic, partition]) => [topic, partition] as const);
-  shard.deleteOffsets(group, all, true, now, done);
+  shard.deleteOffsets(group, group.offsets.partitions(), true, now, done);
 }

@@ -70,6 +70,14 @@ export class CommittedOffsets extends ByPartition<CommittedOffset> {
     return false;
   }
 
+  /** The partitions with an offset, committed or in an open transaction. */
+  partitions(): (readonly [string, number])[] {
+    const all = new ByPartition<true>();
+    for (const offsets of [this, ...this.#open.values()])
+      for (const [topic, partition] of offsets.entries()) all.set(topic, partition, true);
+    return [...all.entries()].map(([topic, partition]) => [topic, partition]);
+  }
+
   setPending(producerId: Int64, topic: string, partition: number, value: CommittedOffset): void {
     const offsets = this.#open.get(producerId) ?? new ByPartition<CommittedOffset>();
     offsets.set(topic, partition, value);

@@ -15,3 +15,16 @@ test('an offset of an open transaction survives a restart after its group has ch
   client.restart();
   expect(client.fetch('g')).toBe(7);
 });
+
+test('DeleteGroups deletes the offsets of open transactions, also for the next start', () => {
+  const client = new CoordinatorClient();
+  const producer = client.init('p');
+  client.beat('g', 'a');
+  client.beat('g', 'a', { memberEpoch: -1 });
+  client.commitInTransaction(producer, 'g', 7);
+  expect(client.ask('DeleteGroups', 2, { groupsNames: ['g'] }).results[0].errorCode).toBe(0);
+  client.end(producer, true);
+  expect(client.fetch('g')).toBe(-1);
+  client.restart();
+  expect(client.fetch('g')).toBe(-1);
+});
