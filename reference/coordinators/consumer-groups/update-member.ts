@@ -44,18 +44,12 @@ export function updateMember(
   if (former === undefined || !isSameSubscription(former, subscription))
     changes.put({ kind: 'ConsumerGroupMemberMetadata', memberId, value: metadataOf(subscription) });
   const { topics, expression } = former ?? newMember(memberId);
-  const readsOther = !isSameList(topics, subscription.topics);
+  const readsOther = !isSameList(topics, subscription.topics) || expression !== subscription.expression;
   const foundOther = lookUpTopics(changes, tools, now);
   // A member without topics is a change, too: the group has one more.
   refreshEpoch(changes, former === undefined || readsOther || foundOther, tools);
   assign(changes, tools, now);
-  takeStep(
-    changes,
-    memberId,
-    readsOther || expression !== subscription.expression || foundOther,
-    owned,
-    tools,
-  );
+  takeStep(changes, memberId, readsOther || foundOther, owned, tools);
 }
 
 /** Begins the next epoch if the members read other topics, or if these have other partitions now. @requirement CGP-012 */
