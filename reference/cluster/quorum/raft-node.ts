@@ -273,18 +273,27 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
   }
 
   nextDeadline(): MonotonicMs | undefined {
-    const asFollower = earliest(this.election.role.deadline, this.#fetcher.nextDeadline());
+    const asFollower = earliest(this.#roleDeadline, this.#fetcher.nextDeadline());
     const asLeader = earliest(this.#leading?.majorityUntil, this.#messages.nextDeadline());
     return earliest(asFollower, asLeader);
   }
 
   turn(now: Now): void {
-    this.election.turn(now);
+    if (this.#mayTimeOut) this.election.turn(now);
     const { majorityUntil } = this.#leading ?? {};
     const isCutOff = majorityUntil !== undefined && majorityUntil <= now.monotonicMs;
     if (isCutOff || this.#isLeaving) this.resign(now); // It may have been elected while it leaves.
     this.#messages.turn(this.#leading?.replicas ?? [], now);
     this.#fetcher.turn(now);
+  }
+
+  /** A node that leaves begins no election: a sole voter would win it and resign, again and again. It only ends its wait for a successor. */
+  get #mayTimeOut(): boolean {
+    return !this.#isLeaving || this.election.role.name === 'Resigned';
+  }
+
+  get #roleDeadline(): MonotonicMs | undefined {
+    return this.#mayTimeOut ? this.election.role.deadline : undefined;
   }
 
   #remember({ epoch, leader, voted }: Standing): void {

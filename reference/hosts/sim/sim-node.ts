@@ -4,10 +4,12 @@
  *
  * Shape   `SimNode` gives the core its turns and its bytes; `SimCluster` decides whose move it is.
  * Units   milliseconds of the virtual clock.
- * Errors  whatever a turn throws ends the node, as it would end a process; `exit` says why.
+ * Errors  whatever a turn throws ends the node, as it would end a process; `exit` says why. So does work without an end, which would
+ *         stop the virtual clock.
  */
 import { MetadataFault } from '../../cluster/metadata/record-framing.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';
+import { InvariantBroken } from '../../core/base/assert.ts';
 import type { NodeAddress, PeerListener } from '../../core/ports/network.ts';
 import type { Lifecycle, NodePorts } from '../../node/server/node.ts';
 import type { SimDisk } from './sim-disk.ts';
@@ -61,6 +63,8 @@ export const nodeAt = ({ port }: NodeAddress): number =>
 const READ_BUFFER_BYTES = 256 * 1024;
 /** This byte overwrites the read buffer after a delivery, so that a late read is noticed. */
 const SCRIBBLE = 0xee;
+/** So many turns in a row, at one time and without news of any connection, are work without an end. */
+const MOST_TURNS = 20_000;
 
 export class SimNode {
   readonly id: number;
@@ -76,6 +80,9 @@ export class SimNode {
   /** The actors with something to do, while nothing happens to the node and the clock is before `#nextMs`. */
   #ready: readonly Actor[] | undefined;
   #nextMs = 0;
+  /** The turns in a row, and their time. */
+  #turns = 0;
+  #turnsAtMs = 0;
 
   constructor(id: number, disk: SimDisk) {
     this.id = id;
@@ -140,6 +147,7 @@ export class SimNode {
   /** Runs a new core on the node's disk. Answers why it refused. */
   start(make: () => ReturnType<AnyNodeMaker>): string | undefined {
     this.exit = undefined;
+    this.#turns = 0;
     this.lookAgain();
     try {
       const made = make();
@@ -163,18 +171,27 @@ export class SimNode {
   }
 
   turn(actor: Actor, now: Now): void {
-    this.#guard(() => actor.turn(now));
+    if (now.monotonicMs !== this.#turnsAtMs) this.#turns = 0;
+    this.#turnsAtMs = now.monotonicMs;
+    this.#guard(() => {
+      if (++this.#turns > MOST_TURNS)
+        throw new InvariantBroken(`virtual time stands still: the actor "${actor.name}" always has work`);
+      actor.turn(now);
+    });
   }
 
   opened(line: SimLine): void {
+    this.#turns = 0;
     this.#guard(() => this.#listenerOf(line)?.opened(line.id, SIM_HOST));
   }
 
   sent(line: SimLine): void {
+    this.#turns = 0;
     this.#guard(() => this.#listenerOf(line)?.sent(line.id));
   }
 
   closed(line: SimLine): void {
+    this.#turns = 0;
     this.#guard(() => this.#listenerOf(line)?.closed(line.id));
   }
 
@@ -188,6 +205,7 @@ export class SimNode {
    * `meanwhile` is what runs before the buffer is used again; then it is scribbled over.
    */
   receive(line: SimLine, bytes: Uint8Array, meanwhile: () => void): void {
+    this.#turns = 0;
     this.#guard(() => {
       const listener = this.#listenerOf(line);
       const buffer = listener?.readInto(line.id) ?? this.#readBuffer;

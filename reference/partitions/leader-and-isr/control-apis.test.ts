@@ -217,6 +217,25 @@ test('StopReplica refuses an older leader epoch, unless the topic is being delet
   expect(stopReplica([{ deletePartition: true }])).toEqual(['NONE', 'NONE']); // It is not here any more.
 });
 
+test('a late copy of LeaderAndIsr does not create a deleted replica again, and the next topic of the name works', () => {
+  leaderAndIsr([{ leaderEpoch: 4 }]);
+  stopReplica([{ leaderEpoch: -2, deletePartition: true }]);
+  expect(leaderAndIsr([{ leaderEpoch: 4 }])).toEqual(['NONE', 'STALE_CONTROLLER_EPOCH']);
+  expect(role()).toBe('UNKNOWN_TOPIC_OR_PARTITION');
+  expect(leaderAndIsr([{}], {}, 7, OTHER)).toEqual(['NONE', 'NONE']);
+  expect(role()).toBe('leader 1 epoch 0');
+});
+
+test.each([
+  ['a higher leader epoch', 5, {}],
+  ['the next controller', 4, { controllerEpoch: 6 }],
+])('%s creates a deleted replica again', (_, leaderEpoch, more) => {
+  leaderAndIsr([{ leaderEpoch: 4 }]);
+  stopReplica([{ leaderEpoch: 4, deletePartition: true }]);
+  expect(leaderAndIsr([{ leaderEpoch }], more)).toEqual(['NONE', 'NONE']);
+  expect(role()).toBe(`leader 1 epoch ${leaderEpoch}`);
+});
+
 test('a producer that waits for replicas hears that the leader has moved', () => {
   updateMetadata();
   leaderAndIsr([{}]);

@@ -10,6 +10,7 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { fenced } from '../../core/fencing/epoch-rules.ts';
 import type { Int64 } from '../../core/protocol/int64.ts';
+import { ObeyedEpochs } from './obeyed-epochs.ts';
 
 /** The fields that all three requests have. */
 export interface ControlRequest {
@@ -19,9 +20,12 @@ export interface ControlRequest {
 }
 
 export class ControlFence {
+  readonly obeyed = new ObeyedEpochs();
   readonly #brokerEpoch: () => number;
   readonly #kraftEpoch: (() => number) | undefined;
   #controllerEpoch = 0;
+  /** The epochs of the last request that was accepted. */
+  #lastEpochs = '';
 
   /** `kraftEpoch`: that of the registration with the KRaft controllers, of a broker that migrates. */
   constructor(brokerEpoch: () => number, kraftEpoch?: () => number) {
@@ -41,6 +45,13 @@ export class ControlFence {
     if (life !== 'NONE') return errorCodes[life]; // CTL-010
     const controller = fenced('control.controllerEpoch', controllerEpoch, this.#controllerEpoch);
     if (controller === 'NONE') this.#controllerEpoch = controllerEpoch; // CTL-011
+    if (controller === 'NONE') this.#accepted(`${controllerEpoch} ${brokerEpoch}`);
     return errorCodes[controller];
+  }
+
+  /** A new controller, and one that meets a new life of this broker, repeat leader epochs on purpose. */
+  #accepted(epochs: string): void {
+    if (epochs !== this.#lastEpochs) this.obeyed.clear();
+    this.#lastEpochs = epochs;
   }
 }

@@ -10,7 +10,7 @@ import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { MetadataDelta } from '../../cluster/metadata/delta.ts';
 import type { PartitionImage } from '../../cluster/metadata/image.ts';
 import type { Now } from '../../core/base/actor.ts';
-import { leaderEpoch, NO_LEADER_EPOCH, partitionEpoch, ZERO_UUID } from '../../core/base/ids.ts';
+import { leaderEpoch, partitionEpoch, ZERO_UUID } from '../../core/base/ids.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
 import { Partition } from '../replication/partition.ts';
@@ -93,7 +93,7 @@ function obey(
 
 /** Why the partition stays as it is; 0 also if only its topic id changes. `undefined`: the state is newer. */
 function verdictOn(
-  { replicas, nodeId }: ControlContext,
+  { replicas, nodeId, fence }: ControlContext,
   assigned: Assigned,
   isKRaftController: boolean,
 ): number | undefined {
@@ -107,7 +107,7 @@ function verdictOn(
   const hasId = topicId !== ZERO_UUID;
   const hadId = knownId !== ZERO_UUID;
   if (hasId && hadId && topicId !== knownId) return errorCodes.INCONSISTENT_TOPIC_ID; // CTL-013
-  const epoch = known?.leaderEpoch ?? NO_LEADER_EPOCH;
+  const epoch = known?.leaderEpoch ?? fence.obeyed.of(topicId, partition);
   // A KRaft controller repeats what the one before it has said.
   if (state.leaderEpoch > epoch || (isKRaftController && state.leaderEpoch === epoch))
     return state.replicas.includes(nodeId) ? undefined : errorCodes.UNKNOWN_TOPIC_OR_PARTITION; // CTL-014
@@ -136,10 +136,11 @@ function setAsideStrays(
 }
 
 /** Takes over the state. A follower needs a leader that is alive, but has its log in any case. */
-function become({ replicas, cache, nodeId }: ControlContext, assigned: Assigned, now: Now): number {
+function become({ replicas, cache, nodeId, fence }: ControlContext, assigned: Assigned, now: Now): number {
   const { partition: number, state } = assigned;
   const partition = replicas.open(identityOf(replicas, assigned), number, now, state.isNew);
   if (partition === undefined) return errorCodes.KAFKA_STORAGE_ERROR;
+  fence.obeyed.add(assigned.topicId, number, state.leaderEpoch);
   const hasLeader = state.leader === nodeId || cache.image.brokers.has(state.leader);
   // The answer to AlterPartition may have been faster than this request.
   if (!hasLeader || state.partitionEpoch < partition.partitionEpoch) return errorCodes.NONE;
