@@ -18,8 +18,8 @@ const addressForms: Readonly<Record<string, string>> = {
   'stdio:<command>': 'a codec, index or log in any language, without a broker',
   'dir:<path>': 'a data directory, without a broker',
   'builtin:reference':
-    'the reference broker, in a simulator; ?mode=zk adds ZooKeeper, ?controllers=3 that many controllers',
-  'reference-process': 'the same as processes with sockets and files',
+    'the reference broker, in a simulator; ?mode=zk adds ZooKeeper, ?controllers=3 that many controllers, ?brokers=3 that many brokers',
+  'reference-process': 'the same as processes with sockets and files; with ?mode=zk or ?controllers=3',
   'apache-kafka@<release>':
     'Apache Kafka; needs JDK 17 and Maven. ?mode=zk adds ZooKeeper, ?controllers=3 that many controllers',
   'librdkafka-mock': "librdkafka's mock cluster; needs its headers and a C compiler",
@@ -34,7 +34,7 @@ export const addressHelp: string = Object.entries(addressForms)
 
 const loaders: readonly [RegExp, () => Promise<Adapter>][] = [
   [
-    /^builtin:reference(\?(mode=zk|controllers=[1-9]))?$/,
+    /^builtin:reference(\?(mode=zk|controllers=[1-9]|brokers=[1-9]))?$/,
     async () => (await import('../adapters/reference/reference-adapter.ts')).referenceAdapter,
   ],
   [/^builtin:mutant\//, async () => (await import('../adapters/reference/mutant-adapter.ts')).mutantAdapter],

@@ -1,6 +1,7 @@
 /**
  * `builtin:reference`: the reference broker in the simulator, in the tested release; with `?controllers=3` with three nodes that are only
- * controllers, with `?mode=zk` in ZooKeeper mode. All operations and results are converted to JSON and back.
+ * controllers, with `?mode=zk` in ZooKeeper mode, with `?brokers=3` on three brokers at least.
+ * All operations and results are converted to JSON and back.
  */
 import type { Adapter, Capability, Subject } from '../../conformance/driver/operations.ts';
 import { knownRelease } from '../../conformance/driver/ranges.ts';
@@ -18,6 +19,7 @@ const simCapabilities = [
   'crash',
   'nodes',
   'pause',
+  'wipe',
   'links',
   'listen',
 ] as const;

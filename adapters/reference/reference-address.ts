@@ -4,10 +4,13 @@ export interface ReferenceAddress {
   readonly isZk: boolean;
   /** `?controllers=3`: the number of nodes that are only controllers. */
   readonly controllers?: number;
+  /** `?brokers=3`: the least number of brokers of every cluster, also for cases that need only one. */
+  readonly brokers?: number;
 }
 
 export function referenceAddress(address: string): ReferenceAddress {
-  const isZk = address.endsWith('?mode=zk');
-  const count = /\?controllers=(\d)$/.exec(address)?.[1];
-  return count === undefined ? { isZk } : { isZk, controllers: Number(count) };
+  const options = new URLSearchParams(address.split('?')[1]);
+  const count = (name: string): Record<string, number> =>
+    options.has(name) ? { [name]: Number(options.get(name)) } : {};
+  return { isZk: options.get('mode') === 'zk', ...count('controllers'), ...count('brokers') };
 }

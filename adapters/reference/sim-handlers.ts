@@ -42,7 +42,7 @@ const breathEveryMs = 25;
 export function simHandlers(
   seed: number,
   release: ReleaseName | undefined,
-  { isZk, controllers: usual }: ReferenceAddress,
+  { isZk, controllers: usual, brokers: least = 1 }: ReferenceAddress,
 ): Handlers {
   /** Brokers whose last process was killed: in ZooKeeper mode they are still registered. */
   const killed = new Set<number>();
@@ -71,7 +71,8 @@ export function simHandlers(
       (node) => here().alive(node).alive,
       (node, at) => directoryNames(configs.get(node) ?? {})[at] ?? 'data',
     ),
-    'cluster.start': async ({ config, nodes: brokers = 1, controllers = usual }) => {
+    'cluster.start': async ({ config, nodes: asked = 1, controllers = usual }) => {
+      const brokers = Math.max(asked, least);
       const isOne = brokers === 1 && !isZk && controllers === undefined;
       const others = isZk ? 1 : (controllers ?? 1);
       const make = isZk
@@ -138,6 +139,13 @@ export function simHandlers(
     },
     'node.resume': async ({ node }) => {
       here().node(node).paused = false;
+      return {};
+    },
+    'node.wipe': async ({ node }) => {
+      if (here().alive(node).alive) throw new Refused('NODE_RUNS', `node ${node} must be stopped first`);
+      const disk = here().disk(node);
+      for (const { name } of disk.list('')) disk.removeTree(name);
+      disk.syncDirectory('');
       return {};
     },
     'link.set': async ({ from, to, isCut = false, delayMs = 0 }) => {

@@ -8,17 +8,16 @@
 import type { ParsedBatch } from '../wire/batch.ts';
 import type { Tree } from '../wire/tree.ts';
 
-export type Reply =
-  | {
-      readonly kind: 'answer';
-      readonly body: Tree;
-      readonly header: Tree;
-      readonly frame: Uint8Array;
-      /** Bytes after the message. Clients skip them, so only cases about this check them. */
-      readonly trailingBytes: number;
-    }
-  | { readonly kind: 'closed' }
-  | { readonly kind: 'timeout' };
+export interface Answered {
+  readonly kind: 'answer';
+  readonly body: Tree;
+  readonly header: Tree;
+  readonly frame: Uint8Array;
+  /** Bytes after the message. Clients skip them, so only cases about this check them. */
+  readonly trailingBytes: number;
+}
+
+export type Reply = Answered | { readonly kind: 'closed' } | { readonly kind: 'timeout' };
 
 export interface RequestOptions {
   readonly clientId?: string | null;
@@ -109,10 +108,23 @@ export interface FetchResult {
   readonly response: Tree;
 }
 
-/** A shared connection with helpers for common requests. Helpers use the highest common version unless the case sets one. */
+/**
+ * Shared connections with helpers for common requests. Helpers use the highest common version unless the case sets one.
+ *
+ * Each request goes to the broker that serves it: the leader of its partitions, the coordinator of its group or transactional id, or the
+ * controller. It is repeated while a coordinator is loading or has moved. ListGroups and ListTransactions return the rows of all running
+ * brokers. A `Connection` stays with its broker and repeats nothing.
+ */
 export interface Client {
-  /** A new connection, by default to the first broker that the runner has not stopped. */
+  /**
+   * A new connection. By default it goes to the broker that serves the first topic that the case has created without `replicas`, and
+   * otherwise to the first broker that the runner has not stopped.
+   */
   connect(node?: number): Promise<Connection>;
+  /** The running broker that leads the partition; waits for one. */
+  leaderOf(topic: string, partition?: number): Promise<number>;
+  /** The running broker that coordinates the group or transactional id; waits for one. */
+  coordinatorOf(keyType: 'group' | 'transaction', id: string): Promise<number>;
   listen(): Promise<Listener>;
   /** The versions that the subject advertises and the specification defines, or `undefined`. */
   versions(api: string): { readonly min: number; readonly max: number } | undefined;
@@ -120,7 +132,7 @@ export interface Client {
   version(api: string, atMost?: number): number;
   request(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Tree>;
   tryRequest(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Reply>;
-  /** Creates the topic (CreateTopics, else auto-creation) and waits until every partition answers ListOffsets; remembers it for clean-up. */
+  /** Creates the topic (CreateTopics, else auto-creation) and waits until every partition answers ListOffsets and every running broker knows it. */
   createTopic(name: string, options?: TopicOptions): Promise<{ topicId: string }>;
   /** Ends the case as inapplicable on a subject without DeleteTopics. */
   deleteTopic(name: string): Promise<void>;

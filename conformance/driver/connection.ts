@@ -7,7 +7,7 @@
  */
 import { type DecodedFrame, decodeResponse, encodeRequest } from '../wire/request.ts';
 import type { Tree } from '../wire/tree.ts';
-import type { Connection, Reply, RequestOptions } from './client.ts';
+import type { Answered, Connection, Reply, RequestOptions } from './client.ts';
 import { CaseEnded, OperationFailed, unexpected } from './endings.ts';
 import type { Operations, Subject } from './operations.ts';
 import { fromBase64, perform, toBase64 } from './perform.ts';
@@ -49,9 +49,14 @@ export class WireConnection implements Connection {
   }
 
   async request(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Tree> {
+    return (await this.exchange(api, version, body, options)).body;
+  }
+
+  /** Like `request`, with the whole response. */
+  async exchange(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Answered> {
     await this.send(api, version, body, options);
     const reply = await this.#receivePatiently(api, version, options?.timeoutMs);
-    if (reply.kind === 'answer') return reply.body;
+    if (reply.kind === 'answer') return reply;
     if (reply.kind === 'closed') await this.#explainClose(api, version);
     return unexpected(
       'no-answer',

@@ -1,5 +1,5 @@
 /**
- * Implements `Client` for one run of a case: a shared connection, one connection to each other leader, and the helpers.
+ * Implements `Client` for one run of a case: the helpers, over the connections that router.ts chooses.
  *
  * Shape   `dispose()` closes all connections.
  * Errors  see connection.ts; a missing API ends the case as inapplicable.
@@ -8,6 +8,7 @@ import { errorName } from '../../spec/protocol/errors.ts';
 import type { ParsedBatch } from '../wire/batch.ts';
 import type { Tree } from '../wire/tree.ts';
 import type {
+  Answered,
   Client,
   Connection,
   FetchResult,
@@ -19,6 +20,7 @@ import type {
   TopicOptions,
 } from './client.ts';
 import { WireConnection } from './connection.ts';
+import { Connections } from './connections.ts';
 import {
   fetchBody,
   listOffsetsBody,
@@ -28,11 +30,13 @@ import {
   readProduce,
 } from './data-requests.ts';
 import { deleteTopics } from './delete-topics.ts';
+import type { KeyType } from './destinations.ts';
 import { CaseEnded, unexpected } from './endings.ts';
-import { runningLeaderOf } from './leaders.ts';
+import { describeTopics } from './leaders.ts';
 import { CaseListener } from './listener.ts';
 import { perform } from './perform.ts';
 import { type VersionRange, versionUpTo } from './ranges.ts';
+import { Router } from './router.ts';
 import { probe, probeAll, runningNodes, type Session } from './session.ts';
 import { createTopic, isOnOneNode, topicIdOf } from './topics.ts';
 import type { Transcript } from './transcript.ts';
@@ -55,43 +59,52 @@ const withoutLeader: ReadonlySet<string> = new Set([
   'OFFSET_NOT_AVAILABLE',
 ]);
 
-/** In ZooKeeper mode other brokers refuse these requests. */
-const servedByController: ReadonlySet<string> = new Set([
-  'CreateTopics',
-  'DeleteTopics',
-  'CreatePartitions',
-  'ElectLeaders',
-  'AlterPartitionReassignments',
-  'ListPartitionReassignments',
-]);
+/** How often a broker is asked until it knows of a new topic. One that a case has cut off never does. */
+const mostQuestions = 200;
 
 export class KafkaClient implements Client {
   readonly #session: Session;
   readonly #transcript: Transcript;
-  readonly #open = new Set<WireConnection>();
+  readonly #connections: Connections;
+  readonly #router: Router;
   readonly #listeners: Listener[] = [];
-  readonly #topicIds = new Map<string, string>();
-  /** Connections to partition leaders other than the node of the shared connection, by node id. */
-  readonly #leaderConnections = new Map<number, WireConnection>();
-  #shared: Promise<WireConnection> | undefined;
-  #sharedNode: number | undefined;
+  /** The leader of the first topic whose replicas the case did not choose. */
+  #usualNode: number | undefined;
 
   constructor(session: Session, transcript: Transcript) {
     this.#session = session;
     this.#transcript = transcript;
+    this.#connections = new Connections(session, transcript);
+    this.#router = new Router(session, this.#connections);
   }
 
-  async connect(node = this.#firstRunning): Promise<Connection> {
-    const connection = await WireConnection.open(this.#session, this.#transcript, node);
-    this.#open.add(connection);
-    return connection;
+  async connect(node?: number): Promise<Connection> {
+    const usual = runningNodes(this.#session).find(({ id }) => id === this.#usualNode)?.id;
+    return await this.#connections.open(node ?? usual ?? this.#connections.firstRunning);
   }
 
-  /** The only node that serves requests about topics: the controller in ZooKeeper mode. Otherwise all of them do. */
+  async leaderOf(topic: string, partition = 0): Promise<number> {
+    if (this.#session.nodes.length === 1) return this.#connections.firstRunning;
+    for (let attempt = 0; attempt < mostAttempts; attempt++) {
+      const leader = await this.#router.leaderOf([{ topic, partition, isId: false }]);
+      if (leader !== undefined) return leader;
+      await this.sleep(50);
+    }
+    throw new CaseEnded({
+      kind: 'inconclusive',
+      reason: `Metadata names no leader of ${topic}-${partition}`,
+    });
+  }
+
+  async coordinatorOf(keyType: KeyType, id: string): Promise<number> {
+    const node = await this.#router.coordinators.find(keyType, id);
+    if (node !== undefined) return node;
+    throw new CaseEnded({ kind: 'inconclusive', reason: `FindCoordinator names no ${keyType} coordinator` });
+  }
+
+  /** The only node that serves requests about topics, if there is such a node. */
   async administrator(): Promise<number | undefined> {
-    if (this.#session.zookeeper === undefined || this.#session.nodes.length === 1) return undefined;
-    const { controllerId } = await this.request('Metadata', this.version('Metadata', 9), { topics: [] });
-    return controllerId === -1 ? undefined : (controllerId as number);
+    return await this.#router.administrator();
   }
 
   async listen(): Promise<Listener> {
@@ -112,35 +125,45 @@ export class KafkaClient implements Client {
   }
 
   async request(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Tree> {
-    return await (await this.#connectionFor(api)).request(api, version, body, options);
+    const reply = await this.#router.route(api, body, async (node, part) => {
+      return await (await this.#connections.shared(node)).exchange(api, version, part, options);
+    });
+    return (reply as Answered).body;
   }
 
   /** Replaces the shared connection after a close or a timeout, because a late response would be taken for the next one. */
   async tryRequest(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Reply> {
-    const reply = await (await this.#connectionFor(api)).tryRequest(api, version, body, options);
-    if (reply.kind !== 'answer') await this.#dropShared();
-    return reply;
+    return await this.#router.route(api, body, async (node, part) => {
+      const reply = await (await this.#connections.shared(node)).tryRequest(api, version, part, options);
+      if (reply.kind !== 'answer') await this.#connections.drop(node);
+      return reply;
+    });
   }
 
   async createTopic(name: string, options: TopicOptions = {}): Promise<{ topicId: string }> {
     const administrating = async (): Promise<WireConnection> => await this.#administrating();
     const topicId = await createTopic(this.#session, administrating, name, options);
-    this.#topicIds.set(name, topicId);
-    if (!isOnOneNode(this.#session, options)) await this.#untilServed(name, options.partitions ?? 1);
+    this.#router.topicIds.set(name, topicId);
+    if (options.replicas) this.#router.placedByCase.add(name);
+    if (isOnOneNode(this.#session, options)) return { topicId };
+    await this.#untilServed(name, options.partitions ?? 1);
+    await this.#untilKnownEverywhere(name);
+    if (!options.replicas) this.#usualNode ??= await this.leaderOf(name);
     return { topicId };
   }
 
   async deleteTopic(name: string): Promise<void> {
     this.version('DeleteTopics');
     const left = await deleteTopics(this.#session, await this.#administrating(), [name]);
-    this.#topicIds.delete(name);
+    this.#router.topicIds.delete(name);
     if (left.length > 0) unexpected('not-deleted', `the topic ${name} could not be deleted`);
   }
 
   async topicId(name: string): Promise<string> {
+    const { topicIds } = this.#router;
     const known =
-      this.#topicIds.get(name) ?? (await topicIdOf(this.#session, await this.#connection(), name));
-    this.#topicIds.set(name, known);
+      topicIds.get(name) ?? (await topicIdOf(this.#session, await this.#connections.shared(), name));
+    topicIds.set(name, known);
     return known;
   }
 
@@ -153,12 +176,11 @@ export class KafkaClient implements Client {
     const version = options.version ?? this.version('Produce', 12);
     const id = version >= 13 ? await this.topicId(topic) : '';
     const body = produceBody(version, { topic, id, partition, records, ...options });
+    if (options.acks !== 0)
+      return readProduce(await (options.connection ?? this).request('Produce', version, body));
     const connection = options.connection ?? (await this.#leading(topic, partition));
-    if (options.acks === 0) {
-      await connection.send('Produce', version, body);
-      return { errorCode: 0, baseOffset: -1n, logAppendTimeMs: -1n, logStartOffset: -1n, partition: {} };
-    }
-    return readProduce(await connection.request('Produce', version, body));
+    await connection.send('Produce', version, body);
+    return { errorCode: 0, baseOffset: -1n, logAppendTimeMs: -1n, logStartOffset: -1n, partition: {} };
   }
 
   async store(
@@ -183,9 +205,8 @@ export class KafkaClient implements Client {
     const version = options.version ?? this.version('Fetch', 12);
     const id = version >= 13 ? await this.topicId(topic) : '';
     const body = fetchBody(version, { topic, id, partition, offset, ...options });
-    const connection = options.connection ?? (await this.#leading(topic, partition));
     const timeoutMs = 15_000 + (options.maxWaitMs ?? 0);
-    return readFetch(await connection.request('Fetch', version, body, { timeoutMs }));
+    return readFetch(await (options.connection ?? this).request('Fetch', version, body, { timeoutMs }));
   }
 
   async fetchAll(topic: string, partition: number, offset = 0n): Promise<ParsedBatch[]> {
@@ -221,8 +242,7 @@ export class KafkaClient implements Client {
   ): Promise<OffsetAnswer> {
     const version = options.version ?? this.version('ListOffsets');
     const body = listOffsetsBody(version, { topic, partition, timestamp, ...options });
-    const connection = await this.#leading(topic, partition);
-    return readListOffset(await connection.request('ListOffsets', version, body), version);
+    return readListOffset(await this.request('ListOffsets', version, body), version);
   }
 
   async initProducerId(): Promise<{ producerId: bigint; producerEpoch: number }> {
@@ -249,7 +269,7 @@ export class KafkaClient implements Client {
 
   /** Uses new connections, because the broker may have closed the shared one. */
   async expectAlive(): Promise<void> {
-    const node = this.#firstRunning;
+    const node = this.#connections.firstRunning;
     // Where the case left no node running, the first one counts.
     const running = runningNodes(this.#session).length > 0;
     const liveness = running ? await probeAll(this.#session) : await probe(this.#session, node);
@@ -285,57 +305,33 @@ export class KafkaClient implements Client {
 
   /** Drops all connections after a node was stopped; the next request opens new ones. */
   forgetConnections(): void {
-    this.#shared = undefined;
-    this.#leaderConnections.clear();
+    this.#connections.forget();
+    this.#router.coordinators.forget();
   }
 
   /** Closes all connections of the case. */
   async dispose(): Promise<void> {
     for (const listener of this.#listeners.splice(0)) await listener.close();
-    for (const connection of this.#open) await connection.close();
-    this.#open.clear();
-    this.#shared = undefined;
+    await this.#connections.closeAll();
   }
 
-  get #firstRunning(): number {
-    return (runningNodes(this.#session)[0] ?? this.#session.nodes[0]!).id;
-  }
-
-  /** A connection that the broker has closed is opened again by the next request. */
-  async #connection(): Promise<WireConnection> {
-    if (!this.#shared || (await this.#shared).isClosed) {
-      this.#sharedNode = this.#firstRunning;
-      this.#shared = this.connect(this.#sharedNode) as Promise<WireConnection>;
-    }
-    return await this.#shared;
-  }
-
-  /** The connection to the leader of the partition. With one node this is the shared connection. */
   async #leading(topic: string, partition: number): Promise<WireConnection> {
-    const shared = await this.#connection();
-    if (this.#session.nodes.length === 1) return shared;
-    const leader = await runningLeaderOf(this.#session, shared, topic, partition);
-    const isShared = leader === undefined || leader === this.#sharedNode;
-    return isShared ? shared : await this.#connectionTo(leader);
-  }
-
-  async #connectionFor(api: string): Promise<WireConnection> {
-    return servedByController.has(api) ? await this.#administrating() : await this.#connection();
+    return await this.#connections.shared(await this.#router.leaderOf([{ topic, partition, isId: false }]));
   }
 
   async #administrating(): Promise<WireConnection> {
-    const node = await this.administrator();
-    const shared = await this.#connection();
-    return node === undefined || node === this.#sharedNode ? shared : await this.#connectionTo(node);
+    return await this.#connections.shared(await this.administrator());
   }
 
-  /** The connection to this node for requests to partition leaders. */
-  async #connectionTo(leader: number): Promise<WireConnection> {
-    const known = this.#leaderConnections.get(leader);
-    if (known && !known.isClosed) return known;
-    const opened = await this.connect(leader);
-    this.#leaderConnections.set(leader, opened as WireConnection);
-    return opened as WireConnection;
+  /** A coordinator refuses offsets and transactions for a topic until its own broker has the metadata. */
+  async #untilKnownEverywhere(topic: string): Promise<void> {
+    for (const { id } of runningNodes(this.#session)) {
+      for (let attempt = 0; attempt < mostQuestions; attempt++) {
+        const [found] = await describeTopics(this.#session, await this.#connections.shared(id), [topic]);
+        if (found === undefined || found.errorCode === 0) break;
+        await this.sleep(50);
+      }
+    }
   }
 
   /** Waits until each partition of a new topic is served by its leader. */
@@ -363,11 +359,5 @@ export class KafkaClient implements Client {
         throw new CaseEnded({ kind: 'inconclusive', reason: `${reason}: ${error}` });
       await this.sleep(50);
     }
-  }
-
-  async #dropShared(): Promise<void> {
-    const shared = await this.#shared;
-    this.#shared = undefined;
-    await shared?.close();
   }
 }

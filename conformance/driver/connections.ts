@@ -1,0 +1,56 @@
+/**
+ * The connections of one case: one to each broker that the client shares between its requests, and those that the case has opened itself.
+ *
+ * Shape   a shared connection that was closed, or whose node was stopped, is opened again by the next request.
+ */
+import { WireConnection } from './connection.ts';
+import { runningNodes, type Session } from './session.ts';
+import type { Transcript } from './transcript.ts';
+
+export class Connections {
+  readonly #session: Session;
+  readonly #transcript: Transcript;
+  readonly #open = new Set<WireConnection>();
+  readonly #shared = new Map<number, Promise<WireConnection>>();
+
+  constructor(session: Session, transcript: Transcript) {
+    this.#session = session;
+    this.#transcript = transcript;
+  }
+
+  /** The first broker that the runner has not stopped, or else the first of all. */
+  get firstRunning(): number {
+    return (runningNodes(this.#session)[0] ?? this.#session.nodes[0]!).id;
+  }
+
+  async open(node: number): Promise<WireConnection> {
+    const connection = await WireConnection.open(this.#session, this.#transcript, node);
+    this.#open.add(connection);
+    return connection;
+  }
+
+  async shared(node = this.firstRunning): Promise<WireConnection> {
+    const known = this.#shared.get(node);
+    if (known && !(await known).isClosed) return await known;
+    const opening = this.open(node);
+    this.#shared.set(node, opening);
+    opening.catch(() => this.#shared.delete(node));
+    return await opening;
+  }
+
+  async drop(node = this.firstRunning): Promise<void> {
+    const known = this.#shared.get(node);
+    this.#shared.delete(node);
+    await (await known)?.close();
+  }
+
+  forget(): void {
+    this.#shared.clear();
+  }
+
+  async closeAll(): Promise<void> {
+    for (const connection of this.#open) await connection.close();
+    this.#open.clear();
+    this.#shared.clear();
+  }
+}
