@@ -6,11 +6,13 @@ import { fetchOffset, offsetApis, storeOffsets } from './offsets.ts';
 
 const retriable = ['COORDINATOR_LOAD_IN_PROGRESS', 'COORDINATOR_NOT_AVAILABLE', 'NOT_COORDINATOR'];
 
-/** The error code that OffsetFetch has for the group, in version 1 for its partition. */
-async function groupError(client: Client, groupId: string, topic: string): Promise<unknown> {
+/** The error code that one broker's OffsetFetch has for the group, in version 1 for its partition. */
+async function groupError(client: Client, node: number, groupId: string, topic: string): Promise<unknown> {
   const version = client.version('OffsetFetch', 7);
   const asked = { groupId, topics: [{ name: topic, partitionIndexes: [0] }] };
-  const answer = await client.request('OffsetFetch', version, asked);
+  const connection = await client.connect(node);
+  const answer = await connection.request('OffsetFetch', version, asked);
+  await connection.close();
   if (version >= 2) return answer.errorCode;
   const [first] = answer.topics as readonly Tree[];
   return ((first?.partitions ?? []) as readonly Tree[])[0]?.errorCode;
@@ -29,9 +31,17 @@ export default defineCase({
     const { client, cluster, expect, evidence, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
-    const [node] = cluster.nodes;
-    const early = await groupError(client, topicName('early'), topic);
-    expect('GRP-002', early, 'OffsetFetch before the broker coordinates any group').isOneOfErrors(retriable);
+    const earlyId = topicName('early');
+    const early = new Map<number, unknown>();
+    for (const node of cluster.nodes) early.set(node, await groupError(client, node, earlyId, topic));
+    const coordinator = await client.coordinatorOf('group', earlyId);
+    for (const [node, code] of early) {
+      // A broker may coordinate groups from its start.
+      if (node === coordinator && code === 0) continue;
+      expect('GRP-002', code, 'OffsetFetch to a broker that does not coordinate the group').isOneOfErrors(
+        retriable,
+      );
+    }
 
     const times = { sessionTimeoutMs: 60_000, rebalanceTimeoutMs: 60_000 };
     const group = await findGroup(context);
@@ -42,17 +52,16 @@ export default defineCase({
     const last = { topic, offset: 70n, metadata: 'seventy', leaderEpoch: 0 };
     await storeOffsets(client, simple.id, [{ topic, offset: 99n }, last]);
 
-    await cluster.restart(node!, 'kill');
+    const killed = await client.coordinatorOf('group', simple.id);
+    const ofMember = await client.coordinatorOf('group', group.id);
+    if (ofMember !== killed) await cluster.restart(ofMember, 'kill');
+    await cluster.restart(killed, 'kill');
     const codes = new Set<unknown>();
-    let found: Tree = {};
-    for (let attempt = 0; attempt < 600 && found.committedOffset === undefined; attempt++) {
-      const topics = [{ name: topic, partitionIndexes: [0] }];
-      const version = client.version('OffsetFetch', 7);
-      const answer = await client.request('OffsetFetch', version, { groupId: simple.id, topics });
-      codes.add(answer.errorCode ?? 0);
-      if (answer.errorCode === 0) found = await fetchOffset(client, simple.id, topic);
-      else await client.sleep(50);
+    for (let attempt = 0; attempt < 600 && !codes.has(0); attempt++) {
+      codes.add(await groupError(client, await client.coordinatorOf('group', simple.id), simple.id, topic));
+      if (!codes.has(0)) await client.sleep(50);
     }
+    const found = await fetchOffset(client, simple.id, topic);
     const others = [...codes].filter((code) => code !== 0 && !notReady.has(code));
     expect(
       'GRP-002',

@@ -1,10 +1,11 @@
 import { defineCase } from '../../case.ts';
+import type { Client } from '../../driver/client.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { findGroup } from '../groups/members.ts';
-import { type Consumer, consumerApis, consumersSince, openOnTopic, untilAssigned } from './consumers.ts';
+import { consumerApis, consumersSince, openOnTopic, untilAssigned } from './consumers.ts';
 
-const describe = async ({ connection }: Consumer, groupId: string): Promise<Tree> => {
-  const answer = await connection.request('ConsumerGroupDescribe', 0, { groupIds: [groupId] });
+const describe = async (client: Client, groupId: string): Promise<Tree> => {
+  const answer = await client.request('ConsumerGroupDescribe', 0, { groupIds: [groupId] });
   return (answer.groups as readonly Tree[])[0]!;
 };
 
@@ -31,10 +32,10 @@ export default defineCase({
   since: consumersSince,
 
   async run(context) {
-    const { expect } = context;
+    const { client, expect } = context;
     const [topic, a, b] = await openOnTopic(context, 2, 3);
     await untilAssigned(context, [a!, b!], 3);
-    const { errorCode, groupState, members } = await describe(a!, a!.groupId);
+    const { errorCode, groupState, members } = await describe(client, a!.groupId);
     expect('CGP-013', [errorCode, groupState], 'error code and state').equals([0, 'Stable']);
     const shown = (members as readonly Tree[]).map((member) => ({
       ...{ id: member.memberId, epoch: member.memberEpoch, topics: member.subscribedTopicNames },
@@ -53,10 +54,10 @@ export default defineCase({
       ['an unknown group', `${a!.groupId}-unknown`],
       ['a group with the classic protocol', classic.id],
     ] as const)
-      expect('CGP-013', (await describe(a!, groupId)).errorCode, `error code for ${what}`).isError(
+      expect('CGP-013', (await describe(client, groupId)).errorCode, `error code for ${what}`).isError(
         'GROUP_ID_NOT_FOUND',
       );
-    const listed = await a!.connection.request('ListGroups', 5, {
+    const listed = await client.request('ListGroups', 5, {
       statesFilter: [],
       typesFilter: ['consumer'],
     });

@@ -1,9 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../support/replicas.ts';
+import { findGroup } from '../groups/members.ts';
 import { consumerApis, consumersSince, openOnTopic, settle, untilAssigned } from './consumers.ts';
-
-/** While the coordinator starts: COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR. */
-const loading: ReadonlySet<unknown> = new Set([14, 15, 16]);
 
 export default defineCase({
   id: 'consumer-groups/after-a-kill',
@@ -19,17 +16,14 @@ export default defineCase({
     const [, ...members] = await openOnTopic(context, 2, 3);
     await untilAssigned(context, members, 3);
     const before = members.map((member) => [member.epoch, member.has()]);
-    await cluster.restart(cluster.nodes[0]!, 'kill');
-    const connection = await client.connect();
+    const { groupId } = members[0]!;
+    await cluster.restart(await client.coordinatorOf('group', groupId), 'kill');
+    await findGroup(context); // Waits until the coordinator has loaded the group.
+    const connection = await client.connect(await client.coordinatorOf('group', groupId));
     const codes: unknown[] = [];
     for (const member of members) {
       member.connection = connection;
-      const answer = await eventually(
-        client,
-        async () => await member.beat(),
-        ({ errorCode }) => !loading.has(errorCode),
-      );
-      codes.push(answer.errorCode);
+      codes.push((await member.beat()).errorCode);
     }
     expect('CGP-014', codes, 'error codes of the first heartbeats').equals([0, 0]);
     await settle(context, members, 3);

@@ -118,7 +118,7 @@ export async function openConsumers(
 ): Promise<Consumer[]> {
   const { client } = context;
   const { id: groupId } = await findGroup(context);
-  const connection = await client.connect(await coordinatorOf(client, groupId));
+  const connection = await client.connect(await client.coordinatorOf('group', groupId));
   const names = new Map<string, string>();
   for (const name of options.named ?? options.topics ?? []) names.set(await client.topicId(name), name);
   const ids = Array.from({ length: count }, (_, i) => memberId(context, i));
@@ -140,11 +140,6 @@ export async function openOnTopic(
 /** Clients make up a uuid, written as Kafka writes them. */
 export const memberId = ({ random }: Pick<CaseContext, 'random'>, index: number): string =>
   `${String.fromCharCode(97 + index)}${Array.from({ length: 21 }, () => random(36).toString(36)).join('')}`;
-
-export async function coordinatorOf(client: Client, groupId: string): Promise<number> {
-  const version = client.version('FindCoordinator', 3);
-  return (await client.request('FindCoordinator', version, { key: groupId })).nodeId as number;
-}
 
 /** How often members send heartbeats here, and for how long a group may need to come to rest. */
 const beatMs = 250;

@@ -18,12 +18,12 @@ export default defineCase({
     const [a] = await group.stable({ protocols: [{ name: 'range', metadata }] });
     const listVersion = client.version('ListGroups');
     const list = async (body: Tree = {}): Promise<Tree | undefined> => {
-      const { groups } = await a!.connection.request('ListGroups', listVersion, body);
+      const { groups } = await client.request('ListGroups', listVersion, body);
       return (groups as readonly Tree[]).find(({ groupId }) => groupId === group.id);
     };
     const remove = async (...groupsNames: readonly string[]): Promise<unknown> => {
       const version = client.version('DeleteGroups');
-      const { results } = await a!.connection.request('DeleteGroups', version, { groupsNames });
+      const { results } = await client.request('DeleteGroups', version, { groupsNames });
       return Object.fromEntries(
         (results as readonly Tree[]).map(({ groupId, errorCode }) => [groupId, errorCode]),
       );
@@ -71,7 +71,7 @@ export default defineCase({
     expect('GRP-023', await list(), 'the deleted group in the list').equals(undefined);
     const version = client.version('OffsetFetch', 7);
     const asked = { groupId: group.id, topics: [{ name: topic, partitionIndexes: [0] }] };
-    const [fetched] = (await a!.connection.request('OffsetFetch', version, asked)).topics as readonly Tree[];
+    const [fetched] = (await client.request('OffsetFetch', version, asked)).topics as readonly Tree[];
     const [partition] = (fetched?.partitions ?? []) as readonly Tree[];
     expect('GRP-021', partition?.committedOffset ?? -1n, 'offset of the deleted group').equals(-1n);
   },

@@ -27,7 +27,7 @@ async function commitOffset(
   const partitions = [{ partitionIndex: 0, committedOffset, committedMetadata: 'txn' }];
   const version = client.version('TxnOffsetCommit', classic.TxnOffsetCommit);
   const body = { ...identity, ...member, topics: [{ name: topic, partitions }] };
-  const answer = await connection.request('TxnOffsetCommit', version, body);
+  const answer = await client.request('TxnOffsetCommit', version, body);
   const [found] = answer.topics as readonly Tree[];
   return (found!.partitions as readonly Tree[])[0]!.errorCode as number;
 }
