@@ -36,6 +36,8 @@ export class Partition {
   #leader = -1;
   #leaderEpoch: LeaderEpoch = NO_LEADER_EPOCH;
   #partitionEpoch: PartitionEpoch = partitionEpoch(-1);
+  /** Set by the coordinator whose records this partition holds: it follows each marker at once. */
+  markerAppended: ((marker: MarkerRequest, endOffset: number) => void) | undefined;
   /** While this replica leads. */
   #leadership: Leadership | undefined;
 
@@ -191,9 +193,11 @@ export class Partition {
 
   /** Appends a transaction marker, which is worth nothing before all in-sync replicas have it. */
   appendMarker(marker: MarkerRequest, now: Now): AppendInfo | LogError {
-    return this.#append(-1, now, () =>
+    const info = this.#append(-1, now, () =>
       this.log.appendMarker(marker, { leaderEpoch: this.#leaderEpoch, now }),
     );
+    if (!isLogError(info)) this.markerAppended?.(marker, info.lastOffset + 1);
+    return info;
   }
 
   #append(acks: number, now: Now, append: () => AppendInfo | LogError): AppendInfo | LogError {
