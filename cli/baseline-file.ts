@@ -5,12 +5,13 @@
  * Source  spec/schemas/baseline.schema.json
  */
 import { existsSync, statSync, writeFileSync } from 'node:fs';
-import { parseDocument, stringify } from 'yaml';
+import { stringify } from 'yaml';
 import type { Baseline } from '../conformance/reports/baseline/baseline.ts';
 import baselineSchema from '../spec/schemas/baseline.schema.json' with { type: 'json' };
 import { CommandError, exitCodes } from './exit.ts';
-import { checked, contentOf, oneLine } from './schema-check.ts';
+import { checked, contentOf } from './schema-check.ts';
 import { readText } from './text-input.ts';
+import { parseYaml } from './yaml-file.ts';
 
 export const defaultBaseline = 'ktck.baseline.yaml';
 export const emptyBaseline: Baseline = { schemaVersion: 1, failures: [] };
@@ -21,10 +22,10 @@ export function readBaseline(path: string): Baseline {
   if (!existsSync(path)) throw new CommandError(exitCodes.badData, `${path} does not exist: ${expected}.`);
   if (statSync(path).isDirectory())
     throw new CommandError(exitCodes.badData, `${path} is a folder: ${expected}.`);
-  const document = parseDocument(readText(path, 'The baseline'), { prettyErrors: false });
+  const { document } = parseYaml(path, readText(path, 'The baseline'));
   const refuse = (why: string): CommandError =>
     new CommandError(exitCodes.badData, `${path} is no baseline of this version of ktck: ${why}.`);
-  if (document.errors[0]) throw refuse(`expected YAML, but ${oneLine(document.errors[0].message)}`);
+
   return checked<Baseline>(
     baselineSchema,
     contentOf(() => document.toJS(), refuse),

@@ -65,10 +65,10 @@ test('refuses a folder and a missing file', () => {
 
 test.each([
   ['schemaVersion: 2\nfailures: []\n', 'expected schemaVersion 1, found 2'],
-  ['failures: [\n', 'expected YAML, but '],
+
   ['schemaVersion: 1\n', "the file must have required property 'failures'"],
   ['schemaVersion: 1\nfailures: [{}]\n', "failures.0 must have required property 'requirement'"],
-  ['', 'the file must be object'],
+  ['7', 'the file must be object'],
 ])('refuses the baseline %j', (text, why) => {
   const file = join(folder, 'bad.yaml');
   writeFileSync(file, text);
@@ -78,4 +78,15 @@ test.each([
       message: expect.stringContaining(`${file} is no baseline of this version of ktck: ${why}`),
     }),
   );
+});
+
+test.each([
+  ['```yaml\nschemaVersion: 1\nfailures: []\n```\n', ':1: this line is a Markdown fence: delete it.'],
+  ['schemaVersion: 1\nfailures:\u00a0[]\n', ':2: the line has a no-break space: replace it by a blank.'],
+  ['schemaVersion: 1\r\nfailures: [\r\n', ':3: '],
+  ['', ':1: the file is empty.'],
+])('names line and cause for the baseline %j', (text, why) => {
+  const file = join(folder, 'pasted.yaml');
+  writeFileSync(file, text);
+  expect(() => readBaseline(file)).toThrow(`${file}${why}`);
 });

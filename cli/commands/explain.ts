@@ -50,13 +50,14 @@ export async function explainRequirement(
   suite: readonly CaseDefinition[],
 ): Promise<string> {
   const requirement: Requirement = requirements[id];
-  const { level, profile, title, text, why, applies, source, observed, ambiguity, status } = requirement;
+  const { level, profile, harm, title, text, why, applies, source, observed, ambiguity, status } =
+    requirement;
   const until = applies.until ? ` until ${applies.until}` : '';
   const cases = suite.filter((definition) => definition.checks.includes(id));
   const { code, mutants } = await inSources(id);
   return [
     `${id}  ${title}`,
-    `${level} · profile ${profile} · since ${applies.since}${until} · ${applies.modes.join(', ')} · chapter ${mechanismOfRequirement(id)}`,
+    `${level} · profile ${profile} · harm: ${harm} · since ${applies.since}${until} · ${applies.modes.join(', ')} · chapter ${mechanismOfRequirement(id)}`,
     ...(status ? [`Withdrawn: ${status.withdrawn}`] : []),
     '',
     wrap(text),

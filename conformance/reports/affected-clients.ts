@@ -1,7 +1,7 @@
 /**
  * Which clients a failure breaks, by the requests that they were seen to send.
  *
- * Shape   pure functions. A crash concerns every client; an invalid request that is accepted concerns none that sends correct ones.
+ * Shape   pure functions. A crash concerns every client; an invalid request that is accepted without harm concerns none that sends correct ones.
  * Source  spec/protocol/client-usage.json
  */
 import usage from '../../spec/protocol/client-usage.json' with { type: 'json' };
@@ -41,7 +41,7 @@ const requestsOf: Readonly<Record<string, readonly string[]>> = {
 /** The clients that one failure breaks, by name. */
 export function clientsBrokenBy(result: CaseResult, check?: CheckResult): readonly string[] {
   if (result.verdict === 'crash' || result.verdict === 'timeout') return everyClient;
-  if (check && (isMisuse(check) || isAboutFiles(check))) return [];
+  if (check && ((isMisuse(check) && !isHarmful(check)) || isAboutFiles(check))) return [];
   const slug = check ? mechanismOfRequirement(check.req) : mechanismOf(result.caseId);
   const named = /\b([A-Z]\w+) v(\d+)\b/.exec(check?.checkId.endsWith('#unexpected') ? check.message : '');
   if (named) return senders([[named[1]!, Number(named[2])]]);
@@ -84,3 +84,7 @@ function isMisuse({ diag, expected = '', actual = '', path = '' }: CheckResult):
 
 const isAboutFiles = ({ req }: CheckResult): boolean =>
   requirements[req as RequirementId]?.profile === 'disk';
+
+/** Correct clients send such requests too, for example a member that has not yet learned that it lost a partition. */
+const isHarmful = ({ req }: CheckResult): boolean =>
+  ['data', 'client'].includes(requirements[req as RequirementId]?.harm);

@@ -3,6 +3,8 @@
  *
  * Shape   pure functions.
  */
+import type { Requirement } from '../../spec/requirements/define.ts';
+import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import type { CaseResult, CheckResult } from '../runner/result.ts';
 
 /** A case that ended without an answer fails for this cause, whichever requirement it was about to check. */
@@ -17,25 +19,46 @@ export const lastWords = (reason = ''): string | undefined =>
 export const commonReason = (reason: string): string =>
   reason.replace(/ktck-[0-9a-f]{8}-[\w-]+/g, 'a topic').replace(/ v\d+/g, '');
 
-/** What to do about a violated requirement, in one line. */
+/** What to change about a violated requirement, in one line: the place, and the rule that it has to follow. */
 export function correction(check: CheckResult): string {
-  const { diag, message, path, expected, actual } = check;
+  const { diag, message, req } = check;
   if (sharedCause(check) !== undefined) {
     const [, api] = /instead of answering (\w+)/.exec(message) ?? [];
     if (diag === 'closed' && api)
       return `Answer ${api} instead of closing the connection, or do not advertise this version`;
     return diag === 'no-answer' ? `Answer each request: ${message}` : `Correct the answer: ${message}`;
   }
-  if (expected === undefined || actual === undefined) return message;
-  if (expected.startsWith('a closed connection')) return `Close the connection: ${message}`;
-  if (expected === 'anything but 0')
-    return `Return an error${path === undefined ? '' : ` as ${path}`}, not 0`;
-  // These say in words what a value must be, or must not be.
-  if (path !== undefined && /^(not-equals|holds)/.test(diag))
-    return `Correct ${/^(an?|the|no) /.test(path) ? '' : 'the '}${path}: expected ${expected}`;
-  const where = path === undefined ? '' : ` as ${path}`;
-  return `Return ${expected}${where}, not ${actual}`;
+  const requirement = requirements[req as RequirementId];
+  return requirement === undefined ? message : `${changeFor(check)}. ${ruleFor(check, requirement)}`;
 }
+
+/** Names a value only where it is the same in every run, such as an error code. */
+function changeFor({ path, expected = '', actual = '' }: CheckResult): string {
+  const where = path === undefined ? '' : ` as ${path}`;
+  if (expected.startsWith('a closed connection')) return 'Close the connection';
+  if (expected === 'anything but 0') return `Return an error${where}, not 0`;
+  if (/^-?\d+ [A-Z_]+$/.test(actual)) return `Return ${expected}${where}, not ${actual}`;
+  if (path === undefined) return 'Correct the answer';
+  return `Correct ${/^(an?|the|no|every|each) /.test(path) ? '' : 'the '}${path}`;
+}
+
+const wordsOf = (text: string): Set<string> => new Set(text.toLowerCase().match(/[a-z]{3,}|\d+/g));
+
+/** The normative sentence of the requirement that has most words in common with the check, without its full stop. */
+function ruleFor({ path = '', expected = '' }: CheckResult, { text, level }: Requirement): string {
+  const seen = wordsOf(`${path} ${expected}`);
+  const common = (sentence: string): number => [...wordsOf(sentence)].filter((word) => seen.has(word)).length;
+  const sentences = text.replace(/\s+/g, ' ').split(/(?<=\.) (?=[A-Z])/);
+  const [rule = text] = sentences
+    .filter((each) => each.includes(level))
+    .sort((a, b) => common(b) - common(a));
+  return rule.replace(/\.$/, '');
+}
+
+const noTopic = /^the topic that the case needs could not be created: (.*)$/s;
+
+/** Whether the case could not begin, because the subject did not create its topic. */
+export const lacksTopic = (reason = ''): boolean => noTopic.test(reason);
 
 /** What to do about a case that ended in another way. */
 export function remedy({ verdict, caseId, reason = 'no reason was given' }: CaseResult): string {
@@ -51,6 +74,8 @@ export function remedy({ verdict, caseId, reason = 'no reason was given' }: Case
     case 'kit-fault':
       return `Report this bug in ktck: ${reason}`;
     default:
-      return `Make the preparation of the case work: ${reason}`;
+      return lacksTopic(reason)
+        ? `No topic can be created (${noTopic.exec(reason)![1]}). Correct CreateTopics, or create empty topics yourself and name each with --topic`
+        : `Make the preparation of the case work: ${reason}`;
   }
 }

@@ -6,7 +6,7 @@
 import { expect, test } from 'vitest';
 import type { CaseResult, CheckResult, Header, Summary, Verdict } from '../runner/result.ts';
 import { repeatCommand, runCommand } from './command-line.ts';
-import { findingsOf } from './findings.ts';
+import { effectText, findingsOf } from './findings.ts';
 import { notRunNotice } from './not-run.ts';
 import { findingsText, summaryLine } from './terminal.ts';
 
@@ -34,15 +34,15 @@ const results = [
   result('protocol/other', 'pass', [check('WIRE-001', 'pass')]),
 ];
 
+const screen = { write: () => undefined, isTTY: false, colour: false, columns: 80 };
+
 test('groups failures by requirement and ranks them', () => {
-  expect(findingsOf(results)).toEqual([
+  expect(findingsOf(results)).toMatchObject([
+    { requirement: 'FET-001', failures: 1, harm: 'data' },
     {
       verdict: 'crash',
-      failures: 1,
       cases: [{ id: 'protocol/keys', failures: 1 }],
-      message: 'gone',
       action: 'Find out why the broker ended during protocol/keys: gone',
-      clients: 15,
       affects: 'every client',
     },
     {
@@ -54,31 +54,48 @@ test('groups failures by requirement and ranks them', () => {
         { id: 'produce/b', failures: 3 },
       ],
       message: 'often',
-      action: 'often',
       clients: 15,
-      affects: 'every client',
     },
-    expect.objectContaining({ requirement: 'FET-001', failures: 1 }),
-    expect.objectContaining({ verdict: 'inconclusive', failures: 2, message: 'the cluster did not start' }),
-    expect.objectContaining({ verdict: 'warn', requirement: 'PRD-003' }),
+    { verdict: 'inconclusive', failures: 2, message: 'the cluster did not start' },
+    { verdict: 'warn', requirement: 'PRD-003' },
   ]);
 });
 
-test('the terminal shows the same list, and omits it for a single failure', () => {
-  const screen = { write: () => undefined, isTTY: false, colour: false, columns: 80 };
+test('the terminal shows the same list within its width, and omits it for a single failure', () => {
   const text = findingsText(results, screen);
   expect(text).toMatch(
-    /^What is wrong\n {2}crash {4}1 × protocol\/keys\n {8}Find out why .* Affects every client\.\n {2}fail {4}73 × PRD-002 .* in 2 cases\n/m,
+    /^What is wrong\n {2}fail {5}1 × FET-001 .*\n {2}crash {4}1 × protocol\/keys\n.*73 × PRD-002 .* in 2 cases\n/s,
   );
+  expect(text.split('\n').filter((line) => line.startsWith('     ') && line.length > 80)).toEqual([]);
   expect(findingsText(results.slice(0, 1), screen)).toBe('');
 });
 
-test('ranks what more clients need above what fails more often', () => {
-  const rare = Array.from({ length: 9 }, () => result('retention/a', 'fail', [check('RET-001', 'fail')]));
-  const group = result('groups/a', 'fail', [check('GRP-001', 'fail')]);
-  const every = result('metadata/a', 'fail', [check('META-001', 'fail')]);
-  const found = findingsOf([...rare, group, every]).map(({ requirement }) => requirement);
-  expect(found).toEqual(['META-001', 'GRP-001', 'RET-001']);
+test('ranks wrong data above a stalled client, a crash and the rest, however often they fail', () => {
+  const failing = (req: string, times: number) =>
+    Array.from({ length: times }, () => result('a/b', 'fail', [check(req, 'fail')]));
+  const all = [
+    ...failing('PRD-002', 9),
+    result('a/c', 'crash'),
+    ...failing('GRP-006', 3),
+    ...failing('IDM-007', 1),
+  ];
+  expect(findingsOf(all).map(({ harm }) => harm)).toEqual(['data', 'client', 'crash', 'other']);
+});
+
+test('an accepted commit of a former member concerns clients', () => {
+  const accepted = { ...check('CGP-010', 'fail'), expected: 'anything but 0', actual: '0' };
+  const evidence = [{ label: 'OffsetCommitResponse v9 on connection 1' }];
+  const [finding] = findingsOf([{ ...result('consumer-groups/a', 'fail', [accepted]), evidence } as never]);
+  expect(effectText(finding!)).toMatch(/^Data can be lost, repeated or wrong\. Affects (?!no)/);
+});
+
+test('a cause that blocks many cases comes first, once', () => {
+  const reason = (at: number) => `the topic that the case needs could not be created: error ${at % 2}`;
+  const blocked = Array.from({ length: 12 }, (_, at) => result(`a/${at}`, 'inconclusive', [], reason(at)));
+  const [, first, second, third] = findingsText([...results, ...blocked], screen).split('\n');
+  expect(first).toMatch(/12 × No topic can be created \(error 0\)\. .* --topic/);
+  expect(second).toContain('It keeps 12 cases from a verdict.');
+  expect(third).toContain('FET-001');
 });
 
 test('crashes with the same last words are one cause', () => {
@@ -95,13 +112,13 @@ test('crashes with the same last words are one cause', () => {
 test('counts clients that send the request in the version that fails', () => {
   const of = (version: number, more: object = {}): unknown => {
     const label = `FetchResponse v${version} on connection 1`;
-    const failed = { ...check('FET-001', 'fail'), ...more };
+    const failed = { ...check('FET-032', 'fail'), ...more };
     return findingsOf([{ ...result('fetch/a', 'fail', [failed]), evidence: [{ label }] } as never])[0];
   };
   expect(of(4)).toMatchObject({ clients: 1, affects: 'rskafka 0.6.0' });
   expect(of(4, { expected: 'anything but 0', actual: '0' })).toMatchObject({
     clients: 0,
-    action: 'Return an error, not 0',
+    action: expect.stringMatching(/^Return an error, not 0\. /),
   });
 });
 
@@ -123,24 +140,17 @@ test('requests that are not answered are one cause for all requirements and vers
   ]);
 });
 
-test('says what to return', () => {
-  const wrong = {
-    ...check('PRD-002', 'fail'),
-    expected: 'INVALID_REQUIRED_ACKS',
-    actual: '0 NONE',
-    path: 'error code',
-  };
-  expect(findingsOf([result('produce/a', 'fail', [wrong])])[0]!.action).toBe(
-    'Return INVALID_REQUIRED_ACKS as error code, not 0 NONE',
+test('advice names the place and the rule, and no value of this one run', () => {
+  const adviceFor = (req: string, seen: object) =>
+    findingsOf([result('produce/a', 'fail', [{ ...check(req, 'fail'), ...seen }])])[0]!.action;
+  expect(
+    adviceFor('PRD-002', { expected: 'INVALID_REQUIRED_ACKS', actual: '0 NONE', path: 'error code' }),
+  ).toMatch(/^Return INVALID_REQUIRED_ACKS as error code, not 0 NONE\. With any other value of acks/);
+  const advice = adviceFor('VAL-008', { expected: '1798166791640', actual: '5', path: 'max timestamp' });
+  expect(advice).toMatch(
+    /^Correct the max timestamp\. On a topic with message.timestamp.type=LogAppendTime .*leader$/,
   );
-  const unwanted = { ...wrong, diag: 'not-equals', expected: 'anything but 0', actual: '0' };
-  expect(findingsOf([result('produce/a', 'fail', [unwanted])])[0]!.action).toBe(
-    'Return an error as error code, not 0',
-  );
-  const odd = { ...unwanted, expected: 'anything but 7', actual: '7' };
-  expect(findingsOf([result('produce/a', 'fail', [odd])])[0]!.action).toBe(
-    'Correct the error code: expected anything but 7',
-  );
+  expect(advice).not.toContain('1798166791640');
 });
 
 test('the printed command repeats the case in a clone with the options of the run', () => {

@@ -33,7 +33,7 @@ export function leftOutText({ leftOut }: Pick<Summary, 'leftOut'>): string | und
   const more = requirements.length > shownRequirements ? ', …' : '';
   const effect =
     requirements.length === 0
-      ? 'every requirement of the selection was checked'
+      ? 'no requirement lacks a verdict for this reason'
       : `${counted(requirements.length, 'requirement')} not checked: ${names}${more}`;
   return `Left out to end in time (${reason}): ${parts.join(' and ')}; ${effect}.`;
 }

@@ -10,7 +10,7 @@ import { mechanisms } from '../runner/mechanisms.ts';
 import type { CaseResult, Summary, Verdict } from '../runner/result.ts';
 import { isKnownFailure } from '../runner/verdicts.ts';
 import { repeatCommand } from './command-line.ts';
-import { findingsOf } from './findings.ts';
+import { effectText, type Finding, findingsOf } from './findings.ts';
 import { harmless, harmlessLines } from './harmless.ts';
 
 /** Where the text goes. */
@@ -145,23 +145,30 @@ function painted(screen: Screen, column: number, cell: string): string {
 }
 
 const shownFindings = 10;
-const longestAction = 200;
+const longestAction = 500;
+const indent = ' '.repeat(8);
 
-/** The ranked list of what is wrong; nothing for a single finding, which was printed while the run went on. */
+/** Indented lines that fit the screen. */
+function paragraph(text: string, { columns: width }: Screen): string {
+  const lines = text.match(new RegExp(`\\S.{0,${Math.max(40, width - indent.length - 2)}}(?= |$)|\\S+`, 'g'));
+  return (lines ?? []).map((line) => `${indent}${line}\n`).join('');
+}
+
+function findingText(finding: Finding, screen: Screen): string {
+  const { verdict, requirement, failures, cases, action, isBlocking } = finding;
+  const title = requirement && `${requirement} ${requirements[requirement as RequirementId]?.title ?? ''}`;
+  const advice = harmless(action.length > longestAction ? `${action.slice(0, longestAction)}…` : action);
+  const head = `  ${paint(screen, colourOf(verdict), verdict.padEnd(5))} ${String(failures).padStart(4)} ×`;
+  if (isBlocking) return `${head} ${advice}.\n${paragraph(effectText(finding), screen)}`;
+  const where = cases.length === 1 ? '' : ` in ${cases.length} cases`;
+  return `${head} ${title ?? cases[0]!.id}${where}\n${paragraph(`${advice}. ${effectText(finding)}`, screen)}`;
+}
+
+/** The ranked list of what is wrong; nothing for a single failure, which was printed while the run went on. */
 export function findingsText(results: readonly CaseResult[], screen: Screen): string {
   const findings = findingsOf(results);
-  if (findings.length < 2) return '';
-  const lines = findings
-    .slice(0, shownFindings)
-    .map(({ verdict, requirement, failures, cases, action, affects }) => {
-      const name = requirement
-        ? `${requirement} ${requirements[requirement as RequirementId]?.title ?? ''}`
-        : cases[0]!.id;
-      const where = cases.length === 1 ? '' : ` in ${cases.length} cases`;
-      const mark = paint(screen, colourOf(verdict), verdict.padEnd(5));
-      const line = harmless(action.length > longestAction ? `${action.slice(0, longestAction)}…` : action);
-      return `  ${mark} ${String(failures).padStart(4)} × ${name}${where}\n        ${line}. Affects ${affects}.\n`;
-    });
+  if (findings.length < 2 && !findings[0]?.isBlocking) return '';
+  const lines = findings.slice(0, shownFindings).map((finding) => findingText(finding, screen));
   const rest = findings.length - shownFindings;
   const more = rest > 0 ? `  … and ${rest} more in the report\n` : '';
   return `${paint(screen, 'bold', 'What is wrong')}\n${lines.join('')}${more}\n`;

@@ -9,7 +9,13 @@ import { exitCodeOf, tooLittleEvidence } from '../../runner/verdicts.ts';
 import { type Baseline, changed, linesOf, marked } from './baseline.ts';
 import { comparisonText } from './comparison-text.ts';
 
-const check = (req: string, diag: string, actual?: string) => ({ req, diag, actual, verdict: 'fail' });
+const check = (req: string, diag: string, actual?: string) => ({
+  checkId: 'a/b#1',
+  req,
+  diag,
+  actual,
+  verdict: 'fail',
+});
 const result = (verdict: Verdict, checks: object[] = [], more: object = {}): CaseResult =>
   ({
     caseId: 'a/b',
@@ -97,5 +103,36 @@ describe('changing a baseline', () => {
     const after = changed(baseline, { results: [result('pass'), { ...otherCode, caseId: 'a/c' }], exists });
     expect(linesOf(after)).toEqual(['PRD-002 is-error 0 NONE  a/b[version=9]']);
     expect(changed(baseline, { results: [], exists: () => false })).toEqual(none);
+  });
+});
+
+describe('a baseline from before a requirement moved', () => {
+  const of = (req: string, verdict: Verdict, more: object = {}) => ({
+    ...check(req, 'equals'),
+    verdict,
+    ...more,
+  });
+  const held = (req: string) => of(req, 'pass', { diag: 'held' });
+  const run = (verdict: Verdict, ...checks: { req: string }[]) =>
+    result(verdict, checks, { reqs: checks.map(({ req }) => req) });
+  const end = { checkId: 'a/b#unexpected' };
+
+  test.each([
+    ['to a SHOULD', of('FET-023', 'fail'), run('warn', of('FET-023', 'warn'))],
+    [
+      'to another profile',
+      of('WIRE-002', 'fail'),
+      run('pass', of('WIRE-002', 'inapplicable'), held('WIRE-013')),
+    ],
+    ['in part', of('FET-009', 'fail'), run('warn', held('FET-009'), of('WIRE-021', 'warn'))],
+    ['to another case', of('FET-009', 'fail'), run('pass', held('FET-001'))],
+    ['before an early end', of('WIRE-002', 'fail', end), run('fail', of('WIRE-013', 'fail', end))],
+  ])('%s does not fail the run', (_, before, now) => {
+    expect(exitCodeOf([marked(record(run('fail', before)), now)], false)).toBe(0);
+  });
+
+  test('still shows a failure that went away', () => {
+    const baseline = record(run('fail', of('FET-009', 'fail')));
+    expect(exitCodeOf([marked(baseline, run('pass', held('FET-009'), held('WIRE-021')))], false)).toBe(3);
   });
 });

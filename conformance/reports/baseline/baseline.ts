@@ -4,6 +4,7 @@
  * Shape   pure functions. A row has a requirement, a diagnosis, a reason, and the exact names of the cases that fail in this way, so that a
  *         row never covers a failure that nobody has seen.
  */
+import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { caseName } from '../../runner/case-result.ts';
 import type { CaseResult, CheckResult, Verdict } from '../../runner/result.ts';
 import { tooLittleEvidence } from '../../runner/verdicts.ts';
@@ -65,15 +66,40 @@ export function compare(baseline: Baseline, result: CaseResult): Comparison | un
   const rows = baseline.failures.filter(({ cases }) => cases.includes(name));
   const failures = failuresOf(result);
   if (failures.length === 0) {
-    const isGone = rows.length > 0 && (result.verdict === 'pass' || result.verdict === 'warn');
-    return isGone ? { kind: 'gone', rows } : undefined;
+    const gone = rows.filter((row) => !hasMoved(row, result));
+    const isGone = gone.length > 0 && (result.verdict === 'pass' || result.verdict === 'warn');
+    return isGone ? { kind: 'gone', rows: gone } : undefined;
   }
-  const known = new Set(rows.map(keyOf));
-  const unknown = failures.filter((failure) => !known.has(keyOf(failure)));
+  const unknown = failures.filter((failure) => !rows.some((row) => covers(row, failure, result)));
   if (unknown.length === 0) return { kind: 'known', rows };
   const present = new Set(failures.map(keyOf));
   const replaced = rows.filter((row) => !present.has(keyOf(row)));
   return { kind: replaced.length > 0 ? 'changed' : 'new', rows: replaced, failures: unknown };
+}
+
+/**
+ * Whether the rule of a row no longer counts in this result because the specification has moved it: to a SHOULD, to a profile that is not
+ * claimed, or into a requirement of its own. The subject has not changed then, so the run must not fail.
+ */
+function hasMoved({ requirement, diagnosis }: Failure, { checks, reqs }: CaseResult): boolean {
+  if ((endings as readonly string[]).includes(diagnosis)) return false;
+  const own = checks.filter(({ req }) => req === requirement);
+  const isUnclaimed = own.length > 0 && own.every(({ verdict }) => verdict === 'inapplicable');
+  const isRelaxed = (requirements[requirement as RequirementId]?.level ?? 'MUST') !== 'MUST';
+  const isSplit = checks.some(({ req, diag }) => diag !== 'held' && wasPartOf(req, requirement));
+  return isUnclaimed || isRelaxed || isSplit || !reqs.includes(requirement);
+}
+
+const wasPartOf = (part: string, whole: string): boolean =>
+  requirements[part as RequirementId]?.splitFrom?.includes(whole) ?? false;
+
+/** An early end of a case is counted against one of its requirements, which changes when requirements move. */
+function covers(row: Failure, failure: Failure, result: CaseResult): boolean {
+  if (row.diagnosis !== failure.diagnosis) return false;
+  if (row.requirement === failure.requirement || wasPartOf(failure.requirement, row.requirement)) return true;
+  const isEarlyEnd = ({ checkId, req }: CheckResult): boolean =>
+    req === failure.requirement && checkId.endsWith('#unexpected');
+  return result.verdict !== 'fail' || result.checks.some(isEarlyEnd);
 }
 
 const expectations = { known: 'expected', gone: 'stale', new: 'new', changed: 'unexpected' } as const;

@@ -167,7 +167,7 @@ test('markdown shows each failure and keeps text of the subject in code spans', 
   const spans = seen.filter((token) => token.type === 'codespan').map(({ text }) => text);
   expect(spans).toContain('PRD-002: @somebody `code` ``more`` | cell | <img src=x> [a](b)');
   const items = seen.flatMap((token) => (token.type === 'list_item' ? [token.text as string] : []));
-  const isCause = (text: string): boolean => text.includes(' Affects ') || text.includes('more causes');
+  const isCause = (text: string): boolean => text.includes(' ×): ') || text.includes('more causes');
   expect([items.filter(isCause).length, items.filter((text) => !isCause(text)).length]).toEqual([11, 48]);
 });
 

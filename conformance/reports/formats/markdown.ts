@@ -6,7 +6,7 @@
  */
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import type { Report } from '../../runner/result.ts';
-import { type Finding, findingsOf } from '../findings.ts';
+import { effectText, type Finding, findingsOf } from '../findings.ts';
 import { leftOutText } from '../not-run.ts';
 import { byMechanism, countsOf, type Entry, entriesOf, type Outcome } from './entries.ts';
 import { oneLine, wellFormed } from './plain-text.ts';
@@ -39,7 +39,7 @@ export function renderMarkdown(report: Report): string {
     .replace(/\n{2,}$/, '\n');
 }
 
-/** What is wrong, grouped by cause; what breaks most clients comes first. */
+/** What is wrong, grouped by cause; the most harmful comes first. */
 function causesOf({ cases }: Report): string[] {
   const findings = findingsOf(cases);
   if (findings.length === 0) return [];
@@ -55,10 +55,11 @@ function causesOf({ cases }: Report): string[] {
   ];
 }
 
-function findingOf({ verdict, requirement, cases, failures, action, affects }: Finding): string {
+function findingOf(finding: Finding): string {
+  const { verdict, requirement, cases, failures, action } = finding;
   const title = requirements[requirement as RequirementId]?.title;
   const name = title === undefined ? code(cases[0]!.id) : `${requirement} ${title}`;
-  return `1. **${verdict}** ${name} (${failures} ×): ${code(action)} Affects ${affects}.`;
+  return `1. **${verdict}** ${name} (${failures} ×): ${code(action)} ${effectText(finding)}`;
 }
 
 const columns: readonly Outcome[] = ['passed', 'failed', 'error', 'skipped'];

@@ -3,7 +3,7 @@ import type { VNode } from 'preact';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { mechanisms } from '../../runner/mechanisms.ts';
 import type { Report, Verdict } from '../../runner/result.ts';
-import { type Finding, findingsOf } from '../findings.ts';
+import { effectText, type Finding, findingsOf } from '../findings.ts';
 import { leftOutText, notRunNotice } from '../not-run.ts';
 import { h } from './element.ts';
 import { headline } from './model.ts';
@@ -117,7 +117,8 @@ function wrongs(report: Report): VNode[] {
   ];
 }
 
-function findingItem({ verdict, requirement, failures, cases, message, action, affects }: Finding): VNode {
+function findingItem(finding: Finding): VNode {
+  const { verdict, requirement, failures, cases, message, action } = finding;
   const title = requirement === undefined ? '' : (requirements[requirement as RequirementId]?.title ?? '');
   const name = requirement === undefined ? caseLink(cases[0]!.id) : requirementLink(requirement);
   const links = cases.map(({ id, failures: times }) =>
@@ -135,7 +136,7 @@ function findingItem({ verdict, requirement, failures, cases, message, action, a
     ...(action.includes(message) ? [] : [h('div', { class: 'seen' }, message)]),
     h('div', { class: 'seen' }, `${action}.`),
     h('div', { class: 'muted' }, [
-      `Affects ${affects}. `,
+      `${effectText(finding)} `,
       ...(requirement === undefined && links.length === 1 ? [] : joined(links.slice(0, shownCases))),
     ]),
     ...(rest.length === 0
