@@ -16,6 +16,9 @@ export type Axis =
   | readonly (string | number | boolean)[]
   | { readonly api: string; readonly from?: number; readonly to?: number };
 
+/** What a broker does without a request. */
+export type BackgroundWork = 'retention' | 'compaction';
+
 /** What the runner needs to select any case and to give it a verdict. */
 export interface CaseFacts {
   /** `<slug>/<name>`, the path of the file. */
@@ -41,6 +44,10 @@ export interface CaseDefinition extends CaseFacts {
   readonly axes?: Readonly<Record<string, Axis>>;
   /** Additional broker configurations; needs the capability `config`. Cases with the same configuration share a cluster. */
   readonly config?: Readonly<Record<string, string>>;
+  /** Broker configurations that make the case quicker or stricter. It runs without them on a subject without the capability `config`. */
+  readonly optionalConfig?: Readonly<Record<string, string>>;
+  /** Work that the case waits for: as long as the subject states in `cluster.waits`, or else with broker configurations that make it frequent. */
+  readonly waitsFor?: readonly BackgroundWork[];
   /** The number of brokers, by default one. What the case does to them stands in `needs`: `crash`, `pause`, `links`. */
   readonly nodes?: number;
   /**

@@ -83,7 +83,7 @@ export const compactionMutants: readonly Mutant[] = [
     file: filter,
     from: ': header.lastOffset(bytes, at) === last.lastDataOffset;',
     to: ': false;',
-    killedBy: 'compaction/producers-go-on',
+    killedBy: 'compaction/emptied-batch',
   },
   {
     id: 'CMP-008-a',
@@ -91,7 +91,7 @@ export const compactionMutants: readonly Mutant[] = [
     file: rewrite,
     from: 'writeInt64(batch, header.BASE_TIMESTAMP_AT, header.NO_TIMESTAMP); // CMP-008',
     to: '',
-    killedBy: 'compaction/producers-go-on',
+    killedBy: 'compaction/emptied-batch',
   },
   {
     id: 'CMP-009-a',

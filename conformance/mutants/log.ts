@@ -102,7 +102,7 @@ export const logMutants: readonly Mutant[] = [
     file: segment,
     from: 'return { endOffset: offset(end), endPosition:',
     to: 'return { endOffset: offset(end - 1), endPosition:',
-    killedBy: 'log/clean-stop',
+    killedBy: 'log/restarted',
     fundamental: 'every clean restart is followed by a look at the end of the log',
   },
   {

@@ -23,8 +23,16 @@ export const markersMutants: readonly Mutant[] = [
     requirement: 'MARK-002',
     file: 'reference/storage/markers/marker.ts',
     from: 'endTxnMarker(coordinatorEpoch)',
-    to: 'endTxnMarker(0)',
+    to: 'endTxnMarker(-1)',
     killedBy: 'markers/form',
+  },
+  {
+    id: 'MARK-029-a',
+    requirement: 'MARK-029',
+    file: 'reference/storage/markers/marker.ts',
+    from: 'endTxnMarker(coordinatorEpoch)',
+    to: 'endTxnMarker(0)',
+    killedBy: 'markers/written-form',
   },
   {
     id: 'MARK-003-a',
@@ -113,7 +121,7 @@ export const markersMutants: readonly Mutant[] = [
     file: state,
     from: 'entry.producerEpoch = epoch; // MARK-011',
     to: '',
-    killedBy: 'markers/fencing',
+    killedBy: 'markers/fenced-producer',
   },
   {
     id: 'MARK-012-a',
@@ -179,7 +187,7 @@ export const markersMutants: readonly Mutant[] = [
     file: load,
     from: 'recovered.has(one) || !one.txnIndex.isSane()',
     to: '!one.txnIndex.isSane()',
-    killedBy: 'markers/restarts',
+    killedBy: 'markers/lost-transaction-index',
   },
   {
     id: 'MARK-019-a',

@@ -95,7 +95,7 @@ export const retentionMutants: readonly Mutant[] = [
     file: 'reference/storage/directories/background-work.ts',
     from: 'eachDirectory((logDir, logs) => logDir.checkpoints.writeLogStarts(logs)),',
     to: '() => undefined,',
-    killedBy: 'retention/start-persists',
+    killedBy: 'retention/start-checkpoint',
   },
   {
     id: 'DRC-003-a',

@@ -1,7 +1,8 @@
 import { defineCase } from '../case.ts';
-import { quickCleaner, type Row, Table } from '../suites/compaction/table.ts';
+import { type Row, Table } from '../suites/compaction/table.ts';
 import { codecs } from '../suites/support/batches.ts';
 import { untilServed } from '../suites/support/offsets.ts';
+import { partitionState } from '../suites/support/replicas.ts';
 
 const steps = 30;
 /** Some readings are not left to chance. */
@@ -15,8 +16,8 @@ export default defineCase({
   id: 'properties/compaction',
   why: 'Random sequences of writes, rolls, cleanings and restarts find errors that single cases miss.',
   checks: ['CMP-001', 'CMP-002', 'CMP-010', 'CMP-019'],
-  needs: ['config', 'lifecycle'],
-  config: quickCleaner,
+  needs: ['lifecycle', 'crash'],
+  waitsFor: ['compaction'],
   axes: { history: [1, 2, 3] },
   destructive: true,
   minEvidence: { batches: 10, readings: 3 },
@@ -31,7 +32,10 @@ export default defineCase({
     for (let step = 0; step < steps; step++) {
       const what = step % stepsPerReading === stepsPerReading - 1 ? 2 : random(12);
       if (what === 0) {
-        await cluster.restart(cluster.nodes[0]!, random(2) === 0 ? 'kill' : 'clean');
+        await cluster.restart(
+          (await partitionState(client, table.topic)).leader,
+          random(2) === 0 ? 'kill' : 'clean',
+        );
         await untilServed(client, table.topic);
       } else if (what === 1) await table.close();
       else if (what === 2) {

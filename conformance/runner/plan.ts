@@ -5,7 +5,7 @@
  * Errors  a pattern that matches no case throws `BadSelection` (exit code 64).
  */
 
-import type { Level } from '../../spec/requirements/define.ts';
+import type { Level, Profile } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import type { Axis, CaseDefinition, CaseFacts } from '../case.ts';
 import type { UntestableCause } from '../driver/endings.ts';
@@ -13,6 +13,8 @@ import type { Subject } from '../driver/operations.ts';
 import { specifiedRange } from '../driver/ranges.ts';
 import { appliesTo } from '../driver/releases.ts';
 import type { Session } from '../driver/session.ts';
+import { configOf, missingWaits } from './background-work.ts';
+import { isClaimed } from './verdicts.ts';
 
 export type AxisValues = Readonly<Record<string, string | number | boolean>>;
 
@@ -113,9 +115,11 @@ export interface Refusal {
   readonly reason: string;
 }
 
-/** The release to test against, and whether cases may end the process. */
+/** The release and the profiles to test against, and whether cases may end the process. */
 export interface Permission {
   readonly release: string;
+  /** By default all. */
+  readonly profiles?: readonly Profile[];
   readonly allowCrash: boolean;
 }
 
@@ -138,6 +142,12 @@ export function refusalOf(
   const isOfKraft = definition.checks.every((id) => !requirements[id].applies.modes.includes('zk'));
   if (isOfKraft && subject.capabilities.has('zookeeper'))
     return { verdict: 'inapplicable', reason: 'the case applies to KRaft mode' };
+  const { profiles } = permission;
+  const needed = [...new Set(definition.checks.map((id) => requirements[id].profile))];
+  if (profiles !== undefined && !needed.some((profile) => isClaimed(profile, { profiles }))) {
+    const reason = `the case applies to the profile ${needed.join(' or ')}, which the subject does not claim`;
+    return { verdict: 'inapplicable', reason };
+  }
   const started = subject.capabilities.has('lifecycle');
   if ((definition.destructive || definition.mayCrash) && !started) {
     const reason = 'the case may stop nodes, and ktck stops only brokers that it has started';
@@ -157,21 +167,26 @@ export function refusalOf(
   }
   const migrates = definition.needs?.includes('migration') ?? false;
   if (definition.controllers !== undefined && !migrates && !subject.capabilities.has('controllers')) {
-    const needed =
+    const nodesNeeded =
       definition.controllers === 1
         ? 'a node that is only a controller'
         : `${definition.controllers} controllers`;
-    const reason = `the case needs ${needed}, which ktck cannot start for this subject`;
+    const reason = `the case needs ${nodesNeeded}, which ktck cannot start for this subject`;
     return { verdict: 'untestable', cause: 'capability', reason };
   }
   const wanted = [...(definition.needs ?? []), ...(hasConfig(definition) ? (['config'] as const) : [])];
-  const lacking = wanted.filter((need) => !subject.capabilities.has(need));
+  const lacking = [...new Set(wanted)].filter((need) => !subject.capabilities.has(need));
   if (lacking.length > 0) {
     return {
       verdict: 'untestable',
       cause: 'capability',
       reason: `the subject offers no ${lacking.join(', ')}`,
     };
+  }
+  const unstated = missingWaits(definition, subject);
+  if (unstated.length > 0) {
+    const reason = `the case waits for ${definition.waitsFor!.join(' and ')}; add ${unstated.join(' and ')} to the subject file`;
+    return { verdict: 'untestable', cause: 'capability', reason };
   }
   return undefined;
 }
@@ -191,11 +206,16 @@ export interface Group {
 
 type GroupCluster = Pick<Group, 'config' | 'nodes' | 'controllers'>;
 
-const clusterOf = ({ config = {}, nodes = 1, controllers }: CaseDefinition): GroupCluster => ({
-  config,
-  nodes,
-  ...(controllers === undefined ? {} : { controllers }),
-});
+type Offers = Parameters<typeof configOf>[1];
+
+function clusterOf(definition: CaseDefinition, subject: Offers): GroupCluster {
+  const { nodes = 1, controllers } = definition;
+  return {
+    config: configOf(definition, subject),
+    nodes,
+    ...(controllers === undefined ? {} : { controllers }),
+  };
+}
 
 /** The processes that a cluster needs. */
 export const sizeOf = ({ nodes, controllers = 0 }: GroupCluster): number => nodes + controllers;
@@ -204,10 +224,13 @@ export const sizeOf = ({ nodes, controllers = 0 }: GroupCluster): number => node
  * Cases with the default configuration come first, then those with other configurations, then destructive ones, each on its own cluster.
  * Cases with several nodes come after all others.
  */
-export function groupCases(cases: readonly CaseDefinition[]): Group[] {
+export function groupCases(
+  cases: readonly CaseDefinition[],
+  subject: Offers = { capabilities: new Set(['config']) },
+): Group[] {
   const shared = new Map<string, CaseDefinition[]>();
   for (const definition of cases.filter((each) => !each.destructive && !each.mayCrash)) {
-    const { config, nodes, controllers = 0 } = clusterOf(definition);
+    const { config, nodes, controllers = 0 } = clusterOf(definition, subject);
     const size =
       sizeOf({ config, nodes, controllers }) > 1 ? `${nodes} brokers, ${controllers} controllers` : '';
     const key = `${JSON.stringify(Object.entries(config).sort())}${size}`;
@@ -215,11 +238,11 @@ export function groupCases(cases: readonly CaseDefinition[]): Group[] {
   }
   const groups = [...shared]
     .sort(([a], [b]) => a.length - b.length || (a < b ? -1 : 1))
-    .map(([, members]) => ({ ...clusterOf(members[0]!), cases: members, shared: true }));
+    .map(([, members]) => ({ ...clusterOf(members[0]!, subject), cases: members, shared: true }));
   const alone = cases
     .filter((each) => each.destructive || each.mayCrash)
     .sort((a, b) => Number(a.mayCrash ?? false) - Number(b.mayCrash ?? false))
-    .map((definition) => ({ ...clusterOf(definition), cases: [definition], shared: false }));
+    .map((definition) => ({ ...clusterOf(definition, subject), cases: [definition], shared: false }));
   return [...groups, ...alone].sort((a, b) => sizeOf(a) - sizeOf(b));
 }
 

@@ -19,9 +19,9 @@ const record = 'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/reco
 export const mark = area('MARK', {
   'MARK-001': must({
     title: 'A transaction marker is one uncompressed batch with one record',
-    text: `For each partition that WriteTxnMarkers answers with error 0, exactly one batch with exactly one record
-      MUST be appended, with the control and transactional bits set, uncompressed whatever compression.type
-      is, with the producer id and producer epoch of the marker and base sequence −1. The log end offset MUST
+    text: `When a transaction ends, each of its partitions MUST get exactly one batch with exactly one record,
+      with the control and transactional bits set, uncompressed whatever compression.type
+      is, with the id and epoch of the producer and base sequence −1. The epoch is higher where the end of the transaction raises it. The log end offset MUST
       increase by one.`,
     why: `Consumers skip batches with the control bit. Any other batch would reach an application as a record.`,
     profile: 'protocol',
@@ -396,5 +396,17 @@ export const mark = area('MARK', {
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
     source: [`${server}/ReplicaManager.scala#activeProducerState`, 'KIP-664'],
+  }),
+  'MARK-029': must({
+    title: 'WriteTxnMarkers appends the marker that it names',
+    text: `For each partition that WriteTxnMarkers answers with error 0, the broker MUST append one marker (MARK-001) with
+      the result, producer id, producer epoch and coordinator epoch of the request.`,
+    why: 'A leader that takes over the partition learns from the markers which coordinators and producers are outdated.',
+    profile: 'internal',
+    harm: 'data',
+    splitFrom: ['MARK-001', 'MARK-002'],
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${server}/KafkaApis.scala#handleWriteTxnMarkersRequest`],
   }),
 });

@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { quickCleaner } from '../compaction/table.ts';
 import { findGroup, groupApis } from '../groups/members.ts';
 import { fetchOffset, offsetApis, storeOffsets } from './offsets.ts';
 
@@ -13,9 +12,9 @@ export default defineCase({
   why: 'A deleted group that comes back would make consumers continue at an offset from long ago.',
   checks: ['GOF-013'],
   apis: { ...groupApis, ...offsetApis, DeleteGroups: 0, DescribeGroups: 0, OffsetDelete: 0 },
-  needs: ['config', 'lifecycle', 'crash'],
+  needs: ['lifecycle', 'crash'],
+  waitsFor: ['compaction'],
   config: {
-    ...quickCleaner,
     'offsets.topic.num.partitions': '1',
     'offsets.topic.segment.bytes': '1048576',
     'log.cleaner.min.cleanable.ratio': '0.01',

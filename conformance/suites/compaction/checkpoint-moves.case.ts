@@ -9,16 +9,17 @@ import {
   threeDirectories,
 } from '../directories/directories.ts';
 import { borderIn, untilBorder } from './borders.ts';
-import { quickCleaner, rowsOf, Table } from './table.ts';
+import { rowsOf, Table } from './table.ts';
 
 export default defineCase({
   id: 'compaction/checkpoint-moves',
   why: `The cleaner continues where it was after a replica moves to another log directory, and the old directory
     keeps no entry.`,
   checks: ['CMP-027', 'CMP-001', 'CMP-002'],
-  needs: ['config', 'disk'],
+  needs: ['disk'],
   apis: { AlterReplicaLogDirs: 0, DescribeLogDirs: 0, IncrementalAlterConfigs: 0 },
-  config: { ...quickCleaner, ...threeDirectories },
+  waitsFor: ['compaction'],
+  config: { ...threeDirectories },
 
   async run(context) {
     const { client, expect, topicName } = context;

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { untilServed } from '../support/offsets.ts';
 import { checkpointBytes, checkpointRows, segmentsOf, textOf } from '../support/partition-directory.ts';
-import { quickCleaner, rowsOf, Table } from './table.ts';
+import { rowsOf, Table } from './table.ts';
 
 const file = 'cleaner-offset-checkpoint';
 
@@ -9,8 +9,8 @@ export default defineCase({
   id: 'compaction/checkpoint',
   why: `Without its checkpoint the cleaner cleans the whole log again; with a wrong one it would never clean it.`,
   checks: ['CMP-020'],
-  needs: ['config', 'disk', 'lifecycle'],
-  config: quickCleaner,
+  needs: ['disk', 'lifecycle'],
+  waitsFor: ['compaction'],
   axes: { planted: ['above the end', 'none'] },
   destructive: true,
 

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { dataOf, quickCleaner, rowsOf, Table } from './table.ts';
+import { dataOf, rowsOf, Table } from './table.ts';
 
 const hourMs = 3_600_000;
 
@@ -7,8 +7,7 @@ export default defineCase({
   id: 'compaction/clean-enough',
   why: 'Each cleaning copies the whole log, so a log below the configured dirty ratio is left alone.',
   checks: ['CMP-011', 'CMP-019'],
-  needs: ['config'],
-  config: quickCleaner,
+  waitsFor: ['compaction'],
   minEvidence: { leftAlone: 20, rounds: 5 },
 
   async run(context) {

@@ -1,18 +1,19 @@
 import { defineCase } from '../../case.ts';
-import { quickCleaner, rowsOf, Table } from './table.ts';
+import { patienceFor } from '../support/patience.ts';
+import { rowsOf, Table } from './table.ts';
 
 const hourMs = 3_600_000n;
+const pollMs = 200;
 
 export default defineCase({
   id: 'compaction/compact-and-delete',
   why: 'Retention deletes old records of such a topic even if they are the last of their key.',
   checks: ['CMP-024'],
-  needs: ['config'],
-  config: { ...quickCleaner, 'log.retention.check.interval.ms': '1000' },
+  waitsFor: ['compaction', 'retention'],
   minEvidence: { deleted: 20, cleaned: 20 },
 
   async run(context) {
-    const { client, expect, evidence, topicName } = context;
+    const { client, cluster, expect, evidence, topicName } = context;
     const configs = { 'cleanup.policy': 'compact,delete', 'retention.ms': String(hourMs) };
     const table = await Table.create(context, topicName(), configs);
     const now = BigInt(Math.floor((await client.now()).wallMs));
@@ -22,25 +23,25 @@ export default defineCase({
       timestamp: now - 3n * hourMs,
     }));
     await table.sendRecords(old);
-    await table.sendRecords([{ key: 'filler', value: 'x'.repeat(3_800), timestamp: now - 3n * hourMs }]);
+    await table.close(now - 3n * hourMs);
     const start = BigInt(table.sent.length);
     await table.send(rowsOf(40, 2, 'young'));
     await table.close();
     const wanted = table.survivors.filter(({ offset }) => offset >= start).map(({ offset }) => offset);
-    for (let attempt = 0; attempt < 300; attempt++) {
+    for (let leftMs = patienceFor(cluster.waits.retentionMs); leftMs > 0; leftMs -= pollMs) {
       if ((await client.listOffset(table.topic, 0, -2n)).offset >= start) break;
-      await client.sleep(200);
+      await client.sleep(pollMs);
     }
     const earliest = (await client.listOffset(table.topic, 0, -2n)).offset;
     expect('CMP-024', earliest, 'log start offset after the old records were deleted').equals(start).orStop();
     evidence('deleted', old.length);
     let found: bigint[] = [];
-    for (let attempt = 0; attempt < 300; attempt++) {
+    for (let leftMs = patienceFor(cluster.waits.compactionMs); leftMs > 0; leftMs -= pollMs) {
       found = (await client.fetchAll(table.topic, 0, start)).flatMap(({ records }) =>
         records.map(({ offset }) => offset),
       );
       if (found.length <= wanted.length) break;
-      await client.sleep(200);
+      await client.sleep(pollMs);
     }
     expect('CMP-024', found, 'remaining offsets of the young rows').equals(wanted);
     evidence('cleaned', table.sent.length - Number(start) - found.length);

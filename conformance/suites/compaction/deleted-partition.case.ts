@@ -1,13 +1,13 @@
 import { defineCase } from '../../case.ts';
 import { untilBorder } from './borders.ts';
-import { quickCleaner, rowsOf, Table } from './table.ts';
+import { rowsOf, Table } from './table.ts';
 
 export default defineCase({
   id: 'compaction/deleted-partition',
   why: 'The cleaner checkpoint of a deleted partition must not apply to a new one with the same name.',
   checks: ['CMP-028', 'CMP-001', 'CMP-002'],
-  needs: ['config', 'disk'],
-  config: quickCleaner,
+  needs: ['disk'],
+  waitsFor: ['compaction'],
 
   async run(context) {
     const { client, expect, topicName } = context;

@@ -1,16 +1,15 @@
 import { defineCase } from '../../case.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { codecs } from '../support/batches.ts';
-import { quickCleaner, rowsOf, Table } from './table.ts';
+import { rowsOf, Table } from './table.ts';
 
 export default defineCase({
   id: 'compaction/frame-and-codec',
   why: `Offsets, sequence numbers and epochs in the batch header are still needed after some records were
     removed.`,
   checks: ['CMP-016', 'CMP-017'],
-  needs: ['config'],
   apis: { InitProducerId: 0 },
-  config: quickCleaner,
+  waitsFor: ['compaction'],
   axes: { codec: codecs, stamp: ['CreateTime', 'LogAppendTime'] },
   minEvidence: { rewritten: 3 },
 

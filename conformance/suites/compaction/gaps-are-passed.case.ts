@@ -1,13 +1,12 @@
 import { defineCase } from '../../case.ts';
 import { lastOffset } from '../../wire/batch.ts';
-import { quickCleaner, rowsOf, Table } from './table.ts';
+import { rowsOf, Table } from './table.ts';
 
 export default defineCase({
   id: 'compaction/gaps-are-passed',
   why: 'Offsets without records are normal in a compacted log, and a Fetch at one of them must succeed.',
   checks: ['CMP-009'],
-  needs: ['config'],
-  config: quickCleaner,
+  waitsFor: ['compaction'],
   axes: { version: { api: 'Fetch', from: 4 } },
   minEvidence: { gaps: 3, offsets: 60 },
 

@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { untilServed } from '../support/offsets.ts';
-import { quickCleaner, type Row, rowsOf, Table } from './table.ts';
+import { partitionState } from '../support/replicas.ts';
+import { type Row, rowsOf, Table } from './table.ts';
 
 const kills = 3;
 /** Large enough that the cleaner needs several reads for a segment. */
@@ -11,9 +12,10 @@ export default defineCase({
   id: 'compaction/killed',
   why: `A crash during cleaning leaves old and new segment files, of which recovery has to use exactly one set.`,
   checks: ['CMP-010', 'CMP-001', 'CMP-002'],
-  needs: ['config', 'lifecycle'],
+  needs: ['lifecycle', 'crash'],
+  waitsFor: ['compaction'],
   // The cleaner is so slow that every kill interrupts it.
-  config: { ...quickCleaner, 'log.cleaner.io.max.bytes.per.second': '600000' },
+  optionalConfig: { 'log.cleaner.io.max.bytes.per.second': '600000' },
   destructive: true,
   minEvidence: { kills },
 
@@ -28,7 +30,7 @@ export default defineCase({
       }
       await table.close();
       await client.sleep(500 + random(3_000));
-      await cluster.restart(cluster.nodes[0]!, 'kill');
+      await cluster.restart((await partitionState(client, table.topic)).leader, 'kill');
       await untilServed(client, table.topic);
       const batches = await table.read();
       table.expectWhole(batches, `after kill ${kill}`);

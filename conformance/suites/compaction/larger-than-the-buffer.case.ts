@@ -1,13 +1,13 @@
 import { defineCase } from '../../case.ts';
 import { codecs } from '../support/batches.ts';
-import { quickCleaner, type Row, Table } from './table.ts';
+import { type Row, Table } from './table.ts';
 
 export default defineCase({
   id: 'compaction/larger-than-the-buffer',
   why: `A batch that is larger than the read buffer of the cleaner must not stop the cleaning of its log.`,
   checks: ['CMP-014', 'CMP-001', 'CMP-002'],
-  needs: ['config'],
-  config: { ...quickCleaner, 'log.cleaner.io.buffer.size': '4096' },
+  waitsFor: ['compaction'],
+  config: { 'log.cleaner.io.buffer.size': '4096' },
   axes: { codec: codecs },
   minEvidence: { batches: 6 },
 

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { errorsOf, SET, TOPIC } from '../config/configs.ts';
-import { quickCleaner, type Row, Table } from './table.ts';
+import { type Row, Table } from './table.ts';
 
 /** Smaller than every batch of the case. */
 const lowered = '1000';
@@ -9,9 +9,9 @@ export default defineCase({
   id: 'compaction/larger-than-the-limit',
   why: 'Records that were accepted before max.message.bytes was lowered are cleaned as before.',
   checks: ['CMP-014', 'CMP-001', 'CMP-002'],
-  needs: ['config'],
   apis: { IncrementalAlterConfigs: 0 },
-  config: { ...quickCleaner, 'log.cleaner.io.buffer.size': '4096' },
+  waitsFor: ['compaction'],
+  config: { 'log.cleaner.io.buffer.size': '4096' },
   axes: { codec: ['none', 'gzip'] },
   minEvidence: { batches: 6 },
 

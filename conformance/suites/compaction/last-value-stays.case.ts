@@ -1,12 +1,11 @@
 import { defineCase } from '../../case.ts';
-import { quickCleaner, rowsOf, Table } from './table.ts';
+import { rowsOf, Table } from './table.ts';
 
 export default defineCase({
   id: 'compaction/last-value-stays',
   why: 'After cleaning, the last record of every key is still there, unchanged and at its offset.',
   checks: ['CMP-001', 'CMP-002', 'CMP-019'],
-  needs: ['config'],
-  config: quickCleaner,
+  waitsFor: ['compaction'],
   minEvidence: { rounds: 3, removed: 100 },
 
   async run(context) {

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { segmentsOf } from '../support/partition-directory.ts';
-import { quickCleaner, rowsOf, Table } from './table.ts';
+import { rowsOf, Table } from './table.ts';
 
 const hourMs = 3_600_000n;
 
@@ -8,12 +7,11 @@ export default defineCase({
   id: 'compaction/maximum-lag',
   why: 'Data that has to be deleted within a fixed time cannot wait until the log is dirty enough.',
   checks: ['CMP-012'],
-  needs: ['config', 'disk'],
   since: '2.3',
-  config: quickCleaner,
+  waitsFor: ['compaction'],
 
   async run(context) {
-    const { client, cluster, expect, topicName } = context;
+    const { client, expect, topicName } = context;
     const now = BigInt(Math.floor((await client.now()).wallMs));
     const configs = { 'min.cleanable.dirty.ratio': '1', 'max.compaction.lag.ms': String(hourMs) };
     const young = await Table.create(context, topicName('young'), configs);
@@ -25,12 +23,8 @@ export default defineCase({
     await old.sendRecords(at(3n * hourMs));
     await old.sendRecords(at(3n * hourMs - 1n));
     old.closedBelow = BigInt(old.sent.length);
-    // Only the time between the records makes the segment roll.
+    // Only the time between the records makes the segment roll; without that the old records are never cleaned.
     await old.sendRecords(at(0n));
-    const segments = await segmentsOf(cluster.disk(cluster.nodes[0]!), old.topic);
-    expect('CMP-012', segments.at(-1)?.base, 'base of the active segment after the lag').equals(
-      old.closedBelow,
-    );
     await old.cleaned('CMP-012', 'remaining offsets of records that are older than the lag');
     const left = (await young.read()).flatMap(({ records }) => records).length;
     expect('CMP-012', left, 'remaining records that are younger than the lag').equals(young.sent.length);

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { quickCleaner, Table } from './table.ts';
+import { Table } from './table.ts';
 
 /** The smallest dedupe buffer that Apache Kafka accepts, and more keys than the about 41,000 that fit into it. */
 const memoryBytes = 1_100_000;
@@ -12,8 +12,8 @@ export default defineCase({
   id: 'compaction/more-keys-than-room',
   why: `A round whose offset map is full knows only some keys and has to keep the records of all others.`,
   checks: ['CMP-013', 'CMP-001', 'CMP-002'],
-  needs: ['config'],
-  config: { ...quickCleaner, 'log.cleaner.dedupe.buffer.size': String(memoryBytes) },
+  waitsFor: ['compaction'],
+  config: { 'log.cleaner.dedupe.buffer.size': String(memoryBytes) },
   minEvidence: { keys },
 
   async run(context) {
@@ -31,7 +31,7 @@ export default defineCase({
       }
     }
     await table.close();
-    const batches = await table.cleaned('CMP-013', 'remaining offsets of two values', 30);
+    const batches = await table.cleaned('CMP-013', 'remaining offsets of two values');
     table.expectWhole(batches, 'after several rounds');
     evidence('keys', table.rows.size - 1);
   },

@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { cleanedOld, forms, keptOf, latestOf, type OldTable, plantOldTables } from './old-tables.ts';
-import { quickCleaner } from './table.ts';
 
 /** The compared fields of a batch. */
 const shapeOf = (one: ParsedBatch) => ({
@@ -38,9 +37,9 @@ export default defineCase({
   id: 'compaction/old-formats-renewed',
   why: 'Since 4.0, cleaning converts messages of formats 0 and 1 to format 2.',
   checks: ['CMP-029', 'CMP-001', 'CMP-002'],
-  needs: ['config', 'disk', 'lifecycle'],
+  needs: ['disk', 'lifecycle'],
   since: '4.0',
-  config: quickCleaner,
+  waitsFor: ['compaction'],
   destructive: true,
   minEvidence: { forms: forms.length, batches: 59 },
 

@@ -3,7 +3,6 @@ import type { ParsedBatch } from '../../wire/batch.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 import { lastOffsetOf } from '../legacy/messages.ts';
 import { cleanedOld, forms, keptOf, latestOf, type OldTable, plantOldTables } from './old-tables.ts';
-import { quickCleaner } from './table.ts';
 
 /** The compared fields of a message or wrapper. */
 const shapeOf = (one: ParsedBatch) => ({
@@ -33,9 +32,9 @@ export default defineCase({
   id: 'compaction/old-formats',
   why: 'Until 3.9, cleaning keeps formats 0 and 1, so that old clients can still read the topic.',
   checks: ['CMP-025', 'CMP-001', 'CMP-002'],
-  needs: ['config', 'disk', 'lifecycle'],
+  needs: ['disk', 'lifecycle'],
   until: '4.0',
-  config: quickCleaner,
+  waitsFor: ['compaction'],
   destructive: true,
   minEvidence: { forms: forms.length, wholes: forms.length },
 

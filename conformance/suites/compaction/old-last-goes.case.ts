@@ -1,14 +1,14 @@
 import { defineCase } from '../../case.ts';
 import { bytesOf, plain, plant, seenIn } from '../legacy/planted.ts';
 import { wallClock } from '../support/refusal.ts';
-import { dataOf, quickCleaner, rowsOf, segmentBytes, Table } from './table.ts';
+import { dataOf, rowsOf, segmentBytes, Table } from './table.ts';
 
 export default defineCase({
   id: 'compaction/old-last-goes',
   why: 'Formats 0 and 1 have no empty batch that could preserve the last offset of a cleaning round.',
   checks: ['CMP-030', 'CMP-001', 'CMP-002'],
-  needs: ['config', 'disk', 'lifecycle'],
-  config: quickCleaner,
+  needs: ['disk', 'lifecycle'],
+  waitsFor: ['compaction'],
   axes: { magic: [0, 1] },
   destructive: true,
   minEvidence: { rounds: 2 },

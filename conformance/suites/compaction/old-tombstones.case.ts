@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import type { Message } from '../legacy/messages.ts';
 import { bytesOf, type Piece, packed, plain, plant, seenIn } from '../legacy/planted.ts';
 import { wallClock } from '../support/refusal.ts';
-import { dataOf, quickCleaner, rowsOf, segmentBytes, Table } from './table.ts';
+import { dataOf, rowsOf, segmentBytes, Table } from './table.ts';
 
 const retentionMs = 2_000;
 
@@ -24,9 +24,9 @@ export default defineCase({
   id: 'compaction/old-tombstones',
   why: `Formats 0 and 1 have no delete horizon, so the age of the segment decides when a tombstone is removed.`,
   checks: ['CMP-026', 'CMP-001', 'CMP-002'],
-  needs: ['config', 'disk', 'lifecycle'],
+  needs: ['disk', 'lifecycle'],
   until: '4.0',
-  config: quickCleaner,
+  waitsFor: ['compaction'],
   destructive: true,
   minEvidence: { tombstones: 5 },
 

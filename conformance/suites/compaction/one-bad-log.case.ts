@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { untilServed } from '../support/offsets.ts';
 import { segmentsOf } from '../support/partition-directory.ts';
-import { quickCleaner, rowsOf, Table } from './table.ts';
+import { rowsOf, Table } from './table.ts';
 
 /** Where the records of a batch begin: a length that no record has makes the batch unreadable. */
 const recordsAt = 61;
@@ -11,9 +11,9 @@ export default defineCase({
   why: `In old releases one damaged batch ended the cleaner thread, which went unnoticed until the disks were
     full.`,
   checks: ['CMP-022'],
-  needs: ['config', 'disk', 'lifecycle'],
+  needs: ['disk', 'lifecycle'],
   since: '2.0',
-  config: quickCleaner,
+  waitsFor: ['compaction'],
   destructive: true,
   minEvidence: { damaged: 1 },
 

@@ -1,15 +1,14 @@
 import { defineCase } from '../../case.ts';
 import { errorsOf, SET, TOPIC } from '../config/configs.ts';
 import { wallClock } from '../support/refusal.ts';
-import { quickCleaner, rowsOf, Table } from './table.ts';
+import { rowsOf, Table } from './table.ts';
 
 export default defineCase({
   id: 'compaction/policy-changes',
   why: 'Operators turn on compaction for existing topics, which may contain records without a key.',
   checks: ['CMP-015', 'CMP-021', 'CMP-001', 'CMP-002'],
-  needs: ['config'],
   apis: { IncrementalAlterConfigs: 0 },
-  config: quickCleaner,
+  waitsFor: ['compaction'],
   minEvidence: { keyless: 5, changes: 3 },
 
   async run(context) {

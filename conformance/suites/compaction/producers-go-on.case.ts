@@ -1,19 +1,19 @@
 import { defineCase } from '../../case.ts';
 import { batch } from '../support/batches.ts';
 import { untilServed } from '../support/offsets.ts';
-import { filesOf, segmentsOf } from '../support/partition-directory.ts';
-import { quickCleaner, rowsOf, Table } from './table.ts';
+import { partitionState } from '../support/replicas.ts';
+import { rowsOf, Table } from './table.ts';
 
 export default defineCase({
   id: 'compaction/producers-go-on',
   why: 'A producer can continue although newer records of others replaced all of its own.',
-  checks: ['CMP-007', 'CMP-008'],
-  needs: ['config', 'disk', 'lifecycle'],
+  checks: ['CMP-007'],
+  needs: ['lifecycle'],
   apis: { InitProducerId: 0 },
-  config: quickCleaner,
+  waitsFor: ['compaction'],
   axes: { how: ['kill', 'clean', 'none'] },
   destructive: true,
-  minEvidence: { emptied: 1, recognised: 1, appended: 1 },
+  minEvidence: { recognised: 1, appended: 1 },
 
   async run(context) {
     const { client, cluster, expect, axis, evidence, topicName } = context;
@@ -27,40 +27,12 @@ export default defineCase({
     const last = table.sent.length;
     await table.send(rowsOf(30, 3, 'other'));
     await table.close();
-    const found = await table.cleaned('CMP-007');
+    await table.cleaned('CMP-007');
 
     const base = BigInt(last - 3);
-    const node = cluster.nodes[0]!;
-    const onDisk = (await segmentsOf(cluster.disk(node), table.topic)).flatMap(
-      ({ stream }) => stream.batches,
-    );
-    const emptied = onDisk.find(({ baseOffset }) => baseOffset === base);
-    const epoch = found.at(-1)?.partitionLeaderEpoch;
-    expect('CMP-008', emptied?.bytes.length, 'bytes of the emptied batch').equals(61);
-    expect(
-      'CMP-008',
-      emptied && [emptied.recordsCount, emptied.attributes, emptied.baseTimestamp, emptied.maxTimestamp],
-      'record count, attributes, base and max timestamp of the emptied batch',
-    ).equals([0, 0, -1n, timestamp]);
-    expect(
-      'CMP-008',
-      emptied && [emptied.lastOffsetDelta, emptied.partitionLeaderEpoch, emptied.crcValid],
-      'last offset delta, leader epoch and checksum of the emptied batch',
-    ).equals([2, epoch, true]);
-    expect(
-      'CMP-008',
-      emptied && [emptied.producerId, emptied.producerEpoch, emptied.baseSequence],
-      'producer id, epoch and sequence of the emptied batch',
-    ).equals([producerId, producerEpoch, 3]);
-    if (emptied) evidence('emptied');
-
     if (axis.how !== 'none') {
-      const isKill = axis.how === 'kill';
-      await cluster.restart(node, isKill ? 'kill' : 'clean', async (disk) => {
-        // Without indexes and snapshots, the broker must restore the producer state from the log.
-        const derived = (await filesOf(disk, table.topic)).filter((name) => name.endsWith('.snapshot'));
-        if (isKill) for (const name of derived) await disk.remove(`${table.topic}-0/${name}`);
-      });
+      const { leader } = await partitionState(client, table.topic);
+      await cluster.restart(leader, axis.how === 'kill' ? 'kill' : 'clean');
       await untilServed(client, table.topic);
     }
     const retry = await client.produce(table.topic, 0, batch(records, said(3)));

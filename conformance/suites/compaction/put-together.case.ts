@@ -1,13 +1,13 @@
 import { defineCase } from '../../case.ts';
 import { segmentsOf } from '../support/partition-directory.ts';
-import { quickCleaner, rowsOf, segmentBytes, Table } from './table.ts';
+import { rowsOf, segmentBytes, Table } from './table.ts';
 
 export default defineCase({
   id: 'compaction/put-together',
   why: 'Each cleaning makes segments smaller, so small adjacent segments are merged.',
   checks: ['CMP-023', 'CMP-001', 'CMP-002'],
-  needs: ['config', 'disk'],
-  config: quickCleaner,
+  needs: ['disk'],
+  waitsFor: ['compaction'],
   minEvidence: { rounds: 4 },
 
   async run(context) {

@@ -11,25 +11,17 @@ import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
 import type { BatchSpec, ParsedBatch, RecordSpec } from '../../wire/batch.ts';
 import { batch, type Content, contents } from '../support/batches.ts';
-import { createInSmallSegments } from '../support/partition-directory.ts';
+import { patienceFor } from '../support/patience.ts';
 import { wallClock } from '../support/refusal.ts';
-
-/** Makes the log cleaner run often. */
-export const quickCleaner = { 'log.cleaner.backoff.ms': '100' } as const;
+import { createInSeveralSegments } from '../support/segments.ts';
 
 export const segmentBytes = 4_096;
 /** The key of records that only fill a segment. */
 const fillerKey = '~';
-/** The number of reads on a real clock after which a log counts as not cleaned. */
-const mostReadings = 70;
 
 /** The pause after this read: on a real clock at most a second, on a virtual clock four times the previous pause. */
 const pauseMs = (clock: Client['clock'], reading: number): number =>
   clock === 'real' ? Math.min(1_000, reading * 100) : 25 * 4 ** reading;
-
-/** The sum of the pauses between this many reads on a real clock. */
-const patienceMs = (readings: number): number =>
-  Array.from({ length: readings - 1 }, (_, at) => pauseMs('real', at + 1)).reduce((sum, ms) => sum + ms, 0);
 
 /** Key and value; a null value is a tombstone. */
 export type Row = readonly [key: string, value: string | null];
@@ -51,17 +43,17 @@ export class Table {
     this.#segmentBytes = ofBytes;
   }
 
-  /** Creates a topic that is cleaned as soon as it has a dirty record in a closed segment. */
+  /** Creates a topic that is cleaned as soon as it has a dirty record in a closed segment. Its segments may be larger than asked for. */
   static async create(
     context: CaseContext,
     topic: string,
     configs: Readonly<Record<string, string>> = {},
     ofBytes = segmentBytes,
   ): Promise<Table> {
-    await createInSmallSegments(context, topic, ofBytes, {
+    const size = await createInSeveralSegments(context, topic, ofBytes, {
       configs: { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01', ...configs },
     });
-    return new Table(context, topic, ofBytes);
+    return new Table(context, topic, size);
   }
 
   /** Sends one batch with these rows; each also has its key as a header. */
@@ -79,27 +71,35 @@ export class Table {
   async sendRecords(
     records: readonly (RecordSpec & { key: string | null })[],
     spec: BatchSpec = {},
-    options: { readonly version?: number; readonly transactionalId?: string } = {},
   ): Promise<bigint> {
     const { client, untestable } = this.#context;
     const bytes = batch(records, spec);
-    const answer = await client.produce(this.topic, 0, bytes, options);
+    const answer = await client.produce(this.topic, 0, bytes);
     if (answer.errorCode !== 0) untestable(`a Produce request was rejected with error ${answer.errorCode}`);
+    this.noteSent(records, answer.baseOffset);
+    return answer.baseOffset;
+  }
+
+  /** Adds records to the list that were stored from this offset on. */
+  noteSent(records: readonly (RecordSpec & { key: string | null })[], baseOffset: bigint): void {
     for (const [at, { key, value, timestamp, headers }] of records.entries()) {
       this.sent.push({
-        offset: answer.baseOffset + BigInt(at),
+        offset: baseOffset + BigInt(at),
         key,
         value: value as string | null,
         timestamp: timestamp ?? -1n,
         headers: (headers ?? []) as Content['headers'],
       });
     }
-    return answer.baseOffset;
   }
 
   /** Sends a batch as large as a segment, so that all earlier records are in closed segments. */
-  async close(): Promise<void> {
-    const filler = { key: fillerKey, value: '', timestamp: await wallClock(this.#context.client) };
+  async close(timestamp?: bigint): Promise<void> {
+    const filler = {
+      key: fillerKey,
+      value: '',
+      timestamp: timestamp ?? (await wallClock(this.#context.client)),
+    };
     const sizeWith = (valueBytes: number): number =>
       batch([{ ...filler, value: 'x'.repeat(valueBytes) }]).length;
     let valueBytes = this.#segmentBytes - sizeWith(0);
@@ -134,12 +134,9 @@ export class Table {
   }
 
   /** Reads the log until `enough` returns true or the time is up; returns the last batches. */
-  async readUntil(
-    enough: (found: readonly Content[]) => boolean,
-    readings = mostReadings,
-  ): Promise<ParsedBatch[]> {
-    const { client } = this.#context;
-    let leftMs = patienceMs(readings);
+  async readUntil(enough: (found: readonly Content[]) => boolean): Promise<ParsedBatch[]> {
+    const { client, cluster } = this.#context;
+    let leftMs = patienceFor(cluster.waits.compactionMs);
     for (let attempt = 1; ; attempt++) {
       const batches = await this.read();
       if (enough(dataOf(batches)) || leftMs === 0) return batches;
@@ -150,13 +147,9 @@ export class Table {
   }
 
   /** Waits until all closed segments are cleaned, and expects exactly the remaining offsets. */
-  async cleaned(
-    id: RequirementId,
-    what = 'remaining offsets',
-    readings = mostReadings,
-  ): Promise<ParsedBatch[]> {
+  async cleaned(id: RequirementId, what = 'remaining offsets'): Promise<ParsedBatch[]> {
     const expected = this.survivors.map(({ offset }) => offset);
-    const batches = await this.readUntil((found) => found.length <= expected.length, readings);
+    const batches = await this.readUntil((found) => found.length <= expected.length);
     const found = dataOf(batches).map(({ offset }) => offset);
     const outcome = this.#context.expect(id, found, what).equals(expected);
     if (found.length > expected.length) outcome.orStop(); // The log is not cleaned; later checks would only wait again.

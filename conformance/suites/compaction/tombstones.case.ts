@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
-import { dataOf, quickCleaner, type Row, rowsOf, Table } from './table.ts';
+import { dataOf, type Row, rowsOf, Table } from './table.ts';
 
-const retentionMs = 10_000;
+const leastRetentionMs = 10_000;
 const horizonBit = 0x40;
 
 /** Delete horizons of the batches with tombstones, by the offset of the tombstone. */
@@ -20,12 +20,13 @@ export default defineCase({
   id: 'compaction/tombstones',
   why: 'A consumer can read a deletion for delete.retention.ms; after that the tombstone is removed.',
   checks: ['CMP-004', 'CMP-005', 'CMP-001', 'CMP-002'],
-  needs: ['config'],
-  config: quickCleaner,
+  waitsFor: ['compaction'],
   minEvidence: { tombstones: 6, roundsWithin: 1 },
 
   async run(context) {
-    const { client, expect, evidence, topicName } = context;
+    const { client, cluster, expect, evidence, topicName } = context;
+    // Long enough for a second cleaning while the tombstones have to stay.
+    const retentionMs = Math.max(leastRetentionMs, 3 * (cluster.waits.compactionMs ?? 0));
     const table = await Table.create(context, topicName(), { 'delete.retention.ms': String(retentionMs) });
     const deleted = Array.from({ length: 6 }, (_, at): Row => [`gone${at}`, null]);
     await table.send(deleted.map(([key]) => [key, 'here']));

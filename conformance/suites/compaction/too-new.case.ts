@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { dataOf, quickCleaner, rowsOf, Table } from './table.ts';
+import { dataOf, rowsOf, Table } from './table.ts';
 
 const hourMs = 3_600_000n;
 
@@ -7,8 +7,7 @@ export default defineCase({
   id: 'compaction/too-new',
   why: 'Recent records stay, and so do the older ones that they would replace.',
   checks: ['CMP-003'],
-  needs: ['config'],
-  config: quickCleaner,
+  waitsFor: ['compaction'],
   minEvidence: { cleaned: 2 },
 
   async run(context) {
@@ -21,6 +20,7 @@ export default defineCase({
       timestamp: now - 3n * hourMs + BigInt(at),
     });
     for (let at = 0; at < 8; at++) await aged.sendRecords([old('a', at), old('b', at)]);
+    await aged.close(now - 2n * hourMs);
     const young = BigInt(aged.sent.length);
     // A young record ends the part that may be cleaned; closed segments after it are not cleaned.
     for (let at = 0; at < 4; at++)

@@ -1,54 +1,44 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
-import { lastUnadded, markersApi, verificationOff, writeMarkers } from '../markers/transactions.ts';
+import { TxnWriter } from '../markers/writers.ts';
 import type { Content } from '../support/batches.ts';
 import { committedIn } from '../support/committed.ts';
 import { wallClock } from '../support/refusal.ts';
-import { dataOf, quickCleaner, rowsOf, Table } from './table.ts';
+import { transactionApis } from '../transactions/producers.ts';
+import { dataOf, rowsOf, Table } from './table.ts';
 
 /** A transactional producer that writes rows of a table. */
 class Writer {
-  readonly id: bigint;
-  readonly #epoch: number;
   readonly #context: CaseContext;
   readonly #table: Table;
+  readonly #txn: TxnWriter;
   readonly #offsets: bigint[] = [];
 
-  private constructor(context: CaseContext, table: Table, id: bigint, epoch: number) {
+  private constructor(context: CaseContext, table: Table, txn: TxnWriter) {
     this.#context = context;
     this.#table = table;
-    this.id = id;
-    this.#epoch = epoch;
+    this.#txn = txn;
   }
 
-  static async init(context: CaseContext, table: Table): Promise<Writer> {
-    const { producerId, producerEpoch } = await context.client.initProducerId();
-    return new Writer(context, table, producerId, producerEpoch);
+  static async open(context: CaseContext, table: Table, name: string): Promise<Writer> {
+    return new Writer(context, table, await TxnWriter.open(context, table.topic, name));
   }
 
-  /** One batch of one row, large enough that a few of them fill a segment. */
+  get id(): bigint {
+    return this.#txn.id;
+  }
+
+  /** One batch of one row, large enough that a few of them fill a small segment. */
   async put(key: string, value: string): Promise<bigint> {
-    const { client } = this.#context;
-    const timestamp = await wallClock(client);
-    const spec = {
-      producerId: this.id,
-      producerEpoch: this.#epoch,
-      baseSequence: this.#offsets.length,
-      transactional: true,
-    };
-    const version = client.version('Produce', lastUnadded);
-    const options = { version, transactionalId: `txn-${this.id}` };
-    const record = { key, value: value.padEnd(900, '.'), timestamp };
-    this.#offsets.push(await this.#table.sendRecords([record], spec, options));
-    return this.#offsets.at(-1)!;
+    const record = { key, value: value.padEnd(900, '.'), timestamp: await wallClock(this.#context.client) };
+    const offset = await this.#txn.addRecords([record]);
+    this.#table.noteSent([record], offset);
+    this.#offsets.push(offset);
+    return offset;
   }
 
   async end(committed: boolean): Promise<void> {
-    const { producerId, producerEpoch } = { producerId: this.id, producerEpoch: this.#epoch };
-    const partitions = [[this.#table.topic, 0]] as const;
-    const codes = await writeMarkers(this.#context, [{ producerId, producerEpoch, committed, partitions }]);
-    const refused = Object.values(codes).find((code) => code !== 0);
-    if (refused !== undefined) this.#context.untestable(`a marker was refused with error ${refused}`);
+    await this.#txn.end(committed);
     if (!committed) for (const offset of this.#offsets) this.#table.aborted.add(offset);
   }
 }
@@ -59,19 +49,17 @@ export default defineCase({
   id: 'compaction/transactions',
   why: 'A marker stays as long as its records, and a record of an open transaction replaces no other.',
   checks: ['CMP-003', 'CMP-006', 'CMP-001', 'CMP-002'],
-  needs: ['config'],
-  since: '3.6',
-  apis: markersApi,
-  config: { ...quickCleaner, ...verificationOff },
+  apis: transactionApis,
+  waitsFor: ['compaction'],
   minEvidence: { undecided: 5, rounds: 5 },
 
   async run(context) {
     const { client, expect, evidence, topicName } = context;
     const table = await Table.create(context, topicName(), { 'delete.retention.ms': '0' });
     const [kept, lost, open] = [
-      await Writer.init(context, table),
-      await Writer.init(context, table),
-      await Writer.init(context, table),
+      await Writer.open(context, table, 'kept'),
+      await Writer.open(context, table, 'lost'),
+      await Writer.open(context, table, 'open'),
     ];
     await table.send(rowsOf(4, 4, 'first', 'a'));
     for (let at = 0; at < 4; at++) {

@@ -1,7 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
 import { batch, codecs, records } from '../support/batches.ts';
-import { expectUnchanged, served } from '../support/log-contents.ts';
 import { untilServed } from '../support/offsets.ts';
 import {
   checkpointRows,
@@ -48,8 +47,8 @@ async function expectStopped(
 
 export default defineCase({
   id: 'log/clean-stop',
-  why: 'After a clean stop all records are served and the next append continues at the log end offset.',
-  checks: ['LOG-007', 'LOG-012', 'RCV-007', 'CKP-001', 'CKP-006'],
+  why: 'The next start trusts the marker, the checkpoints and the indexes that a clean stop has left.',
+  checks: ['LOG-007', 'RCV-007', 'CKP-001', 'CKP-006'],
   needs: ['disk', 'lifecycle'],
   destructive: true,
   minEvidence: { segments: 4, epochs: 2 },
@@ -72,7 +71,6 @@ export default defineCase({
       await client.store(topic, 0, batch(content, { codec }));
       if (i < 3) await client.store(topic, 1, batch(content, { codec: 'none' }));
     }
-    const before = [await served(context, topic, 0), await served(context, topic, 1)];
     expect(
       'RCV-007',
       await textOf(cluster.disk(node!), cleanShutdown),
@@ -85,8 +83,7 @@ export default defineCase({
       await textOf(cluster.disk(node!), cleanShutdown),
       'the marker after the next start',
     ).equals(undefined);
-    for (const [partition, content] of before.entries())
-      await expectUnchanged(context, 'LOG-012', topic, content, partition);
+    await client.store(topic, 0, batch(records(1, await wallClock(client))));
 
     const batches = await client.fetchAll(topic, 0);
     const rows = (await epochRows(context, topic, batches.at(-1)!.partitionLeaderEpoch)) ?? [];
@@ -110,5 +107,9 @@ export default defineCase({
     }
     // In ZooKeeper mode a restart begins no epoch, so that there is no second one to wait for.
     evidence('epochs', epochs.length + (cluster.zookeeper === undefined ? 0 : 1));
+
+    await cluster.restart(node!, 'kill', async (disk) => {
+      expect('RCV-007', await textOf(disk, cleanShutdown), 'the marker after a kill').equals(undefined);
+    });
   },
 });

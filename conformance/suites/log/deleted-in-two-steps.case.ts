@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { afterRetention, createSegmented, dayMs, oftenLooked, produceAged } from '../retention/looks.ts';
+import { afterRetention, createSegmented, dayMs, produceAged } from '../retention/looks.ts';
 import { filesOf } from '../support/partition-directory.ts';
 
 const [soonMs, lateMs] = ['1000', '3600000'];
@@ -8,8 +8,8 @@ export default defineCase({
   id: 'log/deleted-in-two-steps',
   why: 'Reads in progress can finish before the files of a deleted segment are removed.',
   checks: ['LOG-010'],
-  needs: ['config', 'disk'],
-  config: oftenLooked,
+  needs: ['disk'],
+  waitsFor: ['retention'],
   minEvidence: { renamed: 2 },
 
   async run(context) {

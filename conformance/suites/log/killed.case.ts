@@ -3,8 +3,9 @@ import { produceBody, readProduce } from '../../driver/data-requests.ts';
 import { batch, records } from '../support/batches.ts';
 import { expectEnd, served } from '../support/log-contents.ts';
 import { untilServed } from '../support/offsets.ts';
-import { cleanShutdown, createInSmallSegments, textOf } from '../support/partition-directory.ts';
 import { wallClock } from '../support/refusal.ts';
+import { partitionState } from '../support/replicas.ts';
+import { createInSeveralSegments } from '../support/segments.ts';
 
 /** The number of batches that are acknowledged one by one, and of those that are in flight when the broker is killed. */
 const [acknowledgedBatches, inFlight] = [30, 5];
@@ -12,15 +13,15 @@ const [acknowledgedBatches, inFlight] = [30, 5];
 export default defineCase({
   id: 'log/killed',
   why: 'Every acknowledged and flushed record is served after a kill, and no others are.',
-  checks: ['RCV-001', 'RCV-007'],
-  needs: ['disk', 'lifecycle'],
+  checks: ['RCV-001'],
+  needs: ['lifecycle', 'crash'],
   destructive: true,
   minEvidence: { recordsAcknowledged: 60 },
 
   async run(context) {
     const { client, cluster, expect, evidence, topicName } = context;
     const topic = topicName();
-    await createInSmallSegments(context, topic, 4_096, { configs: { 'flush.messages': '1' } });
+    await createInSeveralSegments(context, topic, 4_096, { configs: { 'flush.messages': '1' } });
     const now = await wallClock(client);
     const sent: string[] = [];
     const next = (): Uint8Array => {
@@ -30,7 +31,8 @@ export default defineCase({
     };
     const version = client.version('Produce', 12);
     const body = (bytes: Uint8Array) => produceBody(version, { topic, id: '', partition: 0, records: bytes });
-    const connection = await client.connect();
+    const { leader } = await partitionState(client, topic);
+    const connection = await client.connect(leader);
     let acknowledged = 0;
     for (let i = 0; i < acknowledgedBatches; i++) {
       const { errorCode, baseOffset } = readProduce(
@@ -44,9 +46,7 @@ export default defineCase({
       evidence('recordsAcknowledged', 2);
     }
     for (let i = 0; i < inFlight; i++) await connection.send('Produce', version, body(next()));
-    await cluster.restart(cluster.nodes[0]!, 'kill', async (disk) => {
-      expect('RCV-007', await textOf(disk, cleanShutdown), 'the marker after a kill').equals(undefined);
-    });
+    await cluster.restart(leader, 'kill');
     await untilServed(client, topic);
     const found = await served(context, topic);
     expect('RCV-001', found.length, 'records after the kill').atLeast(acknowledged);

@@ -1,8 +1,10 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { lastOffset } from '../../wire/batch.ts';
 import { fewVersions, versionAt } from '../fetch/versions.ts';
-import { createInSmallSegments } from '../support/partition-directory.ts';
-import { endsOf, markersApi, readCommitted, Txn, verificationOff } from './transactions.ts';
+import { createInSeveralSegments } from '../support/segments.ts';
+import { transactionApis } from '../transactions/producers.ts';
+import { readCommitted } from './transactions.ts';
+import { endsOnceStable, TxnWriter } from './writers.ts';
 
 /** A transaction that the case has written. */
 interface Written {
@@ -15,28 +17,26 @@ interface Written {
 
 /** Writes overlapping transactions of several producers over several segments, with random ends. */
 async function write(context: CaseContext, topic: string): Promise<Written[]> {
-  const { client, random } = context;
+  const { random } = context;
   const written: Written[] = [];
-  const running = new Map<Txn, bigint>();
-  const all: Txn[] = [];
-  for (let i = 0; i < 4; i++) all.push(await Txn.init(context, topic));
+  const running = new Map<TxnWriter, bigint>();
+  const all: TxnWriter[] = [];
+  for (let i = 0; i < 4; i++) all.push(await TxnWriter.open(context, topic, `producer-${i}`));
   for (let step = 0; step < 60; step++) {
     const txn = all[random(all.length)]!;
     const first = running.get(txn);
     if (first === undefined || random(3) > 0) {
-      const offset = await txn.add(1 + random(3), { valueBytes: 60 + random(60) });
+      const offset = await txn.add(1 + random(3), 60 + random(60));
       if (first === undefined) running.set(txn, offset);
       continue;
     }
     const aborted = random(3) > 0;
-    const marker = (await client.listOffset(topic, 0, -1n)).offset;
-    await txn.end(!aborted);
+    const marker = (await txn.end(!aborted)).baseOffset;
     running.delete(txn);
     written.push({ producerId: txn.id, first, marker, aborted });
   }
   for (const [txn, first] of running) {
-    const marker = (await client.listOffset(topic, 0, -1n)).offset;
-    await txn.end(false);
+    const marker = (await txn.end(false)).baseOffset;
     written.push({ producerId: txn.id, first, marker, aborted: true });
   }
   return written;
@@ -48,19 +48,23 @@ export default defineCase({
   id: 'markers/aborted-list',
   why: 'The broker returns aborted records, and consumers filter them out by the list.',
   checks: ['MARK-007', 'MARK-008'],
-  apis: markersApi,
-  config: verificationOff,
+  apis: transactionApis,
   axes: { version: fewVersions, maxBytes: [1, 500, 1_000_000] },
   minEvidence: { listed: 8, reads: 8, aborted: 5 },
 
   async run(context) {
     const { client, expect, axis, evidence, topicName } = context;
     const topic = topicName();
-    await createInSmallSegments(context, topic, 1_200);
+    await createInSeveralSegments(context, topic, 1_200);
     const written = await write(context, topic);
     evidence('aborted', written.filter(({ aborted }) => aborted).length);
     const version = versionAt(client, 'Fetch', axis.version);
-    const { lastStableOffset: end } = await endsOf(context, topic, version);
+    const { lastStableOffset: end } = await endsOnceStable(
+      context,
+      topic,
+      written.at(-1)!.marker + 1n,
+      version,
+    );
     for (let from = 0n; from < end; from += 3n) {
       const read = await readCommitted(context, topic, from, {
         version,

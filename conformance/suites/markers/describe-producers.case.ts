@@ -1,10 +1,14 @@
-import { type CaseContext, defineCase } from '../../case.ts';
+import { defineCase } from '../../case.ts';
+import type { Connection } from '../../driver/client.ts';
+import { coordinatorEpochOf } from '../../inspect/stored-records.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { markersApi, Txn, verificationOff } from './transactions.ts';
+import { partitionState, SteadyProducer } from '../support/replicas.ts';
+import { transactionApis } from '../transactions/producers.ts';
+import { TxnWriter } from './writers.ts';
 
 /** The results of DescribeProducers for these partitions. */
-async function describe({ client }: CaseContext, topics: readonly (readonly [string, readonly number[]])[]) {
-  const body = await client.request('DescribeProducers', 0, {
+async function describe(leader: Connection, topics: readonly (readonly [string, readonly number[]])[]) {
+  const body = await leader.request('DescribeProducers', 0, {
     topics: topics.map(([name, partitionIndexes]) => ({ name, partitionIndexes })),
   });
   return (body.topics as readonly Tree[]).flatMap((topic) =>
@@ -22,53 +26,53 @@ export default defineCase({
   id: 'markers/describe-producers',
   why: 'Operators use DescribeProducers to find and abort the transaction that blocks a partition.',
   checks: ['MARK-021', 'MARK-022'],
-  apis: { ...markersApi, DescribeProducers: 0 },
-  config: verificationOff,
+  apis: { ...transactionApis, DescribeProducers: 0 },
   minEvidence: { producers: 4, refused: 3 },
 
   async run(context) {
     const { client, expect, evidence, topicName } = context;
     const [topic, nowhere] = [topicName(), topicName('nowhere')];
     await client.createTopic(topic, { partitions: 2 });
-    const [open, ended, plain, raised] = [
-      await Txn.init(context, topic),
-      await Txn.init(context, topic),
-      await Txn.init(context, topic),
-      await Txn.init(context, topic),
+    const [open, ended, fenced] = [
+      await TxnWriter.open(context, topic, 'open'),
+      await TxnWriter.open(context, topic, 'ended'),
+      await TxnWriter.open(context, topic, 'fenced'),
     ];
-    await plain.add(3, { transactional: false });
+    await (await SteadyProducer.open(client, topic)).write(3, 'plain');
     await open.add(1);
-    await open.end(false, { coordinatorEpoch: 3 });
+    await open.end(false);
     const first = await open.add(2);
     await open.add(1);
     await ended.add(1);
-    await ended.end(true, { coordinatorEpoch: 8 });
-    await raised.add(1);
-    await raised.end(false, { coordinatorEpoch: 2, epoch: raised.epoch(4) });
+    await ended.end(true);
+    await fenced.add(1);
+    await TxnWriter.open(context, topic, 'fenced'); // Aborts the transaction with a higher epoch.
     const stored = await client.fetchAll(topic, 0);
-    const timeOf = (txn: Txn): bigint =>
-      stored.findLast(({ producerId }) => producerId === txn.id)!.maxTimestamp;
-    const row = (txn: Txn, epoch: number, lastSequence: number, coordinatorEpoch: number, start = -1n) => ({
-      producerId: txn.id,
-      producerEpoch: epoch,
-      lastSequence,
-      lastTimestamp: timeOf(txn),
-      coordinatorEpoch,
-      currentTxnStartOffset: start,
-    });
+    const row = (producerId: bigint, lastSequence: number, currentTxnStartOffset = -1n) => {
+      const own = stored.filter((one) => one.producerId === producerId);
+      const marker = own.findLast(({ control }) => control)?.records[0];
+      return {
+        producerId,
+        producerEpoch: own.at(-1)?.producerEpoch,
+        lastSequence,
+        lastTimestamp: own.at(-1)?.maxTimestamp,
+        coordinatorEpoch: marker === undefined ? -1 : coordinatorEpochOf(marker),
+        currentTxnStartOffset,
+      };
+    };
+    const plain = stored[0]?.producerId ?? -1n;
+    const rowsById = [row(open.id, 3, first), row(ended.id, 0), row(plain, 2), row(fenced.id, -1)].sort(
+      (one, other) => Number(one.producerId - other.producerId),
+    );
 
-    const [known, empty] = await describe(context, [[topic, [0, 1]]]);
+    const leader = await client.connect((await partitionState(client, topic)).leader);
+    const [known, empty] = await describe(leader, [[topic, [0, 1]]]);
     expect('MARK-021', known?.errorCode, 'error code').equals(0);
-    expect('MARK-021', known?.producers, 'producers').equals([
-      row(open, open.epoch(), 3, 3, first),
-      row(ended, ended.epoch(), 0, 8),
-      row(plain, plain.epoch(), 2, -1),
-      row(raised, raised.epoch(4), -1, 2),
-    ]);
+    expect('MARK-021', known?.producers, 'producers').equals(rowsById);
     evidence('producers', known?.producers.length ?? 0);
     expect('MARK-021', [empty?.errorCode, empty?.producers], 'a partition without producers').equals([0, []]);
 
-    const rows = await describe(context, [
+    const rows = await describe(leader, [
       [nowhere, [0]],
       [topic, [1, 7]],
       ['..', [0]],

@@ -1,14 +1,15 @@
 import { defineCase } from '../../case.ts';
-import { endsOf, markersApi, Txn, verificationOff } from './transactions.ts';
+import { transactionApis } from '../transactions/producers.ts';
+import { endsOf } from './transactions.ts';
+import { endsOnceStable, TxnWriter } from './writers.ts';
 
 export default defineCase({
   id: 'markers/expiry',
   why: 'Without the state of its producer a transaction could not be ended.',
   checks: ['MARK-025'],
   since: '3.4', // KIP-854: producers expire by a setting of their own.
-  apis: { ...markersApi, DescribeProducers: 0 },
+  apis: transactionApis,
   config: {
-    ...verificationOff,
     'producer.id.expiration.ms': '2000',
     'producer.id.expiration.check.interval.ms': '500',
   },
@@ -18,8 +19,9 @@ export default defineCase({
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
-    const [plain, open] = [await Txn.init(context, topic), await Txn.init(context, topic)];
-    await plain.add(1, { transactional: false });
+    const open = await TxnWriter.open(context, topic, 'open');
+    const plain = await TxnWriter.open(context, topic, 'plain');
+    await plain.send(0, { transactional: false });
     const first = await open.add(1);
     // When the other producer has expired, this one has been checked too and was kept.
     let gap = 45;
@@ -37,8 +39,7 @@ export default defineCase({
     expect('MARK-025', (await endsOf(context, topic)).lastStableOffset, 'last stable offset').equals(first);
     const next = await open.send(1);
     expect('MARK-025', next.errorCode, 'its next sequence').equals(0);
-    expect('MARK-025', await open.end(true), 'error code of the marker').equals(0);
-    const ended = await endsOf(context, topic);
+    const ended = await endsOnceStable(context, topic, (await open.end(true)).baseOffset + 1n);
     expect('MARK-025', ended.lastStableOffset, 'last stable offset after the marker').equals(
       ended.highWatermark,
     );

@@ -1,8 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { coordinatorEpochOf } from '../../inspect/stored-records.ts';
 import { controlTypeOf } from '../../wire/batch.ts';
 import { endOffset } from '../support/refusal.ts';
-import { markersApi, Txn, verificationOff } from './transactions.ts';
+import { eventually } from '../support/replicas.ts';
+import { transactionApis } from '../transactions/producers.ts';
+import { TxnWriter } from './writers.ts';
 
 const hex = (bytes: Uint8Array | null | undefined): string => Buffer.from(bytes ?? []).toString('hex');
 
@@ -10,26 +11,33 @@ export default defineCase({
   id: 'markers/form',
   why: 'Consumers recognise a marker by its control bit and by the type in its key.',
   checks: ['MARK-001', 'MARK-002'],
-  apis: markersApi,
-  config: verificationOff,
-  axes: { version: { api: 'WriteTxnMarkers' }, committed: [true, false], compression: ['producer', 'gzip'] },
+  apis: transactionApis,
+  axes: { committed: [true, false], compression: ['producer', 'gzip'] },
 
   async run(context) {
     const { client, expect, axis, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { configs: { 'compression.type': String(axis.compression) } });
-    const txn = await Txn.init(context, topic);
+    const txn = await TxnWriter.open(context, topic, 'producer');
     await txn.add(3);
     const before = await endOffset(client, topic);
     const committed = axis.committed === true;
-    const code = await txn.end(committed, { coordinatorEpoch: 0x01020304, version: Number(axis.version) });
-    expect('MARK-001', code, 'error code of the marker').equals(0).orStop();
-    expect('MARK-001', await endOffset(client, topic), 'log end offset after the marker').equals(before + 1n);
+    await txn.askToEnd(committed);
+    const after = await eventually(
+      client,
+      async () => await endOffset(client, topic),
+      (end) => end > before,
+    );
+    expect('MARK-001', after, 'log end offset after the marker')
+      .equals(before + 1n)
+      .orStop();
 
     const [marker, ...more] = (await client.fetchAll(topic, 0, before)).filter(
       ({ baseOffset }) => baseOffset >= before,
     );
-    expect('MARK-001', more.length, 'batches after the marker').equals(0);
+    expect('MARK-001', [marker !== undefined, more.length], 'a marker, and batches after it')
+      .equals([true, 0])
+      .orStop();
     const { control, transactional, codec, producerId, producerEpoch, baseSequence, baseOffset } = marker!;
     expect(
       'MARK-001',
@@ -40,7 +48,7 @@ export default defineCase({
       transactional: true,
       codec: 'none',
       producerId: txn.id,
-      producerEpoch: txn.epoch(),
+      producerEpoch: txn.epoch,
       baseSequence: -1,
       baseOffset: before,
     });
@@ -48,7 +56,9 @@ export default defineCase({
     const record = marker!.records[0]!;
     expect('MARK-002', controlTypeOf(record), 'type in the key').equals(committed ? 'COMMIT' : 'ABORT');
     expect('MARK-002', hex(record.key), 'key').equals(committed ? '00000001' : '00000000');
-    expect('MARK-002', coordinatorEpochOf(record), 'coordinator epoch in the value').equals(0x01020304);
-    expect('MARK-002', hex(record.value), 'value').equals('000001020304');
+    expect('MARK-002', hex(record.value), 'value').holds(
+      (value: string) => /^0000[0-7][0-9a-f]{7}$/.test(value),
+      'the version 0000 and a coordinator epoch of four bytes that is not negative',
+    );
   },
 });

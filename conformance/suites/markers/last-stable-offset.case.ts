@@ -1,7 +1,9 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { fewVersions, versionAt } from '../fetch/versions.ts';
-import { endsOf, markersApi, readCommitted, Txn, verificationOff } from './transactions.ts';
+import { transactionApis } from '../transactions/producers.ts';
+import { readCommitted } from './transactions.ts';
+import { endsOnceStable, storePlain, TxnWriter } from './writers.ts';
 
 /** Expects this last stable offset from every API that returns it, and this log end offset for read_uncommitted. */
 async function expectStable(
@@ -13,7 +15,7 @@ async function expectStable(
   const { client, expect, axis, evidence } = context;
   const { stable, end, when } = wanted;
   const version = versionAt(client, 'Fetch', axis.version);
-  const ends = await endsOf(context, topic, version);
+  const ends = await endsOnceStable(context, topic, stable, version);
   expect(id, ends.lastStableOffset, `last stable offset, ${when}`).equals(stable);
   expect('LOF-001', ends.latestCommitted, `latest offset at level 1, ${when}`).equals(stable);
   expect(
@@ -34,49 +36,49 @@ export default defineCase({
   id: 'markers/last-stable-offset',
   why: 'READ_COMMITTED consumers must not read records of open transactions.',
   checks: ['MARK-003', 'MARK-004', 'MARK-006', 'LOF-001'],
-  apis: markersApi,
-  config: verificationOff,
+  apis: transactionApis,
   axes: { version: fewVersions },
   minEvidence: { looks: 7 },
 
   async run(context) {
-    const { client, expect, topicName } = context;
+    const { client, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
-    const [plain, a, b, c] = [
-      await Txn.init(context, topic),
-      await Txn.init(context, topic),
-      await Txn.init(context, topic),
-      await Txn.init(context, topic),
+    const [a, b, c] = [
+      await TxnWriter.open(context, topic, 'a'),
+      await TxnWriter.open(context, topic, 'b'),
+      await TxnWriter.open(context, topic, 'c'),
     ];
-    const end = async (txn: Txn, committed: boolean): Promise<void> => {
-      expect('MARK-006', await txn.end(committed), 'error code of a marker').equals(0);
-    };
-    await plain.add(2, { transactional: false });
-    await expectStable(context, 'MARK-003', topic, { stable: 2n, end: 2n, when: 'without a transaction' });
-    await a.add(2); // 2, 3
-    await b.add(1); // 4
-    await plain.add(1, { transactional: false }); // 5
-    await a.add(1); // 6
-    await c.add(1); // 7
-    await expectStable(context, 'MARK-003', topic, { stable: 2n, end: 8n, when: 'with three open' });
-    await end(b, false); // 8
+    const ended = async (txn: TxnWriter, committed: boolean): Promise<bigint> =>
+      (await txn.end(committed)).baseOffset + 1n;
+
+    let end = (await storePlain(context, topic, 2)) + 2n;
+    await expectStable(context, 'MARK-003', topic, { stable: end, end, when: 'without a transaction' });
+    const firstOfA = await a.add(2);
+    await b.add(1);
+    await storePlain(context, topic, 1);
+    await a.add(1);
+    const firstOfC = await c.add(1);
+    end = firstOfC + 1n;
+    await expectStable(context, 'MARK-003', topic, { stable: firstOfA, end, when: 'with three open' });
+    end = await ended(b, false);
     await expectStable(context, 'MARK-006', topic, {
-      stable: 2n,
-      end: 9n,
+      stable: firstOfA,
+      end,
       when: 'the second of three aborted',
     });
-    await end(a, true); // 9
-    await expectStable(context, 'MARK-006', topic, { stable: 7n, end: 10n, when: 'the first committed' });
-    await a.add(1); // 10
+    end = await ended(a, true);
+    await expectStable(context, 'MARK-006', topic, { stable: firstOfC, end, when: 'the first committed' });
+    const nextOfA = await a.add(1);
+    end = nextOfA + 1n;
     await expectStable(context, 'MARK-006', topic, {
-      stable: 7n,
-      end: 11n,
+      stable: firstOfC,
+      end,
       when: 'the first has begun another transaction',
     });
-    await end(c, true); // 11
-    await expectStable(context, 'MARK-006', topic, { stable: 10n, end: 12n, when: 'the third committed' });
-    await end(a, false); // 12
-    await expectStable(context, 'MARK-006', topic, { stable: 13n, end: 13n, when: 'all have ended' });
+    end = await ended(c, true);
+    await expectStable(context, 'MARK-006', topic, { stable: nextOfA, end, when: 'the third committed' });
+    end = await ended(a, false);
+    await expectStable(context, 'MARK-006', topic, { stable: end, end, when: 'all have ended' });
   },
 });

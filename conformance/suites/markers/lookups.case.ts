@@ -1,14 +1,14 @@
 import { defineCase } from '../../case.ts';
 import { special, timed } from '../support/offsets.ts';
 import { wallClock } from '../support/refusal.ts';
-import { markersApi, Txn, verificationOff } from './transactions.ts';
+import { transactionApis } from '../transactions/producers.ts';
+import { endsOnceStable, TxnWriter } from './writers.ts';
 
 export default defineCase({
   id: 'markers/lookups',
   why: 'A READ_COMMITTED consumer that seeks by time must not skip records that are committed later.',
   checks: ['MARK-005'],
-  apis: { ...markersApi, ListOffsets: 2 },
-  config: verificationOff,
+  apis: { ...transactionApis, ListOffsets: 2 },
   axes: { version: { api: 'ListOffsets', from: 2 } },
   minEvidence: { lookups: 8 },
 
@@ -19,7 +19,7 @@ export default defineCase({
     await client.createTopic(topic);
     const now = (await wallClock(client)) - 60_000n;
     await client.store(topic, 0, timed([now, now + 10n]));
-    const txn = await Txn.init(context, topic);
+    const txn = await TxnWriter.open(context, topic, 'producer');
     const first = await txn.add(2);
     const ask = async (
       timestamp: bigint,
@@ -42,9 +42,10 @@ export default defineCase({
     if (hasLargest) await ask(special.largest, 0, first + 1n, 'the largest time, level 0');
     await ask(special.latest, 1, first, 'latest, level 1');
     await ask(special.latest, 0, first + 2n, 'latest, level 0');
-    expect('MARK-005', await txn.end(true), 'error code of the marker').equals(0);
+    const end = (await txn.end(true)).baseOffset + 1n;
+    await endsOnceStable(context, topic, end);
     await ask(now + 11n, 1, first, 'a time of the transaction once it is committed, level 1');
-    await ask(special.latest, 1, first + 3n, 'latest once it is committed, level 1');
+    await ask(special.latest, 1, end, 'latest once it is committed, level 1');
     await ask(now + 86_400_000n, 1, -1n, 'a time that no record has, level 1');
   },
 });

@@ -1,86 +1,62 @@
-import { type CaseContext, defineCase } from '../../case.ts';
-import type { NodeDisk } from '../../driver/cluster.ts';
+import { defineCase } from '../../case.ts';
 import { untilServed } from '../support/offsets.ts';
-import { createInSmallSegments, filesOf } from '../support/partition-directory.ts';
-import { endsOf, markersApi, readCommitted, Txn, verificationOff } from './transactions.ts';
-
-/** The batches that a read_committed consumer gets from each offset on. */
-async function views(context: CaseContext, topic: string, end: bigint): Promise<string[]> {
-  const seen: string[] = [];
-  for (let from = 0n; from < end; from++) {
-    const { offsets, aborted } = await readCommitted(context, topic, from);
-    seen.push(`${from}: ${offsets.join(' ')} without ${aborted.join(' ')}`);
-  }
-  return seen;
-}
-
-/** Removes the transaction indexes, or writes wrong entries to them. */
-async function damage({ axis, evidence }: CaseContext, disk: NodeDisk, topic: string): Promise<void> {
-  const files = (await filesOf(disk, topic)).filter((name) => name.endsWith('.txnindex'));
-  for (const name of files) {
-    const path = `${topic}-0/${name}`;
-    if (axis.how === 'kill, indexes lost') await disk.remove(path);
-    else if (axis.how === 'kill, indexes lie') await disk.write(path, new Uint8Array(34));
-    else return;
-    evidence('damaged');
-  }
-}
+import { partitionState } from '../support/replicas.ts';
+import { createInSeveralSegments } from '../support/segments.ts';
+import { transactionApis } from '../transactions/producers.ts';
+import { readCommitted } from './transactions.ts';
+import { abortedIn, views } from './views.ts';
+import { endsOnceStable, TxnWriter } from './writers.ts';
 
 export default defineCase({
   id: 'markers/restarts',
   why: 'Aborted and open transactions must be the same after a restart.',
   checks: ['MARK-018', 'MARK-019'],
-  needs: ['disk', 'lifecycle'],
-  apis: markersApi,
-  config: {
-    ...verificationOff,
-    'log.flush.offset.checkpoint.interval.ms': '3600000',
-    'log.initial.task.delay.ms': '3600000',
-  },
-  axes: { how: ['clean', 'kill', 'kill, indexes lost', 'kill, indexes lie'] },
+  needs: ['lifecycle'],
+  apis: transactionApis,
+  axes: { how: ['clean', 'kill'] },
   destructive: true,
   minEvidence: { aborted: 4, reads: 10 },
 
   async run(context) {
     const { client, cluster, expect, axis, evidence, topicName } = context;
     const topic = topicName();
-    await createInSmallSegments(context, topic, 900);
+    await createInSeveralSegments(context, topic, 900);
     const [a, b, open] = [
-      await Txn.init(context, topic),
-      await Txn.init(context, topic),
-      await Txn.init(context, topic),
+      await TxnWriter.open(context, topic, 'a'),
+      await TxnWriter.open(context, topic, 'b'),
+      await TxnWriter.open(context, topic, 'open'),
     ];
     for (let round = 0; round < 4; round++) {
-      await a.add(1, { valueBytes: 150 });
-      await b.add(2, { valueBytes: 150 });
-      await a.add(1, { valueBytes: 150 });
+      await a.add(1, 150);
+      await b.add(2, 150);
+      await a.add(1, 150);
       await b.end(round === 2);
       await a.end(false);
     }
-    await open.add(1);
-    await open.end(true, { coordinatorEpoch: 5 });
     const first = await open.add(2);
     await a.add(1);
     await a.end(false);
-    const before = await endsOf(context, topic);
+    const before = await endsOnceStable(context, topic, first);
     const seen = await views(context, topic, before.lastStableOffset);
-    evidence('aborted', new Set(seen.join(' ').match(/\d+@\d+/g)).size);
+    evidence('aborted', abortedIn(seen));
     expect('MARK-019', before.lastStableOffset, 'last stable offset before the stop').equals(first);
 
-    const how = axis.how === 'clean' ? 'clean' : 'kill';
-    await cluster.restart(cluster.nodes[0]!, how, (disk) => damage(context, disk, topic));
+    const { leader } = await partitionState(client, topic);
+    await cluster.restart(leader, axis.how === 'clean' ? 'clean' : 'kill');
     await untilServed(client, topic);
-    expect('MARK-019', await endsOf(context, topic), 'high watermark and last stable offset after it').equals(
-      before,
+    const again = await endsOnceStable(context, topic, first);
+    // A coordinator that was restarted may send its last markers again, so the log may have grown.
+    expect('MARK-019', [again.lastStableOffset, again.latestCommitted], 'last stable offset after it').equals(
+      [first, first],
     );
     const after = await views(context, topic, before.lastStableOffset);
     expect('MARK-018', after, 'batches for a read_committed consumer').equals(seen);
     evidence('reads', after.length);
 
-    expect('MARK-019', await open.end(true, { coordinatorEpoch: 4 }), 'an older coordinator').equals(52);
-    expect('MARK-019', await open.end(false, { coordinatorEpoch: 5 }), 'the marker that ends it').equals(0);
-    const ended = await endsOf(context, topic);
-    expect('MARK-019', ended.lastStableOffset, 'last stable offset after it').equals(ended.highWatermark);
+    await open.reconnect();
+    const end = (await open.end(false)).baseOffset + 1n;
+    const ended = await endsOnceStable(context, topic, end);
+    expect('MARK-019', ended.lastStableOffset, 'last stable offset after its marker').atLeast(end);
     const { aborted } = await readCommitted(context, topic, first);
     expect(
       'MARK-018',

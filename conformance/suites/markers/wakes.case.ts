@@ -1,14 +1,15 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
 import { longWaitMs, patienceMs } from '../purgatory/parked.ts';
-import { markersApi, Txn, verificationOff } from './transactions.ts';
+import { partitionState } from '../support/replicas.ts';
+import { transactionApis } from '../transactions/producers.ts';
+import { TxnWriter } from './writers.ts';
 
 export default defineCase({
   id: 'markers/wakes',
   why: `A READ_COMMITTED consumer that waits at the last stable offset has to be notified by the marker.`,
   checks: ['MARK-023'],
-  apis: markersApi,
-  config: verificationOff,
+  apis: transactionApis,
   axes: { committed: [true, false], minBytes: [1, 150] },
   minEvidence: { woken: 1 },
 
@@ -16,20 +17,20 @@ export default defineCase({
     const { client, expect, axis, evidence, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
-    const txn = await Txn.init(context, topic);
+    const txn = await TxnWriter.open(context, topic, 'producer');
     const first = await txn.add(3);
-    const consumer = await client.connect();
+    const consumer = await client.connect((await partitionState(client, topic)).leader);
     const body = { topic, id: '', partition: 0, offset: first, maxWaitMs: longWaitMs, isolationLevel: 1 };
     const version = client.version('Fetch', 12);
     await consumer.send('Fetch', version, fetchBody(version, { ...body, minBytes: Number(axis.minBytes) }));
     await client.sleep(300);
-    expect('MARK-023', await txn.end(axis.committed === true), 'error code of the marker').equals(0);
+    const marker = await txn.end(axis.committed === true);
     const woken = await consumer.receive(patienceMs);
     expect('MARK-023', woken, 'Fetch at the last stable offset during a marker').isAnswer().orStop();
     if (woken.kind !== 'answer') return;
     const { batches, lastStableOffset } = readFetch(woken.body);
     expect('MARK-023', batches.length, 'batches in the answer').equals(2);
-    expect('MARK-023', lastStableOffset, 'last stable offset in the answer').equals(first + 4n);
+    expect('MARK-023', lastStableOffset, 'last stable offset in the answer').equals(marker.baseOffset + 1n);
     evidence('woken');
   },
 });

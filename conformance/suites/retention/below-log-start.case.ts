@@ -1,15 +1,15 @@
 import { defineCase } from '../../case.ts';
 import { segmentsOf } from '../support/partition-directory.ts';
 import { deleteRecords } from './deleting.ts';
-import { afterRetention, createSegmented, oftenLooked, produceAged } from './looks.ts';
+import { afterRetention, createSegmented, produceAged } from './looks.ts';
 
 export default defineCase({
   id: 'retention/below-log-start',
   why: 'DeleteRecords only moves the log start offset, and retention frees the disk space.',
   checks: ['RET-010'],
-  needs: ['config', 'disk'],
+  needs: ['disk'],
   apis: { DeleteRecords: 0 },
-  config: oftenLooked,
+  waitsFor: ['retention'],
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;

@@ -1,14 +1,13 @@
 import { defineCase } from '../../case.ts';
 import { batch, contents } from '../support/batches.ts';
 import { wallClock } from '../support/refusal.ts';
-import { afterRetention, createSegmented, dayMs, earliest, oftenLooked, produceAged } from './looks.ts';
+import { afterRetention, batchBytesOf, createSegmented, dayMs, earliest, produceAged } from './looks.ts';
 
 export default defineCase({
   id: 'retention/by-age',
   why: 'Segments past retention.ms are deleted, and all APIs show the new log start offset.',
   checks: ['RET-001'],
-  needs: ['config'],
-  config: oftenLooked,
+  waitsFor: ['retention'],
   minEvidence: { kept: 4 },
 
   async run(context) {
@@ -18,7 +17,8 @@ export default defineCase({
     await produceAged(context, topic, [3n * dayMs, 2n * dayMs]);
     // A young record keeps the old one in the same segment.
     const now = await wallClock(client);
-    const mixed = [3n * dayMs, 0n].map((age) => ({ key: 'k', value: 'x'.repeat(150), timestamp: now - age }));
+    const value = 'x'.repeat(((await batchBytesOf(context)) * 3) / 8);
+    const mixed = [3n * dayMs, 0n].map((age) => ({ key: 'k', value, timestamp: now - age }));
     await client.store(topic, 0, batch(mixed));
     await produceAged(context, topic, [dayMs / 2n, 0n]);
     const before = contents(await client.fetchAll(topic, 0, 2n));

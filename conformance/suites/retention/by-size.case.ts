@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { afterRetention, batchBytes, createSegmented, earliest, oftenLooked, produceAged } from './looks.ts';
+import { afterRetention, batchBytesOf, createSegmented, earliest, produceAged } from './looks.ts';
 
 /** retention.bytes relative to the size of three segments, and the number of deleted segments out of six. */
-const limits: readonly (readonly [number, bigint])[] = [
+const limitsOf = (batchBytes: number): readonly (readonly [number, bigint])[] => [
   [-1, 3n],
   [0, 3n],
   [1, 2n],
@@ -13,11 +13,12 @@ export default defineCase({
   id: 'retention/by-size',
   why: 'Consumers can rely on retention.bytes of data being available.',
   checks: ['RET-002'],
-  needs: ['config'],
-  config: oftenLooked,
+  waitsFor: ['retention'],
 
   async run(context) {
     const { expect, topicName } = context;
+    const batchBytes = await batchBytesOf(context);
+    const limits = limitsOf(batchBytes);
     for (const [more] of limits) {
       const bytes = 3 * batchBytes + more;
       await createSegmented(context, topicName(`${bytes}`), {

@@ -1,12 +1,11 @@
 import { defineCase } from '../../case.ts';
-import { afterRetention, createSegmented, dayMs, earliest, oftenLooked, produceAged } from './looks.ts';
+import { afterRetention, createSegmented, dayMs, earliest, produceAged } from './looks.ts';
 
 export default defineCase({
   id: 'retention/first-survivor',
   why: 'A record with a timestamp in the future keeps its segment and all later ones.',
   checks: ['RET-004'],
-  needs: ['config'],
-  config: oftenLooked,
+  waitsFor: ['retention'],
 
   async run(context) {
     const { expect, topicName } = context;

@@ -1,13 +1,13 @@
 import { defineCase } from '../../case.ts';
+import { batch, records } from '../support/batches.ts';
 import { wallClock } from '../support/refusal.ts';
-import { afterRetention, aged, createSegmented, dayMs, earliest, oftenLooked, produceAged } from './looks.ts';
+import { afterRetention, createSegmented, dayMs, earliest, produceAged } from './looks.ts';
 
 export default defineCase({
   id: 'retention/idle',
   why: 'Retention also empties a topic that gets no new records.',
   checks: ['RET-006'],
-  needs: ['config'],
-  config: oftenLooked,
+  waitsFor: ['retention'],
 
   async run(context) {
     const { client, expect, topicName } = context;
@@ -29,7 +29,7 @@ export default defineCase({
         [await earliest(context, topic), end],
         `start and end after ${count} old segments`,
       ).equals([BigInt(count), BigInt(count)]);
-      const next = await client.produce(topic, 0, aged(await wallClock(client)));
+      const next = await client.produce(topic, 0, batch(records(1, await wallClock(client))));
       expect('RET-006', [next.errorCode, next.baseOffset], 'error code and offset of the next append').equals(
         [0, BigInt(count)],
       );

@@ -4,7 +4,7 @@ import { sizedBatch } from '../support/batches.ts';
 import { createInSmallSegments } from '../support/partition-directory.ts';
 import { wallClock } from '../support/refusal.ts';
 import { deleteRecords } from './deleting.ts';
-import { afterRetention, earliest, oftenLooked } from './looks.ts';
+import { afterRetention, earliest } from './looks.ts';
 
 const [segmentBytes, batchBytes, batches, fetches] = [1_100_000, 500_000, 16, 6];
 
@@ -12,9 +12,8 @@ export default defineCase({
   id: 'retention/in-flight',
   why: 'Segments can be deleted while a response with their records is being sent.',
   checks: ['RET-008'],
-  needs: ['config'],
   apis: { DeleteRecords: 0 },
-  config: oftenLooked,
+  waitsFor: ['retention'],
   minEvidence: { answers: 6 },
 
   async run(context) {

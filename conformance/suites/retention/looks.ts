@@ -6,22 +6,26 @@
  * Units   timestamps and waits are milliseconds of the subject's clock; sizes are bytes; offsets are bigint.
  */
 import type { CaseContext } from '../../case.ts';
+import type { Client } from '../../driver/client.ts';
 import { sizedBatch } from '../support/batches.ts';
-import { createInSmallSegments } from '../support/partition-directory.ts';
+import { patienceFor } from '../support/patience.ts';
 import { wallClock } from '../support/refusal.ts';
-
-/** Makes retention checks frequent. A broker that does not know the second configuration keeps its own initial delay. */
-export const oftenLooked = {
-  'log.retention.check.interval.ms': '200',
-  'log.initial.task.delay.ms': '200',
-} as const;
+import { createInSeveralSegments, segmentSetting } from '../support/segments.ts';
 
 export const dayMs = 86_400_000n;
-/** The size of a batch from `aged`. Two of them do not fit into a segment. */
-export const batchBytes = 400;
-const segmentBytes = 600;
-const patienceMs = 60_000;
+const smallSegmentBytes = 600;
 const pollMs = 50;
+
+const batchSizes = new WeakMap<Client, number>();
+
+/** The size of a batch from `produceAged`. Two of them do not fit into the smallest segment that the subject accepts. */
+export async function batchBytesOf({ client, topicName }: CaseContext): Promise<number> {
+  if (!batchSizes.has(client)) {
+    const small = await segmentSetting(client, topicName('probe'), smallSegmentBytes);
+    batchSizes.set(client, small === undefined ? 600_000 : 400);
+  }
+  return batchSizes.get(client)!;
+}
 
 /** Creates a topic whose segments have room for one such batch each. */
 export async function createSegmented(
@@ -30,23 +34,22 @@ export async function createSegmented(
   configs: Readonly<Record<string, string>>,
   place: { readonly replicas?: readonly number[] } = {},
 ): Promise<void> {
-  await createInSmallSegments(context, topic, segmentBytes, {
+  await createInSeveralSegments(context, topic, smallSegmentBytes, {
     configs: { 'segment.ms': '315360000000', ...configs },
     ...place,
   });
 }
 
-/** A batch of `batchBytes` with one record that has this timestamp. */
-export const aged = (timestamp: bigint): Uint8Array => sizedBatch(batchBytes, timestamp);
-
 /** Appends batches with one record of each age; a negative age is in the future. */
 export async function produceAged(
-  { client }: CaseContext,
+  context: CaseContext,
   topic: string,
   agesMs: readonly bigint[],
 ): Promise<void> {
+  const { client } = context;
+  const batchBytes = await batchBytesOf(context);
   const now = await wallClock(client);
-  for (const ageMs of agesMs) await client.store(topic, 0, aged(now - ageMs));
+  for (const ageMs of agesMs) await client.store(topic, 0, sizedBatch(batchBytes, now - ageMs));
 }
 
 /** The earliest offset of partition 0. */
@@ -59,7 +62,7 @@ export async function afterRetention(context: CaseContext, by: 'size' | 'age' = 
     const topic = context.topicName(`sentinel-${by}-${round}-${context.random(1_000_000_000)}`);
     const limits =
       by === 'size'
-        ? { 'retention.ms': '-1', 'retention.bytes': String(batchBytes) }
+        ? { 'retention.ms': '-1', 'retention.bytes': String(await batchBytesOf(context)) }
         : { 'retention.ms': String(dayMs), 'retention.bytes': '-1' };
     await createSegmented(context, topic, limits);
     await produceAged(context, topic, [2n * dayMs, 0n]);
@@ -68,9 +71,10 @@ export async function afterRetention(context: CaseContext, by: 'size' | 'age' = 
 }
 
 async function untilEarliest(context: CaseContext, topic: string, start: bigint): Promise<void> {
+  const patienceMs = patienceFor(context.cluster.waits.retentionMs);
   for (let waitedMs = 0; waitedMs < patienceMs; waitedMs += pollMs) {
     if ((await earliest(context, topic)) >= start) return;
     await context.client.sleep(pollMs);
   }
-  context.untestable('the subject did not apply retention, although it was configured to check it often');
+  context.untestable(`the subject did not apply retention within ${patienceMs / 1000} s`);
 }

@@ -1,16 +1,8 @@
 import { defineCase } from '../../case.ts';
-import {
-  afterRetention,
-  batchBytes,
-  createSegmented,
-  dayMs,
-  earliest,
-  oftenLooked,
-  produceAged,
-} from './looks.ts';
+import { afterRetention, batchBytesOf, createSegmented, dayMs, earliest, produceAged } from './looks.ts';
 
 /** Name, limits, and the expected earliest offset of a log with five segments, three of which are two days old. */
-const topics: readonly (readonly [string, string, string, bigint])[] = [
+const topicsOf = (batchBytes: number): readonly (readonly [string, string, string, bigint])[] => [
   ['neither', '-1', '-1', 0n],
   ['age', String(dayMs), '-1', 3n],
   ['size', '-1', String(4 * batchBytes), 1n],
@@ -21,11 +13,11 @@ export default defineCase({
   id: 'retention/no-limit',
   why: 'The value −1 disables one limit and leaves the other.',
   checks: ['RET-005'],
-  needs: ['config'],
-  config: oftenLooked,
+  waitsFor: ['retention'],
 
   async run(context) {
     const { expect, topicName } = context;
+    const topics = topicsOf(await batchBytesOf(context));
     for (const [name, ms, bytes] of topics) {
       await createSegmented(context, topicName(name), { 'retention.ms': ms, 'retention.bytes': bytes });
       await produceAged(context, topicName(name), [2n * dayMs, 2n * dayMs, 2n * dayMs, 0n, 0n]);

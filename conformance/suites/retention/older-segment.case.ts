@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { longWaitMs, patienceMs } from '../purgatory/parked.ts';
-import { batchBytes, createSegmented, produceAged } from './looks.ts';
+import { batchBytesOf, createSegmented, produceAged } from './looks.ts';
 
 export default defineCase({
   id: 'retention/older-segment',
@@ -11,6 +11,7 @@ export default defineCase({
   async run(context) {
     const { client, expect, topicName } = context;
     const topic = topicName();
+    const batchBytes = await batchBytesOf(context);
     await createSegmented(context, topic, { 'retention.ms': '-1' });
     await produceAged(context, topic, [0n, 0n, 0n]);
     for (const offset of [0n, 1n]) {

@@ -2,15 +2,14 @@ import { defineCase } from '../../case.ts';
 import { batch, records } from '../support/batches.ts';
 import { wallClock } from '../support/refusal.ts';
 import { deleteRecords } from './deleting.ts';
-import { afterRetention, createSegmented, earliest, oftenLooked } from './looks.ts';
+import { afterRetention, createSegmented, earliest } from './looks.ts';
 
 export default defineCase({
   id: 'retention/producers-stay',
   why: `A producer does not know that its records were deleted and continues with its next sequence number.`,
   checks: ['DRC-006'],
-  needs: ['config'],
   apis: { DeleteRecords: 0, InitProducerId: 0 },
-  config: oftenLooked,
+  waitsFor: ['retention'],
   minEvidence: { answers: 3 },
 
   async run(context) {

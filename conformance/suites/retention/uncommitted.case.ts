@@ -1,9 +1,10 @@
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment } from '../reassignment/reassigning.ts';
+import { sizedBatch } from '../support/batches.ts';
 import { segmentsOf } from '../support/partition-directory.ts';
 import { wallClock } from '../support/refusal.ts';
 import { eventually, untilInSync } from '../support/replicas.ts';
-import { afterRetention, aged, createSegmented, oftenLooked } from './looks.ts';
+import { afterRetention, batchBytesOf, createSegmented } from './looks.ts';
 
 export default defineCase({
   id: 'retention/uncommitted',
@@ -12,8 +13,9 @@ export default defineCase({
   nodes: 3,
   needs: ['links', 'disk', 'controllers'], // A controller that is cut off could not create the other topics.
   apis: { AlterPartitionReassignments: 0 },
+  waitsFor: ['retention'],
   // The follower that gets nothing must stay in the ISR.
-  config: { ...oftenLooked, 'replica.lag.time.max.ms': '300000' },
+  config: { 'replica.lag.time.max.ms': '300000' },
   destructive: true,
   minEvidence: { kept: 1, deleted: 1 },
 
@@ -29,7 +31,9 @@ export default defineCase({
     await untilInSync(client, topic, [leader, follower]);
     await cluster.cut(leader, follower);
     for (let written = 0; written < 3; written++)
-      await client.store(topic, 0, aged(await wallClock(client)), { acks: 1 });
+      await client.store(topic, 0, sizedBatch(await batchBytesOf(context), await wallClock(client)), {
+        acks: 1,
+      });
     await afterRetention(context);
     expect('RET-003', await bases(), 'base offsets while the follower has no record').equals([0n, 1n, 2n]);
     evidence('kept');

@@ -1,19 +1,19 @@
 import { defineCase } from '../../case.ts';
 import { batch, contents } from '../support/batches.ts';
 import { wallClock } from '../support/refusal.ts';
-import { afterRetention, batchBytes, createSegmented, dayMs, earliest, oftenLooked } from './looks.ts';
+import { afterRetention, batchBytesOf, createSegmented, dayMs, earliest } from './looks.ts';
 
 export default defineCase({
   id: 'retention/without-the-policy',
   why: 'In a compacted topic the oldest record can be the current value of its key.',
   checks: ['RET-011'],
-  needs: ['config'],
-  config: oftenLooked,
+  waitsFor: ['retention'],
   minEvidence: { kept: 5 },
 
   async run(context) {
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
+    const batchBytes = await batchBytesOf(context);
     await createSegmented(context, topic, {
       'cleanup.policy': 'compact',
       'retention.ms': String(dayMs),
@@ -21,7 +21,7 @@ export default defineCase({
     });
     const old = (await wallClock(client)) - 2n * dayMs;
     for (let row = 0; row < 5; row++) {
-      const record = { key: `row-${row}`, value: 'x'.repeat(300), timestamp: old };
+      const record = { key: `row-${row}`, value: 'x'.repeat((batchBytes * 3) / 4), timestamp: old };
       await client.store(topic, 0, batch([record]));
     }
     await afterRetention(context, 'age');

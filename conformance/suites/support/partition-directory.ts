@@ -13,8 +13,8 @@ import { OperationFailed } from '../../driver/endings.ts';
 import { offsetEntries as indexEntries, timeEntries } from '../../inspect/index-entries.ts';
 import { readCheckpoint } from '../../inspect/text-files.ts';
 import { type BatchStream, readBatches } from '../../wire/batch.ts';
-import type { Tree } from '../../wire/tree.ts';
 import { eventually } from './replicas.ts';
+import { segmentSetting } from './segments.ts';
 
 export { indexEntries, timeEntries };
 
@@ -161,33 +161,16 @@ export const epochRows = async (
 export const checkpointBytes = (rows: readonly (readonly (string | number | bigint)[])[]): Uint8Array =>
   new TextEncoder().encode(`0\n${rows.length}\n${rows.map((row) => `${row.join(' ')}\n`).join('')}`);
 
-/**
- * Creates a topic with this segment size. From 4.0 on, `segment.bytes` must be at least 1 MiB; smaller sizes
- * need `internal.segment.bytes`, which earlier releases do not know.
- */
+/** Creates a topic with exactly this segment size. The case is untestable on a subject that rejects it. */
 export async function createInSmallSegments(
   { client, untestable }: Pick<CaseContext, 'client' | 'untestable'>,
   name: string,
   segmentBytes: number,
   options: TopicOptions = {},
 ): Promise<string> {
-  for (const key of ['segment.bytes', 'internal.segment.bytes']) {
-    const configs = { ...options.configs, [key]: String(segmentBytes) };
-    const answer = await client.request('CreateTopics', client.version('CreateTopics', 4), {
-      topics: [
-        {
-          name,
-          numPartitions: options.partitions ?? 1,
-          replicationFactor: 1,
-          assignments: [],
-          configs: Object.entries(configs).map(([config, value]) => ({ name: config, value })),
-        },
-      ],
-      timeoutMs: 30_000,
-      validateOnly: true,
-    });
-    if ((answer.topics as readonly Tree[])[0]?.errorCode !== 0) continue;
-    return (await client.createTopic(name, { ...options, configs })).topicId;
-  }
-  return untestable(`the subject rejects topics with segments of ${segmentBytes} bytes`);
+  const setting = await segmentSetting(client, name, segmentBytes);
+  if (setting === undefined)
+    return untestable(`the subject rejects topics with segments of ${segmentBytes} bytes`);
+  return (await client.createTopic(name, { ...options, configs: { ...options.configs, ...setting } }))
+    .topicId;
 }

@@ -1,0 +1,42 @@
+import { defineCase } from '../../case.ts';
+import { batch, codecs, records } from '../support/batches.ts';
+import { expectUnchanged, served } from '../support/log-contents.ts';
+import { wallClock } from '../support/refusal.ts';
+import { partitionState } from '../support/replicas.ts';
+import { createInSeveralSegments } from '../support/segments.ts';
+
+const partitions = [0, 1] as const;
+
+export default defineCase({
+  id: 'log/restarted',
+  why: 'After a clean stop all records are served and the next append continues at the log end offset.',
+  checks: ['LOG-012'],
+  needs: ['lifecycle'],
+  destructive: true,
+  minEvidence: { records: 26 },
+
+  async run(context) {
+    const { client, cluster, evidence, topicName } = context;
+    const topic = topicName();
+    await createInSeveralSegments(context, topic, 1_024, { partitions: partitions.length });
+    const now = await wallClock(client);
+    for (const [i, codec] of [...codecs, ...codecs].entries()) {
+      const content = records(2, now, `${i}-`.padEnd(300, 'x')).map((record) => ({
+        ...record,
+        key: i % 2 === 0 ? null : `key ${i}`,
+        headers: [{ key: 'h', value: i % 3 === 0 ? null : `header ${i}` }],
+      }));
+      await client.store(topic, 0, batch(content, { codec }));
+      if (i < 3) await client.store(topic, 1, batch(content, { codec: 'none' }));
+    }
+    const before = [await served(context, topic, 0), await served(context, topic, 1)];
+    evidence('records', before.flat().length);
+
+    const leaders = new Set<number>();
+    for (const partition of partitions)
+      leaders.add((await partitionState(client, topic, { partition })).leader);
+    for (const leader of leaders) await cluster.restart(leader, 'clean');
+    for (const partition of partitions)
+      await expectUnchanged(context, 'LOG-012', topic, before[partition]!, partition);
+  },
+});

@@ -1,0 +1,30 @@
+import { defineCase } from '../../case.ts';
+import { untilServed } from '../support/offsets.ts';
+import { partitionState } from '../support/replicas.ts';
+import { afterRetention, createSegmented, dayMs, earliest, produceAged } from './looks.ts';
+
+export default defineCase({
+  id: 'retention/expired-stay-deleted',
+  why: 'Records that retention has deleted must not return after a restart or a kill.',
+  checks: ['RET-007'],
+  needs: ['lifecycle'],
+  waitsFor: ['retention'],
+  axes: { how: ['clean', 'kill'] },
+  destructive: true,
+  minEvidence: { deleted: 1 },
+
+  async run(context) {
+    const { client, cluster, expect, axis, evidence, topicName } = context;
+    const topic = topicName();
+    await createSegmented(context, topic, { 'retention.ms': String(dayMs) });
+    await produceAged(context, topic, [2n * dayMs, 2n * dayMs, 0n]);
+    await afterRetention(context, 'age');
+    const before = await earliest(context, topic);
+    evidence('deleted', Number(before));
+
+    const { leader } = await partitionState(client, topic);
+    await cluster.restart(leader, axis.how === 'kill' ? 'kill' : 'clean');
+    await untilServed(client, topic);
+    expect('RET-007', await earliest(context, topic), 'log start offset after the restart').equals(before);
+  },
+});

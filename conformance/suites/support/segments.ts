@@ -1,0 +1,48 @@
+/**
+ * Topics with small segments, so that a few records fill several of them.
+ *
+ * Units   bytes.
+ * Source  KIP-1030: from 4.0 on `segment.bytes` must be at least 1 MiB. Smaller sizes need `internal.segment.bytes`, which earlier releases
+ *         and other products do not know.
+ */
+import type { CaseContext } from '../../case.ts';
+import type { Client, TopicOptions } from '../../driver/client.ts';
+import type { Tree } from '../../wire/tree.ts';
+
+type Configs = Readonly<Record<string, string>>;
+
+/** The smallest `segment.bytes` that every release accepts. */
+export const regularSegmentBytes = 1_048_576;
+
+/** The topic setting for segments of this size, or `undefined` if the subject rejects it. It creates no topic. */
+export async function segmentSetting(
+  client: Client,
+  name: string,
+  segmentBytes: number,
+): Promise<Configs | undefined> {
+  for (const key of ['segment.bytes', 'internal.segment.bytes']) {
+    const value = String(segmentBytes);
+    const answer = await client.request('CreateTopics', client.version('CreateTopics', 4), {
+      topics: [
+        { name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [{ name: key, value }] },
+      ],
+      timeoutMs: 30_000,
+      validateOnly: true,
+    });
+    if ((answer.topics as readonly Tree[])[0]?.errorCode === 0) return { [key]: value };
+  }
+  return undefined;
+}
+
+/** Creates a topic with segments of the wanted size, or else of the regular one. Returns the size. */
+export async function createInSeveralSegments(
+  { client }: Pick<CaseContext, 'client'>,
+  name: string,
+  wantedBytes: number,
+  options: TopicOptions = {},
+): Promise<number> {
+  const small = await segmentSetting(client, name, wantedBytes);
+  const setting = small ?? { 'segment.bytes': String(regularSegmentBytes) };
+  await client.createTopic(name, { ...options, configs: { ...options.configs, ...setting } });
+  return small === undefined ? regularSegmentBytes : wantedBytes;
+}
