@@ -2,7 +2,6 @@ import { defineCase } from '../case.ts';
 import { type Row, Table } from '../suites/compaction/table.ts';
 import { codecs } from '../suites/support/batches.ts';
 import { untilServed } from '../suites/support/offsets.ts';
-import { partitionState } from '../suites/support/replicas.ts';
 
 const steps = 30;
 /** Some readings are not left to chance. */
@@ -32,10 +31,7 @@ export default defineCase({
     for (let step = 0; step < steps; step++) {
       const what = step % stepsPerReading === stepsPerReading - 1 ? 2 : random(12);
       if (what === 0) {
-        await cluster.restart(
-          (await partitionState(client, table.topic)).leader,
-          random(2) === 0 ? 'kill' : 'clean',
-        );
+        await cluster.restart(await client.leaderOf(table.topic), random(2) === 0 ? 'kill' : 'clean');
         await untilServed(client, table.topic);
       } else if (what === 1) await table.close();
       else if (what === 2) {

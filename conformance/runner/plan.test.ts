@@ -102,3 +102,42 @@ test('a case without a requirement of the mode of the subject is inapplicable', 
   const ofZooKeeper = make('config/of-zookeeper', { needs: ['zookeeper'] });
   expect(refused(ofZooKeeper, subject())).toBe('the case applies to ZooKeeper mode');
 });
+
+describe('a case that waits for background work', () => {
+  const waiting = make('a/waiting', { waitsFor: ['retention'], optionalConfig: { k: 'v' } });
+  const offering = (capabilities: string[], waits = {}): Subject =>
+    ({ capabilities: new Set(capabilities), waits }) as unknown as Subject;
+  const reasonOn = (subject: Subject) =>
+    refusalOf(waiting, subject, { release: '4.3.1', allowCrash: true })?.reason;
+  const configOn = (subject: Subject) => groupCases([waiting], subject)[0]!.config;
+
+  test('gets broker settings that make the work frequent', () => {
+    expect(reasonOn(offering(['config']))).toBeUndefined();
+    expect(configOn(offering(['config']))).toMatchObject({
+      'log.retention.check.interval.ms': '200',
+      k: 'v',
+    });
+  });
+
+  test('runs without these settings where the subject states its time', () => {
+    expect(reasonOn(offering([], { retentionMs: 1_000 }))).toBeUndefined();
+    expect(configOn(offering([], { retentionMs: 1_000 }))).toEqual({});
+    expect(configOn(offering(['config'], { retentionMs: 1_000 }))).toEqual({ k: 'v' });
+  });
+
+  test('names the key of the subject file where the subject offers neither', () => {
+    expect(reasonOn(offering([], { compactionMs: 1_000 }))).toContain('add waits.retentionMs');
+  });
+});
+
+test('a case without a requirement of a claimed profile is inapplicable, whatever it needs', () => {
+  const subject = { capabilities: new Set() } as unknown as Subject;
+  const verdictOf = (checks: CaseDefinition['checks']) =>
+    refusalOf(make('a/files', { checks, needs: ['disk'] }), subject, {
+      release: '4.3.1',
+      allowCrash: true,
+      profiles: ['protocol'],
+    })?.verdict;
+  expect(verdictOf(['RCV-007'])).toBe('inapplicable');
+  expect(verdictOf(['RCV-007', 'RCV-001'])).toBe('untestable');
+});

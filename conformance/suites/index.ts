@@ -23,6 +23,7 @@ import compactionCheckpoint from './compaction/checkpoint.case.ts';
 import compactionCleanEnough from './compaction/clean-enough.case.ts';
 import compactionCompactAndDelete from './compaction/compact-and-delete.case.ts';
 import compactionDeletedPartition from './compaction/deleted-partition.case.ts';
+import compactionEmptiedBatch from './compaction/emptied-batch.case.ts';
 import compactionFrameAndCodec from './compaction/frame-and-codec.case.ts';
 import compactionGapsArePassed from './compaction/gaps-are-passed.case.ts';
 import compactionKilled from './compaction/killed.case.ts';
@@ -309,6 +310,7 @@ import logMetadataAtRest from './log/metadata-at-rest.case.ts';
 import logOffsetOverflow from './log/offset-overflow.case.ts';
 import logOffsetSpan from './log/offset-span.case.ts';
 import logPreallocated from './log/preallocated.case.ts';
+import logRestarted from './log/restarted.case.ts';
 import logRollByTime from './log/roll-by-time.case.ts';
 import logRollWithJitter from './log/roll-with-jitter.case.ts';
 import markersAbortedList from './markers/aborted-list.case.ts';
@@ -316,12 +318,14 @@ import markersBeginningDeleted from './markers/beginning-deleted.case.ts';
 import markersDescribeProducers from './markers/describe-producers.case.ts';
 import markersEachPartition from './markers/each-partition.case.ts';
 import markersExpiry from './markers/expiry.case.ts';
+import markersFencedProducer from './markers/fenced-producer.case.ts';
 import markersFencing from './markers/fencing.case.ts';
 import markersForm from './markers/form.case.ts';
 import markersImpossibleIndex from './markers/impossible-index.case.ts';
 import markersLastEpoch from './markers/last-epoch.case.ts';
 import markersLastStableOffset from './markers/last-stable-offset.case.ts';
 import markersLookups from './markers/lookups.case.ts';
+import markersLostTransactionIndex from './markers/lost-transaction-index.case.ts';
 import markersPlainBatchInside from './markers/plain-batch-inside.case.ts';
 import markersProducersOfAFollower from './markers/producers-of-a-follower.case.ts';
 import markersRestarts from './markers/restarts.case.ts';
@@ -332,6 +336,7 @@ import markersTransactionVersionTwo from './markers/transaction-version-two.case
 import markersVerificationOff from './markers/verification-off.case.ts';
 import markersWakes from './markers/wakes.case.ts';
 import markersWithoutATransaction from './markers/without-a-transaction.case.ts';
+import markersWrittenForm from './markers/written-form.case.ts';
 import membershipControlledStop from './membership/controlled-stop.case.ts';
 import membershipControllers from './membership/controllers.case.ts';
 import membershipForwardedRequests from './membership/forwarded-requests.case.ts';
@@ -502,12 +507,14 @@ import retentionDeleteRecordsInternal from './retention/delete-records-internal.
 import retentionDeleteRecordsRefused from './retention/delete-records-refused.case.ts';
 import retentionDeleteRecords from './retention/delete-records.case.ts';
 import retentionEpochLost from './retention/epoch-lost.case.ts';
+import retentionExpiredStayDeleted from './retention/expired-stay-deleted.case.ts';
 import retentionFirstSurvivor from './retention/first-survivor.case.ts';
 import retentionIdle from './retention/idle.case.ts';
 import retentionInFlight from './retention/in-flight.case.ts';
 import retentionNoLimit from './retention/no-limit.case.ts';
 import retentionOlderSegment from './retention/older-segment.case.ts';
 import retentionProducersStay from './retention/producers-stay.case.ts';
+import retentionStartCheckpoint from './retention/start-checkpoint.case.ts';
 import retentionStartPersists from './retention/start-persists.case.ts';
 import retentionUncommitted from './retention/uncommitted.case.ts';
 import retentionWithoutThePolicy from './retention/without-the-policy.case.ts';
@@ -582,6 +589,7 @@ export const cases: readonly CaseDefinition[] = [
   compactionCleanEnough,
   compactionCompactAndDelete,
   compactionDeletedPartition,
+  compactionEmptiedBatch,
   compactionFrameAndCodec,
   compactionGapsArePassed,
   compactionKilled,
@@ -868,6 +876,7 @@ export const cases: readonly CaseDefinition[] = [
   logOffsetOverflow,
   logOffsetSpan,
   logPreallocated,
+  logRestarted,
   logRollByTime,
   logRollWithJitter,
   markersAbortedList,
@@ -875,12 +884,14 @@ export const cases: readonly CaseDefinition[] = [
   markersDescribeProducers,
   markersEachPartition,
   markersExpiry,
+  markersFencedProducer,
   markersFencing,
   markersForm,
   markersImpossibleIndex,
   markersLastEpoch,
   markersLastStableOffset,
   markersLookups,
+  markersLostTransactionIndex,
   markersPlainBatchInside,
   markersProducersOfAFollower,
   markersRestarts,
@@ -891,6 +902,7 @@ export const cases: readonly CaseDefinition[] = [
   markersVerificationOff,
   markersWakes,
   markersWithoutATransaction,
+  markersWrittenForm,
   membershipControlledStop,
   membershipControllers,
   membershipForwardedRequests,
@@ -1061,12 +1073,14 @@ export const cases: readonly CaseDefinition[] = [
   retentionDeleteRecordsRefused,
   retentionDeleteRecords,
   retentionEpochLost,
+  retentionExpiredStayDeleted,
   retentionFirstSurvivor,
   retentionIdle,
   retentionInFlight,
   retentionNoLimit,
   retentionOlderSegment,
   retentionProducersStay,
+  retentionStartCheckpoint,
   retentionStartPersists,
   retentionUncommitted,
   retentionWithoutThePolicy,

@@ -50,7 +50,7 @@ export default defineCase({
     await storeOffsets(client, kept.id, [{ topic: other, offset: 3n }]);
     const topics = [{ name: other, partitions: [{ partitionIndex: 0 }] }];
     await client.request('OffsetDelete', 0, { groupId: kept.id, topics });
-    await cluster.restart(cluster.nodes[0]!, 'kill');
+    await cluster.restart(await client.coordinatorOf('group', kept.id), 'kill');
     const again = await findGroup(context, 'kept');
     const last = await fetchOffset(client, again.id, topic);
     expect('GOF-013', last.committedOffset, 'last committed offset').equals(BigInt(commits));

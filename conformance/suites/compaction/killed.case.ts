@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { untilServed } from '../support/offsets.ts';
-import { partitionState } from '../support/replicas.ts';
 import { type Row, rowsOf, Table } from './table.ts';
 
 const kills = 3;
@@ -30,7 +29,7 @@ export default defineCase({
       }
       await table.close();
       await client.sleep(500 + random(3_000));
-      await cluster.restart((await partitionState(client, table.topic)).leader, 'kill');
+      await cluster.restart(await client.leaderOf(table.topic), 'kill');
       await untilServed(client, table.topic);
       const batches = await table.read();
       table.expectWhole(batches, `after kill ${kill}`);

@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { batch } from '../support/batches.ts';
 import { untilServed } from '../support/offsets.ts';
-import { partitionState } from '../support/replicas.ts';
 import { rowsOf, Table } from './table.ts';
 
 export default defineCase({
@@ -31,7 +30,7 @@ export default defineCase({
 
     const base = BigInt(last - 3);
     if (axis.how !== 'none') {
-      const { leader } = await partitionState(client, table.topic);
+      const leader = await client.leaderOf(table.topic);
       await cluster.restart(leader, axis.how === 'kill' ? 'kill' : 'clean');
       await untilServed(client, table.topic);
     }

@@ -4,7 +4,6 @@ import { batch, records } from '../support/batches.ts';
 import { expectEnd, served } from '../support/log-contents.ts';
 import { untilServed } from '../support/offsets.ts';
 import { wallClock } from '../support/refusal.ts';
-import { partitionState } from '../support/replicas.ts';
 import { createInSeveralSegments } from '../support/segments.ts';
 
 /** The number of batches that are acknowledged one by one, and of those that are in flight when the broker is killed. */
@@ -31,7 +30,7 @@ export default defineCase({
     };
     const version = client.version('Produce', 12);
     const body = (bytes: Uint8Array) => produceBody(version, { topic, id: '', partition: 0, records: bytes });
-    const { leader } = await partitionState(client, topic);
+    const leader = await client.leaderOf(topic);
     const connection = await client.connect(leader);
     let acknowledged = 0;
     for (let i = 0; i < acknowledgedBatches; i++) {

@@ -2,7 +2,6 @@ import { defineCase } from '../../case.ts';
 import { batch, codecs, records } from '../support/batches.ts';
 import { expectUnchanged, served } from '../support/log-contents.ts';
 import { wallClock } from '../support/refusal.ts';
-import { partitionState } from '../support/replicas.ts';
 import { createInSeveralSegments } from '../support/segments.ts';
 
 const partitions = [0, 1] as const;
@@ -33,8 +32,7 @@ export default defineCase({
     evidence('records', before.flat().length);
 
     const leaders = new Set<number>();
-    for (const partition of partitions)
-      leaders.add((await partitionState(client, topic, { partition })).leader);
+    for (const partition of partitions) leaders.add(await client.leaderOf(topic, partition));
     for (const leader of leaders) await cluster.restart(leader, 'clean');
     for (const partition of partitions)
       await expectUnchanged(context, 'LOG-012', topic, before[partition]!, partition);

@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
 import { coordinatorEpochOf } from '../../inspect/stored-records.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { partitionState, SteadyProducer } from '../support/replicas.ts';
+import { SteadyProducer } from '../support/replicas.ts';
 import { transactionApis } from '../transactions/producers.ts';
 import { TxnWriter } from './writers.ts';
 
@@ -65,7 +65,7 @@ export default defineCase({
       (one, other) => Number(one.producerId - other.producerId),
     );
 
-    const leader = await client.connect((await partitionState(client, topic)).leader);
+    const leader = await client.connect(await client.leaderOf(topic));
     const [known, empty] = await describe(leader, [[topic, [0, 1]]]);
     expect('MARK-021', known?.errorCode, 'error code').equals(0);
     expect('MARK-021', known?.producers, 'producers').equals(rowsById);

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { untilServed } from '../support/offsets.ts';
-import { partitionState } from '../support/replicas.ts';
 import { createInSeveralSegments } from '../support/segments.ts';
 import { transactionApis } from '../transactions/producers.ts';
 import { readCommitted } from './transactions.ts';
@@ -41,7 +40,7 @@ export default defineCase({
     evidence('aborted', abortedIn(seen));
     expect('MARK-019', before.lastStableOffset, 'last stable offset before the stop').equals(first);
 
-    const { leader } = await partitionState(client, topic);
+    const leader = await client.leaderOf(topic);
     await cluster.restart(leader, axis.how === 'clean' ? 'clean' : 'kill');
     await untilServed(client, topic);
     const again = await endsOnceStable(context, topic, first);

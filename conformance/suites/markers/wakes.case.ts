@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
 import { longWaitMs, patienceMs } from '../purgatory/parked.ts';
-import { partitionState } from '../support/replicas.ts';
 import { transactionApis } from '../transactions/producers.ts';
 import { TxnWriter } from './writers.ts';
 
@@ -19,7 +18,7 @@ export default defineCase({
     await client.createTopic(topic);
     const txn = await TxnWriter.open(context, topic, 'producer');
     const first = await txn.add(3);
-    const consumer = await client.connect((await partitionState(client, topic)).leader);
+    const consumer = await client.connect(await client.leaderOf(topic));
     const body = { topic, id: '', partition: 0, offset: first, maxWaitMs: longWaitMs, isolationLevel: 1 };
     const version = client.version('Fetch', 12);
     await consumer.send('Fetch', version, fetchBody(version, { ...body, minBytes: Number(axis.minBytes) }));

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { untilServed } from '../support/offsets.ts';
-import { partitionState } from '../support/replicas.ts';
 import { afterRetention, createSegmented, dayMs, earliest, produceAged } from './looks.ts';
 
 export default defineCase({
@@ -22,7 +21,7 @@ export default defineCase({
     const before = await earliest(context, topic);
     evidence('deleted', Number(before));
 
-    const { leader } = await partitionState(client, topic);
+    const leader = await client.leaderOf(topic);
     await cluster.restart(leader, axis.how === 'kill' ? 'kill' : 'clean');
     await untilServed(client, topic);
     expect('RET-007', await earliest(context, topic), 'log start offset after the restart').equals(before);

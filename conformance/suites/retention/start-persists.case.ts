@@ -2,7 +2,6 @@ import { defineCase } from '../../case.ts';
 import { batch, records } from '../support/batches.ts';
 import { untilServed } from '../support/offsets.ts';
 import { wallClock } from '../support/refusal.ts';
-import { partitionState } from '../support/replicas.ts';
 import { deleteRecords } from './deleting.ts';
 import { earliest } from './looks.ts';
 
@@ -24,7 +23,7 @@ export default defineCase({
       .equals(2n)
       .orStop();
 
-    await cluster.restart((await partitionState(client, topic)).leader, 'clean');
+    await cluster.restart(await client.leaderOf(topic), 'clean');
     await untilServed(client, topic);
     expect('RET-007', await earliest(context, topic), 'start after a clean restart').equals(2n);
     const below = await client.fetch(topic, 0, 1n);

@@ -37,7 +37,7 @@ interface Verdict {
 /** Verdicts by producer, topic and partition: what is named twice is answered once, by its last verdict. */
 type Verdicts = Map<Int64, Map<string, Map<number, Verdict>>>;
 
-/** @requirement MARK-001 */
+/** @requirement MARK-029 */
 export function writeTxnMarkersHandler({
   replicas,
   config,
