@@ -3,7 +3,8 @@
  *
  * Shape   `simHandlers(seed)`; each `cluster.start` creates a new, empty simulation.
  * Units   virtual milliseconds.
- * Errors  a node that refuses to start is `START_REFUSED`; a connection to a node that has ended is `CONNECTION_REFUSED`.
+ * Errors  a node that refuses to start is `START_REFUSED`, one that never serves is `HUNG`;
+ *         a connection to a node that has ended is `CONNECTION_REFUSED`.
  */
 import { setImmediate as breathe } from 'node:timers/promises';
 import type { DiskPath, NodeAddress } from '../../conformance/driver/operations.ts';
@@ -60,6 +61,11 @@ export function simHandlers(
     const refused = here().startNode(node, configs.get(node) ?? {});
     if (refused !== undefined) throw new Refused('START_REFUSED', refused);
   };
+  const awaitServing = (node: number): void => {
+    if (!here().awaitRunning(node)) throw new Refused('HUNG', `node ${node} was started and does not serve`);
+    const { exit } = here().alive(node);
+    if (exit !== undefined) throw new Refused('START_REFUSED', exit);
+  };
   const breath = async (): Promise<void> => {
     if (performance.now() - lastBreathMs < breathEveryMs) return;
     await breathe();
@@ -92,7 +98,7 @@ export function simHandlers(
         // In ZooKeeper mode the last broker becomes the controller, so that no case takes the order of the brokers for that of their ids.
         if (isZk && id === brokers) awaitKnown(here(), id);
       }
-      for (const id of ids) here().awaitRunning(id);
+      for (const id of ids) awaitServing(id);
       const nodes = ids.slice(0, brokers).map(addressOf);
       if (isZk) {
         for (const { id } of nodes) {
@@ -128,7 +134,7 @@ export function simHandlers(
         killed.delete(node);
       } else {
         start(node);
-        here().awaitRunning(node);
+        awaitServing(node);
       }
       return { node: addressOf(node) };
     },

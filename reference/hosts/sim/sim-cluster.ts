@@ -49,6 +49,8 @@ export type Received =
 const DEFAULT_WALL_START_MS = 1_735_689_600_000;
 /** One delivery in so many is cut somewhere. */
 const CUT_ONE_IN = 8;
+/** A broker that finds no controller tries for ever. */
+const START_LIMIT_MS = 900_000;
 
 export class SimCluster {
   readonly trace = new Trace();
@@ -203,11 +205,13 @@ export class SimCluster {
     while (this.#jump(until));
   }
 
-  /** Lets the cluster work until the node serves. */
-  awaitRunning(id: number): void {
+  /** Lets the cluster work until the node serves or has ended. False if it has done neither within `START_LIMIT_MS`. */
+  awaitRunning(id: number): boolean {
     const node = this.node(id);
+    const until = this.#nowMs + START_LIMIT_MS;
     this.#lookAgain();
-    while (node.alive && !node.accepts) this.#stepOrJump();
+    while (node.alive && !node.accepts) if (!this.#step() && !this.#jump(until)) return false;
+    return true;
   }
 
   /** The caller may have spoken to cores since the last call. */
