@@ -22,6 +22,7 @@ const row = (requirement: Id, id: string, title: string, edit: Edit, expected: E
   requirement,
   after: 'stop',
   alone: true,
+  ...(expected.clusterId === undefined ? {} : { wholeCluster: true }),
   damage: async (files) => files.writeText(META, edit(normalised(await files.text(META)))),
   expected,
 });

@@ -59,6 +59,8 @@ export interface Image {
   readonly after: 'kill' | 'stop';
   /** The image damages files that all partitions share, so it needs its own start. */
   readonly alone?: true;
+  /** The expected state holds only where the node is the whole cluster: otherwise it takes the metadata from its controllers. */
+  readonly wholeCluster?: true;
   damage(files: PartitionFiles): Promise<void>;
   readonly expected: ExpectedState;
 }

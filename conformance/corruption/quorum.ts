@@ -28,6 +28,7 @@ const row = (requirement: Id, id: string, title: string, damage: Work, expected:
   requirement,
   after: 'stop',
   alone: true,
+  ...(expected === rising ? { wholeCluster: true } : {}),
   damage,
   expected,
 });
@@ -178,6 +179,7 @@ const forgotten = (id: string, title: string, damage: Work): Image => ({
   requirement: 'RCV-029',
   after: 'stop',
   alone: true,
+  wholeCluster: true,
   damage,
   expected: { topic: 'forgotten', beside: /-stray$/ },
 });

@@ -6,7 +6,7 @@
  * Errors  if the broker refuses to start once the damage is undone, the case ends as a crash of the subject.
  */
 import { type CaseContext, type CaseDefinition, defineCase } from '../case.ts';
-import type { NodeDisk } from '../driver/cluster.ts';
+import type { Cluster, NodeDisk } from '../driver/cluster.ts';
 import { CaseEnded, OperationFailed } from '../driver/endings.ts';
 import { type Content, contents } from '../suites/support/batches.ts';
 import { byName, topicNamed } from '../suites/support/metadata.ts';
@@ -36,7 +36,8 @@ export function imageCase(id: string, why: string, images: readonly Image[]): Ca
     destructive: true,
     minEvidence: { judged: 1 },
     run: async (context) => {
-      const mine = images.filter(({ after }) => after === context.axis.after);
+      const wanted = images.filter(({ after }) => after === context.axis.after);
+      const mine = wanted.filter(({ wholeCluster }) => !wholeCluster || !hasOtherVoters(context.cluster));
       const logs = new Map<Image, BaseLog>();
       for (const image of mine) logs.set(image, await BaseLog.write(context, context.topicName(image.id)));
       const damagedLogs = mine.map((image) => ({ image, log: logs.get(image)! }));
@@ -46,6 +47,8 @@ export function imageCase(id: string, why: string, images: readonly Image[]): Ca
       );
       for (const damagedLog of damagedLogs.filter(({ image }) => isAlone(image)))
         await checkAlone(context, damagedLog);
+      const left = wanted.filter((image) => !mine.includes(image)).map((image) => image.id);
+      if (left.length > 0) context.untestable(`these images need a cluster of one node: ${left.join(', ')}`);
     },
   });
 }
@@ -55,6 +58,9 @@ interface DamagedLog {
   readonly image: Image;
   readonly log: BaseLog;
 }
+
+const hasOtherVoters = ({ nodes, controllers, zookeeper }: Cluster): boolean =>
+  zookeeper === undefined && nodes.length + controllers.length > 1;
 
 const isAlone = ({ alone, expected }: Image): boolean => alone === true || expected.start !== undefined;
 

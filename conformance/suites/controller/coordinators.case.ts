@@ -26,7 +26,9 @@ export default defineCase({
       version === 0 ? asked : { ...asked, keyType },
     );
     const rows = version >= 4 ? (answer.coordinators as readonly Tree[]) : [answer];
-    if (version >= 4) expect('TOP-026', rows.map((row) => row.key).sort(), 'keys of the answer').equals(keys);
+    // Before version 4 a response does not repeat its key.
+    const answered = rows.map((row) => row.key ?? keys[0]).sort();
+    expect('TOP-026', answered, 'keys of the answer').equals(keys);
     for (const { errorCode, nodeId, host, port } of rows) {
       const place = [nodeId, host, port];
       if (errorCode === 0) expect('TOP-026', place, 'coordinator').oneOf(brokers);

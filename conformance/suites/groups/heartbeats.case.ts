@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { unexpected } from '../../driver/endings.ts';
 import { findGroup, groupApis } from './members.ts';
 
 export default defineCase({
@@ -54,11 +55,12 @@ export default defineCase({
     expect('GRP-006', await a!.heartbeat(), 'Heartbeat when all have joined').equals(0);
     evidence('states');
 
-    const followers = [a!, b!, c].filter(({ id, joined }) => joined.leader !== id);
-    await followers[0]!.sendSync();
+    const follower = [a!, b!, c].find(({ id, joined }) => joined.leader !== id);
+    if (!follower) return unexpected('only-leaders', 'JoinGroup has told each of three members that it is the leader');
+    await follower.sendSync();
     const d = await group.member();
     await d.sendJoin();
-    const ended = await followers[0]!.receiveSync();
+    const ended = await follower.receiveSync();
     expect('GRP-009', ended.errorCode, 'SyncGroup that waited when d joined').isError(
       'REBALANCE_IN_PROGRESS',
     );

@@ -25,7 +25,7 @@ export default defineCase({
     await producer.write(1, 'a');
     await untilInSync(client, topic, cluster.nodes);
 
-    await cluster.cut(leader, cluster.controller);
+    for (const controller of cluster.controllers) await cluster.cut(leader, controller);
     await cluster.cut(leader, slow);
     const bytes = batch(records(1, await wallClock(client), 'b'));
     await client.store(topic, 0, bytes, { acks: 1 });
@@ -36,7 +36,7 @@ export default defineCase({
       1n,
     );
 
-    await cluster.mend(leader, cluster.controller);
+    for (const controller of cluster.controllers) await cluster.mend(leader, controller);
     const { isr } = await untilInSync(client, topic, [leader, follower]);
     const after = await eventually(client, read, ({ highWatermark }) => highWatermark === 2n);
     expect('ISR-004', after.highWatermark, 'high watermark without the slow replica').equals(2n);

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
+import { untilLed } from '../support/controllers.ts';
 import { PuppetBroker, uuidOf } from '../support/puppet-broker.ts';
 
 export default defineCase({
@@ -13,12 +14,12 @@ export default defineCase({
   minEvidence: { refused: 3, records: 1 },
 
   async run(context) {
-    const { client, cluster, expect, evidence, topicName } = context;
+    const { client, expect, evidence, topicName } = context;
     const broker = await PuppetBroker.open(context, 71);
     const old = await broker.fetchMetadata({ offset: 0n, leaderEpoch: 0 });
     expect('REG-010', old.errorCode, 'error code for an old leader epoch').isError('FENCED_LEADER_EPOCH');
     const { leaderId, leaderEpoch } = old.partition.currentLeader as Tree;
-    expect('REG-010', leaderId, 'leader in the response').equals(cluster.controller);
+    expect('REG-010', leaderId, 'leader in the response').equals((await untilLed(context)).leader);
     const current = Number(leaderEpoch);
     const later = await broker.fetchMetadata({ offset: 0n, leaderEpoch: current + 1 });
     expect('REG-010', later.errorCode, 'error code for a later leader epoch').isError('UNKNOWN_LEADER_EPOCH');

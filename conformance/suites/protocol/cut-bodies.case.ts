@@ -4,7 +4,7 @@ import { isRefusal, plainPayload, sendAlone } from './raw.ts';
 export default defineCase({
   id: 'protocol/cut-bodies',
   why: 'The broker must not guess the missing part of an incomplete request.',
-  checks: ['WIRE-015', 'WIRE-006', 'WIRE-008'],
+  checks: ['WIRE-015', 'WIRE-006'],
   axes: {
     api: [
       'Metadata',
@@ -32,11 +32,6 @@ export default defineCase({
         'a closed connection, or a response with an error code',
       );
       expect('WIRE-006', reply, about).isClosed();
-      if (version === range.max)
-        expect('WIRE-008', reply, about).holds(
-          isRefusal,
-          'a rejection because of the missing number of tagged fields',
-        );
     }
     await client.expectAlive();
   },

@@ -19,6 +19,8 @@ export default defineCase({
     const reply = await sendAlone(client, bytesOf(whole.slice(0, tagCount), whole.slice(tagCount + 1)));
     if (expectMalformed(expect, 'WIRE-008', reply, 'a topic without the number of tagged fields'))
       evidence('refused');
+    const cut = await sendAlone(client, whole.slice(0, -1));
+    expectMalformed(expect, 'WIRE-008', cut, 'a body without the number of tagged fields');
     await client.expectAlive();
   },
 });
