@@ -56,7 +56,8 @@ export default defineCase({
     evidence('states');
 
     const follower = [a!, b!, c].find(({ id, joined }) => joined.leader !== id);
-    if (!follower) return unexpected('only-leaders', 'JoinGroup has told each of three members that it is the leader');
+    if (!follower)
+      return unexpected('only-leaders', 'JoinGroup has told each of three members that it is the leader');
     await follower.sendSync();
     const d = await group.member();
     await d.sendJoin();
