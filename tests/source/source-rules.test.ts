@@ -37,6 +37,18 @@ test('core code uses no clock, random source, timer, process or async', () => {
   expect(core.length).toBeGreaterThan(20);
 });
 
+test('the reference decides on parsed settings, never on their text', () => {
+  // Kafka reads TRUE and " true" as true. Only core/config knows how a text becomes a value.
+  const byText =
+    /[!=]== '(true|false)'|\.texts\.get\(|(topicConfig|configOf)\([^()]*\)\.get\(|\.get\('[a-z]+(\.[a-z]+){2,}'\)/i;
+  expect("settings.get('unclean.leader.election.enable')").toMatch(byText);
+  const deciding = sources.filter(
+    (path) =>
+      /^reference\/(?!core\/(config|protocol)\/|testing\/|simulation\/)/.test(path) && !path.endsWith('.test.ts'),
+  );
+  expect(deciding.flatMap((path) => hits(path, withoutComments(read(path)), byText))).toEqual([]);
+});
+
 test('source files have no TO-DO comments or skipped tests', () => {
   // The pattern uses character classes, so that it does not match itself.
   const promise =

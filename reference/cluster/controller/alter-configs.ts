@@ -11,6 +11,7 @@
  */
 import { changedSettings, type ResourceChange } from '../../core/config/change-config.ts';
 import { isConfigError } from '../../core/config/config-value.ts';
+import { GROUP_RESOURCE } from '../../core/config/group-config.ts';
 import type { AlterConfigsCommand, AlteredResource } from '../metadata/admin.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { BROKER_RESOURCE, type MetadataRecord, TOPIC_RESOURCE } from '../metadata/records.ts';
@@ -55,6 +56,8 @@ function decideOne(
   const current = image.configOf(resource.type, resource.name);
   const next = changedSettings(current, resource, configs.release);
   if (isConfigError(next)) return topicFault(next.error, next.message);
+  const ofGroup = resource.type === GROUP_RESOURCE ? configs.groupFault?.(resource.name, next) : undefined;
+  if (ofGroup !== undefined) return topicFault(ofGroup.error, ofGroup.message);
   const ofTopic =
     resource.type === TOPIC_RESOURCE ? topicFaultOf(resource.name, next, image, configs) : undefined;
   const fault = ofTopic ?? settingsFault(next);

@@ -13,28 +13,30 @@ import type { Int64 } from '../../core/protocol/int64.ts';
 import type { MetadataDelta } from '../metadata/delta.ts';
 import type { MetadataImage, PartitionImage, TopicImage } from '../metadata/image.ts';
 import { ELIGIBLE_LEADER_REPLICAS } from '../metadata/metadata-version.ts';
+import { BROKER_RESOURCE } from '../metadata/records.ts';
 import { collisionKey } from '../metadata/topic-name.ts';
+import { MIN_ISR } from './min-isr-changes.ts';
+import type { TopicConfigs } from './topic-configs.ts';
 
 export interface PartitionOfTopic {
   readonly topic: TopicImage;
   readonly partition: PartitionImage;
 }
 
-/** The value of a topic configuration in force; `undefined` if it has none. */
-export type TopicSetting = (overrides: ReadonlyMap<string, string>, name: string) => string | undefined;
+type Settings = Pick<TopicConfigs, 'valueOf' | 'release'>;
 
 export class ClusterView {
   readonly image: MetadataImage;
-  readonly #setting: TopicSetting;
+  readonly #settings: Settings;
   /** Broker → topic id → partitions. */
   readonly #index: Map<number, Map<string, Set<number>>>;
   /** Topics with a '.' or '_' in their names, by what others would collide with. */
   readonly #names: Map<string, string>;
 
   /** With the indexes of another view, or with new ones. */
-  constructor(image: MetadataImage, setting: TopicSetting, other?: ClusterView) {
+  constructor(image: MetadataImage, settings: Settings, other?: ClusterView) {
     this.image = image;
-    this.#setting = setting;
+    this.#settings = settings;
     this.#index = other === undefined ? new Map() : other.#index;
     this.#names = other === undefined ? new Map() : other.#names;
     if (other !== undefined) return;
@@ -43,7 +45,7 @@ export class ClusterView {
 
   /** The same indexes for an image that is equal, or will be after `takeBack`. This view must not be used any more. */
   over(image: MetadataImage): ClusterView {
-    return new ClusterView(image, this.#setting, this);
+    return new ClusterView(image, this.#settings, this);
   }
 
   /** This image is without these changes, which were decided on another one. */
@@ -129,15 +131,19 @@ export class ClusterView {
     return (this.image.features.get(ELIGIBLE_LEADER_REPLICAS) ?? 0) > 0;
   }
 
+  get isBefore4(): boolean {
+    return this.#settings.release === '3.9.2';
+  }
+
+  /** The node's own configuration follows only what is committed, and a decision follows all that were made before it. */
   minIsrOf(topic: string): number {
-    return Number(this.#settingOf(topic, 'min.insync.replicas') ?? 1);
+    const own = this.image.topicConfig(topic);
+    const nearest =
+      own.has(MIN_ISR) || !this.keepsEligibleLeaders ? own : this.image.configOf(BROKER_RESOURCE, '');
+    return Number(this.#settings.valueOf(nearest, MIN_ISR) ?? 1);
   }
 
   allowsUncleanElection(topic: string): boolean {
-    return this.#settingOf(topic, 'unclean.leader.election.enable') === 'true'; // ELE-002
-  }
-
-  #settingOf(topic: string, name: string): string | undefined {
-    return this.#setting(this.image.topicConfig(topic), name);
+    return this.#settings.valueOf(this.image.topicConfig(topic), 'unclean.leader.election.enable') === true; // ELE-002
   }
 }

@@ -23,7 +23,7 @@ const configs = {
   fault: (overrides: ReadonlyMap<string, string>) =>
     overrides.has('nope') ? 'Unknown topic config name: nope' : undefined,
   describe: () => [],
-  valueOf: (overrides: ReadonlyMap<string, string>, name: string) => overrides.get(name),
+  valueOf: (overrides: ReadonlyMap<string, string>, name: string) => overrides.get(name) ?? null,
 };
 let loader: MetadataLoader;
 let view: ClusterView;
@@ -49,7 +49,7 @@ const registration = {
 
 beforeEach(() => {
   loader = new MetadataLoader();
-  view = new ClusterView(loader.image, configs.valueOf);
+  view = new ClusterView(loader.image, configs);
   context = { view, configs, defaults: { numPartitions: 3, replicationFactor: 1 }, random };
   apply([registerRecord(loader.image, registration)]);
   apply(unfenceRecords(view, 1));

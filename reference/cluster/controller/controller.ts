@@ -46,6 +46,7 @@ import type { Decide } from './decision.ts';
 import { decideDeleteTopics } from './delete-topics.ts';
 import { decideElectLeaders } from './elect-leaders.ts';
 import { Leadership } from './leadership.ts';
+import { MIN_ISR, oneMinIsrRecords } from './min-isr-changes.ts';
 import { decideProducerIds } from './producer-ids.ts';
 import { decideReassignments, listReassignments } from './reassignments.ts';
 import type { TopicConfigs, TopicDefaults } from './topic-configs.ts';
@@ -100,7 +101,7 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
   }
 
   #newView(): ClusterView {
-    return new ClusterView(this.#committed.image, this.#options.configs.valueOf);
+    return new ClusterView(this.#committed.image, this.#options.configs);
   }
 
   /** The committed metadata. */
@@ -191,7 +192,7 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
       const context = { nodeId, supported, quorum, voters: voters() };
       const decision = decideUpdateFeatures(request, apiVersion, image, context);
       if (decision.upgradesQuorum) quorum.upgradeVersion(now);
-      return decision;
+      return { ...decision, records: [...this.#oneMinIsr(decision.records, image), ...decision.records] };
     }, reply);
   }
 
@@ -257,8 +258,13 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
     if (leadership.loader.isInTransaction)
       leadership.append([{ type: 'AbortTransactionRecord', version: 0, value: { reason: null } }], now);
     const { release } = configs;
-    leadership.append(activationRecords(image, release, keepsEligibleLeaders, bootstrap, migrates), now);
+    const records = activationRecords(image, release, keepsEligibleLeaders, bootstrap, migrates);
+    leadership.append(records.toSpliced(-1, 0, ...this.#oneMinIsr(records, image)), now); // Before the transaction ends.
     activated?.(now);
+  }
+
+  #oneMinIsr(records: readonly MetadataRecord[], image: MetadataImage): MetadataRecord[] {
+    return oneMinIsrRecords(records, image, Number(this.#options.configs.valueOf(new Map(), MIN_ISR) ?? 1));
   }
 
   #answer(): void {

@@ -15,7 +15,7 @@ import { registerRecord } from './registration.ts';
 
 const now = { monotonicMs: monotonicMs(0), wallMs: wallMs(0) };
 const uuid = (number: number): string => number.toString(16).padStart(32, 'a');
-const settingOf = (overrides: ReadonlyMap<string, string>, name: string) => overrides.get(name);
+const settingOf = (overrides: ReadonlyMap<string, string>, name: string) => overrides.get(name) ?? null;
 
 /** Commits everything when `commit` is called. */
 class ManualQuorum {
@@ -163,7 +163,7 @@ test('what was decided and not committed is gone after the leadership, from the 
   controller.resigned(now);
   quorum.log.logEndOffset = controller.image.nextOffset;
   controller.elected(quorumEpoch(3), now);
-  const fresh = new ClusterView(controller.image, settingOf);
+  const fresh = new ClusterView(controller.image, { valueOf: settingOf });
   controller.submit(
     (view) => {
       const names = ({ topics }: typeof view.image): string[] => [...topics.keys()].sort();

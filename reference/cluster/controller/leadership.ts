@@ -14,11 +14,9 @@ import type { MetadataDelta } from '../metadata/delta.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import type { MetadataLoader } from '../metadata/loader.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
+import { inBatches } from '../quorum/batch-bounds.ts';
 import type { Quorum } from '../quorum/quorum.ts';
 import type { ClusterView } from './cluster-view.ts';
-
-/** One batch holds at most this many records; a broker that leads more partitions is fenced in several. */
-const MAX_RECORDS_PER_BATCH = 10_000;
 
 interface WaitingAnswer {
   readonly endOffset: number;
@@ -49,8 +47,8 @@ export class Leadership {
   }
 
   append(records: readonly MetadataRecord[], now: Now): void {
-    for (let at = 0; at < records.length; at += MAX_RECORDS_PER_BATCH) {
-      const batch = this.#quorum.append(records.slice(at, at + MAX_RECORDS_PER_BATCH), now);
+    for (const part of inBatches(records)) {
+      const batch = this.#quorum.append(part, now);
       const delta = this.loader.apply(batch);
       this.view.follow(delta);
       this.#endOffset = batch.nextOffset;

@@ -21,20 +21,16 @@ export const MIN_ISR = 'min.insync.replicas';
 /** As the name of a broker: all brokers. As the name of a topic in a ClearElrRecord: all topics. */
 const ALL = '';
 
-/** The changes of the setting among the records; none in a cluster without eligible leaders. */
-function changesIn(records: readonly MetadataRecord[], image: MetadataImage): ConfigEntry[] {
-  if (!image.features.has(ELIGIBLE_LEADER_REPLICAS)) return [];
-  return records.flatMap(({ type, value }) =>
-    type === 'ConfigRecord' && value.name === MIN_ISR ? [value] : [],
-  );
-}
+const changesIn = (records: readonly MetadataRecord[]): ConfigEntry[] =>
+  records.flatMap(({ type, value }) => (type === 'ConfigRecord' && value.name === MIN_ISR ? [value] : []));
 
 /** Why these records must not be written. */
 export function minIsrFault(
   records: readonly MetadataRecord[],
   image: MetadataImage,
 ): TopicFault | undefined {
-  for (const { resourceType, resourceName, value } of changesIn(records, image)) {
+  if (!image.features.has(ELIGIBLE_LEADER_REPLICAS)) return undefined;
+  for (const { resourceType, resourceName, value } of changesIn(records)) {
     if (resourceType !== BROKER_RESOURCE) continue;
     // OURS: a value that is stored for one broker can be removed. Kafka never stores one.
     const isRemoval = value === null && image.configOf(BROKER_RESOURCE, resourceName).has(MIN_ISR);
@@ -47,9 +43,46 @@ export function minIsrFault(
 }
 
 /** The records that must be in one batch with these. */
-export const clearElrRecords = (records: readonly MetadataRecord[], image: MetadataImage): MetadataRecord[] =>
-  changesIn(records, image).map(({ resourceType, resourceName }) => ({
+export function clearElrRecords(records: readonly MetadataRecord[], image: MetadataImage): MetadataRecord[] {
+  const changes = changesIn(records);
+  if (changes.length === 0 || !mayHaveEligibleLeaders(image)) return [];
+  return changes.map(({ resourceType, resourceName }) => ({
     type: 'ClearElrRecord',
     version: 0,
     value: { topicName: resourceType === TOPIC_RESOURCE ? resourceName : ALL },
   }));
+}
+
+/** Partitions keep theirs when the feature is switched off. */
+const mayHaveEligibleLeaders = ({ features, topics }: MetadataImage): boolean =>
+  features.has(ELIGIBLE_LEADER_REPLICAS) ||
+  [...topics.values()].some(({ partitions }) =>
+    [...partitions.values()].some(({ eligibleLeaders = [] }) => eligibleLeaders.length > 0),
+  );
+
+/**
+ * The records that must precede these if they switch eligible leaders on: the value of this controller becomes the default of all brokers,
+ * which overrides their files, and no broker keeps a value of its own.
+ */
+export function oneMinIsrRecords(
+  records: readonly MetadataRecord[],
+  image: MetadataImage,
+  minIsr: number,
+): MetadataRecord[] {
+  const switchesOn = records.some(
+    ({ type, value }) =>
+      type === 'FeatureLevelRecord' && value.name === ELIGIBLE_LEADER_REPLICAS && value.featureLevel > 0,
+  );
+  if (!switchesOn) return [];
+  const isSetFor = (broker: string): boolean => image.configOf(BROKER_RESOURCE, broker).has(MIN_ISR);
+  const setting = (resourceName: string, value: string | null): MetadataRecord => ({
+    type: 'ConfigRecord',
+    version: 0,
+    value: { resourceType: BROKER_RESOURCE, resourceName, name: MIN_ISR, value },
+  });
+  const brokers = [...image.brokers.keys()].map(String).filter(isSetFor);
+  return [
+    ...(isSetFor(ALL) ? [] : [setting(ALL, String(minIsr))]),
+    ...brokers.map((id) => setting(id, null)),
+  ];
+}

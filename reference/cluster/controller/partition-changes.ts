@@ -30,9 +30,9 @@ export function partitionChange(
 ): MetadataRecord[] {
   const { kind = view.allowsUncleanElection(topic.name) ? 'unclean' : 'online', isFit = view.isActive } =
     choice;
-  const { keepsEligibleLeaders } = view;
+  const { keepsEligibleLeaders, isBefore4 } = view;
   const minIsr = view.minIsrOf(topic.name);
-  const change = changePartition(partition, wanted, { kind, isFit, minIsr, keepsEligibleLeaders });
+  const change = changePartition(partition, wanted, { kind, isFit, minIsr, keepsEligibleLeaders, isBefore4 });
   if (change === undefined) return [];
   const directories = change.replicas?.map((id) => directoryAfter(id, partition, view.image));
   const fields = directories === undefined ? change : { ...change, directories };

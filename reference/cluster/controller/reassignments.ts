@@ -64,7 +64,9 @@ function reassigned(
   if (!mayChangeFactor && factor !== replicas.length)
     return topicFault(38, `The replication factor is changed from ${factor} to ${replicas.length}`); // RAS-001
   const removingReplicas = sorted(partition.replicas.filter((id) => !replicas.includes(id)));
-  const addingReplicas = sorted(replicas.filter((id) => !partition.replicas.includes(id)));
+  const added = sorted(replicas.filter((id) => !partition.replicas.includes(id)));
+  // A request that adds nothing new, a repeated one above all, does not turn the replicas that are being added into old ones.
+  const addingReplicas = added.length > 0 ? added : (partition.addingReplicas ?? []);
   const all = [...replicas, ...removingReplicas]; // RAS-002
   return partitionChange(view, found, { replicas: all, removingReplicas, addingReplicas });
 }
@@ -75,12 +77,13 @@ function cancelled(found: PartitionOfTopic, view: ClusterView): readonly Metadat
   if (!isReassigned(partition)) return topicFault(85, 'No partition reassignment is in progress.'); // RAS-005
   const stays = (id: number): boolean => partition.addingReplicas?.includes(id) !== true;
   const replicas = partition.replicas.filter(stays);
-  const isr = partition.isr.filter(stays);
-  const wanted = { replicas, isr, addingReplicas: [], removingReplicas: [] };
-  if (isr.length === 0 && partition.isr.length > 0 && !view.allowsUncleanElection(topic.name)) {
-    const what = 'Unable to revert partition assignment for';
-    return topicFault(39, `${what} ${topic.name}:${partition.partition}: no replica that stays is in sync.`);
+  const inSync = partition.isr.filter(stays);
+  if (inSync.length === 0 && !view.allowsUncleanElection(topic.name)) {
+    const what = `Unable to revert partition assignment for ${topic.name}:${partition.partition}`;
+    return topicFault(39, `${what} because it would require an unclean leader election.`);
   }
+  const isr = inSync.length > 0 ? inSync : replicas.slice(0, 1);
+  const wanted = { replicas, isr, addingReplicas: [], removingReplicas: [] };
   return partitionChange(view, found, wanted); // RAS-005
 }
 

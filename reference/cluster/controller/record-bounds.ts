@@ -12,14 +12,10 @@
 
 import { utf8Size } from '../../core/protocol/strings.ts';
 import { LONGEST_TEXT_BYTES } from '../../core/protocol/text-too-long.ts';
-import { frameRecord } from '../metadata/record-framing.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
+import { batchBytes } from '../quorum/batch-bounds.ts';
 import { MAX_METADATA_BATCH_BYTES } from '../quorum/metadata-log.ts';
 import { type TopicFault, topicFault } from './topic-fault.ts';
-
-/** More than the head of a batch, and more than stands around one record of it. */
-const BATCH_OVERHEAD_BYTES = 64;
-const RECORD_OVERHEAD_BYTES = 32;
 
 /** Why these settings cannot be written, or `undefined`. */
 export function settingsFault(settings: ReadonlyMap<string, string>): TopicFault | undefined {
@@ -34,8 +30,7 @@ export function settingsFault(settings: ReadonlyMap<string, string>): TopicFault
 
 /** Why these records cannot be written together, or `undefined`. */
 export function batchFault(records: readonly MetadataRecord[]): TopicFault | undefined {
-  let sizeBytes = BATCH_OVERHEAD_BYTES;
-  for (const record of records) sizeBytes += frameRecord(record).length + RECORD_OVERHEAD_BYTES;
+  const sizeBytes = batchBytes(records);
   if (sizeBytes <= MAX_METADATA_BATCH_BYTES) return undefined;
   const bound = `exceeds the maximum allowed batch size of ${MAX_METADATA_BATCH_BYTES}`;
   return topicFault(18, `The total record(s) size of ${sizeBytes} ${bound}`);

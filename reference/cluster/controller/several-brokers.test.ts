@@ -60,7 +60,7 @@ const partition = () => loader.image.topicsById.get(TOPIC_ID)!.partitions.get(0)
 
 beforeEach(() => {
   loader = new MetadataLoader();
-  view = new ClusterView(loader.image, (overrides, name) => overrides.get(name));
+  view = new ClusterView(loader.image, { valueOf: (overrides, name) => overrides.get(name) ?? null });
   apply(activationRecords(loader.image, '4.3.1', true));
   for (const id of [1, 2, 3]) {
     register(registration(id));

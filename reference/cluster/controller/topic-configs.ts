@@ -7,16 +7,18 @@
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ConfigurationControlManager.java
  */
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
+import type { ConfigError, ConfigValue } from '../../core/config/config-value.ts';
 import type { TopicConfigValue } from '../metadata/admin.ts';
-import type { TopicSetting } from './cluster-view.ts';
 
 export interface TopicConfigs {
   /** Whose definitions there are: 4.3.1 unless said otherwise. */
   readonly release?: ReleaseName | undefined;
   /** Why these overrides are not valid together, or `undefined`. */
   fault(overrides: ReadonlyMap<string, string>): string | undefined;
-  /** One value in force for a topic with these overrides; `undefined` if there is none. */
-  readonly valueOf: TopicSetting;
+  /** Why a group cannot have these settings, or `undefined`. */
+  groupFault?(groupId: string, settings: ReadonlyMap<string, string>): ConfigError | undefined;
+  /** The parsed value in force for a topic with these overrides, of a setting that has one name for topics and brokers. */
+  readonly valueOf: (overrides: ReadonlyMap<string, string>, name: string) => ConfigValue;
   /** The whole configuration of a topic with these overrides, sorted by name. */
   describe(overrides: ReadonlyMap<string, string>): TopicConfigValue[];
 }

@@ -33,6 +33,8 @@ export interface ElectionRules {
   readonly minIsr: number;
   /** The cluster keeps eligible leader replicas (KIP-966). */
   readonly keepsEligibleLeaders: boolean;
+  /** A reassignment waits for all replicas of its target, also for those that it does not add. */
+  readonly isBefore4?: boolean;
 }
 
 export type ChangedFields = Omit<PartitionChange, 'partitionId' | 'topicId'>;
@@ -53,7 +55,7 @@ export function changePartition(
   wanted: Wanted,
   rules: ElectionRules,
 ): ChangedFields | undefined {
-  const assigned = completed({ ...drafted(partition), ...listsOf(wanted) });
+  const assigned = completed({ ...drafted(partition), ...listsOf(wanted) }, rules);
   const draft = withEligibleLeaders(partition, assigned, wanted.unclean ?? [], rules);
   const { leader, isUnclean } = electLeader({ ...draft, leader: partition.leader }, rules.kind, rules.isFit);
   const isElected = leader !== partition.leader;
@@ -84,14 +86,16 @@ function listsOf({ unclean: _unclean, isRecovered: _isRecovered, ...lists }: Wan
   return lists;
 }
 
-/** A reassignment is complete when all replicas that stay are in sync. */
-function completed(draft: Draft): Draft {
+/** A reassignment is complete when the replicas that it adds are in sync; with fewer replicas than before, when all are (KAFKA-19975). */
+function completed(draft: Draft, { isBefore4 = false }: ElectionRules): Draft {
   const { replicas, isr, addingReplicas, removingReplicas } = draft;
   if (addingReplicas.length === 0 && removingReplicas.length === 0) return draft;
   const stay = (id: number): boolean => !removingReplicas.includes(id);
   const target = replicas.filter(stay);
   const inSync = isr.filter(stay);
-  if (inSync.length === 0 || !target.every((id) => inSync.includes(id))) return draft; // RAS-003
+  const needsAll = isBefore4 || removingReplicas.length > addingReplicas.length;
+  const awaited = needsAll ? target : addingReplicas.filter(stay);
+  if (inSync.length === 0 || !awaited.every((id) => inSync.includes(id))) return draft; // RAS-003
   return { ...draft, replicas: target, isr: inSync, addingReplicas: [], removingReplicas: [] };
 }
 

@@ -27,6 +27,10 @@ export interface BrokerRequestsOptions {
   readonly config: () => BrokerConfig;
 }
 
+/** The type of a request: it names what has changed, or everything that the broker is to have. */
+const INCREMENTAL = 1;
+const FULL = 2;
+
 export class BrokerRequests {
   readonly #cluster = new ClusterState();
   readonly #control: ControlContext;
@@ -55,18 +59,14 @@ export class BrokerRequests {
     for (const broker of image.brokers.values()) this.#follow(broker.id, broker);
     for (const topic of image.topics.values())
       for (const partition of topic.partitions.values()) this.#update(topic, partition);
-    const receivers = this.#receivers();
-    this.#sendMetadata(receivers);
-    const batch = this.#batch(2);
-    for (const partition of this.#cluster.partitions()) batch.leaderAndIsr(replicasOn(partition), partition);
-    batch.send();
+    this.#welcome([...this.#cluster.brokers.keys()]);
   }
 
   /** @requirement MIG-015 */
   sendChanges(delta: MetadataDelta, image: MetadataImage): void {
     const joined = [...delta.changedBrokers].filter((id) => this.#follow(id, image.brokers.get(id)));
     for (const { name } of delta.deletedTopics) this.#deleteTopic(name);
-    const batch = this.#batch(1);
+    const batch = this.#batch(INCREMENTAL);
     for (const [topicId, numbers] of delta.changedPartitions) {
       const topic = image.topicsById.get(topicId);
       if (topic === undefined) continue;
@@ -91,24 +91,17 @@ export class BrokerRequests {
     return new ControlBatch({ ...this.#control, origin: { isKRaftController: true, type } });
   }
 
-  #receivers(): number[] {
-    return [...this.#cluster.brokers.keys()];
-  }
-
-  #sendMetadata(receivers: readonly number[]): void {
-    const batch = this.#batch(1);
-    batch.updateMetadata(this.#cluster.partitions(), receivers);
-    batch.send();
-  }
-
-  /** Brokers that have started again learn everything. */
+  /** The brokers learn everything, and forget the topics that were deleted while they heard nothing (KAFKA-16180). */
   #welcome(ids: readonly number[]): void {
-    this.#sendMetadata(ids);
-    const batch = this.#batch(1);
+    const metadata = this.#batch(FULL);
+    metadata.updateMetadata(this.#cluster.partitions(), ids);
+    metadata.send();
+    const batch = this.#batch(FULL);
     for (const partition of this.#cluster.partitions()) {
       const own = replicasOn(partition).filter((id) => ids.includes(id));
       if (own.length > 0) batch.leaderAndIsr(own, partition);
     }
+    batch.updateMetadata([], []); // Another full one would name only these partitions.
     batch.send();
   }
 
@@ -146,7 +139,7 @@ export class BrokerRequests {
     const { cluster } = this.#control;
     const partitions = [...(cluster.topics.get(name)?.partitions.values() ?? [])];
     cluster.deletedTopics.add(name);
-    const batch = this.#batch(1);
+    const batch = this.#batch(INCREMENTAL);
     for (const partition of partitions)
       for (const id of replicasOn(partition)) batch.stopReplica(id, partition, true);
     batch.updateMetadata(partitions);

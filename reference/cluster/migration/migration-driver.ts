@@ -31,7 +31,7 @@ import { claimCluster } from './claim-cluster.ts';
 import { type DriverEvent, type DriverState, nextDriverState } from './driver-states.ts';
 import { type Guard, readProgress, takeOverProgress, writeProgress } from './guarded-writes.ts';
 import { readBrokers, readCluster } from './read-cluster.ts';
-import { findUncopied } from './uncopied.ts';
+import { findOversizedSetting, findUncopied } from './uncopied.ts';
 import { writeChanges, writeEverything } from './write-cluster.ts';
 
 export interface MigrationDriverOptions {
@@ -191,7 +191,10 @@ export class MigrationDriver implements Actor {
       );
     const brokers = [...(yield* readBrokers())];
     const isReady = brokers.every((id) => this.#image.brokers.get(id)?.isMigrating === true);
-    return brokers.length > 0 && isReady ? 'brokers are ready' : yield* this.#awaitChange();
+    if (brokers.length === 0 || !isReady) return yield* this.#awaitChange();
+    const oversized = yield* findOversizedSetting(); // The cluster still has its controller.
+    if (oversized !== undefined) throw new MetadataFault(oversized);
+    return 'brokers are ready';
   }
 
   *#claim(): Steps<DriverEvent | undefined> {

@@ -1,9 +1,13 @@
 /**
- * What the migration would lose: quotas, credentials, ACLs and delegation tokens, which the reference does not have.
+ * What the migration would lose: quotas, credentials, ACLs and delegation tokens, which the reference does not have, and
+ * settings that no metadata record can hold.
  *
  * Source  OURS: Apache Kafka copies them. The paths are those of kafka@3.9:core/src/main/scala/kafka/zk/ZkData.scala
  */
-import type { Steps } from '../zk-controller/steps.ts';
+import { isZkFailure } from '../../zookeeper/api/zookeeper.ts';
+import { decodeConfig } from '../../zookeeper/znodes/config.ts';
+import { settingsFault } from '../controller/record-bounds.ts';
+import { askAll, type Steps } from '../zk-controller/steps.ts';
 import { namesIn } from './read-cluster.ts';
 
 const PLACES = ['/config/clients', '/config/users', '/config/ips', '/delegation_token/tokens'] as const;
@@ -17,6 +21,20 @@ export function* findUncopied(): Steps<string | undefined> {
   for (const place of places) {
     const [name] = yield* namesIn(place);
     if (name !== undefined) return `${place}/${name}`;
+  }
+  return undefined;
+}
+
+/** Why the settings of a topic or broker cannot be copied. */
+export function* findOversizedSetting(): Steps<string | undefined> {
+  for (const place of ['/config/topics', '/config/brokers']) {
+    const paths = (yield* namesIn(place)).map((name) => `${place}/${name}`);
+    const answers = yield* askAll(paths.map((path) => ({ op: 'getData', path }) as const));
+    for (const [at, answer] of answers.entries()) {
+      const fault = settingsFault((isZkFailure(answer) ? undefined : decodeConfig(answer.data)) ?? new Map());
+      if (fault !== undefined)
+        return `${paths[at]} cannot be migrated. ${fault.errorMessage} Shorten or delete it`;
+    }
   }
   return undefined;
 }

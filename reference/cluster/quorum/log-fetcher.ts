@@ -43,6 +43,7 @@ export interface LogFetcherParts {
   readonly addressOf: (node: number) => NodeAddress | undefined;
   /** The epoch of this broker's registration; −1 for a controller. */
   readonly replicaEpoch: () => number;
+  readonly foreignCluster?: (() => void) | undefined;
   readonly highWatermark: () => Offset | undefined;
   /** From 18 on a Fetch names the high watermark that this node knows. */
   readonly fetchVersion: number;
@@ -145,6 +146,8 @@ export class LogFetcher {
 
   #answered(reply: Reply | Disconnected, role: Role, now: Now): void {
     this.#asks = false;
+    if (!isDisconnected(reply) && reply.errorCode === errorCodes.INCONSISTENT_CLUSTER_ID)
+      this.#parts.foreignCluster?.();
     const partition = isDisconnected(reply) ? undefined : reply.responses[0]?.partitions[0];
     if (isDisconnected(reply) || partition === undefined) {
       const isGone = isDisconnected(reply) && (reply.reason === 'refused' || reply.reason === 'closed');

@@ -36,4 +36,6 @@ export interface RaftNodeOptions {
   readonly snapshotPieceBytes?: number;
   /** The epoch of a broker's registration. */
   readonly replicaEpoch?: () => number;
+  /** A controller has refused a Fetch of this node because it belongs to another cluster. */
+  readonly foreignCluster?: () => void;
 }

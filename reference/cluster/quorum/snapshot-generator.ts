@@ -7,12 +7,14 @@
  * Errors  `DiskFault` from the disk.
  * Source  KIP-630; kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/publisher/SnapshotGenerator.java
  */
+
 import type { Actor, Now } from '../../core/base/actor.ts';
 import { type MonotonicMs, monotonicMs, offset } from '../../core/base/ids.ts';
 import { imageRecords } from '../metadata/image-records.ts';
 import type { MetadataLoader } from '../metadata/loader.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
 import type { SnapshotId } from '../metadata/snapshot.ts';
+import { inBatches } from './batch-bounds.ts';
 import type { ControlRecord } from './control-batch.ts';
 import type { LoggedBatch } from './metadata-log.ts';
 import type { StoredSnapshot } from './read-snapshot.ts';
@@ -124,7 +126,7 @@ export class SnapshotGenerator implements Actor {
       if (next.done === true) break;
       batch.push(next.value);
     }
-    file.append(batch, now);
+    for (const part of inBatches(batch)) file.append(part, now);
     if (batch.length === RECORDS_PER_BATCH) return;
     file.complete(now);
     this.#options.snapshots.written(id);

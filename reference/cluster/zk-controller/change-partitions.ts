@@ -5,6 +5,7 @@
  * Errors  changes that the table of states does not have are ignored, and partitions without a possible leader stay as they are.
  * Source  kafka@3.9:core/src/main/scala/kafka/controller/PartitionStateMachine.scala#ZkPartitionStateMachine
  */
+import { storedValue } from '../../core/config/topic-config.ts';
 import { isZkFailure } from '../../zookeeper/api/zookeeper.ts';
 import { decodeConfig } from '../../zookeeper/znodes/config.ts';
 import { configPath } from '../../zookeeper/znodes/paths.ts';
@@ -117,8 +118,8 @@ function* uncleanTopics(
   const isUnclean = (_: string, at: number): boolean => {
     const answer = answers[at]!;
     const settings = isZkFailure(answer) ? undefined : decodeConfig(answer.data);
-    const own = settings?.get('unclean.leader.election.enable');
-    return own === undefined ? config().boolean('unclean.leader.election.enable') : own === 'true';
+    const name = 'unclean.leader.election.enable';
+    return (storedValue(settings ?? new Map(), name, config()) ?? config().value(name)) === true;
   };
   return new Set(names.filter(isUnclean));
 }

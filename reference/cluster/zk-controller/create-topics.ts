@@ -21,6 +21,7 @@ import { assignmentOf, isReassigned } from '../state-machines/assignment.ts';
 import { type PlaceableBroker, placeReplicas } from './placement.ts';
 import { ask, type Steps } from './steps.ts';
 import { writeSettings } from './write-settings.ts';
+import { MAX_ZNODE_BYTES, TOO_MANY_PARTITIONS } from './znode-bounds.ts';
 
 export interface TopicCreationContext {
   /** What this broker knows of the cluster from the controller. */
@@ -36,22 +37,26 @@ const existing = (name: string): TopicFault =>
   topicFault(errorCodes.TOPIC_ALREADY_EXISTS, `Topic '${name}' already exists.`);
 const invalidAssignment = (why: string): TopicFault => topicFault(errorCodes.INVALID_REPLICA_ASSIGNMENT, why);
 
+/** `room`: how many partitions the request may still add. */
 export function* createTopic(
   context: TopicCreationContext,
   topic: NewTopic,
   validateOnly: boolean,
+  room: number,
 ): Steps<CreatedTopic | TopicFault> {
   const { configs, random } = context;
   const { name } = topic;
   const settings = new Map(topic.configs.map((config) => [config.name, config.value ?? '']));
-  const replicas = requestFault(context, topic) ?? chosenReplicas(context, topic);
+  const replicas = requestFault(context, topic) ?? chosenReplicas(context, topic, room);
   if (isTopicFault(replicas)) return replicas;
   const fault = (yield* nameFault(name)) ?? assignmentFault(replicas) ?? settingsFault(configs, settings);
   if (fault !== undefined) return fault;
   const topicId = randomUuid(random, 'topic-id');
+  const partitions = new Map(replicas.map((ids, number) => [number, assignmentOf(ids)]));
+  const data = encodeTopic({ topicId, partitions });
+  if (data.length > MAX_ZNODE_BYTES) return TOO_MANY_PARTITIONS;
   if (!validateOnly) {
-    const unwritten =
-      (yield* writeSettings('topics', name, settings)) ?? (yield* writeTopic(name, topicId, replicas));
+    const unwritten = (yield* writeSettings('topics', name, settings)) ?? (yield* writeTopic(name, data));
     if (unwritten !== undefined) return unwritten;
   }
   return {
@@ -85,7 +90,10 @@ function requestFault({ image }: TopicCreationContext, topic: NewTopic): TopicFa
 function chosenReplicas(
   { image, defaults, random }: TopicCreationContext,
   { assignments, numPartitions, replicationFactor }: NewTopic,
+  room: number,
 ): Replicas | TopicFault {
+  const partitions = numPartitions === -1 ? defaults().numPartitions : numPartitions;
+  if ((assignments.length || partitions) > room) return TOO_MANY_PARTITIONS;
   if (assignments.length > 0) {
     const byNumber = new Map(assignments.map(({ partitionIndex, brokerIds }) => [partitionIndex, brokerIds]));
     const inOrder = Array.from({ length: byNumber.size }, (_, number) => byNumber.get(number));
@@ -96,7 +104,6 @@ function chosenReplicas(
   const brokers = [...image().brokers.values()];
   const bound = Math.max(1, brokers.length);
   const start = { startIndex: random.draw('placement', bound), shift: random.draw('placement', bound) };
-  const partitions = numPartitions === -1 ? defaults().numPartitions : numPartitions;
   const factor = replicationFactor === -1 ? defaults().replicationFactor : replicationFactor;
   return placeReplicas(partitions, factor, brokers, start);
 }
@@ -133,18 +140,17 @@ function settingsFault(configs: TopicConfigs, settings: ReadonlyMap<string, stri
   return fault === undefined ? undefined : topicFault(errorCodes.INVALID_CONFIG, fault);
 }
 
-function* writeTopic(name: string, topicId: string, replicas: Replicas): Steps<TopicFault | undefined> {
-  const partitions = new Map(replicas.map((ids, number) => [number, assignmentOf(ids)]));
-  const data = encodeTopic({ topicId, partitions });
+function* writeTopic(name: string, data: Uint8Array): Steps<TopicFault | undefined> {
   const created = yield* ask({ op: 'create', path: topicPath(name), data, mode: 'persistent' });
   return isZkFailure(created) ? existing(name) : undefined;
 }
 
-/** Returns the number of partitions that the topic has then. */
+/** Returns the number of partitions that were added. */
 export function* createPartitions(
   { name, count, assignments }: CreatePartitionsTopic,
   brokers: readonly PlaceableBroker[],
   validateOnly: boolean,
+  room: number,
 ): Steps<number | TopicFault> {
   const path = topicPath(name);
   const answer = yield* ask({ op: 'getData', path });
@@ -156,15 +162,17 @@ export function* createPartitions(
     return topicFault(errorCodes.REASSIGNMENT_IN_PROGRESS, what);
   }
   const before = topic.partitions.size;
+  if (count - before > room) return TOO_MANY_PARTITIONS;
   const first = topic.partitions.get(0)?.replicas ?? [];
   const added = addedReplicas({ count, assignments }, before, first, brokers);
   if (isTopicFault(added)) return added;
-  if (validateOnly) return count;
   const partitions = new Map(topic.partitions);
   for (const [at, replicas] of added.entries()) partitions.set(before + at, assignmentOf(replicas));
   const data = encodeTopic({ topicId: topic.topicId, partitions });
+  if (data.length > MAX_ZNODE_BYTES) return TOO_MANY_PARTITIONS;
+  if (validateOnly) return added.length;
   const written = yield* ask({ op: 'setData', path, data, version: ANY_VERSION });
-  return isZkFailure(written) ? topicFault(errorCodes.UNKNOWN_SERVER_ERROR, null) : count;
+  return isZkFailure(written) ? topicFault(errorCodes.UNKNOWN_SERVER_ERROR, null) : added.length;
 }
 
 function addedReplicas(

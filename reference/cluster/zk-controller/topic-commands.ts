@@ -23,6 +23,7 @@ import type { MetadataImage } from '../metadata/image.ts';
 import { createPartitions, createTopic, type TopicCreationContext } from './create-topics.ts';
 import { ask, awaitCondition, type Steps } from './steps.ts';
 import type { ZkController } from './zk-controller.ts';
+import { MAX_NEW_PARTITIONS } from './znode-bounds.ts';
 
 export interface TopicCommandContext extends TopicCreationContext {
   readonly controller: ZkController;
@@ -39,13 +40,15 @@ export function* createTopicsCommand(
   const { controller, image } = context;
   const isDoubled = duplicates(topics);
   const results: CreatedTopic[] = [];
+  let room = MAX_NEW_PARTITIONS;
   for (const topic of topics) {
     const isRefused = client === undefined && !controller.isActive;
     let created: CreatedTopic | TopicFault;
     if (isRefused) created = NOT_CONTROLLER;
     else if (isDoubled(topic.name))
       created = topicFault(errorCodes.INVALID_REQUEST, 'Found multiple entries for this topic.'); // TOP-017
-    else created = yield* createTopic(context, topic, validateOnly);
+    else created = yield* createTopic(context, topic, validateOnly, room);
+    if ('name' in created) room -= created.numPartitions;
     results.push('name' in created ? created : refusedTopic(topic.name, created));
   }
   if (validateOnly || timeoutMs === undefined) return results;
@@ -88,6 +91,7 @@ export function* createPartitionsCommand(
   const { controller, image } = context;
   const isDoubled = duplicates(topics);
   const counts = new Map<string, number | TopicFault>();
+  let room = MAX_NEW_PARTITIONS;
   for (const topic of topics) {
     const { name } = topic;
     if (!controller.isActive) counts.set(name, NOT_CONTROLLER);
@@ -95,7 +99,11 @@ export function* createPartitionsCommand(
       counts.set(name, topicFault(errorCodes.INVALID_REQUEST, 'Duplicate topic in request.'));
     else if (controller.isDeleted(name))
       counts.set(name, topicFault(errorCodes.INVALID_TOPIC_EXCEPTION, 'The topic is queued for deletion.'));
-    else counts.set(name, yield* createPartitions(topic, [...image().brokers.values()], validateOnly));
+    else {
+      const added = yield* createPartitions(topic, [...image().brokers.values()], validateOnly, room);
+      if (typeof added === 'number') room -= added;
+      counts.set(name, typeof added === 'number' ? topic.count : added);
+    }
   }
   const isMissing = (name: string): boolean => {
     const count = counts.get(name)!;

@@ -17,6 +17,7 @@ import {
 } from '../../zookeeper/znodes/paths.ts';
 import { type TopicFault, topicFault } from '../controller/topic-fault.ts';
 import { ask, type Steps } from './steps.ts';
+import { MAX_ZNODE_BYTES, TOO_MANY_SETTINGS } from './znode-bounds.ts';
 
 export function* readSettings(type: ConfigEntityType, name: string): Steps<ReadonlyMap<string, string>> {
   const answer = yield* ask({ op: 'getData', path: configPath(type, name) });
@@ -33,6 +34,7 @@ export function* writeSettings(
   if (isZkFailure(registration) || controller === undefined || controller.kraftEpoch > 0)
     return moved(type, name);
   const [path, data] = [configPath(type, name), encodeConfig(settings)];
+  if (data.length > MAX_ZNODE_BYTES) return TOO_MANY_SETTINGS;
   const { version } = registration.stat;
   const set = {
     op: 'multi',

@@ -136,6 +136,8 @@ class ParsedBrokerConfig implements BrokerConfig {
   }
 
   text(name: string): string | null {
-    return this.texts.get(name) ?? this.definition(name)?.default ?? null;
+    const value = this.definition(name) === undefined ? null : this.value(name);
+    assert(typeof value !== 'number' && typeof value !== 'boolean', `${name} is a string or a list`);
+    return value === null ? null : String(value);
   }
 }

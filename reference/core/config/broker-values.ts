@@ -21,7 +21,7 @@ export interface BrokerLayers {
 }
 
 export interface BrokerConfig {
-  /** What is set in any layer, as text; the nearest layer wins. */
+  /** What is set in any layer, as it was written; the nearest layer wins. Only for showing it: decisions use parsed values. */
   readonly texts: ReadonlyMap<string, string>;
   readonly layers: BrokerLayers;
   /** The definition in this broker's release, or `undefined`. */
@@ -30,7 +30,7 @@ export interface BrokerConfig {
   value(name: string): ConfigValue;
   number(name: string): number;
   boolean(name: string): boolean;
-  /** The text in force: what was set, else the default; `null` where neither exists. */
+  /** The parsed value of a string or a list, without blanks around it; `null` if it is not set and has no default. */
   text(name: string): string | null;
 
   readonly socketRequestMaxBytes: number;

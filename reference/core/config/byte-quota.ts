@@ -48,8 +48,8 @@ export class ByteQuota {
 
   /** `undefined` without a limit. */
   get #bytesPerSecond(): number | undefined {
-    const set = this.#config().texts.get(this.#name);
-    return set === undefined ? undefined : this.#config().number(this.#name);
+    const config = this.#config();
+    return config.value(this.#name) === null ? undefined : config.number(this.#name);
   }
 
   get #longestPauseMs(): number {

@@ -56,7 +56,8 @@ export function describeBroker(broker: BrokerConfig): DescribedConfig[] {
   const names = new Set([...brokerConfigNames(broker.layers.release), ...broker.texts.keys()]);
   return [...names].flatMap((name) => {
     if (broker.definition(name)?.internal === true && !broker.texts.has(name)) return [];
-    return [brokerEntry(broker, name, broker.text(name), brokerSynonyms(name, broker))];
+    const text = broker.texts.get(name) ?? broker.definition(name)?.default ?? null;
+    return [brokerEntry(broker, name, text, brokerSynonyms(name, broker))];
   });
 }
 

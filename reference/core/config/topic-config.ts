@@ -112,6 +112,18 @@ export function validSettings(
   return valid;
 }
 
+/** The parsed value of one stored setting; `undefined` if it is not set, or if this release refuses it. */
+export function storedValue(
+  overrides: ReadonlyMap<string, string>,
+  name: string,
+  { layers }: BrokerConfig,
+): ConfigValue | undefined {
+  const [text, definition] = [overrides.get(name), topicDefinitions(layers.release).get(name)];
+  if (text === undefined || definition === undefined) return undefined;
+  const parsed = parseConfigValue(definition, text);
+  return isConfigError(parsed) ? undefined : parsed.value;
+}
+
 function settingFault(name: string, text: string | null, broker: BrokerConfig): ConfigError | undefined {
   const definition = topicDefinitions(broker.layers.release).get(name);
   if (definition === undefined) return configError(`Unknown topic config name: ${name}`);

@@ -5,6 +5,7 @@
 import { expect, test } from 'vitest';
 import { migrationStateOf, migrationStates } from '../../cluster/metadata/migration-state.ts';
 import { BROKERS, CONTROLLERS, MigrationRig } from '../../testing/migration-rig.ts';
+import { deleteTopic } from '../../testing/sim-admin.ts';
 import { ask, createTopic, produce, readAll, shown } from '../../testing/sim-client.ts';
 import { decodeController } from '../../zookeeper/znodes/controller.ts';
 import { IN_KRAFT_MODE, MIGRATES } from './sim-migration.ts';
@@ -68,4 +69,22 @@ test('a cluster that is half way goes back to ZooKeeper mode with what has chang
   expect(write(rig, 'before', 'c')).toEqual([0, 0]);
   expect(write(rig, 'between', 'd')).toEqual([0, 2]);
   expect(readAll(rig.cluster, leaderOf(rig, 'between'), 'between')).toEqual(['a', 'b', 'd']);
+});
+
+test('a broker that was fenced while a topic was deleted forgets it, and serves the next one of its name', () => {
+  const rig = new MigrationRig({ seed: 3 });
+  for (const name of ['gone', 'kept']) createAt(rig, name);
+  rig.startControllers();
+  rig.restart(MIGRATES);
+  rig.await('DUAL_WRITE');
+  rig.cluster.node(3).paused = true;
+  rig.until(() => rig.active!.server.image.brokers.get(3)!.fenced, 'broker 3 is fenced');
+  expect(deleteTopic(rig.cluster, 1, 'gone')).toBe(0);
+  rig.cluster.node(3).paused = false;
+  rig.pass(5_000);
+  expect(shown(rig.cluster, 3, 'gone')).toBe(3);
+  expect(shown(rig.cluster, 3, 'kept')).toMatchObject({ errorCode: 0 });
+  expect(createTopic(rig.cluster, 1, 'gone', [3])).toBe(0);
+  rig.pass(1_000);
+  expect(produce(rig.cluster, 3, 'gone', 'a')).toEqual([0, 0]);
 });

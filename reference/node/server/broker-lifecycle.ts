@@ -3,7 +3,8 @@
  *
  * Shape   the states below; an actor moves from one to the next when the controller has answered.
  * Units   monotonic milliseconds; the metadata offset is that of the last record applied.
- * Errors  a controller that does not answer is asked again. A registration that can never succeed is a `MetadataFault`.
+ * Errors  a controller that does not answer is asked again. A registration that can never succeed is a `MetadataFault`, one that
+ *         takes too long is `NodeUnavailable`.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/BrokerLifecycleManager.scala, BrokerServer.scala#startup, #shutdown
  */
 import { errorCodes, errorName } from '../../../spec/protocol/errors.ts';
@@ -13,6 +14,7 @@ import { later, type MonotonicMs, monotonicMs } from '../../core/base/ids.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { Channel } from '../../network/channels/channel.ts';
 import { isDisconnected } from '../../network/channels/disconnected.ts';
+import { NodeUnavailable } from './node.ts';
 
 /**
  * `learning`: the metadata log is read. `registering`: the controller has to accept this process. `joining`: it is
@@ -34,15 +36,16 @@ export interface BrokerLifeOptions {
   readonly follow: (now: Now) => void;
   /** So many controllers have stopped that nobody can answer. */
   readonly isDeserted: () => boolean;
-  /** A broker in ZooKeeper mode serves without this registration, and goes on asking for it. */
-  readonly isOptional?: boolean;
+  /**
+   * `initial.broker.registration.timeout.ms`. Absent for a broker in ZooKeeper mode: it serves without this registration, and goes on
+   * asking for it.
+   */
+  readonly registrationTimeoutMs?: number;
 }
 
 /** While something is to change soon the controller hears from the broker this often. */
 const SOON_MS = 10;
 const REGISTER_AGAIN_MS = 500;
-/** `initial.broker.registration.timeout.ms` */
-const REGISTER_FOR_MS = 60_000;
 /** A broker that finds no controller leaves without it. */
 const LEAVE_FOR_MS = 5_000;
 /** Refusals that no repetition changes. */
@@ -61,6 +64,9 @@ export class BrokerLifecycle implements Actor {
   #asks = false;
   #wakeAt: MonotonicMs | undefined = monotonicMs(0);
   #follows = false;
+  #hasBegun = false;
+  /** Why the last attempt to register has failed. */
+  #obstacle = 'no active controller has answered. Start the controllers, and check their addresses';
   /** When the state cannot go on any longer. */
   #endsAt: MonotonicMs | undefined;
 
@@ -82,25 +88,35 @@ export class BrokerLifecycle implements Actor {
     if (this.#state === 'leaving' || this.#state === 'stopped') return;
     const isKnown = this.#epoch >= 0;
     this.#state = isKnown ? 'leaving' : 'stopped';
-    this.#endsAt = later(now.monotonicMs, LEAVE_FOR_MS);
+    this.#endsAt = isKnown ? later(now.monotonicMs, LEAVE_FOR_MS) : undefined;
     this.#wakeAt = now.monotonicMs;
+  }
+
+  /** A broker that has known its cluster waits: another process may have taken the port of a controller. */
+  foreignCluster(): void {
+    if (this.#state === 'learning') this.#refused(errorCodes.INCONSISTENT_CLUSTER_ID);
   }
 
   hasMail(): boolean {
     const { hasLearned, isDeserted } = this.#options;
-    return (this.#state === 'learning' && hasLearned()) || (this.#state === 'leaving' && isDeserted());
+    return (
+      (this.#state === 'learning' && (!this.#hasBegun || hasLearned())) ||
+      (this.#state === 'leaving' && isDeserted())
+    );
   }
 
   nextDeadline(): MonotonicMs | undefined {
-    if (this.#state === 'learning' || this.#state === 'stopped') return undefined;
-    return this.#asks ? this.#endsAt : this.#wakeAt;
+    if (this.#state === 'stopped') return undefined;
+    return this.#asks || this.#state === 'learning' ? this.#endsAt : this.#wakeAt;
   }
 
   turn(now: Now): void {
+    if (this.#isBeforeRegistration && !this.#hasBegun) this.#limitRegistration(now);
     if (this.#state === 'learning' && this.#options.hasLearned()) {
       this.#lastEpoch = this.#options.load(now);
       this.#state = 'registering';
-      this.#endsAt = later(now.monotonicMs, REGISTER_FOR_MS);
+      this.#hasBegun = false; // The time for the logs does not count.
+      return;
     }
     if (this.#state === 'leaving' && this.#options.isDeserted()) this.#giveUp();
     if (this.#endsAt !== undefined && now.monotonicMs >= this.#endsAt) this.#giveUp();
@@ -111,12 +127,34 @@ export class BrokerLifecycle implements Actor {
     else this.#beat(now);
   }
 
+  get #isBeforeRegistration(): boolean {
+    return this.#state === 'learning' || (this.#state === 'registering' && this.#epoch < 0);
+  }
+
+  #limitRegistration(now: Now): void {
+    const { registrationTimeoutMs } = this.#options;
+    this.#hasBegun = true;
+    if (registrationTimeoutMs !== undefined) this.#endsAt = later(now.monotonicMs, registrationTimeoutMs);
+  }
+
+  #refused(errorCode: number): void {
+    this.#obstacle = `the controller has answered ${errorName(errorCode)}`;
+    if (!NEVER.has(errorCode) || this.#options.registrationTimeoutMs === undefined) return;
+    const isForeign = errorCode === errorCodes.INCONSISTENT_CLUSTER_ID;
+    const hint = isForeign
+      ? `. This broker has the cluster id ${this.#options.registration.clusterId}: give it that of the controller`
+      : '';
+    throw new MetadataFault(`the controller does not accept this broker: ${errorName(errorCode)}${hint}`);
+  }
+
   /** Nobody has answered for too long. */
   #giveUp(): void {
     this.#endsAt = undefined;
     if (this.#state === 'leaving') this.#state = 'stopped';
-    else if (this.#options.isOptional !== true)
-      throw new MetadataFault('the controller did not register this broker within a minute');
+    else {
+      const limit = `initial.broker.registration.timeout.ms (${this.#options.registrationTimeoutMs} ms)`;
+      throw new NodeUnavailable(`this broker was not registered within ${limit}: ${this.#obstacle}`);
+    }
   }
 
   #register(): void {
@@ -132,10 +170,7 @@ export class BrokerLifecycle implements Actor {
         this.#wakeAt = now.monotonicMs;
         return;
       }
-      if (!isDisconnected(reply) && NEVER.has(reply.errorCode) && this.#options.isOptional !== true) {
-        const name = errorName(reply.errorCode);
-        throw new MetadataFault(`the controller does not accept this broker: ${name}`);
-      }
+      if (!isDisconnected(reply)) this.#refused(reply.errorCode);
       this.#wakeAt = later(now.monotonicMs, REGISTER_AGAIN_MS); // REG-003: the last process may still have its session.
     });
   }

@@ -5,8 +5,9 @@
 import { expect, test } from 'vitest';
 import { simClusterOf } from '../../hosts/sim/sim-brokers.ts';
 import type { SimCluster } from '../../hosts/sim/sim-cluster.ts';
-import { alterSettings, createTopicWith } from '../../testing/sim-admin.ts';
-import { produce, readAll, shown } from '../../testing/sim-client.ts';
+import { simZkClusterOf } from '../../hosts/sim/sim-zk-brokers.ts';
+import { alterSettings, createTopicWith, describedSetting } from '../../testing/sim-admin.ts';
+import { ask, produce, readAll, shown } from '../../testing/sim-client.ts';
 
 const MIN_ISR = 'min.insync.replicas';
 
@@ -41,4 +42,29 @@ test('min.insync.replicas cannot be set for one broker, nor removed for all', ()
   const cluster = simClusterOf(1, { seed: 1 });
   expect(alterSettings(cluster, 1, { broker: 1 }, { [MIN_ISR]: '1' })).toBe(40);
   expect(alterSettings(cluster, 1, { broker: '' }, { [MIN_ISR]: null })).toBe(40);
+});
+
+test('all brokers use the min.insync.replicas of the first controller, whatever their files say', () => {
+  const cluster = simClusterOf(1, { seed: 1, config: { [MIN_ISR]: '2' } });
+  createTopicWith(cluster, 1, 't', [1], {});
+  cluster.stopNode(1, 'clean');
+  cluster.startNode(1, { [MIN_ISR]: '1' });
+  cluster.awaitRunning(1);
+  expect(describedSetting(cluster, 1, { topic: 't' }, MIN_ISR)).toBe('2');
+});
+
+test.each([
+  ['KRaft', simClusterOf],
+  ['ZooKeeper', simZkClusterOf],
+])('unclean.leader.election.enable counts in any spelling in %s mode', (_, clusterOf) => {
+  const cluster = clusterOf(3, { seed: 1 });
+  cluster.advance(1_000);
+  const controller = ask(cluster, 1, 'Metadata', 12, { topics: [] })!.controllerId;
+  createTopicWith(cluster, controller, 't', [2, 3], {});
+  cluster.stopNode(3, 'clean');
+  cluster.advance(500);
+  expect(alterSettings(cluster, 1, { topic: 't' }, { 'unclean.leader.election.enable': ' TRUE' })).toBe(0);
+  cluster.stopNode(2, 'clean');
+  start(cluster, 3);
+  expect(shown(cluster, 1, 't')).toMatchObject({ leaderId: 3 });
 });

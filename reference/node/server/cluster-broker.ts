@@ -106,7 +106,8 @@ export class ClusterBroker implements Lifecycle {
     const channels = new Channels(options.ports.network);
     const directory = metadataDirectory;
     const replicaEpoch = (): number => broker.#parts.lifecycle.epoch;
-    const raft = joinQuorum(options, { directory, clusterId, channels, replicaEpoch }, now);
+    const foreignCluster = (): void => broker.#parts.lifecycle.foreignCluster();
+    const raft = joinQuorum(options, { directory, clusterId, channels, replicaEpoch, foreignCluster }, now);
     if ('refused' in raft) {
       logs.abandon();
       return raft;
@@ -183,7 +184,9 @@ function connected(
     brokerEpoch: () => lifecycle.epoch,
     channelTo: channelTo({ channels, nodeId, image, config }),
   });
-  const controller = new RemoteController(link.open('forwarding'), {
+  // A request that is sent again may be carried out twice, so a slow controller gets as much time as in Kafka.
+  const forwarding = link.open('forwarding', options.config.number('request.timeout.ms'));
+  const controller = new RemoteController(forwarding, {
     id: nodeId,
     epoch: () => lifecycle.epoch,
   });
@@ -199,6 +202,7 @@ function connected(
     brokerId: nodeId,
     registration: { ...registration, clusterId, listeners: endPoints },
     heartbeatIntervalMs: () => current.config.number('broker.heartbeat.interval.ms'),
+    registrationTimeoutMs: options.config.number('initial.broker.registration.timeout.ms'),
     hasLearned: () => raft.node.isCaughtUp,
     metadataOffset: () => metadata.image.nextOffset - 1,
     load: (then) => {

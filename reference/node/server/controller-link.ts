@@ -15,7 +15,7 @@ import type { Channel } from '../../network/channels/channel.ts';
 import type { Channels } from '../../network/channels/channels.ts';
 import type { ControllerAddress } from './node.ts';
 
-/** Within this time the controller answers, or the connection is closed. */
+/** Within this time the controller answers a request that can be repeated without harm, or the connection is closed. */
 const REQUEST_TIMEOUT_MS = 5_000;
 const BACKOFF_MS = { first: 20, most: 500 };
 
@@ -39,12 +39,12 @@ export class ControllerLink implements Actor {
   }
 
   /** Each purpose has a connection of its own, so that no request waits behind one of another kind. */
-  open(purpose: string): Channel {
+  open(purpose: string, requestTimeoutMs = REQUEST_TIMEOUT_MS): Channel {
     const { channels, clientId } = this.#options;
     const channel = channels.open({
       clientId: `${clientId}-${purpose}`,
       address: () => this.address,
-      requestTimeoutMs: REQUEST_TIMEOUT_MS,
+      requestTimeoutMs,
       backoffMs: BACKOFF_MS,
     });
     this.#channels.push(channel);

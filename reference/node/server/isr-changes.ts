@@ -8,7 +8,7 @@
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';
-import { later, type MonotonicMs } from '../../core/base/ids.ts';
+import { later, type MonotonicMs, ZERO_UUID } from '../../core/base/ids.ts';
 import type { Messages } from '../../core/protocol/codec.ts';
 import type { Channel } from '../../network/channels/channel.ts';
 import { isDisconnected } from '../../network/channels/disconnected.ts';
@@ -22,6 +22,9 @@ export interface IsrChangesOptions {
 }
 
 const RETRY_MS = 50;
+const NEWEST_VERSION = 3;
+/** Topics have no ids with an `inter.broker.protocol.version` before 2.8. */
+const VERSION_BY_NAME = 0;
 
 export class IsrChanges implements Actor, IsrPort {
   readonly name = 'isr-changes';
@@ -54,8 +57,10 @@ export class IsrChanges implements Actor, IsrPort {
     this.#asks = true;
     const sent = [...this.#proposals.values()];
     const { controller, brokerId, brokerEpoch } = this.#options;
-    const body = { brokerId, brokerEpoch: brokerEpoch(), topics: sent.map(topicOf) };
-    controller.send('AlterPartition', 3, body, (reply, then) => {
+    const hasIds = sent.every(({ topicId }) => topicId !== ZERO_UUID);
+    const version = hasIds ? NEWEST_VERSION : VERSION_BY_NAME;
+    const body = { brokerId, brokerEpoch: brokerEpoch(), topics: hasIds ? sent.map(byId) : sent.map(byName) };
+    controller.send('AlterPartition', version, body, (reply, then) => {
       this.#asks = false;
       // In ZooKeeper mode another broker may be the controller now.
       if (!isDisconnected(reply) && reply.errorCode === errorCodes.NOT_CONTROLLER) controller.reconnect(then);
@@ -67,9 +72,10 @@ export class IsrChanges implements Actor, IsrPort {
 
   #answered(sent: readonly IsrProposal[], reply: Messages['AlterPartitionResponse'], now: Now): void {
     const bySender = new Map(sent.map((proposal) => [keyOf(proposal), proposal]));
-    for (const { topicId, partitions } of reply.topics) {
+    const names = new Map(sent.map(({ topicId, topic }) => [topicId, topic]));
+    for (const { topicId, topicName, partitions } of reply.topics) {
       for (const { partitionIndex, errorCode, leaderId, leaderEpoch, isr, partitionEpoch } of partitions) {
-        const key = keyOf({ topicId, partition: partitionIndex });
+        const key = keyOf({ topic: topicName || (names.get(topicId) ?? ''), partition: partitionIndex });
         const proposal = bySender.get(key);
         if (proposal === undefined) continue;
         if (this.#proposals.get(key) === proposal) this.#proposals.delete(key);
@@ -80,18 +86,23 @@ export class IsrChanges implements Actor, IsrPort {
   }
 }
 
-const keyOf = ({ topicId, partition }: Pick<IsrProposal, 'topicId' | 'partition'>): string =>
-  `${topicId}-${partition}`;
+const keyOf = ({ topic, partition }: Pick<IsrProposal, 'topic' | 'partition'>): string =>
+  `${topic}-${partition}`;
 
-const topicOf = ({ topicId, partition, leaderEpoch, partitionEpoch, isr, recoveryState }: IsrProposal) => ({
-  topicId,
+const stateOf = ({ partition, leaderEpoch, partitionEpoch }: IsrProposal) => ({
+  partitionIndex: partition,
+  leaderEpoch,
+  partitionEpoch,
+});
+
+const byId = (proposal: IsrProposal) => ({
+  topicId: proposal.topicId,
   partitions: [
-    {
-      partitionIndex: partition,
-      leaderEpoch,
-      partitionEpoch,
-      newIsrWithEpochs: isr,
-      leaderRecoveryState: recoveryState,
-    },
+    { ...stateOf(proposal), newIsrWithEpochs: proposal.isr, leaderRecoveryState: proposal.recoveryState },
   ],
+});
+
+const byName = (proposal: IsrProposal) => ({
+  topicName: proposal.topic,
+  partitions: [{ ...stateOf(proposal), newIsr: proposal.isr.map(({ brokerId }) => brokerId) }],
 });

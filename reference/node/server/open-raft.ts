@@ -31,7 +31,15 @@ import { type MetadataLogOptions, openMetadataLog } from './open-metadata-log.ts
 
 type Shared = Pick<
   RaftNodeOptions,
-  'clusterId' | 'voters' | 'firstVoters' | 'endpoints' | 'bootstrap' | 'channels' | 'replicaEpoch' | 'isAlone'
+  | 'clusterId'
+  | 'voters'
+  | 'firstVoters'
+  | 'endpoints'
+  | 'bootstrap'
+  | 'channels'
+  | 'replicaEpoch'
+  | 'foreignCluster'
+  | 'isAlone'
 >;
 
 export interface RaftOptions extends MetadataLogOptions, Shared {
@@ -88,7 +96,7 @@ export function openRaft(options: RaftOptions, now: Now): OpenRaft | Refused {
 /** Opens the quorum of a cluster's node, which is a voter if it is among the static voters, or among those in the log. */
 export function joinQuorum(
   { nodeId, controllers, isNewQuorum = false, ...options }: ClusterNodeOptions,
-  place: Pick<RaftOptions, 'directory' | 'clusterId' | 'channels' | 'replicaEpoch'>,
+  place: Pick<RaftOptions, 'directory' | 'clusterId' | 'channels' | 'replicaEpoch' | 'foreignCluster'>,
   now: Now,
 ): OpenRaft | Refused {
   const bootstrap = parseBootstrapServers(options.config.text(BOOTSTRAP_SERVERS));

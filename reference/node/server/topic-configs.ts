@@ -11,11 +11,13 @@ import type { TopicConfigs } from '../../cluster/controller/topic-configs.ts';
 import type { TopicConfigValue } from '../../cluster/metadata/admin.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import { isConfigError } from '../../core/config/config-value.ts';
+import { groupSettingsFault } from '../../core/config/group-config.ts';
 import { SOURCE_NUMBERS } from '../../core/config/resource.ts';
 import {
   type LogConfig,
   parseTopicConfig,
   storedTopicConfig,
+  storedValue,
   topicConfigEntries,
   validSettings,
 } from '../../core/config/topic-config.ts';
@@ -29,10 +31,8 @@ export function topicConfigs(broker: () => BrokerConfig): TopicConfigs {
       const parsed = parseTopicConfig(Object.fromEntries(overrides), broker());
       return isConfigError(parsed) ? parsed.message : undefined;
     },
-    valueOf(overrides, name) {
-      const value = overrides.get(name) ?? broker().value(name);
-      return value === undefined || value === null ? undefined : String(value);
-    },
+    groupFault: (groupId, settings) => groupSettingsFault(groupId, settings, broker()),
+    valueOf: (overrides, name) => storedValue(overrides, name, broker()) ?? broker().value(name),
     describe(overrides) {
       const entries = topicConfigEntries(Object.fromEntries(overrides), broker()).map(
         ({ name, value, source }): TopicConfigValue => described(name, value, SOURCE_NUMBERS[source]),

@@ -68,7 +68,6 @@ export function openKRaftLink(
           : feature,
       ),
     },
-    isOptional: true,
     isDeserted: () => raft.node.isDeserted,
     heartbeatIntervalMs: () => config.number('broker.heartbeat.interval.ms'),
     hasLearned: () => raft.node.isCaughtUp,

@@ -15,6 +15,7 @@ import { ZkController } from '../../cluster/zk-controller/zk-controller.ts';
 import type { GroupCoordinator } from '../../coordinators/groups/group-coordinator.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
+import { storedValue } from '../../core/config/topic-config.ts';
 import type { PeerNetwork } from '../../core/ports/network.ts';
 import type { Channel } from '../../network/channels/channel.ts';
 import { Channels } from '../../network/channels/channels.ts';
@@ -159,7 +160,7 @@ function connected(
       applySettings.publish(delta, cache.image, then);
       if (!before && config().boolean('unclean.leader.election.enable')) controller.uncleanElectionEnabled();
       for (const topic of delta.changedTopicConfigs)
-        if (cache.image.topicConfig(topic).get('unclean.leader.election.enable') === 'true')
+        if (storedValue(cache.image.topicConfig(topic), 'unclean.leader.election.enable', config()) === true)
           controller.uncleanElectionEnabled(topic);
     },
   });

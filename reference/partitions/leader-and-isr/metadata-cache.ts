@@ -19,6 +19,8 @@ type PartitionState = TopicState['partitionStates'][number];
 
 /** As the leader of a partition: its topic is being deleted. */
 const LEADER_DURING_DELETE = -2;
+/** The type of a request that names all topics. */
+const FULL = 2;
 /** The name of the listener for clients. */
 const CLIENT_LISTENER = 'PLAINTEXT';
 /** By their numbers; in old versions a listener has the name of its protocol. */
@@ -44,8 +46,22 @@ export class MetadataCache {
     this.#controllerId = Math.max(-1, request.controllerId);
     this.#isKRaftController = request.isKRaftController;
     this.image.brokers = new Map(request.liveBrokers.map((broker) => [broker.id, brokerOf(broker)]));
+    if (request.isKRaftController && request.type === FULL) this.#removeOthers(request.topicStates, delta);
     for (const topic of topicsIn(request)) this.#updateTopic(topic, delta);
     return delta;
+  }
+
+  /** A topic with the name of one of these and another id was deleted, too. */
+  #removeOthers(topics: readonly TopicState[], delta: MetadataDelta): void {
+    const named = new Set(topics.map(({ topicId }) => topicId));
+    for (const topic of [...this.image.topicsById.values()])
+      if (!named.has(topic.id)) this.#remove(topic, delta); // MIG-016
+  }
+
+  #remove(topic: MutableTopic, delta: MetadataDelta): void {
+    this.image.topics.delete(topic.name);
+    this.image.topicsById.delete(topic.id);
+    delta.deletedTopics.push(topic);
   }
 
   #updateTopic({ topicName, topicId, partitionStates }: TopicState, delta: MetadataDelta): void {
@@ -55,11 +71,8 @@ export class MetadataCache {
       else topic.partitions.set(state.partitionIndex, partitionOf(state));
       delta.partitionChanged(topic.id, state.partitionIndex);
     }
-    if (topic.partitions.size === 0) {
-      this.image.topics.delete(topicName);
-      this.image.topicsById.delete(topic.id);
-      delta.deletedTopics.push(topic);
-    } else inOrder(topic.partitions);
+    if (topic.partitions.size === 0) this.#remove(topic, delta);
+    else inOrder(topic.partitions);
   }
 
   /** The topic with this name; another id than before replaces the one it had. */

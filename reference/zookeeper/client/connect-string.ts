@@ -19,8 +19,13 @@ const LAST_PORT = 65_535;
 export function parseConnectString(text: string): ZkServers | undefined {
   const slash = text.indexOf('/');
   const [list, chroot] = slash < 0 ? [text, '/'] : [text.slice(0, slash), text.slice(slash)];
-  const servers = list.split(',').map((server) => parseServer(server.trim()));
-  if (!isValidPath(chroot) || !servers.every((server) => server !== undefined)) return undefined;
+  const servers = list
+    .split(',')
+    .map((server) => server.trim())
+    .filter((server) => server !== '')
+    .map(parseServer);
+  if (servers.length === 0 || !isValidPath(chroot) || !servers.every((server) => server !== undefined))
+    return undefined;
   return { servers, chroot: chroot === '/' ? '' : chroot };
 }
 

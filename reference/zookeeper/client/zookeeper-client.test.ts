@@ -207,8 +207,9 @@ test.each([
       chroot: '',
     },
   ],
+  ['a:1,', { servers: [{ host: 'a', port: 1 }], chroot: '' }],
   ['a:1/kafka/x', { servers: [{ host: 'a', port: 1 }], chroot: '/kafka/x' }],
-  ...['', 'a:0', 'a:x', 'a:1,', 'a:1/kafka/'].map((text) => [text, undefined] as const),
+  ...['', 'a:0', 'a:x', ',', 'a:1/kafka/'].map((text) => [text, undefined] as const),
 ])('reads zookeeper.connect: %s', (text, servers) => {
   expect(parseConnectString(text)).toEqual(servers);
 });

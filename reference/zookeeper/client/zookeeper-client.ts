@@ -72,6 +72,8 @@ export class ZooKeeperClient implements ZkConnection, PeerListener {
   #isLost = false;
   #session: { readonly id: bigint; readonly password: Uint8Array } | undefined;
   #timeoutMs: number;
+  /** The server has answered the creation of the chroot in this session. */
+  #hasChroot = false;
   #lastZxid = 0;
   #server: number;
   #failures = 0;
@@ -229,7 +231,7 @@ export class ZooKeeperClient implements ZkConnection, PeerListener {
     this.#state = 'connected';
     this.#deadline = undefined;
     this.#failures = 0;
-    if (isNew) this.#questions.unshift(...chrootCreation(this.#options.chroot));
+    if (isNew || !this.#hasChroot) this.#createChroot();
     const { opCodes, setWatchesRequest, xids } = messages;
     // ZKT-011
     const frames = Array.from(this.#watches.lists(this.#lastZxid), (lost) =>
@@ -237,6 +239,19 @@ export class ZooKeeperClient implements ZkConnection, PeerListener {
     );
     if (frames.length > 0) this.#send(frames, now);
     for (const listener of this.#listeners) listener.connected(isNew, now);
+  }
+
+  /** Creates the parents of all paths, before any other request. Those that exist stay as they are. */
+  #createChroot(): void {
+    const names = this.#options.chroot.split('/').slice(1);
+    const answered = (answer: ZkAnswer<ZkRequest> | ZkFailure): void => {
+      this.#hasChroot = !isZkFailure(answer) || answer.failed !== 'connection-loss';
+    };
+    const creations = names.map((_, at): Question => {
+      const path = `/${names.slice(0, at + 1).join('/')}`;
+      return { request: { op: 'create', path, data: null, mode: 'persistent' }, answered };
+    });
+    this.#questions.unshift(...creations);
   }
 
   #expired(now: Now): void {
@@ -333,13 +348,4 @@ export class ZooKeeperClient implements ZkConnection, PeerListener {
     this.#answeredXid = this.#lastXid;
     for (const { answered } of lost) answered({ failed } as never, now);
   }
-}
-
-/** Creates the parents of all paths. Those that exist stay as they are. */
-function chrootCreation(chroot: string): Question[] {
-  const names = chroot.split('/').slice(1);
-  return names.map((_, at) => {
-    const path = `/${names.slice(0, at + 1).join('/')}`;
-    return { request: { op: 'create', path, data: null, mode: 'persistent' }, answered: () => undefined };
-  });
 }

@@ -1,0 +1,38 @@
+/**
+ * How many metadata records fit into one batch of the log or of a snapshot.
+ *
+ * Units   bytes.
+ * Source  kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/internals/BatchAccumulator.java#maybeAllocateBatch
+ */
+import { frameRecord } from '../metadata/record-framing.ts';
+import type { MetadataRecord } from '../metadata/records.ts';
+import { MAX_METADATA_BATCH_BYTES } from './metadata-log.ts';
+
+/** One batch holds at most this many records; a broker that leads more partitions is fenced in several. */
+const MAX_RECORDS_PER_BATCH = 10_000;
+
+/** More than the head of a batch, and more than stands around one record of it. */
+const BATCH_OVERHEAD_BYTES = 64;
+const RECORD_OVERHEAD_BYTES = 32;
+
+const bytesOf = (record: MetadataRecord): number => frameRecord(record).length + RECORD_OVERHEAD_BYTES;
+
+/** The records in as few batches as possible. */
+export function* inBatches(records: readonly MetadataRecord[]): Iterable<readonly MetadataRecord[]> {
+  let first = 0;
+  let sizeBytes = BATCH_OVERHEAD_BYTES;
+  for (const [at, record] of records.entries()) {
+    const recordBytes = bytesOf(record);
+    if (at - first === MAX_RECORDS_PER_BATCH || sizeBytes + recordBytes > MAX_METADATA_BATCH_BYTES) {
+      yield records.slice(first, at);
+      first = at;
+      sizeBytes = BATCH_OVERHEAD_BYTES;
+    }
+    sizeBytes += recordBytes;
+  }
+  if (first < records.length) yield records.slice(first);
+}
+
+/** At most so large is one batch with all of them. */
+export const batchBytes = (records: readonly MetadataRecord[]): number =>
+  records.reduce((sum, record) => sum + bytesOf(record), BATCH_OVERHEAD_BYTES);

@@ -1,0 +1,25 @@
+/**
+ * The most that a request may ask ZooKeeper to store. ZooKeeper closes the connection at a larger write, and the broker would repeat this
+ * write for ever.
+ *
+ * Units   bytes; partitions.
+ * Errors  44 for partitions, 40 for settings.
+ * Source  OURS: Apache Kafka 3.9.2 has no such limits, and answers neither this request nor later ones.
+ */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { type TopicFault, topicFault } from '../controller/topic-fault.ts';
+
+/** Below `jute.maxbuffer` by what stands around the data in a request. */
+export const MAX_ZNODE_BYTES = 1_000_000;
+/** New partitions in one request. */
+export const MAX_NEW_PARTITIONS = 50_000;
+
+export const TOO_MANY_PARTITIONS: TopicFault = topicFault(
+  errorCodes.POLICY_VIOLATION,
+  `Excessively large number of partitions: a request adds at most ${MAX_NEW_PARTITIONS}, and the replicas of a topic take at most ${MAX_ZNODE_BYTES} bytes in ZooKeeper.`,
+);
+
+export const TOO_MANY_SETTINGS: TopicFault = topicFault(
+  errorCodes.INVALID_CONFIG,
+  `The settings of a topic or broker take at most ${MAX_ZNODE_BYTES} bytes in ZooKeeper.`,
+);
