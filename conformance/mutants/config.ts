@@ -20,10 +20,9 @@ export const configMutants: readonly Mutant[] = [
     id: 'CFG-003-a',
     requirement: 'CFG-003',
     file: controller,
-    from: 'return fault ?? recordsOf(resource, current, next);',
-    to: `return fault?.errorCode === 40
-    ? recordsOf({ ...resource, changes: resource.changes.slice(0, 1) }, current, next)
-    : (fault ?? recordsOf(resource, current, next));`,
+    from: 'if (fault !== undefined) return fault; // CFG-003',
+    to: `if (fault?.errorCode === 40) return recordsOf({ ...resource, changes: resource.changes.slice(0, 1) }, current, next);
+  if (fault !== undefined) return fault;`,
     killedBy: 'config/whole-or-not',
   },
   {
@@ -386,5 +385,21 @@ export const configMutants: readonly Mutant[] = [
     from: "SELECTORS.includes(config.value('replica.selector.class'))",
     to: 'true',
     killedBy: 'config/unknown-selector',
+  },
+  {
+    id: 'CFG-036-a',
+    requirement: 'CFG-036',
+    file: 'reference/node/broker/apis/list-config-resources.ts',
+    from: 'asked.length === 0 || asked.includes(type)',
+    to: 'asked.includes(type)',
+    killedBy: 'config/listed-resources',
+  },
+  {
+    id: 'CFG-037-a',
+    requirement: 'CFG-037',
+    file: 'reference/node/broker/apis/list-config-resources.ts',
+    from: '!asked.every((type) => TYPES.includes(type))',
+    to: 'asked.length > 0 && !asked.some((type) => TYPES.includes(type))',
+    killedBy: 'config/listed-resources',
   },
 ];

@@ -226,4 +226,20 @@ export const membershipMutants: readonly Mutant[] = [
     to: "return known?.type === 'RegisterControllerRecord' &&",
     killedBy: 'membership/controllers',
   },
+  {
+    id: 'REG-040-a',
+    requirement: 'REG-040',
+    file: 'reference/cluster/controller/unregister-broker.ts',
+    from: '{ hasCrashed: true }), removal]',
+    to: '{ hasCrashed: true })]',
+    killedBy: 'membership/unregistration',
+  },
+  {
+    id: 'REG-041-a',
+    requirement: 'REG-041',
+    file: 'reference/cluster/controller/unregister-broker.ts',
+    from: 'errorCode: errorCodes.BROKER_ID_NOT_REGISTERED',
+    to: 'errorCode: errorCodes.NONE',
+    killedBy: 'membership/unregistration',
+  },
 ];

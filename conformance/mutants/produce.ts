@@ -204,4 +204,20 @@ export const produceMutants: readonly Mutant[] = [
     to: 'errorCode: error.error,\n    baseOffset: partition.log.logEndOffset,',
     killedBy: 'produce/bad-checksum',
   },
+  {
+    id: 'PRD-033-a',
+    requirement: 'PRD-033',
+    file: 'reference/partitions/apis/produce.ts',
+    from: 'responses, throttleTimeMs: 0, nodeEndpoints: hints.nodeEndpoints() }',
+    to: 'responses, throttleTimeMs: 0 }',
+    killedBy: 'produce/leader-hint',
+  },
+  {
+    id: 'PRD-034-a',
+    requirement: 'PRD-034',
+    file: 'reference/partitions/apis/leader-hints.ts',
+    from: '[] : clientAddress(broker);',
+    to: "[] : { ...clientAddress(broker), host: '0.0.0.0' };",
+    killedBy: 'produce/leader-hint',
+  },
 ];

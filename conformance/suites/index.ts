@@ -48,6 +48,7 @@ import configAllOfARelease from './config/all-of-a-release.case.ts';
 import configBlanks from './config/blanks.case.ts';
 import configBrokerValues from './config/broker-values.case.ts';
 import configDefaultOfAll from './config/default-of-all.case.ts';
+import configListedResources from './config/listed-resources.case.ts';
 import configLists from './config/lists.case.ts';
 import configMalformed from './config/malformed.case.ts';
 import configMetadataLog from './config/metadata-log.case.ts';
@@ -163,13 +164,17 @@ import fetchSessionsReplaced from './fetch-sessions/replaced.case.ts';
 import fetchSessionsSameReads from './fetch-sessions/same-reads.case.ts';
 import fetchSessionsSlots from './fetch-sessions/slots.case.ts';
 import fetchSessionsTopicCreatedLater from './fetch-sessions/topic-created-later.case.ts';
+import fetchSessionsTopicDeleted from './fetch-sessions/topic-deleted.case.ts';
 import fetchSessionsWrongEpoch from './fetch-sessions/wrong-epoch.case.ts';
+import fetchAbortedOfUnknownPartition from './fetch/aborted-of-unknown-partition.case.ts';
 import fetchClosestReplica from './fetch/closest-replica.case.ts';
 import fetchEndsAgree from './fetch/ends-agree.case.ts';
 import fetchErrorIsImmediate from './fetch/error-is-immediate.case.ts';
 import fetchInsideABatch from './fetch/inside-a-batch.case.ts';
 import fetchIsolationLevels from './fetch/isolation-levels.case.ts';
 import fetchLeaderEpochs from './fetch/leader-epochs.case.ts';
+import fetchLeaderHintForOldEpoch from './fetch/leader-hint-for-old-epoch.case.ts';
+import fetchLeaderHint from './fetch/leader-hint.case.ts';
 import fetchLimits from './fetch/limits.case.ts';
 import fetchLongPoll from './fetch/long-poll.case.ts';
 import fetchNamesThatAreNotThere from './fetch/names-that-are-not-there.case.ts';
@@ -344,6 +349,7 @@ import membershipMetadataLog from './membership/metadata-log.case.ts';
 import membershipRefusedRegistrations from './membership/refused-registrations.case.ts';
 import membershipRegistration from './membership/registration.case.ts';
 import membershipSessionsAfterFailover from './membership/sessions-after-failover.case.ts';
+import membershipUnregistration from './membership/unregistration.case.ts';
 import membershipWishesOfABroker from './membership/wishes-of-a-broker.case.ts';
 import metadataSnapshotsAtRest from './metadata-snapshots/at-rest.case.ts';
 import metadataSnapshotsFeatures from './metadata-snapshots/features.case.ts';
@@ -358,10 +364,16 @@ import metadataByTopicId from './metadata/by-topic-id.case.ts';
 import metadataCreatedByAsking from './metadata/created-by-asking.case.ts';
 import metadataCreatedWithOwnDefaults from './metadata/created-with-own-defaults.case.ts';
 import metadataCreationSwitchedOff from './metadata/creation-switched-off.case.ts';
+import metadataDescribeCluster from './metadata/describe-cluster.case.ts';
+import metadataDescribedPartitions from './metadata/described-partitions.case.ts';
+import metadataEndpointType from './metadata/endpoint-type.case.ts';
 import metadataFeaturesByVersion from './metadata/features-by-version.case.ts';
+import metadataFencedBrokers from './metadata/fenced-brokers.case.ts';
 import metadataImpossibleNames from './metadata/impossible-names.case.ts';
+import metadataInvalidCursor from './metadata/invalid-cursor.case.ts';
 import metadataLeaderEpoch from './metadata/leader-epoch.case.ts';
 import metadataNotCreated from './metadata/not-created.case.ts';
+import metadataPages from './metadata/pages.case.ts';
 import metadataSoftwareName from './metadata/software-name.case.ts';
 import metadataUnsupportedApiversions from './metadata/unsupported-apiversions.case.ts';
 import migrationKraftMode from './migration/kraft-mode.case.ts';
@@ -397,6 +409,7 @@ import produceGoesOn from './produce/goes-on.case.ts';
 import produceIndependentPartitions from './produce/independent-partitions.case.ts';
 import produceInternalTopic from './produce/internal-topic.case.ts';
 import produceInvalidAcks from './produce/invalid-acks.case.ts';
+import produceLeaderHint from './produce/leader-hint.case.ts';
 import produceLyingLength from './produce/lying-length.case.ts';
 import produceMinIsrCapped from './produce/min-isr-capped.case.ts';
 import produceNoBatch from './produce/no-batch.case.ts';
@@ -614,6 +627,7 @@ export const cases: readonly CaseDefinition[] = [
   configBlanks,
   configBrokerValues,
   configDefaultOfAll,
+  configListedResources,
   configLists,
   configMalformed,
   configMetadataLog,
@@ -729,13 +743,17 @@ export const cases: readonly CaseDefinition[] = [
   fetchSessionsSameReads,
   fetchSessionsSlots,
   fetchSessionsTopicCreatedLater,
+  fetchSessionsTopicDeleted,
   fetchSessionsWrongEpoch,
+  fetchAbortedOfUnknownPartition,
   fetchClosestReplica,
   fetchEndsAgree,
   fetchErrorIsImmediate,
   fetchInsideABatch,
   fetchIsolationLevels,
   fetchLeaderEpochs,
+  fetchLeaderHintForOldEpoch,
+  fetchLeaderHint,
   fetchLimits,
   fetchLongPoll,
   fetchNamesThatAreNotThere,
@@ -910,6 +928,7 @@ export const cases: readonly CaseDefinition[] = [
   membershipRefusedRegistrations,
   membershipRegistration,
   membershipSessionsAfterFailover,
+  membershipUnregistration,
   membershipWishesOfABroker,
   metadataSnapshotsAtRest,
   metadataSnapshotsFeatures,
@@ -924,10 +943,16 @@ export const cases: readonly CaseDefinition[] = [
   metadataCreatedByAsking,
   metadataCreatedWithOwnDefaults,
   metadataCreationSwitchedOff,
+  metadataDescribeCluster,
+  metadataDescribedPartitions,
+  metadataEndpointType,
   metadataFeaturesByVersion,
+  metadataFencedBrokers,
   metadataImpossibleNames,
+  metadataInvalidCursor,
   metadataLeaderEpoch,
   metadataNotCreated,
+  metadataPages,
   metadataSoftwareName,
   metadataUnsupportedApiversions,
   migrationKraftMode,
@@ -963,6 +988,7 @@ export const cases: readonly CaseDefinition[] = [
   produceIndependentPartitions,
   produceInternalTopic,
   produceInvalidAcks,
+  produceLeaderHint,
   produceLyingLength,
   produceMinIsrCapped,
   produceNoBatch,

@@ -129,6 +129,7 @@ export class ReplicaRig {
     });
     const context = {
       replicas: this.replicas,
+      image: () => this.image,
       config: () => brokerConfig,
       compression: ports.compression,
       random,

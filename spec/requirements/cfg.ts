@@ -423,4 +423,29 @@ export const cfg = area('CFG', {
     ],
     observed: asStated,
   }),
+  'CFG-036': must({
+    title: 'ListConfigResources lists the resources of the requested types',
+    text: `From version 1 on, ListConfigResources MUST list every topic for type 2 and the id of every broker for
+      type 4, and MUST NOT list resources of a type that was not requested. An empty list of types means all
+      types.`,
+    why: 'Tools describe the configurations of the resources that are listed.',
+    profile: 'protocol',
+    harm: 'other',
+    applies: { modes: ['kraft'], since: '4.1' },
+    seenBy: ['wire'],
+    source: ['KIP-1142'],
+    observed: ['4.3.1: as stated'],
+  }),
+  'CFG-037': must({
+    title: 'ListConfigResources refuses an unknown resource type',
+    text: `An Apache broker MUST answer ListConfigResources with UNSUPPORTED_VERSION (35) if one of the types is not
+      2, 4, 8, 16 or 32.`,
+    why: 'A later release can add a type, and its clients then learn that this broker lacks it.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['kraft'], since: '4.1' },
+    seenBy: ['wire'],
+    source: ['KIP-1142'],
+    observed: ['4.3.1: as stated'],
+  }),
 });

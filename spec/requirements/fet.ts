@@ -127,7 +127,7 @@ export const fet = area('FET', {
     title: 'A Fetch by topic id never reads a later topic of the same name',
     text: `From version 13 on, a topic id that does not exist or no longer exists MUST get UNKNOWN_TOPIC_ID (100)
       (or INCONSISTENT_TOPIC_ID (103) while caches differ), never records of a topic that was created later
-      with the same name.`,
+      with the same name. FSN-022 has the rule for a topic that is deleted during a fetch session.`,
     why: 'A consumer of a deleted topic must not continue in its successor unnoticed.',
     profile: 'protocol',
     harm: 'data',
@@ -355,5 +355,43 @@ export const fet = area('FET', {
     applies: both,
     seenBy: ['wire', 'lifecycle'],
     source: [`${partition}#fetchRecords`, 'KAFKA-725'],
+  }),
+  'FET-037': should({
+    title: 'An error about the leader in Fetch comes with the leader',
+    text: `From version 16 on, a broker that answers a partition with NOT_LEADER_OR_FOLLOWER (6) or
+      FENCED_LEADER_EPOCH (74) and knows its leader SHOULD name it in \`current_leader\`, and give its address
+      in \`node_endpoints\`.`,
+    why: 'The consumer can go on at once, without a Metadata request. Versions 12 to 15 have `current_leader` too, but Apache Kafka fills it there only for the metadata log.',
+    profile: 'protocol',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.7' },
+    seenBy: ['wire'],
+    source: [`${server}/KafkaApis.scala#getCurrentLeader`, 'KIP-951'],
+    observed: ['4.3.1: as stated'],
+  }),
+  'FET-038': must({
+    title: 'The leader in a Fetch response is that of Metadata',
+    text: `If a Fetch response names a leader in \`current_leader\`, its id and epoch MUST be those in the Metadata
+      of this broker. Each entry of \`node_endpoints\` MUST have the host and port that Metadata gives for this
+      broker id.`,
+    why: 'The consumer connects to this address. That of another listener, or of a broker behind a proxy, may be unreachable.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: { modes: ['zk', 'kraft'], since: '3.7' },
+    seenBy: ['wire'],
+    source: [`${server}/KafkaApis.scala#getCurrentLeader`, 'KIP-951'],
+    observed: ['4.3.1: as stated'],
+  }),
+  'FET-039': must({
+    title: 'An unknown partition has an empty list of aborted transactions',
+    text: `For a partition that does not exist, an Apache broker MUST return an empty list of aborted transactions,
+      not null, with both isolation levels.`,
+    why: 'Clients ignore the list beside an error, but the bytes of the response differ.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire'],
+    source: [`${server}/KafkaApis.scala#handleFetchRequest`],
+    observed: ['4.3.1: as stated'],
   }),
 });

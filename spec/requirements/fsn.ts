@@ -260,4 +260,30 @@ export const fsn = area('FSN', {
     seenBy: ['wire'],
     source: [`${session}#newSessionId`],
   }),
+  'FSN-022': must({
+    title: 'A session does not go on in a later topic of the same name',
+    text: `When a topic that a session reads by id is deleted, the next Fetch of the session MUST get an error, for
+      the partition or as a whole. The session MUST NOT return records of a topic that was created later with
+      the same name.`,
+    why: 'A consumer of a deleted topic must not continue in its successor unnoticed.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '3.1' },
+    seenBy: ['wire'],
+    source: [`${session}#maybeResolveUnknownName`, 'KIP-516'],
+    observed: ['4.3.1: as stated'],
+  }),
+  'FSN-023': must({
+    title: 'A session keeps the name of a deleted topic',
+    text: `When a topic that a session reads by id is deleted, an Apache broker MUST answer its partitions with
+      UNKNOWN_TOPIC_OR_PARTITION (3), and with INCONSISTENT_TOPIC_ID (103) once it has a replica of a new topic
+      of this name.`,
+    why: 'Clients ask for Metadata after these errors as after UNKNOWN_TOPIC_ID (100), which a Fetch without a session gets.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.1' },
+    seenBy: ['wire'],
+    source: [`${session}#maybeResolveUnknownName`, 'KIP-516'],
+    observed: ['4.3.1: as stated'],
+  }),
 });

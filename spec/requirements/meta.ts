@@ -5,7 +5,7 @@
  *         authorizer.
  * Units   epochs count leaderships; topic ids are 128-bit.
  */
-import { area, must } from './define.ts';
+import { area, must, should } from './define.ts';
 
 const KAFKA_APIS = 'kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala';
 const REQUESTS = 'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests';
@@ -243,5 +243,80 @@ export const meta = area('META', {
     observed: [
       '4.3.1: a value that the broker does not set is that of the controller; 3.9.2: the default of the broker',
     ],
+  }),
+  'META-020': must({
+    title: 'DescribeCluster agrees with Metadata',
+    text: `DescribeCluster MUST return the cluster id and the brokers of Metadata, with the same hosts, ports and
+      racks. Its controller id MUST be one of these brokers, or −1.`,
+    why: 'Admin clients use it in place of Metadata, and connect to these addresses.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [`${KAFKA_APIS}#handleDescribeCluster`, 'KIP-700'],
+    observed: ['4.3.1: as stated'],
+  }),
+  'META-021': should({
+    title: 'A broker does not describe controllers',
+    text: `From version 1 on, a broker SHOULD answer DescribeCluster for the endpoint type of controllers (2) with
+      MISMATCHED_ENDPOINT_TYPE (114), and for an unknown type with UNSUPPORTED_ENDPOINT_TYPE (115).`,
+    why: 'A tool can then tell its user that the address belongs to a broker.',
+    profile: 'protocol',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.7' },
+    seenBy: ['wire'],
+    source: [`${KAFKA_APIS}#handleDescribeCluster`, 'KIP-919'],
+    observed: ['4.3.1: as stated'],
+  }),
+  'META-022': should({
+    title: 'DescribeCluster lists fenced brokers on request',
+    text: `From version 2 on, DescribeCluster with \`include_fenced_brokers\` SHOULD also list the registered
+      brokers that Metadata leaves out, with \`is_fenced\` set for these only. Without the flag it SHOULD NOT
+      list them.`,
+    why: 'An administrator needs the id of a broker that is down in order to unregister it.',
+    profile: 'protocol',
+    harm: 'other',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire', 'lifecycle'],
+    source: ['KIP-1073'],
+    observed: ['4.3.1: as stated'],
+  }),
+  'META-023': must({
+    title: 'DescribeTopicPartitions agrees with Metadata',
+    text: `DescribeTopicPartitions MUST return the topic id and, for each partition, the leader, leader epoch,
+      replicas and ISR of Metadata. An empty list of topics means all topics. An unknown topic MUST get
+      UNKNOWN_TOPIC_OR_PARTITION (3), and the broker MUST NOT create it.`,
+    why: 'Admin clients describe topics with it in place of Metadata.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '3.8' },
+    seenBy: ['wire'],
+    source: [`${CACHE}#getTopicMetadataForDescribeTopicResponse`, 'KIP-966'],
+    observed: ['4.3.1: as stated'],
+  }),
+  'META-024': must({
+    title: 'The pages of DescribeTopicPartitions contain each partition once',
+    text: `A response MUST NOT contain more partitions than a positive \`response_partition_limit\`. A client that
+      sends each \`next_cursor\` back MUST get every partition once, ordered by topic name and partition index,
+      and then a null cursor.`,
+    why: 'A client joins the pages of a topic, and asks until the cursor is null.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '3.8' },
+    seenBy: ['wire'],
+    source: [`${CACHE}#getTopicMetadataForDescribeTopicResponse`, 'KIP-966'],
+    observed: ['4.3.1: as stated'],
+  }),
+  'META-025': must({
+    title: 'An invalid cursor fails every topic of the request',
+    text: `If the cursor of DescribeTopicPartitions has a negative partition, or a topic that is missing from a list
+      of topics, an Apache broker MUST answer each topic of the list with INVALID_REQUEST (42).`,
+    why: 'No response has such a cursor, so correct clients do not send one.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['kraft'], since: '3.8' },
+    seenBy: ['wire'],
+    source: [`${CACHE}#getTopicMetadataForDescribeTopicResponse`, 'KIP-966'],
+    observed: ['4.3.1: as stated'],
   }),
 });

@@ -366,4 +366,29 @@ export const prd = area('PRD', {
       'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/utils/Utils.java#murmur2',
     ],
   }),
+  'PRD-033': should({
+    title: 'NOT_LEADER_OR_FOLLOWER in Produce comes with the leader',
+    text: `From version 10 on, a broker that answers a partition with NOT_LEADER_OR_FOLLOWER (6) and knows its
+      leader SHOULD name it in \`current_leader\`, and give its address in \`node_endpoints\`.`,
+    why: 'The producer can send its records again at once, without a Metadata request.',
+    profile: 'protocol',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.7' },
+    seenBy: ['wire'],
+    source: [`${server}/KafkaApis.scala#getCurrentLeader`, 'KIP-951'],
+    observed: ['4.3.1: as stated'],
+  }),
+  'PRD-034': must({
+    title: 'The leader in a Produce response is that of Metadata',
+    text: `If a Produce response names a leader in \`current_leader\`, its id and epoch MUST be those in the
+      Metadata of this broker. Each entry of \`node_endpoints\` MUST have the host and port that Metadata gives
+      for this broker id.`,
+    why: 'The producer connects to this address. That of another listener, or of a broker behind a proxy, may be unreachable.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: { modes: ['zk', 'kraft'], since: '3.7' },
+    seenBy: ['wire'],
+    source: [`${server}/KafkaApis.scala#getCurrentLeader`, 'KIP-951'],
+    observed: ['4.3.1: as stated'],
+  }),
 });

@@ -4,7 +4,7 @@
  * Shape   spliced by id into `spec/text/20-membership.md`.
  * Units   sessions and waits are milliseconds; a broker epoch is an offset of the metadata log.
  */
-import { area, must } from './define.ts';
+import { area, must, should } from './define.ts';
 
 const CLUSTER = 'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java';
 const HEARTBEATS =
@@ -320,5 +320,28 @@ export const reg = area('REG', {
     applies: { modes: ['kraft'], since: '3.9' },
     seenBy: ['mechanism'],
     source: [`${CLUSTER}#registerController`, 'KIP-919'],
+  }),
+  'REG-040': must({
+    title: 'UnregisterBroker removes the registration and keeps the replicas',
+    text: `After UnregisterBroker for a broker that is down, DescribeCluster MUST NOT list it, not even as fenced.
+      Its replicas MUST stay assigned to its id, and a broker with this id MUST be able to join again.`,
+    why: 'A broker that is gone for good would otherwise hold back upgrades of features.',
+    profile: 'protocol',
+    harm: 'other',
+    applies: kraft,
+    seenBy: ['wire', 'lifecycle'],
+    source: [`${REPLICATION}#unregisterBroker`, 'KIP-631'],
+    observed: ['4.3.1: as stated'],
+  }),
+  'REG-041': should({
+    title: 'UnregisterBroker refuses an id that is not registered',
+    text: `UnregisterBroker for an id that is not registered SHOULD get BROKER_ID_NOT_REGISTERED (102).`,
+    why: 'An administrator notices a mistyped id.',
+    profile: 'protocol',
+    harm: 'other',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [`${REPLICATION}#unregisterBroker`],
+    observed: ['4.3.1: as stated'],
   }),
 });

@@ -60,7 +60,8 @@ export class Membership implements Actor {
   register(request: RegistrationRequest, reply: (registered: Registered) => void): void {
     const { controller, clusterId, migrates } = this.#options;
     controller.submit((view, now, nextOffset) => {
-      const hasSession = this.#sessions.has(request.brokerId);
+      // The session of a broker that was unregistered does not keep its id.
+      const hasSession = this.#sessions.has(request.brokerId) && view.image.brokers.has(request.brokerId);
       const decision = decideRegistration(request, view, nextOffset, { clusterId, hasSession, migrates });
       if (decision.result.errorCode === errorCodes.NONE) this.#touch(request.brokerId, now);
       return decision;

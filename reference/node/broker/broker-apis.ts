@@ -2,8 +2,11 @@
 import { type ApiDefinition, defineApi } from '../../network/requests/define-api.ts';
 import { alterConfigsHandler } from './apis/alter-configs.ts';
 import { apiVersionsHandler, unsupportedApiVersionsHandler } from './apis/api-versions.ts';
+import { describeBrokersHandler } from './apis/describe-cluster.ts';
 import { describeConfigsHandler } from './apis/describe-configs.ts';
+import { describeTopicPartitionsHandler } from './apis/describe-topic-partitions.ts';
 import { incrementalAlterConfigsHandler } from './apis/incremental-alter-configs.ts';
+import { listConfigResourcesHandler } from './apis/list-config-resources.ts';
 import { metadataHandler } from './apis/metadata.ts';
 import type { BrokerContext } from './broker-context.ts';
 
@@ -12,7 +15,14 @@ export const brokerApis = (context: BrokerContext): readonly ApiDefinition[] => 
     unsupported: unsupportedApiVersionsHandler(context),
   }),
   defineApi('Metadata', metadataHandler(context)),
+  defineApi('DescribeCluster', describeBrokersHandler(context)),
   defineApi('DescribeConfigs', describeConfigsHandler(context)),
   defineApi('AlterConfigs', alterConfigsHandler(context)),
   defineApi('IncrementalAlterConfigs', incrementalAlterConfigsHandler(context)),
+  ...(context.zookeeperMode === undefined ? kraftApis(context) : []),
+];
+
+const kraftApis = (context: BrokerContext): readonly ApiDefinition[] => [
+  defineApi('DescribeTopicPartitions', describeTopicPartitionsHandler(context)),
+  defineApi('ListConfigResources', listConfigResourcesHandler(context)),
 ];

@@ -1,7 +1,7 @@
 /** What the APIs of `broker-apis.ts` need from their node, and the features of a release. */
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
 import type { BrokerToController, ControllerChannel } from '../../cluster/metadata/admin.ts';
-import type { LevelRange, MetadataImage } from '../../cluster/metadata/image.ts';
+import { type LevelRange, liveBrokers, type MetadataImage } from '../../cluster/metadata/image.ts';
 import {
   ELIGIBLE_LEADER_REPLICAS,
   GROUP_VERSION,
@@ -27,6 +27,12 @@ export interface BrokerContext {
   readonly zookeeperMode?: { readonly controllerId: () => number };
   /** All APIs of this broker. */
   readonly apis: () => ApiRegistry;
+}
+
+/** In KRaft mode any live broker, since each forwards to the controller. @requirement META-013 */
+export function controllerForClients({ zookeeperMode, image }: BrokerContext): number {
+  const [first] = liveBrokers(image());
+  return zookeeperMode?.controllerId() ?? first?.id ?? -1;
 }
 
 /** What the APIs of `administrative-apis.ts` need from their node. */

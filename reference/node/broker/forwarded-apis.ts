@@ -30,6 +30,7 @@ export function forwardedApis(controller: RemoteController): readonly ApiDefinit
     defineApi('AlterPartitionReassignments', forwarded('AlterPartitionReassignments')),
     defineApi('ListPartitionReassignments', forwarded('ListPartitionReassignments')),
     defineApi('UpdateFeatures', forwarded('UpdateFeatures')),
+    defineApi('UnregisterBroker', forwarded('UnregisterBroker')),
     defineApi('DescribeQuorum', forwarded('DescribeQuorum')),
     defineApi('AddRaftVoter', forwarded('AddRaftVoter')),
     defineApi('RemoveRaftVoter', forwarded('RemoveRaftVoter')),

@@ -20,6 +20,7 @@ export type AdministrativeApi =
   | 'AlterConfigs'
   | 'IncrementalAlterConfigs'
   | 'UpdateFeatures'
+  | 'UnregisterBroker'
   | 'DescribeQuorum'
   | 'AddRaftVoter'
   | 'RemoveRaftVoter';
@@ -63,6 +64,7 @@ export const refusals: { readonly [Name in AdministrativeApi]: Refused<Name> } =
   AlterConfigs: ({ resources }, fault) => ({ responses: resources.map(resourceWith(fault)) }),
   IncrementalAlterConfigs: ({ resources }, fault) => ({ responses: resources.map(resourceWith(fault)) }),
   UpdateFeatures: (_body, fault) => fault,
+  UnregisterBroker: (_body, fault) => fault,
   DescribeQuorum: (_body, fault) => fault,
   AddRaftVoter: (_body, fault) => fault,
   RemoveRaftVoter: (_body, fault) => fault,

@@ -22,6 +22,7 @@ import type { SocketServer } from '../../network/requests/socket-server.ts';
 import { LogCleaner } from '../../storage/compaction/log-cleaner.ts';
 import type { LogManager } from '../../storage/directories/log-manager.ts';
 import { administrativeApis } from '../broker/administrative-apis.ts';
+import { unregisterBrokerApi } from '../broker/apis/unregister-broker.ts';
 import { updateFeaturesApi } from '../broker/apis/update-features.ts';
 import { BrokerMetadata, inOrder } from '../broker/broker-metadata.ts';
 import { CurrentConfig } from './current-config.ts';
@@ -99,6 +100,7 @@ export class BrokerServer {
     const administrative = [
       ...administrativeApis({ controller, config: () => current.config }),
       updateFeaturesApi(controller),
+      unregisterBrokerApi(controller),
       defineApi('DescribeQuorum', describeQuorumHandler(raft.node, raft.self)),
     ];
     const pipeline = openPipeline({

@@ -18,7 +18,9 @@ import { type ApiDefinition, type ApiHandler, defineApi } from '../../network/re
 import { administrativeApis } from '../broker/administrative-apis.ts';
 import { settingsIn } from '../broker/apis/alter-configs.ts';
 import { apiVersionsHandler, unsupportedApiVersionsHandler } from '../broker/apis/api-versions.ts';
+import { describeConfigsHandler } from '../broker/apis/describe-configs.ts';
 import { changesIn } from '../broker/apis/incremental-alter-configs.ts';
+import { unregisterBrokerApi } from '../broker/apis/unregister-broker.ts';
 import { updateFeaturesApi } from '../broker/apis/update-features.ts';
 import type { BrokerContext } from '../broker/broker-context.ts';
 import { withVersions } from '../broker/registry.ts';
@@ -56,6 +58,8 @@ const controllerApis = (context: ControllerContext & BrokerContext): readonly Ap
   defineApi('AllocateProducerIds', producerIdsHandler(context)),
   ...administrativeApis(context),
   updateFeaturesApi(context.controller),
+  unregisterBrokerApi(context.controller),
+  defineApi('DescribeConfigs', describeConfigsHandler(context)),
   defineApi('AlterConfigs', alterConfigsHandler(context)),
   defineApi('IncrementalAlterConfigs', incrementalAlterConfigsHandler(context)),
   defineApi('Envelope', envelopeHandler(context.apis, context.active.isRefusal)),

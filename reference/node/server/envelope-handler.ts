@@ -30,6 +30,7 @@ const forwarded: ReadonlySet<number> = new Set([
   apiKeys.AlterPartitionReassignments,
   apiKeys.ListPartitionReassignments,
   apiKeys.UpdateFeatures,
+  apiKeys.UnregisterBroker,
   apiKeys.DescribeQuorum,
   apiKeys.AddRaftVoter,
   apiKeys.RemoveRaftVoter,

@@ -30,6 +30,7 @@ import { heldBack, recordSent } from '../fetch/throttled-followers.ts';
 import { ReplicationThrottle } from '../replication/replication-throttle.ts';
 import { FetchSessions, type SessionAnswer } from '../sessions/fetch-sessions.ts';
 import { SessionCache } from '../sessions/session-cache.ts';
+import { LeaderHints } from './leader-hints.ts';
 import type { PartitionContext } from './partition-context.ts';
 
 type FetchRequest = Messages['FetchRequest'];
@@ -37,10 +38,13 @@ type FetchAnswer = Draft<Messages['FetchResponse']>;
 
 /** Session ids are above 0. */
 const SESSION_IDS = 0x7fff_ffff;
+/** Since this version the response names the current leader (KIP-951). */
+const LEADER_SINCE_VERSION = 16;
 
 /** @requirement FET-020 */
 export function fetchHandler({
   replicas,
+  image,
   config,
   compression,
   random,
@@ -63,7 +67,7 @@ export function fetchHandler({
       respond.answer(wholeError(session));
       return;
     }
-    const { known: targets, unknown } = sortTargets(replicas, session.asked, apiVersion);
+    const { known: targets, unknown } = sortTargets(replicas, session.asked);
     const known = heldBack(replicas, throttle, params, targets, now);
     let hasNews = false;
     const note = isFollower(params)
@@ -75,7 +79,8 @@ export function fetchHandler({
     const answer = (done: FetchOutcome, then: Now) => {
       if (isFollower(params)) recordSent(replicas, throttle, done.results, then);
       const fitted = convert?.(done, apiVersion) ?? done; // OLD-012
-      respond.answer(answerOf(session.answer([...fitted.results, ...unknown]), params.isolation));
+      const hints = apiVersion >= LEADER_SINCE_VERSION ? new LeaderHints(replicas, image()) : undefined;
+      respond.answer(answerOf(session.answer([...fitted.results, ...unknown]), params.isolation, hints));
     };
     if (!mustWait(params, outcome)) {
       answer(outcome, now);
@@ -96,7 +101,11 @@ const settingsOf = (config: BrokerConfig): FetchSettings => ({
 });
 
 /** Partitions of one topic that follow each other share its entry, as in the request. */
-function answerOf({ results, errorCode, sessionId }: SessionAnswer, isolation: Isolation): FetchAnswer {
+function answerOf(
+  { results, errorCode, sessionId }: SessionAnswer,
+  isolation: Isolation,
+  hints: LeaderHints | undefined,
+): FetchAnswer {
   const responses: Draft<FetchableTopicResponse>[] = [];
   let partitions: Draft<PartitionData>[] = [];
   let last: PartitionResult['target'] | undefined;
@@ -107,27 +116,45 @@ function answerOf({ results, errorCode, sessionId }: SessionAnswer, isolation: I
       responses.push({ topic: target.topic ?? '', topicId: target.topicId, partitions });
     }
     last = target;
-    partitions.push(partitionOf(result, isolation));
+    partitions.push(partitionOf(result, isolation, hints));
   }
-  return { throttleTimeMs: 0, errorCode, sessionId, responses };
+  return { throttleTimeMs: 0, errorCode, sessionId, responses, nodeEndpoints: hints?.nodeEndpoints() };
 }
 
 const NO_RECORDS = new Uint8Array(0);
 
-const partitionOf = (result: PartitionResult, isolation: Isolation): Draft<PartitionData> => ({
+const partitionOf = (
+  result: PartitionResult,
+  isolation: Isolation,
+  hints: LeaderHints | undefined,
+): Draft<PartitionData> => ({
   partitionIndex: result.target.partition,
   errorCode: result.errorCode,
   highWatermark: result.highWatermark,
   lastStableOffset: result.lastStableOffset,
   logStartOffset: result.logStartOffset,
-  // FET-027: read_committed gets a list, which may be empty; read_uncommitted gets null.
-  abortedTransactions:
-    isolation === 'read_committed' && result.errorCode === errorCodes.NONE ? result.aborted : null,
+  abortedTransactions: abortedOf(result, isolation),
   preferredReadReplica: result.preferredReplica ?? -1,
   records: result.records ?? NO_RECORDS,
   divergingEpoch: result.diverging,
-  currentLeader: result.leader,
+  currentLeader: needsLeader(result)
+    ? hints?.leaderOf(result.target.topic!, result.target.partition)
+    : undefined,
 });
+
+/** @requirement FET-037 */
+const needsLeader = ({ errorCode }: PartitionResult): boolean =>
+  errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER || errorCode === errorCodes.FENCED_LEADER_EPOCH;
+
+function abortedOf(
+  { errorCode, aborted }: PartitionResult,
+  isolation: Isolation,
+): PartitionResult['aborted'] | null {
+  if (errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION || errorCode === errorCodes.UNKNOWN_TOPIC_ID)
+    return []; // FET-039
+  // FET-027: read_committed gets a list, which may be empty; read_uncommitted gets null.
+  return isolation === 'read_committed' && errorCode === errorCodes.NONE ? aborted : null;
+}
 
 /** An error of the whole request. Clients that know no field for it find it at each of their partitions. */
 function wholeError(errorCode: number, request?: FetchRequest, version = 0): FetchAnswer {

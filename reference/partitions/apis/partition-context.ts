@@ -1,4 +1,5 @@
 /** What the APIs of partitions need from their node. */
+import type { MetadataImage } from '../../cluster/metadata/image.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import type { Compression } from '../../core/ports/codecs.ts';
 import type { Random } from '../../core/ports/random.ts';
@@ -7,6 +8,8 @@ import type { ReplicaManager } from '../replication/replica-manager.ts';
 
 export interface PartitionContext {
   readonly replicas: ReplicaManager;
+  /** The metadata that this broker has applied. */
+  readonly image: () => MetadataImage;
   /** The configuration of the broker as it is now. */
   readonly config: () => BrokerConfig;
   readonly compression: Compression;

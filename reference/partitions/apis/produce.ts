@@ -6,14 +6,17 @@
  * Errors  with acks=0 there is no answer; an error can then only be shown by closing the connection.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleProduceRequest
  */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
 import { monotonicMs } from '../../core/base/ids.ts';
+import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { TopicProduceData } from '../../core/protocol/generated/ProduceRequest.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
 import { DelayedProduce } from '../produce/delayed-produce.ts';
 import { type ProduceCommand, type ProduceOutcome, produce } from '../produce/produce.ts';
 import { admissionFor } from '../produce/transactional.ts';
-import type { ReplicaManager } from '../replication/replica-manager.ts';
+import type { Verdict } from '../produce/verdict.ts';
+import { LeaderHints } from './leader-hints.ts';
 import type { PartitionContext } from './partition-context.ts';
 
 /**
@@ -33,12 +36,12 @@ export function produceHandler(context: PartitionContext): ApiHandler<'Produce'>
     const asked = admissionFor(replicas, { ...command, verifyTransactions });
     const { timeoutMs } = request.body;
     if (asked === undefined) {
-      append(replicas, { ...command, refusals: noRefusals }, timeoutMs, respond, now);
+      append(context, { ...command, refusals: noRefusals }, timeoutMs, respond, now);
       return;
     }
     const kept = { ...command, topics: topics.map(copied) };
     admission.admit(asked, now, (refusals, then) =>
-      append(replicas, { ...kept, refusals }, timeoutMs, respond, then),
+      append(context, { ...kept, refusals }, timeoutMs, respond, then),
     );
   };
 }
@@ -55,27 +58,49 @@ const copied = (topic: TopicProduceData): TopicProduceData => ({
 });
 
 function append(
-  replicas: ReplicaManager,
+  context: PartitionContext,
   command: ProduceCommand,
   timeoutMs: number,
   respond: Parameters<ApiHandler<'Produce'>>[1],
   now: Now,
 ): void {
+  const { replicas } = context;
   const outcome = produce(replicas, command, now);
+  const answer = (): void => respond.answer(answerOf(outcome, command.version, context));
   if (command.acks === 0) {
     if (outcome.failed)
       respond.close('a Produce with acks=0 failed'); // PRD-001
     else respond.nothing();
-  } else if (outcome.waiting.length === 0) respond.answer(answerOf(outcome));
+  } else if (outcome.waiting.length === 0) answer();
   else {
     const deadline = monotonicMs(now.monotonicMs + timeoutMs);
-    const waiting = new DelayedProduce(replicas, outcome.waiting, deadline, () =>
-      respond.answer(answerOf(outcome)),
-    );
+    const waiting = new DelayedProduce(replicas, outcome.waiting, deadline, answer);
     const keys = outcome.waiting.map(({ partition }) => partition.key);
     replicas.produces.tryCompleteElseWatch(waiting, keys, now);
   }
   for (const partition of outcome.touched) replicas.wake(partition.key, now);
 }
 
-const answerOf = (outcome: ProduceOutcome) => ({ responses: outcome.topics, throttleTimeMs: 0 });
+/** Since this version the response names the current leader (KIP-951). */
+const LEADER_SINCE_VERSION = 10;
+
+const isNotLeader = ({ errorCode }: Verdict): boolean => errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER;
+
+/** @requirement PRD-033 */
+function answerOf(
+  { topics }: ProduceOutcome,
+  version: number,
+  { replicas, image }: PartitionContext,
+): Draft<Messages['ProduceResponse']> {
+  const needsHints = topics.some(({ partitionResponses }) => partitionResponses.some(isNotLeader));
+  if (!needsHints || version < LEADER_SINCE_VERSION) return { responses: topics, throttleTimeMs: 0 };
+  const hints = new LeaderHints(replicas, image());
+  const responses = topics.map((topic) => {
+    const name = replicas.topicName(topic.topicId) ?? topic.name;
+    const partitionResponses = topic.partitionResponses.map((verdict) =>
+      isNotLeader(verdict) ? { ...verdict, currentLeader: hints.leaderOf(name, verdict.index) } : verdict,
+    );
+    return { ...topic, partitionResponses };
+  });
+  return { responses, throttleTimeMs: 0, nodeEndpoints: hints.nodeEndpoints() };
+}

@@ -32,18 +32,14 @@ export interface SortedTargets {
  * Kafka looks topics and partitions up in its metadata before it reads any log. An error found there ends no
  * wait, stays as it is even if the topic is created meanwhile, and comes last in the answer.
  */
-export function sortTargets(
-  replicas: ReplicaManager,
-  asked: readonly AskedPartition[],
-  version: number,
-): SortedTargets {
+export function sortTargets(replicas: ReplicaManager, asked: readonly AskedPartition[]): SortedTargets {
   const known: FetchTarget[] = [];
   const unknown: PartitionResult[] = [];
   for (const target of asked) {
     // FET-014: an id that no topic has now is unknown, even if a new topic has the old name.
-    if (!hasTopic(target)) unknown.push(failed(target, errorCodes.UNKNOWN_TOPIC_ID, version));
+    if (!hasTopic(target)) unknown.push(failed(target, errorCodes.UNKNOWN_TOPIC_ID));
     else if (replicas.find(target.topic, target.partition) === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) {
-      unknown.push(failed(target, errorCodes.UNKNOWN_TOPIC_OR_PARTITION, version)); // FET-024
+      unknown.push(failed(target, errorCodes.UNKNOWN_TOPIC_OR_PARTITION)); // FET-024
     } else known.push(target); // FET-031: only these are waited for.
   }
   return { known, unknown };

@@ -9,7 +9,7 @@
  *         kafka/cluster/Partition.scala#fetchRecords
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { leaderEpoch, type Offset, offset } from '../../core/base/ids.ts';
+import { leaderEpoch, type Offset, offset, ZERO_UUID } from '../../core/base/ids.ts';
 import type { FileRegion } from '../../core/ports/network.ts';
 import { isLogError } from '../../storage/log/log-results.ts';
 import type { AbortedTransaction } from '../../storage/markers/aborted-transaction.ts';
@@ -41,8 +41,6 @@ export interface PartitionResult {
   readonly diverging: DivergingEpoch | undefined;
   /** Where the consumer should read instead. */
   readonly preferredReplica?: number | undefined;
-  /** Set if this broker is not the leader, or the leader epoch differs. */
-  readonly leader: { readonly leaderId: number; readonly leaderEpoch: number } | undefined;
 }
 
 type Writable<T> = { -readonly [Field in keyof T]: T[Field] };
@@ -65,17 +63,20 @@ export function servingPartition(
   params: FetchParams,
 ): Partition | PartitionResult {
   const partition = replicas.find(target.topic, target.partition);
-  if (!(partition instanceof Partition))
-    return failed(target, shownTo(params.version, partition), params.version);
+  if (!(partition instanceof Partition)) return failed(target, shownTo(params.version, partition));
+  if (isOfAnotherTopic(partition, target)) return failed(target, errorCodes.INCONSISTENT_TOPIC_ID);
   const refused = partition.checkLeader(target.currentLeaderEpoch); // FET-010
   const isServed = refused === errorCodes.NOT_LEADER_OR_FOLLOWER && mayReadFollower(params);
-  if (refused !== errorCodes.NONE && !isServed)
-    return failed(target, shownTo(params.version, refused), params.version, partition);
+  if (refused !== errorCodes.NONE && !isServed) return failed(target, shownTo(params.version, refused));
   if (!isFollower(params)) return partition;
-  const { replicaId, replicaEpoch, version } = params;
+  const { replicaId, replicaEpoch } = params;
   const unknown = partition.checkFollower(replicaId, replicaEpoch, target.currentLeaderEpoch >= 0); // FET-028
-  return unknown === errorCodes.NONE ? partition : failed(target, unknown, version, partition);
+  return unknown === errorCodes.NONE ? partition : failed(target, unknown);
 }
+
+/** A session or a waiting request keeps the name that the id once had. @requirement FSN-022 */
+const isOfAnotherTopic = ({ log }: Partition, { topicId }: FetchTarget): boolean =>
+  topicId !== ZERO_UUID && log.topicId !== undefined && log.topicId !== topicId;
 
 /**
  * Reads one partition.
@@ -90,7 +91,7 @@ export function readPartition(
   const partition = servingPartition(replicas, target, params);
   if (!(partition instanceof Partition)) return partition;
   const diverging = divergence(partition, target);
-  if (typeof diverging === 'number') return failed(target, diverging, params.version);
+  if (typeof diverging === 'number') return failed(target, diverging);
   const result: Writable<PartitionResult> = {
     target,
     errorCode: errorCodes.NONE,
@@ -102,7 +103,6 @@ export function readPartition(
     aborted: NONE_ABORTED,
     diverging,
     preferredReplica: undefined,
-    leader: undefined,
   };
   if (diverging !== undefined || target.isHeldBack === true) return result;
   const { clientRack } = params;
@@ -111,18 +111,18 @@ export function readPartition(
   if (result.preferredReplica !== undefined) return result;
   const upperBoundOffset = boundOf(partition, params); // FET-003, FET-036
   const { fetchOffset } = target;
-  if (fetchOffset < 0) return failed(target, errorCodes.OFFSET_OUT_OF_RANGE, params.version); // FET-001
+  if (fetchOffset < 0) return failed(target, errorCodes.OFFSET_OUT_OF_RANGE); // FET-001
   if (fetchOffset === upperBoundOffset && fetchOffset >= result.logStartOffset) return result; // The client has everything.
   const maxBytes = Math.min(target.maxBytes, limits.bytesLeft);
   if (maxBytes < 0 && fetchOffset >= result.logStartOffset && fetchOffset < upperBoundOffset) {
-    return failed(target, errorCodes.UNKNOWN_SERVER_ERROR, params.version); // FET-032: only where there are records.
+    return failed(target, errorCodes.UNKNOWN_SERVER_ERROR); // FET-032: only where there are records.
   }
   const read = partition.log.read(offset(fetchOffset), {
     maxBytes: Math.max(0, maxBytes),
     minOneBatch: limits.minOneBatch, // FET-004
     upperBoundOffset,
   });
-  if (isLogError(read)) return failed(target, shownTo(params.version, read.error), params.version, partition);
+  if (isLogError(read)) return failed(target, shownTo(params.version, read.error));
   if (read.firstBatchIncomplete) {
     read.region?.release(); // FET-006: part of a first batch is no batch; the client comes back.
     return result;
@@ -132,7 +132,7 @@ export function readPartition(
   const aborted = partition.log.abortedIn(offset(fetchOffset), read, upperBoundOffset); // MARK-007
   if (isLogError(aborted)) {
     read.region?.release();
-    return failed(target, shownTo(params.version, aborted.error), params.version, partition);
+    return failed(target, shownTo(params.version, aborted.error));
   }
   result.aborted = aborted;
   return result;
@@ -165,32 +165,15 @@ export const shownTo = (version: number, errorCode: number): number =>
     ? errorCodes.NOT_LEADER_OR_FOLLOWER
     : errorCode;
 
-/** Since this version the response names the current leader (KIP-951). */
-const LEADER_SINCE_VERSION = 16;
-
 /** The answer for a partition in error. */
-export function failed(
-  target: AskedPartition,
-  errorCode: number,
-  version: number,
-  partition?: Partition,
-): PartitionResult {
-  const elsewhere =
-    errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER || errorCode === errorCodes.FENCED_LEADER_EPOCH;
-  const leader =
-    elsewhere && partition !== undefined && version >= LEADER_SINCE_VERSION
-      ? { leaderId: partition.leader, leaderEpoch: partition.leaderEpoch }
-      : undefined;
-  return {
-    target,
-    errorCode,
-    highWatermark: -1,
-    lastStableOffset: -1,
-    logStartOffset: -1,
-    records: undefined,
-    aborted: NONE_ABORTED,
-    diverging: undefined,
-    preferredReplica: undefined,
-    leader,
-  };
-}
+export const failed = (target: AskedPartition, errorCode: number): PartitionResult => ({
+  target,
+  errorCode,
+  highWatermark: -1,
+  lastStableOffset: -1,
+  logStartOffset: -1,
+  records: undefined,
+  aborted: NONE_ABORTED,
+  diverging: undefined,
+  preferredReplica: undefined,
+});

@@ -167,7 +167,7 @@ function appendEntry(
   const info = partition.append(records, command.acks, now);
   if (isLogError(info)) {
     // PRD-021: the log has changed nothing.
-    settle(entry, refusedByLog(index, info, partition, command.version));
+    settle(entry, refusedByLog(index, info, partition));
     return;
   }
   const verdict = settle(entry, appended(index, info));

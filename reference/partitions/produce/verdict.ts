@@ -11,11 +11,6 @@ import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { AppendInfo, LogError } from '../../storage/log/log-results.ts';
 import type { Partition } from '../replication/partition.ts';
 
-export interface LeaderIdAndEpoch {
-  readonly leaderId: number;
-  readonly leaderEpoch: number;
-}
-
 export interface Verdict {
   readonly index: number;
   errorCode: number;
@@ -27,7 +22,6 @@ export interface Verdict {
     readonly batchIndexErrorMessage: string | null;
   }[];
   readonly errorMessage: string | null;
-  readonly currentLeader: LeaderIdAndEpoch | undefined;
 }
 
 const NO_RECORD_ERRORS: Verdict['recordErrors'] = [];
@@ -45,9 +39,6 @@ const WITHOUT_LOG_START: ReadonlySet<number> = new Set([
   errorCodes.KAFKA_STORAGE_ERROR,
 ]);
 
-/** Since this version the response names the current leader (KIP-951). */
-const LEADER_SINCE_VERSION = 10;
-
 /** The batch is in the log. */
 export const appended = (index: number, info: AppendInfo): Verdict => ({
   index,
@@ -57,7 +48,6 @@ export const appended = (index: number, info: AppendInfo): Verdict => ({
   logStartOffset: info.logStartOffset,
   recordErrors: NO_RECORD_ERRORS,
   errorMessage: null,
-  currentLeader: undefined,
 });
 
 /** Refused before any log was asked. */
@@ -69,12 +59,10 @@ export const refused = (index: number, errorCode: number, errorMessage: string |
   logStartOffset: -1,
   recordErrors: NO_RECORD_ERRORS,
   errorMessage,
-  currentLeader: undefined,
 });
 
 /** Refused by the partition or its log. */
-export function refusedByLog(index: number, error: LogError, partition: Partition, version: number): Verdict {
-  const tellsLeader = version >= LEADER_SINCE_VERSION && error.error === errorCodes.NOT_LEADER_OR_FOLLOWER;
+export function refusedByLog(index: number, error: LogError, partition: Partition): Verdict {
   return {
     index,
     errorCode: error.error,
@@ -86,8 +74,5 @@ export function refusedByLog(index: number, error: LogError, partition: Partitio
       batchIndexErrorMessage: message,
     })),
     errorMessage: error.message,
-    currentLeader: tellsLeader
-      ? { leaderId: partition.leader, leaderEpoch: partition.leaderEpoch }
-      : undefined,
   };
 }

@@ -32,6 +32,11 @@ interface CachedPartition {
   logStartOffset: number;
 }
 
+const named = (asked: AskedPartition, topic: string | undefined): AskedPartition =>
+  topic === undefined || topic === asked.topic
+    ? asked
+    : { ...asked, topic, watchKey: `${topic}-${asked.partition}` };
+
 export class FetchSession {
   readonly origin: SessionOrigin;
   lastUsedMs: MonotonicMs;
@@ -57,18 +62,16 @@ export class FetchSession {
       const cached = this.#partitions.get(asked.key);
       if (cached === undefined)
         this.#partitions.set(asked.key, { asked, highWatermark: -1, logStartOffset: -1 });
-      else cached.asked = asked; // FSN-007
+      else cached.asked = named(asked, cached.asked.topic); // FSN-007
     }
     for (const key of forgotten) this.#partitions.delete(key); // FSN-008
   }
 
-  /** All partitions, each as the client last listed it. A topic id is looked up again if its topic was unknown or is gone. */
+  /** All partitions, each as the client last listed it. A topic id is looked up again until its name is known. */
   asked(topicName: (topicId: string) => string | undefined): AskedPartition[] {
     return Array.from(this.#partitions.values(), (cached) => {
-      if (!this.origin.usesTopicIds) return cached.asked;
-      const topic = topicName(cached.asked.topicId);
-      if (topic !== cached.asked.topic)
-        cached.asked = { ...cached.asked, topic, watchKey: `${topic}-${cached.asked.partition}` }; // FSN-013
+      const { topic, topicId } = cached.asked;
+      if (topic === undefined) cached.asked = named(cached.asked, topicName(topicId)); // FSN-013, FSN-023
       return cached.asked;
     });
   }

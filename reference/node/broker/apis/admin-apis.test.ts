@@ -160,11 +160,14 @@ test('META-002: serves exactly the advertised versions, except for Produce', () 
     { apiKey: 45, minVersion: 0, maxVersion: 1 },
     { apiKey: 46, minVersion: 0, maxVersion: 0 },
     { apiKey: 47, minVersion: 0, maxVersion: 0 },
+    { apiKey: 60, minVersion: 0, maxVersion: 2 },
     { apiKey: 61, minVersion: 0, maxVersion: 0 },
     { apiKey: 65, minVersion: 0, maxVersion: 0 },
     { apiKey: 66, minVersion: 0, maxVersion: 2 },
     { apiKey: 68, minVersion: 0, maxVersion: 1 },
     { apiKey: 69, minVersion: 0, maxVersion: 1 },
+    { apiKey: 74, minVersion: 0, maxVersion: 1 },
+    { apiKey: 75, minVersion: 0, maxVersion: 0 },
   ]);
   const narrower = registry.all().filter(({ advertised, served }) => advertised.min !== served.min);
   expect(narrower.map(({ name, served }) => [name, served])).toEqual([['Produce', { min: 3, max: 13 }]]);

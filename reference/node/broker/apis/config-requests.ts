@@ -11,6 +11,7 @@ import type { AlteredResource } from '../../../cluster/metadata/admin.ts';
 import { changedSettings, DELETE, type ResourceChange } from '../../../core/config/change-config.ts';
 import { isConfigError } from '../../../core/config/config-value.ts';
 import { dynamicFault } from '../../../core/config/dynamic-config.ts';
+import { GROUP_RESOURCE, hasGroupSettings } from '../../../core/config/group-config.ts';
 import { BROKER, BROKER_LOGGER, TOPIC } from '../../../core/config/resource.ts';
 import type { Request } from '../../../network/requests/handler.ts';
 import type { BrokerContext } from '../broker-context.ts';
@@ -72,6 +73,8 @@ function preprocessed(
   switch (resource.type) {
     case TOPIC:
       return undefined;
+    case GROUP_RESOURCE:
+      return hasGroupSettings(context.config()) ? undefined : unknownType(resource);
     case BROKER:
       return brokerFault(context, resource);
     case BROKER_LOGGER:

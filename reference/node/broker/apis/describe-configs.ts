@@ -1,5 +1,5 @@
 /**
- * DescribeConfigs: all or selected configuration values of topics and of this broker.
+ * DescribeConfigs: all or selected configuration values of topics, of groups and of this node.
  *
  * Shape   a translation of `config/describe-config.ts`; what a version does not have is dropped by its codec.
  * Errors  per resource: 3 for an unknown topic, 17 for an invalid name, 42 for another broker or an unknown
@@ -14,6 +14,7 @@ import {
   describeClusterDefault,
   describeTopic,
 } from '../../../core/config/describe-config.ts';
+import { describeGroup, GROUP_RESOURCE, hasGroupSettings } from '../../../core/config/group-config.ts';
 import { BROKER, BROKER_LOGGER, TOPIC } from '../../../core/config/resource.ts';
 import type { Messages } from '../../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../../network/requests/define-api.ts';
@@ -32,7 +33,7 @@ const isFault = (described: readonly DescribedConfig[] | Fault): described is Fa
 
 export function describeConfigsHandler(context: BrokerContext): ApiHandler<'DescribeConfigs'> {
   return ({ body }, respond) => {
-    const hasUnknownType = body.resources.some(({ resourceType }) => !isKnown(resourceType));
+    const hasUnknownType = body.resources.some(({ resourceType }) => !isKnown(resourceType, context));
     const results = body.resources.map((resource) => {
       const described = hasUnknownType
         ? fault(42, 'One of the resources is of no known type.')
@@ -46,13 +47,15 @@ export function describeConfigsHandler(context: BrokerContext): ApiHandler<'Desc
   };
 }
 
-const isKnown = (type: number): boolean => type === TOPIC || type === BROKER || type === BROKER_LOGGER;
+const isKnown = (type: number, { config }: BrokerContext): boolean =>
+  type === GROUP_RESOURCE ? hasGroupSettings(config()) : [TOPIC, BROKER, BROKER_LOGGER].includes(type);
 
 function describe(
   { resourceType, resourceName }: Resource,
   context: BrokerContext,
 ): readonly DescribedConfig[] | Fault {
   if (resourceType === TOPIC) return describeNamedTopic(resourceName, context);
+  if (resourceType === GROUP_RESOURCE) return describeNamedGroup(resourceName, context);
   if (resourceType === BROKER && resourceName === '') return describeClusterDefault(context.config());
   if (resourceType === BROKER_LOGGER && resourceName === '') return fault(42, 'Broker id must not be empty');
   if (!/^[+-]?\d+$/.test(resourceName)) {
@@ -75,6 +78,14 @@ function describeNamedTopic(
   if (!image().topics.has(name)) return fault(3, ''); // CFG-020
   return describeTopic(image().topicConfig(name), config());
 }
+
+const describeNamedGroup = (
+  name: string,
+  { image, config }: BrokerContext,
+): readonly DescribedConfig[] | Fault =>
+  name === ''
+    ? fault(42, 'Group name must not be empty')
+    : describeGroup(image().configOf(GROUP_RESOURCE, name), config());
 
 /** Null and an empty list select all. */
 function selected(

@@ -2,14 +2,14 @@
  * Metadata: brokers, topics, partitions and their leaders.
  *
  * Shape   an answer from the image; the only effect is that a missing topic may be asked for at the controller.
- * Units   ids of topics are 32 hex digits; −1 is "none"; sets of operations are bits, 1 << code.
+ * Units   ids of topics are 32 hex digits; −1 is "none".
  * Errors  per topic: 3 unknown, 17 bad name, 100 unknown id; per partition: 5 without a leader; 42 for the whole request.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleTopicMetadataRequest,
  *         server/metadata/KRaftMetadataCache.scala; answers compared with Apache Kafka 4.3.1
  */
 import { errorCodes } from '../../../../spec/protocol/errors.ts';
+import { clientAddress } from '../../../cluster/metadata/client-address.ts';
 import {
-  type BrokerImage,
   liveBrokers,
   type MetadataImage,
   type PartitionImage,
@@ -19,19 +19,15 @@ import { isInternalTopic, topicNameFault } from '../../../cluster/metadata/topic
 import { ZERO_UUID } from '../../../core/base/ids.ts';
 import type { Draft, Messages } from '../../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../../network/requests/define-api.ts';
+import { CLUSTER_OPERATIONS, NOT_ASKED, TOPIC_OPERATIONS } from '../authorized-operations.ts';
 import { AutoTopicCreation } from '../auto-topic-creation.ts';
-import type { BrokerContext } from '../broker-context.ts';
+import { type BrokerContext, controllerForClients } from '../broker-context.ts';
 import { creatableTopic } from '../creatable-topic.ts';
 
 type Body = Messages['MetadataRequest'];
 type Answer = Draft<Messages['MetadataResponse']>;
 type TopicAnswer = NonNullable<Answer['topics']>[number];
 
-/** The operations were not requested. */
-const NOT_ASKED = -2_147_483_648;
-/** All operations on a topic and on a cluster, since there is no authorizer. */
-const TOPIC_OPERATIONS = 3576;
-const CLUSTER_OPERATIONS = 8096;
 /** Topic ids work since this version; versions 10 and 11 have the field only. */
 const FIRST_VERSION_BY_ID = 12;
 
@@ -47,15 +43,13 @@ export function metadataHandler(context: BrokerContext): ApiHandler<'Metadata'> 
       return;
     }
     const image = context.image();
-    const live = [...liveBrokers(image)];
     const operations = body.includeTopicAuthorizedOperations ? TOPIC_OPERATIONS : NOT_ASKED; // META-011
     const { topics, missing } = requestedTopics(body, apiVersion, image);
     if (body.allowAutoTopicCreation && config().autoCreateTopicsEnable) creation.create(missing, request); // META-006, META-015
     respond.answer({
-      brokers: live.map(brokerAnswer),
+      brokers: Array.from(liveBrokers(image), clientAddress),
       clusterId, // META-014
-      // META-013: in KRaft mode any live broker, since each forwards to the controller.
-      controllerId: context.zookeeperMode?.controllerId() ?? live[0]?.id ?? -1,
+      controllerId: controllerForClients(context),
       topics: topics.map((topic) => ({ ...topic, topicAuthorizedOperations: operations })),
       ...clusterOperations(body, apiVersion),
     });
@@ -128,7 +122,7 @@ function topicAnswer(topic: TopicImage, image: MetadataImage): TopicAnswer {
   };
 }
 
-function partitionAnswer(
+export function partitionAnswer(
   partition: PartitionImage,
   image: MetadataImage,
 ): NonNullable<TopicAnswer['partitions']>[number] {
@@ -143,11 +137,6 @@ function partitionAnswer(
     isrNodes: partition.isr,
     offlineReplicas: partition.offlineReplicas ?? partition.replicas.filter(isOffline),
   };
-}
-
-function brokerAnswer(broker: BrokerImage): NonNullable<Answer['brokers']>[number] {
-  const [endpoint] = broker.endPoints;
-  return { nodeId: broker.id, host: endpoint?.host ?? '', port: endpoint?.port ?? -1, rack: broker.rack };
 }
 
 /** Only versions 8 to 10 have the field. */

@@ -1,0 +1,43 @@
+import { defineCase } from '../../case.ts';
+import { fill } from '../support/logs.ts';
+import { eventually } from '../support/replicas.ts';
+import { openSession } from './session.ts';
+
+export default defineCase({
+  id: 'fetch-sessions/topic-deleted',
+  why: 'A session outlives its topics, and must not go on in the next topic of the same name.',
+  checks: ['FSN-022', 'FSN-023'],
+  apis: { Fetch: 13, DeleteTopics: 0 },
+
+  async run({ client, expect, topicName, untestable }) {
+    const topic = topicName();
+    await client.createTopic(topic);
+    const version = client.version('Fetch', 16);
+    const session = await openSession(client, untestable, { read: [{ topic, offset: 0n }], version });
+    const next = async () => {
+      const { errorCode, partitions } = await session.fetch();
+      const [partition] = partitions.values();
+      return { errorCode: errorCode || (partition?.errorCode ?? 0), offsets: partition?.offsets ?? [] };
+    };
+    const notLeader = 6; // While the replica is being removed.
+
+    await client.deleteTopic(topic);
+    const deleted = await eventually(
+      client,
+      next,
+      ({ errorCode }) => errorCode !== 0 && errorCode !== notLeader,
+    );
+    expect('FSN-022', deleted.errorCode, 'error code after the deletion').notEquals(0);
+    expect('FSN-023', deleted.errorCode, 'error code after the deletion').isError(
+      'UNKNOWN_TOPIC_OR_PARTITION',
+    );
+
+    await client.createTopic(topic);
+    await fill(client, topic, { batches: 1, recordsEach: 1 });
+    const replaced = await next();
+    expect('FSN-022', replaced.offsets, 'offsets from the new topic').equals([]);
+    expect('FSN-022', replaced.errorCode, 'error code with the new topic').notEquals(0);
+    expect('FSN-023', replaced.errorCode, 'error code with the new topic').isError('INCONSISTENT_TOPIC_ID');
+    await session.close();
+  },
+});

@@ -1,0 +1,44 @@
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { defineCase } from '../../case.ts';
+import { errorOfReassignment } from '../reassignment/reassigning.ts';
+import { brokerThatKnows, expectLeaderHint } from '../support/leader-hints.ts';
+import { eventually, untilInSync, untilPartition } from '../support/replicas.ts';
+
+export default defineCase({
+  id: 'fetch/leader-hint-for-old-epoch',
+  why: 'A consumer that has missed an election learns the new leader epoch from the error.',
+  checks: ['FET-037', 'FET-038'],
+  nodes: 3,
+  apis: { Metadata: 7, Fetch: 16, AlterPartitionReassignments: 0 },
+  minEvidence: { hints: 1 },
+
+  async run(context) {
+    const { client, cluster, topicName, untestable } = context;
+    const topic = topicName();
+    const replicas = cluster.nodes.slice(0, 2);
+    await client.createTopic(topic, { replicas });
+    const before = await untilInSync(client, topic, replicas);
+    const next = replicas.find((id) => id !== before.leader)!;
+    await errorOfReassignment(client, topic, [next]);
+    const state = await untilPartition(
+      client,
+      topic,
+      (one) => one.leader === next && one.replicas.length === 1,
+    );
+    if (state.leader !== next) untestable('the partition did not get another leader');
+    const connection = await brokerThatKnows(client, next, topic, state);
+    const fetchUnder = async (currentLeaderEpoch: number) =>
+      await client.fetch(topic, 0, 0n, { version: 16, connection, currentLeaderEpoch });
+    // The replica learns of the election a moment after the Metadata of its broker.
+    await eventually(
+      client,
+      async () => await fetchUnder(state.leaderEpoch),
+      ({ errorCode }) => errorCode === 0,
+    );
+    const { errorCode, response, partition } = await fetchUnder(before.leaderEpoch);
+    if (errorCode !== errorCodes.FENCED_LEADER_EPOCH)
+      untestable(`the old leader epoch got error ${errorCode}`);
+    const hint = { response, partition, from: 'the new leader' };
+    await expectLeaderHint(context, { given: 'FET-037', right: 'FET-038' }, hint, state);
+  },
+});

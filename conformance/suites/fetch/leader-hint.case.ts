@@ -1,0 +1,30 @@
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { defineCase } from '../../case.ts';
+import { brokerThatKnows, expectLeaderHint } from '../support/leader-hints.ts';
+import { untilInSync } from '../support/replicas.ts';
+
+export default defineCase({
+  id: 'fetch/leader-hint',
+  why: 'A consumer goes on at the broker that the response names, without asking for Metadata.',
+  checks: ['FET-037', 'FET-038'],
+  nodes: 3,
+  apis: { Metadata: 7 },
+  axes: { version: { api: 'Fetch', from: 16 } },
+  minEvidence: { hints: 1 },
+
+  async run(context) {
+    const { client, cluster, axis, topicName } = context;
+    const topic = topicName();
+    const replicas = cluster.nodes.slice(1, 2);
+    await client.createTopic(topic, { replicas });
+    const state = await untilInSync(client, topic, replicas);
+    for (const node of cluster.nodes.filter((id) => id !== state.leader)) {
+      const connection = await brokerThatKnows(client, node, topic, state);
+      const options = { version: Number(axis.version), connection };
+      const { errorCode, response, partition } = await client.fetch(topic, 0, 0n, options);
+      if (errorCode !== errorCodes.NOT_LEADER_OR_FOLLOWER) continue;
+      const hint = { response, partition, from: 'a broker without a replica' };
+      await expectLeaderHint(context, { given: 'FET-037', right: 'FET-038' }, hint, state);
+    }
+  },
+});

@@ -1,0 +1,42 @@
+import { defineCase } from '../../case.ts';
+import { describedState } from '../support/fenced-brokers.ts';
+import { eventually, partitionState, untilInSync } from '../support/replicas.ts';
+
+export default defineCase({
+  id: 'membership/unregistration',
+  why: 'A broker that is gone for good would stay registered, and hold back upgrades of features.',
+  checks: ['REG-040', 'REG-041'],
+  nodes: 3,
+  needs: ['lifecycle'],
+  destructive: true,
+  apis: { UnregisterBroker: 0, DescribeCluster: 2 },
+
+  async run({ client, cluster, expect, topicName }) {
+    const topic = topicName();
+    const [stays, brokerId] = [cluster.nodes[0]!, cluster.nodes.at(-1)!];
+    await client.createTopic(topic, { replicas: [stays, brokerId] });
+    await untilInSync(client, topic, [stays, brokerId]);
+    await cluster.stop(brokerId, 'clean');
+    const unregister = async () => (await client.request('UnregisterBroker', 0, { brokerId })).errorCode;
+    const untilState = async (wanted: string) =>
+      await eventually(
+        client,
+        async () => await describedState(client, brokerId, true),
+        (state) => state === wanted,
+      );
+
+    expect('REG-040', await unregister(), 'error code')
+      .equals(0)
+      .orStop();
+    expect('REG-040', await untilState('not listed'), 'the unregistered broker')
+      .equals('not listed')
+      .orStop();
+    expect('REG-040', (await partitionState(client, topic)).replicas, 'replicas').equals([stays, brokerId]);
+    expect('REG-041', await unregister(), 'error code of the second request').isError(
+      'BROKER_ID_NOT_REGISTERED',
+    );
+
+    await cluster.start(brokerId);
+    expect('REG-040', await untilState('serving'), 'the broker after its next start').equals('serving');
+  },
+});

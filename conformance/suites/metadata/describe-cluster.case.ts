@@ -1,0 +1,26 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { brokersOf } from '../support/metadata.ts';
+
+export default defineCase({
+  id: 'metadata/describe-cluster',
+  why: 'Admin clients find the brokers with DescribeCluster if a broker advertises it.',
+  checks: ['META-020'],
+  apis: { Metadata: 2 },
+  axes: { version: { api: 'DescribeCluster' } },
+
+  async run({ client, expect, axis }) {
+    const metadata = await client.request('Metadata', client.version('Metadata', 12), { topics: [] });
+    const described = await client.request('DescribeCluster', Number(axis.version), {});
+    expect('META-020', described.errorCode, 'error code').equals(0).orStop();
+    expect('META-020', described.clusterId, 'cluster id').equals(metadata.clusterId);
+    const rows = (described.brokers as readonly Tree[]).map((one) => ({ ...one, nodeId: one.brokerId! }));
+    const addresses = (body: Tree) =>
+      brokersOf(body).map(({ nodeId, host, port, rack }) => [nodeId, host, port, rack]);
+    expect('META-020', addresses({ brokers: rows }), 'brokers').equals(addresses(metadata));
+    expect('META-020', described.controllerId, 'controller id').oneOf([
+      -1,
+      ...rows.map(({ nodeId }) => nodeId),
+    ]);
+  },
+});

@@ -1,0 +1,48 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { byName, topicNamed, topicsOf } from '../support/metadata.ts';
+import { sorted } from '../support/replicas.ts';
+import { allPages, describeTopics, partitionsOf } from './topic-partitions.ts';
+
+const statesOf = (topics: readonly (Tree | undefined)[]) =>
+  topics
+    .flatMap(partitionsOf)
+    .sort((a, b) => Number(a.partitionIndex) - Number(b.partitionIndex))
+    .map((one) => [
+      one.partitionIndex,
+      one.leaderId,
+      one.leaderEpoch,
+      one.replicaNodes,
+      sorted(one.isrNodes),
+    ]);
+
+export default defineCase({
+  id: 'metadata/described-partitions',
+  why: 'Admin clients describe topics with DescribeTopicPartitions if a broker advertises it.',
+  checks: ['META-023'],
+  apis: { DescribeTopicPartitions: 0, Metadata: 10 },
+
+  async run({ client, expect, topicName, untestable }) {
+    const [topic, missing] = [topicName('known'), topicName('missing')];
+    const { topicId } = await client.createTopic(topic, { partitions: 3 });
+    const version = client.version('Metadata', 12);
+    const metadata = await client.request('Metadata', version, byName(version, [topic]));
+    const pages = await allPages(client, [topic], { limit: 2_000, mostPages: 4 });
+    const entries = pages.map((page) => topicNamed(page, topic));
+    expect('META-023', entries[0]?.errorCode, 'error code of the topic').equals(0).orStop();
+    expect('META-023', entries[0]?.topicId, 'topic id').equals(topicId);
+    expect('META-023', statesOf(entries), 'partitions').equals(statesOf([topicNamed(metadata, topic)]));
+
+    const unknown = topicNamed(await describeTopics(client, [missing]), missing);
+    expect('META-023', unknown?.errorCode, 'error code of an unknown topic').isError(
+      'UNKNOWN_TOPIC_OR_PARTITION',
+    );
+
+    const ofAll = await allPages(client, [], { limit: 2_000, mostPages: 500 });
+    const names = ofAll.flatMap(topicsOf).map(({ name }) => name);
+    if (!names.includes(topic) && ofAll.at(-1)!.nextCursor !== null)
+      untestable('the cluster has too many partitions');
+    expect('META-023', names.includes(topic), 'the topic is among all topics').equals(true);
+    expect('META-023', names.includes(missing), 'the unknown topic was created').equals(false);
+  },
+});

@@ -1,0 +1,16 @@
+import { defineCase } from '../../case.ts';
+
+export default defineCase({
+  id: 'metadata/endpoint-type',
+  why: 'A tool that was given the address of a broker as that of a controller can say so.',
+  checks: ['META-021'],
+  axes: { version: { api: 'DescribeCluster', from: 1 } },
+
+  async run({ client, expect, axis }) {
+    const errorFor = async (endpointType: number) =>
+      (await client.request('DescribeCluster', Number(axis.version), { endpointType })).errorCode;
+    expect('META-021', await errorFor(2), 'error code for controllers').isError('MISMATCHED_ENDPOINT_TYPE');
+    expect('META-021', await errorFor(99), 'error code for type 99').isError('UNSUPPORTED_ENDPOINT_TYPE');
+    await client.expectAlive();
+  },
+});

@@ -1,0 +1,24 @@
+import { defineCase } from '../../case.ts';
+import { topicNamed } from '../support/metadata.ts';
+import { describeTopics } from './topic-partitions.ts';
+
+export default defineCase({
+  id: 'metadata/invalid-cursor',
+  why: 'A cursor that no response has given is a mistake of the client.',
+  checks: ['META-025'],
+  apis: { DescribeTopicPartitions: 0 },
+
+  async run({ client, expect, topicName }) {
+    const topic = topicName();
+    await client.createTopic(topic);
+    const cursors = {
+      'another topic': { topicName: topicName('other'), partitionIndex: 0 },
+      'a negative partition': { topicName: topic, partitionIndex: -1 },
+    };
+    for (const [what, cursor] of Object.entries(cursors)) {
+      const { errorCode } = topicNamed(await describeTopics(client, [topic], { cursor }), topic) ?? {};
+      expect('META-025', errorCode, `error code for a cursor with ${what}`).isError('INVALID_REQUEST');
+    }
+    await client.expectAlive();
+  },
+});

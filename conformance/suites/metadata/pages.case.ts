@@ -1,0 +1,26 @@
+import { defineCase } from '../../case.ts';
+import { allPages, partitionNames } from './topic-partitions.ts';
+
+export default defineCase({
+  id: 'metadata/pages',
+  why: 'A client that follows the cursor must get each partition once.',
+  checks: ['META-024'],
+  apis: { DescribeTopicPartitions: 0 },
+
+  async run({ client, expect, topicName }) {
+    const [first, second] = [topicName('a'), topicName('b')].sort() as [string, string];
+    await client.createTopic(second, { partitions: 2 });
+    await client.createTopic(first, { partitions: 3 });
+    const all = [`${first}-0`, `${first}-1`, `${first}-2`, `${second}-0`, `${second}-1`];
+    // A page ends inside a topic, at the end of a topic, and at the end of all.
+    for (const limit of [1, 2, 3, 5]) {
+      const pages = await allPages(client, [second, first], { limit, mostPages: all.length + 2 });
+      const sizes = pages.map((page) => partitionNames(page).length);
+      expect('META-024', Math.max(...sizes), `partitions in a response with the limit ${limit}`).atMost(
+        limit,
+      );
+      expect('META-024', pages.flatMap(partitionNames), `all pages with the limit ${limit}`).equals(all);
+      expect('META-024', pages.at(-1)!.nextCursor, `last cursor with the limit ${limit}`).equals(null);
+    }
+  },
+});

@@ -1,0 +1,49 @@
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { defineCase } from '../../case.ts';
+import { produceBody } from '../../driver/data-requests.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { batch, records } from '../support/batches.ts';
+import { brokerThatKnows, expectLeaderHint } from '../support/leader-hints.ts';
+import { wallClock } from '../support/refusal.ts';
+import { eventually, untilInSync } from '../support/replicas.ts';
+
+export default defineCase({
+  id: 'produce/leader-hint',
+  why: 'A producer sends its records to the broker that the response names, without asking for Metadata.',
+  checks: ['PRD-033', 'PRD-034'],
+  nodes: 3,
+  apis: { Metadata: 7 },
+  axes: { version: { api: 'Produce', from: 10 } },
+  minEvidence: { hints: 1 },
+
+  async run(context) {
+    const { client, cluster, axis, topicName } = context;
+    const version = Number(axis.version);
+    const topic = topicName();
+    const replicas = cluster.nodes.slice(0, 2);
+    const { topicId } = await client.createTopic(topic, { replicas });
+    const state = await untilInSync(client, topic, replicas);
+    const bytes = batch(records(1, await wallClock(client)));
+    const body = produceBody(version, { topic, id: topicId, partition: 0, records: bytes });
+    const partitionIn = (response: Tree): Tree =>
+      ((response.responses as readonly Tree[])[0]!.partitionResponses as readonly Tree[])[0]!;
+    for (const node of cluster.nodes.filter((id) => id !== state.leader)) {
+      const connection = await brokerThatKnows(client, node, topic, state);
+      // A broker shows a partition in Metadata a moment before it has its replica.
+      const response = await eventually(
+        client,
+        async () => await connection.request('Produce', version, body),
+        (one) => partitionIn(one).errorCode !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
+      );
+      const partition = partitionIn(response);
+      if (partition.errorCode !== errorCodes.NOT_LEADER_OR_FOLLOWER) continue;
+      const from = replicas.includes(node) ? 'a follower' : 'a broker without a replica';
+      await expectLeaderHint(
+        context,
+        { given: 'PRD-033', right: 'PRD-034' },
+        { response, partition, from },
+        state,
+      );
+    }
+  },
+});

@@ -1,0 +1,45 @@
+/**
+ * Names the leader beside an error, so that a client can send its request again without asking for Metadata.
+ *
+ * Shape   one object for one response: `leaderOf` for each partition in error, then `nodeEndpoints`.
+ * Units   −1 is "no leader" and "no epoch".
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#getCurrentLeader; KIP-951
+ */
+import { type ClientAddress, clientAddress } from '../../cluster/metadata/client-address.ts';
+import type { MetadataImage } from '../../cluster/metadata/image.ts';
+import { Partition } from '../replication/partition.ts';
+import type { ReplicaManager } from '../replication/replica-manager.ts';
+
+export interface CurrentLeader {
+  readonly leaderId: number;
+  readonly leaderEpoch: number;
+}
+
+export class LeaderHints {
+  readonly #replicas: ReplicaManager;
+  readonly #image: MetadataImage;
+  readonly #named = new Set<number>();
+
+  constructor(replicas: ReplicaManager, image: MetadataImage) {
+    this.#replicas = replicas;
+    this.#image = image;
+  }
+
+  /** What the replica on this broker knows, or else the metadata. @requirement PRD-034 FET-038 */
+  leaderOf(topic: string, partition: number): CurrentLeader {
+    const replica = this.#replicas.find(topic, partition);
+    const known =
+      replica instanceof Partition ? replica : this.#image.topics.get(topic)?.partitions.get(partition);
+    const leaderId = known?.leader ?? -1;
+    this.#named.add(leaderId);
+    return { leaderId, leaderEpoch: known?.leaderEpoch ?? -1 };
+  }
+
+  /** The leaders that were named, each once, if they are alive. */
+  nodeEndpoints(): ClientAddress[] {
+    return [...this.#named].flatMap((id) => {
+      const broker = this.#image.brokers.get(id);
+      return broker === undefined || broker.fenced ? [] : clientAddress(broker);
+    });
+  }
+}
