@@ -3,6 +3,7 @@
  *
  * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 as committed, 1 different, 69 a tool is
  *         missing. `--write` renews docs/generated/foreign-tests.md; `--only franz` runs one project and prints its results.
+ *         `--jobs N` runs N classes of Java tests at a time; `--results DIR` keeps their results, so that an interrupted run can go on.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,7 +16,12 @@ import { conclude } from '../support/external-session.ts';
 
 const page = join(import.meta.dirname, '../../docs/generated/foreign-tests.md');
 const { values } = parseArgs({
-  options: { write: { type: 'boolean', default: false }, only: { type: 'string' } },
+  options: {
+    write: { type: 'boolean', default: false },
+    only: { type: 'string' },
+    jobs: { type: 'string', default: '3' },
+    results: { type: 'string' },
+  },
 });
 
 const apache = 'apache-kafka@4.3.1';
@@ -40,7 +46,8 @@ const projects: readonly Project[] = [
   },
   {
     name: 'Apache Kafka 4.3.1, kafka-clients-integration-tests',
-    run: async () => await runJavaClients(prepareJavaClients()),
+    run: async () =>
+      await runJavaClients(prepareJavaClients(), { jobs: Number(values.jobs), results: values.results }),
   },
 ];
 
@@ -83,8 +90,7 @@ async function session(): Promise<string> {
     '# Tests of other projects',
     '',
     'Tests that were written for Kafka clients, run against the reference broker. Written by `node tests/external/foreign-tests.external.ts --write`.',
-    'About half of the Java tests repeat others with the consumer protocol (KIP-848), or need it; they are not in the table. The tests stop and start',
-    'the reference brokers. Some also look inside the broker, at objects that exist only in Apache Kafka: these cannot pass.',
+    'The Java tests stop and start the reference brokers. Some also look inside the broker, at objects that exist only in Apache Kafka: these cannot pass.',
     '',
     ...tables,
   ].join('\n');

@@ -1,15 +1,14 @@
 /**
  * Starts and stops reference brokers for the tests in Java: reads one command a line and answers one line.
  *
- * Shape   words are separated by tabs. `create BROKERS SETTING…` starts a cluster and answers its cluster id, the directory of its nodes and the
- *         address of each broker. A setting is `NAME=VALUE`, or `ID:NAME=VALUE` for one node; the controller is node 3000.
+ * Shape   words are separated by tabs. `create DIRECTORY BROKERS SETTING…` starts a cluster and answers its cluster id and the addresses of
+ *         the controller and of each broker. A setting is `NAME=VALUE`, or `ID:NAME=VALUE` for one node; the controller is node 3000.
  *         `stop ID` and `start ID` stop a broker and start it again on the same data and port; `remove` stops and deletes everything.
  *         The end of standard input ends the process.
  * Units   broker ids count from 0, as in the tests.
  * Errors  `error` and the reason.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { freePort } from '../../reference/hosts/node/free-port.ts';
@@ -22,14 +21,15 @@ const controllerId = 3000;
 const notPassed = /^(listeners|advertised\.listeners|log\.dirs?|node\.id|process\.roles|controller\..*)$/;
 
 class Cluster {
-  readonly #directory = mkdtempSync(join(tmpdir(), 'ktck-java-'));
+  readonly #directory: string;
   readonly #members = new Map<number, Member>();
   readonly #ports = new Map<number, number>();
   /** By the id of a node, or `undefined` for all. */
   readonly #settings = new Map<string | undefined, Record<string, string>>();
   #clusterId: string | undefined;
 
-  constructor(settings: readonly string[]) {
+  constructor(directory: string, settings: readonly string[]) {
+    this.#directory = directory;
     for (const setting of settings) {
       const [, id, name = '', value = ''] = /^(?:(\d+):)?([^=]+)=(.*)$/s.exec(setting) ?? [];
       if (!notPassed.test(name)) this.#settings.set(id, { ...this.#settings.get(id), [name]: value });
@@ -41,15 +41,17 @@ class Cluster {
     await this.start(controllerId);
     const ids = Array.from({ length: brokers }, (_, id) => id);
     await Promise.all(ids.map((id) => this.start(id)));
-    return [this.#clusterId, this.#directory, ...ids.map((id) => `${host}:${this.#ports.get(id)}`)].join(
-      '\t',
-    );
+    const addresses = [controllerId, ...ids].map((id) => `${host}:${this.#ports.get(id)}`);
+    return [this.#clusterId, ...addresses].join('\t');
   }
 
   async start(nodeId: number): Promise<void> {
     const config = { ...this.#settings.get(undefined), ...this.#settings.get(`${nodeId}`) };
     const member = await startMember({
-      ...{ nodeId, host, port: this.#ports.get(nodeId) ?? 0, config },
+      nodeId,
+      host,
+      port: this.#ports.get(nodeId) ?? 0,
+      config,
       controllers: [{ id: controllerId, host, port: this.#ports.get(controllerId)! }],
       dataDirectory: join(this.#directory, `node-${nodeId}`),
       ...(this.#clusterId === undefined ? {} : { clusterId: this.#clusterId }),
@@ -73,11 +75,11 @@ class Cluster {
 let cluster: Cluster | undefined;
 
 async function carryOut(command: string | undefined, words: readonly string[]): Promise<string> {
-  const [first = ''] = words;
+  const [first = '', brokers, ...settings] = words;
   if (command === 'create') {
     await cluster?.remove(); // JUnit does not stop the cluster of a test whose setup failed.
-    cluster = new Cluster(words.slice(1));
-    return await cluster.create(Number(first));
+    cluster = new Cluster(first, settings);
+    return await cluster.create(Number(brokers));
   }
   if (command === 'start') await cluster?.start(Number(first));
   else if (command === 'stop') await cluster?.stop(Number(first));

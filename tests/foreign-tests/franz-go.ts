@@ -14,12 +14,12 @@ const module = join(import.meta.dirname, '../group-clients/go');
 const records = 20_000;
 const timeLimit = '10m';
 
-/** Tests with a client of a running broker. Those of transactions and share groups need other coordinators. */
+/** Tests with a client of a running broker. Those of share groups need another coordinator. */
 const names = [
   'TestAddRemovePartitions|TestClient_Produce|TestClient_ProduceLargeMessages|TestConsumeMaxDecompressBatchBytes',
   'TestConsumeRegex|TestConsumeTopicRetrieval|TestConsumeTopicRetrieval_Many|TestDirectPartitionPurge|TestGroupETL|TestGroupSimple',
   'TestHookPollStart|TestIssue\\d+|TestIssueFetchLargerThanBrokerMaxReadBytes|TestPauseIssue.*|TestPing|TestPooling',
-  'TestUnknownGroupOffsetFetchPinned',
+  'TestTxnEtl|TestUnknownGroupOffsetFetchPinned',
 ].join('|');
 
 export function prepareFranzGo(): string {
@@ -59,6 +59,6 @@ function outcomesIn(said: string): Outcome[] {
   const withSubtests = new Set(found.map(({ name }) => /^(\w+)\//.exec(name)?.[1]));
   const leaves = found.filter(({ name }) => !withSubtests.has(name));
   const reasonOf = ({ name, result }: Pick<Outcome, 'name' | 'result'>): string =>
-    result === 'passes' ? '' : (missingFeature(name.replace('/848', '/KIP-848')) ?? 'see its output');
+    result === 'passes' ? '' : (missingFeature(name) ?? 'see its output');
   return leaves.map((one) => ({ ...one, reason: reasonOf(one) })).sort((a, b) => (a.name < b.name ? -1 : 1));
 }

@@ -6,7 +6,16 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { globSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import {
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { cached, runTool } from '../support/tool-cache.ts';
@@ -18,11 +27,17 @@ const clients = 'org.apache.kafka.clients';
 /** The classes with tests that the reference can pass. */
 const classes = [
   'ClientRebootstrapTest',
+  'MetadataVersionIntegrationTest',
+  'TransactionsExpirationTest',
+  'TransactionsWithMaxInFlightOneTest',
+  'admin.AdminFenceProducersTest',
   'admin.AutoTopicCreationTest',
   'admin.ClientTelemetryTest',
   'admin.ConcurrentListOffsetsRequestTest',
   'admin.DeleteTopicTest',
+  'admin.DescribeFeaturesTest',
   'admin.DescribeProducersWithBrokerIdTest',
+  'admin.DynamicGroupConfigIntegrationTest',
   'admin.ListOffsetsIntegrationTest',
   'admin.RackAwareAutoTopicCreationTest',
   'admin.StaticBrokerConfigTest',
@@ -45,31 +60,19 @@ const classes = [
   'producer.ProducerSendWhileDeletionTest',
 ];
 
-/** The other classes, and the tests with transactions in classes that run. */
+/** The other classes. */
 const notRun: Readonly<Record<string, string>> = {
   AdminClientWithPoliciesIntegrationTest: lacking.policies,
-  AdminFenceProducersTest: lacking.transactions,
   CreateTopicsRequestWithPolicyTest: lacking.policies,
   CustomQuotaCallbackTest: lacking.quotas,
   DescribeAuthorizedOperationsTest: lacking.authorisation,
-  DescribeFeaturesTest: lacking.controllerClients,
-  DynamicGroupConfigIntegrationTest: lacking.consumerProtocol,
   GroupAuthorizerIntegrationTest: lacking.authorisation,
-  MetadataVersionIntegrationTest: lacking.featureUpdates,
   MetricsDuringTopicCreationDeletionTest: lacking.javaObjects,
-  'ProducerIdExpirationTest.testTransaction…': lacking.transactions,
-  'ProducerIntegrationTest.testTransaction…': lacking.transactions,
   SaslPlainPlaintextConsumerTest: lacking.authentication,
   ShareConsumerRackAwareTest: lacking.shareGroups,
   ShareConsumerTest: lacking.shareGroups,
   SocketServerMemoryPoolTest: lacking.javaObjects,
-  TransactionsExpirationTest: lacking.transactions,
-  TransactionsWithMaxInFlightOneTest: lacking.transactions,
 };
-
-/** About half of the tests repeat the others with the consumer protocol (KIP-848), or need it. */
-const consumerProtocol = '(test|run|runClose)Async|.*(AsyncConsumer|GroupProtocolConsumer|RackAware|Re2J)';
-const transactions = 'testTransaction';
 
 /** The class path of the tests, with our cluster before theirs. */
 export function prepareJavaClients(): string {
@@ -88,36 +91,64 @@ export function prepareJavaClients(): string {
   return [join(folder, 'classes'), join(folder, 'libs', '*')].join(delimiter);
 }
 
-/** Classes that run at the same time: their tests mostly wait. */
-const sideBySide = 3;
+export interface JavaRunOptions {
+  /** Classes that run at the same time: their tests mostly wait. */
+  readonly jobs: number;
+  /** A directory that keeps the results of each class. A later run repeats only the tests that failed there without a known reason. */
+  readonly results?: string | undefined;
+}
+
 /** Some tests depend on when the members of a group meet, and Apache Kafka's own build repeats failed tests too. */
 const attempts = 3;
 
-export async function runJavaClients(classPath: string): Promise<Outcome[]> {
-  const waiting = [...classes];
-  let outcomes: Outcome[] = [];
+export async function runJavaClients(
+  classPath: string,
+  { jobs, results }: JavaRunOptions,
+): Promise<Outcome[]> {
+  const byClass = new Map<string, readonly Outcome[]>(results === undefined ? [] : keptIn(results));
+  const note = (name: string, outcomes: readonly Outcome[]): void => {
+    byClass.set(name, outcomes);
+    if (results !== undefined) writeFileSync(join(results, `${name}.json`), JSON.stringify(outcomes));
+    const failed = outcomes.filter(isUnexplained).length;
+    process.stderr.write(`${name}: ${outcomes.length} tests, ${failed} fail without a known reason\n`);
+  };
+  const waiting = classes.filter((name) => !byClass.has(name));
   const work = async (): Promise<void> => {
     for (let name = waiting.shift(); name !== undefined; name = waiting.shift())
-      outcomes.push(...(await runClass(classPath, name, `(?!${consumerProtocol}|${transactions}).*`)));
+      note(name, worstOfEach(await runClass(classPath, name, '.*')));
   };
-  await Promise.all(Array.from({ length: sideBySide }, work));
-  for (let attempt = 2; attempt <= attempts; attempt++) outcomes = await repeated(classPath, outcomes);
+  await Promise.all(Array.from({ length: jobs }, work));
+  // One class at a time: some tests need most of their 60 seconds on any broker.
+  for (let attempt = 2; attempt <= attempts; attempt++)
+    for (const [name, outcomes] of byClass)
+      if (outcomes.some(isUnexplained)) note(name, await repeated(classPath, name, outcomes));
   const others = Object.entries(notRun).map(
     ([name, reason]): Outcome => ({ name, result: 'not run', reason }),
   );
-  return [...worstOfEach(outcomes), ...others].sort((a, b) => (a.name < b.name ? -1 : 1));
+  return [...[...byClass.values()].flat(), ...others].sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** Runs the tests again that failed without a known reason, one class at a time: some need most of their 60 seconds on any broker. */
-async function repeated(classPath: string, outcomes: readonly Outcome[]): Promise<Outcome[]> {
-  const failed = outcomes.filter(({ result, reason }) => result === 'fails' && !isMissingFeature(reason));
-  const others = outcomes.filter((one) => !failed.includes(one));
-  for (const className of classes) {
-    const own = failed.filter(({ name }) => name.split('.')[0] === className.split('.').at(-1));
-    const methods = own.map(({ name }) => name.split('.')[1]);
-    if (methods.length > 0) others.push(...(await runClass(classPath, className, `(${methods.join('|')})`)));
-  }
-  return others;
+/** The results of an earlier run, by class. */
+function keptIn(directory: string): [string, Outcome[]][] {
+  mkdirSync(directory, { recursive: true });
+  return classes.flatMap((name) => {
+    const file = join(directory, `${name}.json`);
+    return existsSync(file) ? [[name, JSON.parse(readFileSync(file, 'utf8'))]] : [];
+  });
+}
+
+const isUnexplained = ({ result, reason }: Outcome): boolean =>
+  result === 'fails' && !isMissingFeature(reason);
+
+/** Runs the tests of a class again that failed without a known reason. */
+async function repeated(
+  classPath: string,
+  className: string,
+  outcomes: readonly Outcome[],
+): Promise<Outcome[]> {
+  const methods = outcomes.filter(isUnexplained).map(({ name }) => name.split('.')[1]);
+  const again = await runClass(classPath, className, `(${methods.join('|')})`);
+  return [...outcomes.filter((one) => !isUnexplained(one)), ...worstOfEach(again)];
 }
 
 /** Apache Kafka runs some tests with several forms of cluster. */

@@ -9,25 +9,21 @@ export interface Outcome {
 
 /** Features that the reference broker does not have. A test that needs one may fail, or is not run. */
 export const lacking = {
-  consumerProtocol: 'the consumer protocol (KIP-848)',
   shareGroups: 'share groups (KIP-932)',
-  transactions: 'transactions',
   authorisation: 'authorisation',
   authentication: 'authentication with SASL',
   quotas: 'quotas',
   telemetry: 'client telemetry (KIP-714)',
-  featureUpdates: 'changes of metadata.version (KIP-584)',
-  controllerClients: 'requests of clients to controllers (KIP-919)',
+  unreleasedFeatures: 'feature levels that are not released',
   policies: 'policies, which are Java classes in the broker',
   javaObjects: 'objects inside a broker in Java',
 } as const;
 
 /** Words in the names and messages of the tests that need them. */
 const words: readonly (readonly [RegExp, string])[] = [
-  [/KIP-848|Async|GroupProtocol|ConsumerGroupHeartbeat/, lacking.consumerProtocol],
   [/share group/i, lacking.shareGroups],
   [/ClientTelemetryTest/, lacking.telemetry],
-  [/controller listener/, lacking.controllerClients],
+  [/testDefaultIsLatestVersion/, lacking.unreleasedFeatures],
   [/broker objects/, lacking.javaObjects],
 ];
 

@@ -7,6 +7,8 @@ import java.io.OutputStreamWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,10 @@ import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.test.ClusterInstance;
 import org.apache.kafka.common.test.api.ClusterConfig;
 import org.apache.kafka.common.test.api.Type;
+import org.apache.kafka.metadata.bootstrap.BootstrapDirectory;
+import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
+import org.apache.kafka.server.common.Feature;
+import org.apache.kafka.server.common.MetadataVersion;
 import org.apache.kafka.server.fault.FaultHandlerException;
 
 /**
@@ -36,6 +42,7 @@ final class ReferenceCluster implements ClusterInstance {
     private final Map<Integer, KafkaBroker> brokers = new TreeMap<>();
     private final Set<Integer> running = new TreeSet<>();
     private String clusterId = "";
+    private String controllerAddress = "";
     private boolean started;
     private boolean stopped;
 
@@ -45,19 +52,39 @@ final class ReferenceCluster implements ClusterInstance {
 
     @Override
     public void start() {
-        List<String> words = new ArrayList<>(List.of("create", String.valueOf(config.numBrokers())));
+        Path directory = formattedDirectory();
+        List<String> words = new ArrayList<>(List.of("create", directory.toString(), String.valueOf(config.numBrokers())));
         config.serverProperties().forEach((name, value) -> words.add(name + "=" + value));
         config.perServerOverrideProperties().forEach((id, properties) ->
             properties.forEach((name, value) -> words.add(id + ":" + name + "=" + value)));
         String[] answer = HOST.ask(words.toArray(String[]::new)).split("\t");
         clusterId = answer[0];
+        controllerAddress = answer[1];
         for (int broker = 0; broker < config.numBrokers(); broker++) {
             String address = answer[broker + 2];
             addresses.put(broker, address);
-            brokers.put(broker, ReferenceBroker.of(this, broker, portOf(address), answer[1] + "/node-" + broker));
+            brokers.put(broker, ReferenceBroker.of(this, broker, portOf(address), directory + "/node-" + broker));
             running.add(broker);
         }
         started = true;
+    }
+
+    /** A directory for all nodes. That of the controller has the feature levels that the test wants, up to those of the release. */
+    private Path formattedDirectory() {
+        MetadataVersion version = config.metadataVersion().isProduction() ? config.metadataVersion() : MetadataVersion.latestProduction();
+        Map<String, Short> levels = new TreeMap<>();
+        for (Feature feature : Feature.PRODUCTION_FEATURES) {
+            short level = config.features().getOrDefault(feature, feature.defaultLevel(version));
+            if (feature != Feature.KRAFT_VERSION) levels.put(feature.featureName(), level);
+        }
+        try {
+            Path directory = Files.createTempDirectory("cluster-");
+            Path controller = Files.createDirectory(directory.resolve("node-" + CONTROLLER));
+            new BootstrapDirectory(controller.toString()).writeBinaryFile(BootstrapMetadata.fromVersions(version, levels, "test"));
+            return directory;
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
     }
 
     @Override
@@ -84,7 +111,7 @@ final class ReferenceCluster implements ClusterInstance {
 
     @Override
     public Set<GroupProtocol> supportedGroupProtocols() {
-        return Set.of(GroupProtocol.CLASSIC);
+        return Set.of(GroupProtocol.CLASSIC, GroupProtocol.CONSUMER);
     }
 
     @Override
@@ -153,7 +180,7 @@ final class ReferenceCluster implements ClusterInstance {
 
     @Override
     public String bootstrapControllers() {
-        throw new UnsupportedOperationException("controller listener");
+        return controllerAddress;
     }
 
     @Override
