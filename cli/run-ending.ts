@@ -1,5 +1,6 @@
 /** What stands on the terminal after the last case of a run, or after a merge. */
-import { leftOutText, notRunNotice } from '../conformance/reports/not-run.ts';
+import { harmless } from '../conformance/reports/harmless.ts';
+import { leftOutText, nothingAppliesText, notRunNotice } from '../conformance/reports/not-run.ts';
 import {
   findingsText,
   mechanismTable,
@@ -17,8 +18,8 @@ export function endingText({ summary, report, folder }: SubjectRun, screen: Scre
   const notRun = report && notRunNotice(summary, report.header.subject);
   if (notRun) parts.push(`${paint(screen, 'yellow', notRun.text)}\n`);
   if (notRun?.command) parts.push(`  ${notRun.command}\n`);
-  const leftOut = leftOutText(summary);
-  if (leftOut) parts.push(`${paint(screen, 'yellow', leftOut)}\n`);
+  for (const notice of [leftOutText(summary), nothingAppliesText(report?.cases ?? [])])
+    if (notice) parts.push(`${paint(screen, 'yellow', harmless(notice))}\n`);
   const { leftovers } = summary;
   if (leftovers.length > 0) {
     const hidden = leftovers.length - shownLeftovers;

@@ -52,9 +52,9 @@ export const reportPath = ({ out, address }: Pick<ReportRequest, 'out' | 'addres
   out ?? join('.ktck', address.replace(/[^A-Za-z0-9.-]+/g, '-').slice(0, longestName));
 
 /** Writes the end of a report. */
-function closed(folder: ReportFolder, outcome: RunOutcome, strict: boolean): SubjectRun {
+function closed(folder: ReportFolder, outcome: RunOutcome, strict: boolean, claims?: Claims): SubjectRun {
   const { results, leftovers, notRun, leftOut, stoppedEarly } = outcome;
-  const judged = summarise(results, leftovers, strict, notRun, leftOut);
+  const judged = summarise(results, leftovers, strict, notRun, leftOut, claims);
   const summary = { ...judged, exitCode: exitCodeOfEnd(judged.exitCode, stoppedEarly) };
   const report = folder.finish(summary, stoppedEarly);
   const { path, frames } = folder;
@@ -78,7 +78,7 @@ export function writeReport(
   for (const bytes of frames.values()) folder.store(bytes);
   folder.header(header);
   for (const result of outcome.results) folder.case(result);
-  const written = closed(folder, outcome, strict);
+  const written = closed(folder, outcome, strict, header.subject.claims);
   return { ...written, report: written.report! };
 }
 
@@ -86,6 +86,7 @@ export function writeReport(
 export class RunReport {
   readonly folder: ReportFolder;
   readonly #request: ReportRequest;
+  #claims: Claims | undefined;
 
   constructor(request: ReportRequest) {
     this.#request = request;
@@ -104,6 +105,7 @@ export class RunReport {
   ): void {
     const { argv, selection, timeoutScale = 1 } = this.#request;
     const { select, skip } = selection;
+    this.#claims = claims;
     const invocation = { argv, select, skip, timeoutScale, ...plan };
     this.folder.header({
       ...headerOf(subject, suite, claims, invocation, toolFacts()),
@@ -120,7 +122,7 @@ export class RunReport {
   finish(outcome: RunOutcome): SubjectRun {
     this.#request.progress.end();
     const results = outcome.results.map((result) => this.#compared(result));
-    return closed(this.folder, { ...outcome, results }, this.#request.strict ?? false);
+    return closed(this.folder, { ...outcome, results }, this.#request.strict ?? false, this.#claims);
   }
 
   #compared(result: CaseResult): CaseResult {

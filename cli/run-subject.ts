@@ -23,7 +23,7 @@ import { endedInTime } from '../conformance/runner/left-out.ts';
 import { firstOfEachAxis, selectCases } from '../conformance/runner/plan.ts';
 import { mostRequirementsFirst, roundsOf } from '../conformance/runner/rounds.ts';
 import { Run } from '../conformance/runner/run.ts';
-import type { RunListener } from '../conformance/runner/run-options.ts';
+import type { RunListener, RunOptions } from '../conformance/runner/run-options.ts';
 import { loadCases, loadSuite } from '../conformance/runner/suite.ts';
 import type { Claims } from '../conformance/runner/verdicts.ts';
 import type { Profile } from '../spec/requirements/define.ts';
@@ -48,6 +48,8 @@ export interface RunRequest extends ReportRequest {
   readonly allowRemote?: readonly string[];
   readonly allowCrash?: boolean;
   readonly failFast?: boolean;
+  /** Empty topics for cases whose topic the subject does not create. */
+  readonly topic?: readonly string[];
   /** The process ends within this time, and leaves out what does not fit. */
   readonly budget?: number;
   /** Keep the frames of every case, not only of those that fail. */
@@ -103,7 +105,7 @@ export async function runSubject(request: RunRequest): Promise<SubjectRun> {
     const { name = subject.name, version = subject.version } = request;
     try {
       if ('operations' in subject) return await runOnLibrary(request, { ...subject, name, version }, options);
-      return await runOnBroker(request, { ...subject, name, version }, options.seed);
+      return await runOnBroker(request, { ...subject, name, version }, options);
     } finally {
       await subject.stop();
     }
@@ -113,16 +115,23 @@ export async function runSubject(request: RunRequest): Promise<SubjectRun> {
   }
 }
 
-async function runOnBroker(request: RunRequest, subject: Subject, seed: number): Promise<SubjectRun> {
+async function runOnBroker(
+  request: RunRequest,
+  subject: Subject,
+  opening: AdapterOptions,
+): Promise<SubjectRun> {
   const { selection, budget, durations = recordedDurations } = request;
+  const { seed } = opening;
   const stop = stopSignal(request.signal, budget);
   const claims = claimsOf(request);
   const suite = await (request.few ? loadCases(request.few) : loadSuite());
   const { cases: selected, facts } = chosenCases(suite, request);
-  const cases = request.briefly ? selected.map((each) => firstOfEachAxis(each, claims.release)) : selected;
+  const shortened = (all: readonly CaseDefinition[], release: string): readonly CaseDefinition[] =>
+    request.briefly ? all.map((each) => firstOfEachAxis(each, release)) : all;
+  const cases = shortened(selected, claims.release);
   const report = new RunReport(request);
   const jobs = request.jobs ?? (await defaultJobs(subject));
-  const run = new Run({
+  const options: RunOptions = {
     subject,
     cases,
     select: selection.select,
@@ -132,11 +141,19 @@ async function runOnBroker(request: RunRequest, subject: Subject, seed: number):
     seed,
     timeoutScale: request.timeoutScale ?? 1,
     failFast: request.failFast ?? false,
+    existingTopics: request.topic ?? [],
     listener: listenerOf({ ...request, stop }, report, suite, { seed, jobs, ...facts }),
     ...(budget ? { plan: (runnable) => roundsOf(runnable, durations, claims.release) } : {}),
     signal: stop.signal,
-  });
-  const outcome = await run.go();
+  };
+  const hasVariants = request.address === 'builtin:reference' && request.release === undefined && !budget;
+  const outcome = await (hasVariants
+    ? (await import('./reference-variants.ts')).runInVariants(
+        { ...options, cases: selected },
+        opening,
+        shortened,
+      )
+    : new Run(options).go());
   return report.finish(budget ? endedInTime(outcome, cases, budget) : outcome);
 }
 

@@ -15,7 +15,9 @@ flagsOf(help, { options: {} });
 const screen = standardScreen();
 const interruption = new AbortController();
 process.once('SIGINT', () => interruption.abort());
-screen.write('Testing the reference broker against the specification (builtin:reference) …\n');
+screen.write(
+  'Testing the reference broker against the specification, in KRaft and ZooKeeper mode and with old formats …\n',
+);
 
 /** Runs the short forms; returns whether one failed. */
 async function storage(): Promise<boolean> {

@@ -3,6 +3,7 @@ import { Command } from 'commander';
 import { repeatFolder } from '../../conformance/reports/command-line.ts';
 import { traceFrame } from '../../conformance/reports/evidence.ts';
 import { frameOf } from '../../conformance/reports/evidence-frames.ts';
+import { nothingAppliesText } from '../../conformance/reports/not-run.ts';
 import { Progress, standardScreen, summaryLine } from '../../conformance/reports/terminal.ts';
 import { caseName } from '../../conformance/runner/case-result.ts';
 import type { CaseResult } from '../../conformance/runner/result.ts';
@@ -28,7 +29,11 @@ export function reproCommand(): Command {
   return new Command('repro')
     .description('run one case and show every frame that it sends and receives')
     .argument('<case>', 'id of the case, with axis values in brackets if wanted')
-    .option('--subject <address>', 'broker to test', 'builtin:reference')
+    .option(
+      '--subject <address>',
+      'broker to test; the reference takes the mode and release that the case needs',
+      'builtin:reference',
+    )
     .option('--seed <n>', 'random seed', Number, 1)
     .option(
       '--allow-remote <host>',
@@ -56,6 +61,8 @@ async function reproAction(pattern: string, flags: ReproFlags): Promise<void> {
     argv: process.argv.slice(2),
   });
   for (const result of outcome.report?.cases ?? []) process.stdout.write(story(result, outcome.frames));
+  const notice = nothingAppliesText(outcome.report?.cases ?? []);
+  if (notice) screen.write(`${notice}\n`);
   screen.write(`${summaryLine(outcome.summary, `${outcome.folder}/report.html`)}\n`);
   process.exitCode = outcome.exitCode;
 }

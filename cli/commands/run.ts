@@ -43,6 +43,7 @@ interface RunFlags {
   timeoutScale?: number;
   allowRemote: string[];
   allowCrash?: boolean;
+  topic: string[];
   failFast?: boolean;
   subject?: string;
   adapter?: string;
@@ -139,6 +140,12 @@ export function runCommand(): Command {
       new Option('--evidence <cases>', 'cases whose evidence is kept, for ktck recheck')
         .choices(['failures', 'all'])
         .default('failures'),
+    )
+    .option(
+      '--topic <name>',
+      'an empty topic with one partition, for one case whose topic the broker does not create; the case writes to it and may delete it (repeatable; @FILE reads names)',
+      patterns,
+      [],
     )
     .option('--fail-fast', 'stop after the first failure')
     .option(

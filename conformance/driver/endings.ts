@@ -21,7 +21,8 @@ export type Ending =
     }
   | { readonly kind: 'untestable'; readonly cause: UntestableCause; readonly reason: string }
   | { readonly kind: 'inapplicable'; readonly reason: string }
-  | { readonly kind: 'inconclusive'; readonly reason: string }
+  /** `refusedTopic`: the subject did not create this topic, and any empty topic with one partition would do. */
+  | { readonly kind: 'inconclusive'; readonly reason: string; readonly refusedTopic?: string }
   /** A broker is not running, or does not answer on new connections either. `node` is absent where it failed to start. */
   | {
       readonly kind: 'gone';

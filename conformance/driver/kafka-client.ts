@@ -32,6 +32,7 @@ import {
 import { deleteTopics } from './delete-topics.ts';
 import type { KeyType } from './destinations.ts';
 import { CaseEnded, unexpected } from './endings.ts';
+import { requireEmpty } from './existing-topic.ts';
 import { describeTopics } from './leaders.ts';
 import { CaseListener } from './listener.ts';
 import { perform } from './perform.ts';
@@ -144,6 +145,7 @@ export class KafkaClient implements Client {
     const administrating = async (): Promise<WireConnection> => await this.#administrating();
     const topicId = await createTopic(this.#session, administrating, name, options);
     this.#router.topicIds.set(name, topicId);
+    if (name === this.#session.existingTopic?.name) await requireEmpty(this, name);
     if (options.replicas) this.#router.placedByCase.add(name);
     if (isOnOneNode(this.#session, options)) return { topicId };
     await this.#untilServed(name, options.partitions ?? 1);

@@ -25,6 +25,8 @@ export interface Session {
   readonly zookeeper?: number | undefined;
   /** Whether the runner itself stopped or paused this node. Only the session of a running case knows it. */
   readonly isStopped?: (node: number) => boolean;
+  /** An empty topic that the user has created. The running case takes it in place of one that the subject did not create. */
+  readonly existingTopic?: { readonly name: string; readonly inPlaceOf: string };
   readonly deadlines: Deadlines;
   readonly release: string;
   /** What the cases on it configured when it was started. */

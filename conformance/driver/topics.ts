@@ -11,7 +11,7 @@ import { errorName } from '../../spec/protocol/errors.ts';
 import type { Tree } from '../wire/tree.ts';
 import type { Connection, TopicOptions } from './client.ts';
 import { defaultsToSay } from './defaults.ts';
-import { CaseEnded, untestable } from './endings.ts';
+import { CaseEnded, unexpected, untestable } from './endings.ts';
 import { assignedTo } from './leaders.ts';
 import { perform } from './perform.ts';
 import { versionUpTo } from './ranges.ts';
@@ -35,12 +35,15 @@ export async function createTopic(
   options: TopicOptions,
 ): Promise<string> {
   try {
+    if (name === session.existingTopic?.name) return await topicIdOf(session, await administrating(), name);
     return await create(session, administrating, name, options);
   } catch (error) {
     if (!(error instanceof CaseEnded) || error.ending.kind !== 'unexpected') throw error;
+    const isPlain = (options.partitions ?? 1) === 1 && !options.configs && !options.replicas;
     throw new CaseEnded({
       kind: 'inconclusive',
       reason: `the topic that the case needs could not be created: ${error.message}`,
+      ...(isPlain ? { refusedTopic: name } : {}),
     });
   }
 }
@@ -103,10 +106,7 @@ async function createByRequest(
     if (configs.length > 0 && named === 'INVALID_CONFIG') {
       untestable('declined', `the subject refuses the topic configuration ${JSON.stringify(said)}`);
     }
-    throw new CaseEnded({
-      kind: 'inconclusive',
-      reason: `the topic that the case needs could not be created: ${named}`,
-    });
+    unexpected('not-created', `${named}`);
   }
 }
 

@@ -84,7 +84,7 @@ export function committedVerdicts(
     requirements: Object.fromEntries(
       summary.requirements
         .filter(({ id }) => !summary.leftOut?.requirements.includes(id))
-        .map(({ id }) => [id, stateOf(id, results)]),
+        .map(({ id }) => [id, stateOf(id, results, claims)]),
     ),
     failures: failuresOf(results, read),
   };

@@ -1,5 +1,6 @@
 /** What a report says about cases that did not run: how many, why, and how to run them. */
-import type { Header, Summary } from '../runner/result.ts';
+import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
+import type { CaseResult, Header, Summary } from '../runner/result.ts';
 import { asTyped } from './command-line.ts';
 
 /** A sentence, and the command that helps where there is one. */
@@ -19,6 +20,19 @@ export function notRunNotice({ notRun }: Summary, subject: Header['subject']): N
     text: `${text} With the command that starts the subject under "launch" in a subject file, the run goes on after a crash:`,
     command: asTyped(`ktck run ${subject.address} --subject FILE`),
   };
+}
+
+/** If no selected case applies to the subject: why, and with which address or flag they run. */
+export function nothingAppliesText(results: readonly CaseResult[]): string | undefined {
+  const [first] = results;
+  if (first === undefined || results.some(({ verdict }) => verdict !== 'inapplicable')) return undefined;
+  const checked = first.reqs.flatMap((id) => requirements[id as RequirementId] ?? []);
+  const isZk = checked.every(({ applies }) => !applies.modes.includes('kraft'));
+  const isOld = checked.some(({ applies }) => applies.until !== undefined);
+  const apache = isZk ? "'apache-kafka@3.9.2?mode=zk'" : `apache-kafka@${isOld ? '3.9.2' : '4.3.1'}`;
+  const why =
+    first.reason ?? `its requirements have the profile ${checked[0]?.profile}, or belong to another release`;
+  return `No selected case applies here: ${why}. Try builtin:reference without --release and --profile, or ${apache}.`;
 }
 
 const shownRequirements = 10;

@@ -179,7 +179,7 @@ async function operationFailed(error: OperationFailed, probed: Probed): Promise<
 }
 
 /** Topic names with the run's prefix. They stay below Kafka's limit of 249 characters and avoid `.` and `_`, which collide. */
-function topicNames({ definition, axis, prefix }: Execution): {
+function topicNames({ definition, axis, prefix, session }: Execution): {
   next: (suffix?: string) => string;
   given: Set<string>;
 } {
@@ -188,6 +188,7 @@ function topicNames({ definition, axis, prefix }: Execution): {
   const stem = definition.id.split('/').at(-1)!.slice(0, 120);
   const next = (suffix?: string): string => {
     const name = suffix === undefined ? `${prefix}${mark}-${stem}` : `${prefix}${mark}-${stem}-${suffix}`;
+    if (name === session.existingTopic?.inPlaceOf) return session.existingTopic.name;
     given.add(name);
     return name;
   };

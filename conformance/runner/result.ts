@@ -83,6 +83,8 @@ export interface CaseResult {
   readonly reason?: string;
   /** Set if the case could not test something that the subject claims to support. */
   readonly claimedNotExercised?: boolean;
+  /** Set if the case ran in another mode or release of the subject than the header names. */
+  readonly testedAs?: { readonly address: string; readonly release: string; readonly mode: Mode };
 }
 
 /** Facts that are known before the first case runs. */

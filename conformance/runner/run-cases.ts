@@ -6,11 +6,15 @@
  *         failed may have left stopped nodes and cut links, so a new cluster follows that, too.
  */
 import type { CaseDefinition } from '../case.ts';
+import type { Ending } from '../driver/endings.ts';
 import type { Permits } from '../driver/permits.ts';
+import type { Session } from '../driver/session.ts';
+import { waitingMsOf } from './background-work.ts';
 import { caseName, caseResult } from './case-result.ts';
 import type { ClusterHost } from './cluster-host.ts';
 import { execute } from './execute.ts';
 import { Recorder } from './history/recorder.ts';
+import { hasWaitedInVain, isOtherVersion, mostAtOnce } from './long-waits.ts';
 import type { AxisValues } from './plan.ts';
 import { RequestKinds } from './request-kinds.ts';
 import type { CaseResult } from './result.ts';
@@ -47,9 +51,12 @@ export interface RunParts {
 export class CaseRunner {
   readonly #parts: RunParts;
   readonly #kinds = new RequestKinds();
+  /** Those that no case has used yet. */
+  readonly #existingTopics: string[];
 
   constructor(parts: RunParts) {
     this.#parts = parts;
+    this.#existingTopics = [...new Set(parts.options.existingTopics)];
   }
 
   /** Runs the cases on this host, at most `width` at a time. */
@@ -70,19 +77,45 @@ export class CaseRunner {
     let isSpoiled = false;
     const hasNext = (): boolean =>
       queue.length > 0 && suspects.length === 0 && !isSpoiled && record.mayGoOn();
+    const runAndKeep = async (planned: Planned): Promise<Suspect> => {
+      const found = await this.#runOnce(host, planned, 1);
+      if (isGone(found.result)) suspects.push(found);
+      else record.keep(found.result);
+      return found;
+    };
     const worker = async (): Promise<void> => {
       while (hasNext()) {
         await permits.use(async () => {
           if (!hasNext()) return; // It may have changed during the wait for the permit.
-          const found = await this.#runOnce(host, queue.shift()!, 1);
-          if (isGone(found.result)) suspects.push(found);
-          else record.keep(found.result);
+          const found = await runAndKeep(queue.shift()!);
+          if (hasWaitedInVain(found.definition, found.result, host.session))
+            await Promise.all(this.#takeSiblings(found, queue).map(runAndKeep));
           isSpoiled ||= found.definition.destructive === true && mayHaveEndedEarly(found.result);
         });
       }
     };
     await Promise.all(Array.from({ length: Math.min(width, queue.length) }, worker));
     return suspects;
+  }
+
+  /** Takes the other values of a case that has waited in vain out of the queue, and returns those that can run at the same time. */
+  #takeSiblings({ definition, axis }: Planned, queue: Planned[]): Planned[] {
+    const isAlone = definition.destructive === true || definition.mayCrash === true;
+    const siblings = queue
+      .filter(
+        (each) => each.definition === definition && (!isAlone || isOtherVersion(definition, axis, each.axis)),
+      )
+      .slice(0, this.#parts.record.mayGoOn() ? mostAtOnce : 0);
+    for (const sibling of siblings) queue.splice(queue.indexOf(sibling), 1);
+    if (!isAlone) return siblings;
+    const reason = `${caseName(definition.id, axis)} ran into its deadline; select this version alone to run it`;
+    for (const sibling of siblings)
+      this.#parts.record.refuse(definition, sibling.axis, {
+        verdict: 'untestable',
+        cause: 'declined',
+        reason,
+      });
+    return [];
   }
 
   /** Replaces the cluster and records the suspects; returns the reason if no new cluster could be started. */
@@ -131,7 +164,12 @@ export class CaseRunner {
     for (const { definition, axis } of planned) record.refuseAsGone(definition, axis, why);
   }
 
-  async #runOnce(host: ClusterHost, { definition, axis }: Planned, attempt: number): Promise<Suspect> {
+  async #runOnce(
+    host: ClusterHost,
+    { definition, axis }: Planned,
+    attempt: number,
+    existingTopic?: Session['existingTopic'],
+  ): Promise<Suspect> {
     const { options, record, prefix } = this.#parts;
     const { seed, timeoutScale, claims, listener } = options;
     listener.started(definition, axis);
@@ -141,16 +179,18 @@ export class CaseRunner {
       prefix: attempt === 1 ? prefix : `${prefix}${attempt}-`,
       tidy: host.subject.keepsTopics ?? !host.subject.capabilities.has('lifecycle'),
     };
-    const recorder = new Recorder(host.session, naming);
+    const recorder = new Recorder(existingTopic ? { ...host.session, existingTopic } : host.session, naming);
     const executed = await execute({
       definition,
       axis,
       session: recorder.session,
       seed,
       ...naming,
-      limitMs: caseLimitMs * Math.max(1, timeoutScale),
+      limitMs: (caseLimitMs + waitingMsOf(definition, host.subject)) * Math.max(1, timeoutScale),
     });
     for (const name of executed.leftovers) record.leftovers.add(name);
+    const instead = existingTopic ? undefined : this.#topicInPlaceOf(executed.trace.ending);
+    if (instead) return await this.#runOnce(host, { definition, axis }, attempt, instead);
     const judgement = judge(definition, executed.trace, claims);
     const result = caseResult({
       definition,
@@ -162,6 +202,13 @@ export class CaseRunner {
       run: options,
     });
     return { definition, axis, result, askedNewKind: this.#kinds.note(executed.frames) };
+  }
+
+  /** One of the user's topics, if the case ended because the subject did not create one. */
+  #topicInPlaceOf(ending: Ending | undefined): Session['existingTopic'] {
+    if (ending?.kind !== 'inconclusive' || ending.refusedTopic === undefined) return undefined;
+    const name = this.#existingTopics.shift();
+    return name === undefined ? undefined : { name, inPlaceOf: ending.refusedTopic };
   }
 }
 

@@ -42,6 +42,8 @@ export interface RunOptions {
   readonly seed: number;
   readonly timeoutScale: number;
   readonly failFast: boolean;
+  /** Empty topics, each for one case whose topic the subject does not create. */
+  readonly existingTopics?: readonly string[];
   /** Puts the cases that can run into an order; by default they are one round. */
   readonly plan?: (cases: readonly CaseDefinition[]) => readonly Round[];
   readonly listener: RunListener;

@@ -2,7 +2,8 @@
  * Tests how a crash of the subject affects cases that run at the same time, with a subject that ends on an unknown request: once the
  * runner can start it again, once it cannot.
  */
-import { expect, test } from 'vitest';
+import { setTimeout as delay } from 'node:timers/promises';
+import { describe, expect, test } from 'vitest';
 import { type CaseDefinition, defineCase } from '../case.ts';
 import { type CrashBehaviour, crashingSubject } from '../self/crashing.ts';
 import { Run, type RunOutcome } from './run.ts';
@@ -46,7 +47,11 @@ function casesWithOneCrash(): CaseDefinition[] {
   ];
 }
 
-async function outcomeOf(behaviour: CrashBehaviour, cases = casesWithOneCrash()): Promise<RunOutcome> {
+async function outcomeOf(
+  behaviour: CrashBehaviour,
+  cases = casesWithOneCrash(),
+  more = {},
+): Promise<RunOutcome> {
   const run = new Run({
     subject: crashingSubject(behaviour),
     cases,
@@ -64,6 +69,7 @@ async function outcomeOf(behaviour: CrashBehaviour, cases = casesWithOneCrash())
       note: () => undefined,
       keepEvidence: () => [],
     },
+    ...more,
   });
   return await run.go();
 }
@@ -118,4 +124,31 @@ test('what a failed case leaves behind is not blamed on the next one', async () 
   });
   const outcome = await outcomeOf({ lifecycle: true }, [stopsHalfway]);
   expect(verdictsOf(outcome)).toEqual(['a-halfway fail', 'a-halfway fail']);
+});
+
+describe('after one version has waited in vain', () => {
+  /** Version 0 fails after its deadline; the others end only when all three are running. */
+  function waiting(more: Partial<CaseDefinition>): CaseDefinition {
+    const { promise: together, resolve } = Promise.withResolvers<void>();
+    let arrived = 0;
+    const run: CaseDefinition['run'] = async ({ axis, expect: checked }) => {
+      if (axis.version === 0) await delay(more.destructive ? 700 : 400);
+      else if (++arrived === 3) resolve();
+      if (axis.version !== 0) await together;
+      checked('META-001', axis.version, 'the version').notEquals(0);
+    };
+    return { ...make('metadata/waits', run), axes: { version: [0, 1, 2, 3] }, ...more };
+  }
+  const oneByOne = { jobs: 1, timeoutScale: 0.005 };
+
+  test('the others run at the same time', async () => {
+    const outcome = await outcomeOf({ lifecycle: true }, [waiting({})], oneByOne);
+    expect(verdictsOf(outcome)).toEqual(['waits fail', 'waits pass', 'waits pass', 'waits pass']);
+  });
+
+  test('those of a destructive case are left out, with the reason', async () => {
+    const { results } = await outcomeOf({ lifecycle: true }, [waiting({ destructive: true })], oneByOne);
+    expect(results.map(({ verdict }) => verdict)).toEqual(['fail', 'untestable', 'untestable', 'untestable']);
+    expect(results[1]!.reason).toContain('metadata/waits[version=0] ran into its deadline');
+  });
 });

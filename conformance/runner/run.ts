@@ -69,14 +69,16 @@ export class Run {
     const { subject, claims, allowCrash, cases } = this.#options;
     const refused: [CaseDefinition, Refusal][] = [];
     const admitted = cases.filter((definition) => {
-      const refusal = refusalOf(definition, subject, { release: claims.release, allowCrash });
+      const refusal = refusalOf(definition, subject, { ...claims, allowCrash });
       if (refusal) refused.push([definition, refusal]);
       return refusal === undefined;
     });
     try {
       const rounds = this.#options.plan?.(admitted) ?? [{ cases: admitted, isBrief: false }];
       await this.#runGroups(
-        rounds.map(({ cases: some, isBrief }) => groupCases(some).map((group) => ({ ...group, isBrief }))),
+        rounds.map(({ cases: some, isBrief }) =>
+          groupCases(some, subject).map((group) => ({ ...group, isBrief })),
+        ),
       );
       for (const [definition, refusal] of refused) this.#record.refuse(definition, {}, refusal);
       const { results, leftovers, stoppedEarly } = this.#record;

@@ -4,7 +4,7 @@
  * Shape   a passed check covers its requirement only if the verdict of the case is `pass`, `fail` or `warn`.
  */
 import type { Level } from '../../spec/requirements/define.ts';
-import { requirementIds, requirements } from '../../spec/requirements/index.ts';
+import { type RequirementId, requirementIds, requirements } from '../../spec/requirements/index.ts';
 import { challengesTo } from '../reports/challenges.ts';
 import { mechanismOf } from './mechanisms.ts';
 import {
@@ -16,7 +16,7 @@ import {
   type Verdict,
   verdicts,
 } from './result.ts';
-import { exitCodeOf } from './verdicts.ts';
+import { type Claims, exitCodeOf, isEnforced } from './verdicts.ts';
 
 type Counts = Partial<Record<Verdict, number>>;
 
@@ -26,6 +26,7 @@ export function summarise(
   strict: boolean,
   notRun?: NotRun,
   leftOut?: LeftOut,
+  claims?: Claims,
 ): Summary {
   const counts = Object.fromEntries(verdicts.map((verdict) => [verdict, 0])) as Record<Verdict, number>;
   const byLevel: Record<Level, Counts> = { MUST: {}, SHOULD: {}, MAY: {} };
@@ -50,7 +51,7 @@ export function summarise(
       id,
       level: requirements[id].level,
       profile: requirements[id].profile,
-      state: stateOf(id, results),
+      state: stateOf(id, results, claims),
     })),
     slowest,
     leftovers,
@@ -66,9 +67,10 @@ function increase(counts: Counts, verdict: Verdict): void {
 }
 
 /** The state of one requirement. A failed check outweighs passed ones, and these outweigh cases that could not test it. */
-export function stateOf(id: string, results: readonly CaseResult[]): RequirementState {
+export function stateOf(id: string, results: readonly CaseResult[], claims?: Claims): RequirementState {
   const mine = results.filter((result) => result.reqs.includes(id));
   if (mine.length === 0) return 'not-selected';
+  if (claims && !isEnforced(requirements[id as RequirementId], claims)) return 'excluded';
   const checks = mine.flatMap((result) =>
     result.checks
       .filter((check) => check.req === id)

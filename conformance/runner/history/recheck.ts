@@ -26,10 +26,11 @@ const limitMs = 5_000;
 
 /** Judges the case, and stores its evidence anew. */
 export async function recheck(
-  { result, header, frames }: RecordedCase,
+  { result, header: ofRun, frames }: RecordedCase,
   definition: CaseDefinition | undefined,
   store: FrameStore,
 ): Promise<CaseResult | string> {
+  const header = headerOfCase(ofRun, result);
   if (definition === undefined) return 'this version of ktck has no such case';
   if (result.surface !== 'wire') return 'only cases on brokers can be judged again';
   const evidence = result.evidence.find(({ kind }) => kind === 'history');
@@ -44,14 +45,22 @@ export async function recheck(
         ? known
         : await replayed({ result, header }, definition, history, false);
     if (replay.missing !== undefined) return 'the case now sends something else';
-    return resultOf({ result, header }, definition, executed, [
+    const again = resultOf({ result, header }, definition, executed, [
       ...evidenceOf(executed, judge(definition, executed.trace, header.subject.claims), store, false),
       evidence,
     ]);
+    return result.testedAs ? { ...again, testedAs: result.testedAs } : again;
   } catch (error) {
     if (error instanceof BadHistory) return 'the record cannot be read';
     throw error;
   }
+}
+
+function headerOfCase(header: RecordedCase['header'], { testedAs }: CaseResult): RecordedCase['header'] {
+  if (testedAs === undefined) return header;
+  const { address, release, mode } = testedAs;
+  const { subject } = header;
+  return { ...header, subject: { ...subject, address, claims: { ...subject.claims, release, mode } } };
 }
 
 type Recorded = Pick<RecordedCase, 'result' | 'header'>;

@@ -1,0 +1,52 @@
+/** Tests a run on a broker that refuses every CreateTopics: the report names this cause first, and `--topic` gives cases their topic. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { endingText } from '../../cli/run-ending.ts';
+import { runSubject } from '../../cli/run-subject.ts';
+import { RawClient } from '../../conformance/clients/raw-client.ts';
+import { Progress } from '../../conformance/reports/terminal.ts';
+import { startCluster } from '../../index.ts';
+
+const out = mkdtempSync(join(tmpdir(), 'ktck-no-topics-'));
+const screen = { columns: 120, isTTY: false, colour: false, write() {} };
+const cluster = await startCluster();
+afterAll(async () => {
+  await cluster.stop();
+  rmSync(out, { recursive: true, force: true });
+});
+
+const owner = await RawClient.connect(cluster.bootstrap[0]);
+await owner.createTopic('mine');
+owner.close();
+cluster.faults.failRequest('CreateTopics', 'UNKNOWN_SERVER_ERROR', { times: 1_000_000 });
+
+const run = (select: string, topic: string[] = []) =>
+  runSubject({
+    address: `tcp:${cluster.bootstrap}`,
+    out,
+    topic,
+    briefly: true,
+    selection: { select: [select], skip: [], reqs: [], levels: [] },
+    progress: new Progress(screen),
+    argv: [],
+  });
+
+test('the first finding says that no topic can be created', async () => {
+  const outcome = await run('offsets/*');
+  expect(endingText(outcome, screen)).toMatch(
+    /What is wrong\n.*No topic can be created \(UNKNOWN_SERVER_ERROR.*--topic/,
+  );
+  expect(outcome.summary.leftovers).toEqual([]);
+});
+
+test('a case takes a topic that the user names, as long as it is empty', async () => {
+  const [first] = (await run('produce/bad-checksum', ['mine'])).report.cases;
+  expect(first.verdict).toBe('pass');
+  const [second] = (await run('produce/bad-checksum', ['mine'])).report.cases;
+  expect(second).toMatchObject({
+    verdict: 'inconclusive',
+    reason: expect.stringContaining('names no empty topic'),
+  });
+});
