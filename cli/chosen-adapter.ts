@@ -1,7 +1,8 @@
 /**
  * The adapter that the flags `--adapter` and `--subject` choose for an address.
  *
- * Errors  `BadAdapter` for a file that is no adapter.
+ * Shape   the command line wins over the subject file; a note names the settings of the file that it leaves without effect.
+ * Errors  `BadAdapter` for a file that is no adapter; `CommandError` 64 if nothing names the subject.
  */
 import { execAdapter } from '../adapters/exec/exec-adapter.ts';
 import { launchAdapter } from '../adapters/launch/launch-adapter.ts';
@@ -9,40 +10,89 @@ import { loadAdapter } from '../adapters/plug-in/load-adapter.ts';
 import type { Adapter } from '../conformance/driver/operations.ts';
 import { CommandError, exitCodes } from './exit.ts';
 import { withStatedFacts } from './stated-facts.ts';
-import { controlOf, launchOf, type SubjectFile } from './subject-file.ts';
+import { readSubjectFile, type SubjectFile } from './subject-file.ts';
+import { execOptionsOf, launchOf } from './subject-settings.ts';
 import { type AnySubject, anyAdapterFor } from './subjects.ts';
+
+/** A subject file, with its path. */
+export interface Described {
+  readonly path: string;
+  readonly file: SubjectFile;
+  /** The command line does not name it: it lies beside the program. */
+  readonly isFound?: boolean;
+}
 
 /** What the command line says about the subject. */
 export interface Choice {
   readonly address: string | undefined;
   /** The file of `--adapter`. */
   readonly adapter?: string | undefined;
-  /** The subject file, with its path. */
-  readonly described?: { readonly path: string; readonly file: SubjectFile } | undefined;
+  readonly described?: Described | undefined;
 }
 
-/** The adapter with the address that it opens; an adapter from a file needs none. */
-export async function chosenAdapter({
-  address,
-  adapter: file,
-  described,
-}: Choice): Promise<{ readonly address: string; readonly adapter: Adapter<AnySubject> }> {
-  if (file !== undefined) {
-    const adapter = await loadAdapter(file);
-    return { address: address ?? adapter.scheme, adapter: withStatedFacts(adapter, described?.file) };
+interface Chosen {
+  readonly address: string;
+  readonly adapter: Adapter<AnySubject>;
+}
+
+/** The address of a subject that its file starts. */
+export const fileScheme = 'file:';
+
+/** The adapter with the address that it opens. A plug-in needs none, nor does a subject file that starts the broker. */
+export async function chosenAdapter(choice: Choice): Promise<Chosen> {
+  const { described } = choice;
+  const { address, adapter, unused } = await plainAdapter(choice);
+  if (described === undefined) return { address, adapter };
+  const { path, file, isFound } = described;
+  const without = unused.filter((key) => file[key] !== undefined);
+  const notes = [
+    ...(isFound ? [`Using the subject file ${path}.`] : []),
+    ...(without.length > 0
+      ? [`Not used from ${path} for the subject ${address}: ${without.join(', ')}.`]
+      : []),
+  ];
+  const { scheme, open } = withStatedFacts(adapter, file);
+  const noting: Adapter<AnySubject>['open'] = async (opened, options) => {
+    for (const note of notes) options.progress(note);
+    return await open(opened, options);
+  };
+  return { address, adapter: { scheme, open: noting } };
+}
+
+/** The adapter of `file:<path>`. */
+export async function adapterOfFile(address: string): Promise<Adapter> {
+  const path = address.slice(fileScheme.length);
+  const { adapter } = await chosenAdapter({ address, described: { path, file: readSubjectFile(path) } });
+  return adapter as Adapter; // Only a broker has a command that starts it.
+}
+
+/** The settings that have an effect only where the runner starts the nodes by the file. */
+const ofStartedNodes = ['launch', 'commands', 'control', 'config'] as const;
+
+async function plainAdapter(choice: Choice): Promise<Chosen & { unused: readonly (keyof SubjectFile)[] }> {
+  const { adapter: plugIn, described } = choice;
+  if (plugIn !== undefined) {
+    const adapter = await loadAdapter(plugIn);
+    return { address: choice.address ?? adapter.scheme, adapter, unused: ofStartedNodes };
   }
-  if (address === undefined)
-    throw new CommandError(
-      exitCodes.usage,
-      'The subject is missing: name an address, or a file with --adapter.',
-    );
-  const adapter = described && describedAdapter(address, described.path, described.file);
-  return { address, adapter: withStatedFacts(adapter ?? (await anyAdapterFor(address)), described?.file) };
-}
-
-/** A subject file can say how the broker is started, and what it supports. */
-function describedAdapter(address: string, path: string, file: SubjectFile): Adapter | undefined {
-  if (address.startsWith('exec:')) return execAdapter(controlOf(file));
-  const launch = address.startsWith('tcp:') ? launchOf(path, file) : undefined;
-  return launch && launchAdapter(launch);
+  const address = choice.address ?? (described && `${fileScheme}${described.path}`);
+  if (address === undefined) {
+    const next = 'name an address, a subject file with --subject, or an adapter with --adapter';
+    throw new CommandError(exitCodes.usage, `The subject is missing: ${next}.`);
+  }
+  const launch = described && launchOf(described.path, described.file);
+  if (described && address.startsWith(fileScheme)) {
+    if (launch) return { address, adapter: launchAdapter(launch), unused: [] };
+    const next = 'add "launch" or "commands" to it, or name an address such as tcp:127.0.0.1:9092';
+    throw new CommandError(exitCodes.usage, `${described.path} does not say how the broker starts: ${next}.`);
+  }
+  const adapter = await anyAdapterFor(address);
+  if (described && address.startsWith('exec:'))
+    return { address, adapter: execAdapter(execOptionsOf(described.file)), unused: ['commands'] };
+  if (launch && address.startsWith('tcp:')) return { address, adapter: launchAdapter(launch), unused: [] };
+  return {
+    address,
+    adapter,
+    unused: [...ofStartedNodes, ...(address.startsWith('tcp:') ? (['topology'] as const) : [])],
+  };
 }

@@ -1,27 +1,35 @@
-/** Adds what a subject file states about a broker to the subject, whichever adapter opens it. */
+/** Adds what a subject file states about a broker to the subject, whichever adapter opens it: waiting times, limits and cluster sizes. */
+import { withLimits } from '../adapters/common/limits.ts';
+import { sizeFor } from '../adapters/launch/launch-options.ts';
 import type { Adapter, Subject } from '../conformance/driver/operations.ts';
 import type { SubjectFile } from './subject-file.ts';
 import type { AnySubject } from './subjects.ts';
 
-export function withStatedFacts(
-  adapter: Adapter<AnySubject>,
-  file: SubjectFile | undefined,
-): Adapter<AnySubject> {
-  if (file?.waits === undefined) return adapter;
+export const withStatedFacts = (adapter: Adapter<AnySubject>, file: SubjectFile): Adapter<AnySubject> => ({
+  scheme: adapter.scheme,
+  open: async (address, options) => {
+    const subject = await adapter.open(address, options);
+    return 'operations' in subject ? subject : described(subject, file);
+  },
+});
+
+function described(subject: Subject, file: SubjectFile): Subject {
+  const { topology, limits, waits } = file;
+  const sized = topology ? withSizes(subject, topology.nodes) : subject;
+  const { openAnother } = subject;
   return {
-    scheme: adapter.scheme,
-    open: async (address, options) => {
-      const subject = await adapter.open(address, options);
-      return 'operations' in subject ? subject : described(subject, file);
-    },
+    ...(limits ? withLimits(sized, limits) : sized),
+    ...(waits && { waits: { ...subject.waits, ...waits } }),
+    ...(openAnother && { openAnother: async () => described(await openAnother(), file) }),
   };
 }
 
-function described(subject: Subject, file: SubjectFile): Subject {
-  const { openAnother } = subject;
-  return {
-    ...subject,
-    waits: { ...subject.waits, ...file.waits },
-    ...(openAnother && { openAnother: async () => described(await openAnother(), file) }),
+/** Asks only for clusters of these sizes. */
+function withSizes(subject: Subject, sizes: readonly number[]): Subject {
+  const call: Subject['call'] = async (operation, args) => {
+    if (operation !== 'cluster.start') return await subject.call(operation, args);
+    const nodes = sizeFor((args as { readonly nodes?: number }).nodes ?? 1, sizes);
+    return await subject.call(operation, { ...args, nodes });
   };
+  return { ...subject, call };
 }

@@ -3,7 +3,8 @@
  * Method  invalid aliases, aliases that would fill the memory, unknown values and releases.
  */
 import { expect, test } from 'vitest';
-import { launchOf, parseSubjectFile } from './subject-file.ts';
+import { parseSubjectFile } from './subject-file.ts';
+import { launchOf } from './subject-settings.ts';
 
 const bomb = [
   'a: &a [x, x, x, x, x, x, x, x, x, x]',
@@ -48,7 +49,10 @@ test('a launch command runs in the folder of its file', () => {
   const path = '/srv/broker/ktck.subject.yaml';
   const read = (more: string) =>
     launchOf(path, parseSubjectFile(path, `${head}launch:\n  argv: [./run]\n${more}`));
-  expect(read('')).toEqual({ launch: { argv: ['./run'], cwd: '/srv/broker' }, control: ['kill', 'restart'] });
+  expect(read('')).toEqual({
+    launch: { argv: ['./run'], cwd: '/srv/broker' },
+    control: ['kill', 'restart', 'pause'],
+  });
   expect(read('  cwd: ../data\ncontrol: []\n')).toEqual({
     launch: { argv: ['./run'], cwd: '/srv/data' },
     control: [],

@@ -4,43 +4,43 @@
  * Errors  `CommandError` 65 with file, line and reason.
  * Source  spec/schemas/subject.schema.json
  */
-import { dirname, resolve } from 'node:path';
 import { Ajv2020 } from 'ajv/dist/2020.js';
-import { type Document, isMap, isNode, LineCounter, parseDocument } from 'yaml';
-import type { Control, LaunchOptions } from '../adapters/launch/launch-adapter.ts';
-import type { LaunchCommand } from '../adapters/launch/launched-broker.ts';
+import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from 'yaml';
+import type { Limits } from '../adapters/common/limits.ts';
+import type { ConfigNames, LaunchCommand, NodeCommands } from '../adapters/launch/launch-options.ts';
 import type { Waits } from '../conformance/driver/operations.ts';
 import type { Profile } from '../spec/requirements/define.ts';
 import schema from '../spec/schemas/subject.schema.json' with { type: 'json' };
 import { CommandError, exitCodes } from './exit.ts';
-import { unknownRelease } from './releases.ts';
+import { settingFault } from './subject-settings.ts';
 import { readText } from './text-input.ts';
 
 /** The part of the file that decides a run. */
 export interface SubjectFile {
   readonly name: string;
   readonly version: string;
-  readonly claims?: { readonly profiles: readonly Profile[]; readonly release?: string };
-  readonly launch?: Omit<LaunchCommand, 'cwd'> & { readonly cwd?: string };
+  readonly kind: 'broker' | 'engine' | 'datadir' | 'codec';
+  readonly claims?: {
+    readonly profiles: readonly Profile[];
+    readonly release?: string;
+    /** Another name for `release`. */
+    readonly revision?: string;
+    readonly features?: readonly string[];
+  };
+  readonly launch?: InAnyFolder<LaunchCommand>;
+  readonly commands?: InAnyFolder<NodeCommands>;
+  readonly topology?: { readonly nodes: readonly number[]; readonly reuse?: boolean };
+  readonly config?: ConfigNames;
   readonly control?: readonly string[];
+  readonly limits?: Limits;
   readonly waits?: Waits;
 }
+
+type InAnyFolder<Settings> = Omit<Settings, 'cwd'> & { readonly cwd?: string };
 
 /** Reads and checks the file. */
 export const readSubjectFile = (path: string): SubjectFile =>
   parseSubjectFile(path, readText(path, 'The subject file'));
-
-/** How the file at `path` has its broker started, if it does; its folder is where a relative `cwd` begins. */
-export function launchOf(path: string, file: SubjectFile): LaunchOptions | undefined {
-  const { launch } = file;
-  if (launch === undefined) return undefined;
-  const cwd = resolve(dirname(path), launch.cwd ?? '.');
-  return { launch: { ...launch, cwd }, control: controlOf(file) };
-}
-
-/** What the broker supports. */
-export const controlOf = ({ control = ['kill', 'restart'] }: SubjectFile): readonly Control[] =>
-  control as readonly Control[];
 
 /** The same as `readSubjectFile`, from text. */
 export function parseSubjectFile(path: string, text: string): SubjectFile {
@@ -53,13 +53,28 @@ export function parseSubjectFile(path: string, text: string): SubjectFile {
     const { line } = lines.linePos(broken.pos[0]);
     throw refusal(path, line, pasted(unix.split('\n')[line - 1] ?? '') ?? broken.message);
   }
+  keepAsWritten(document);
   const content = contentOf(path, document);
   const validate = new Ajv2020({ strict: true, strictRequired: false }).compile<SubjectFile>(schema);
   if (!validate(content)) throw schemaRefusal(path, document, lines, validate.errors![0]!);
-  const release = content.claims?.release;
-  const fault = release === undefined ? undefined : unknownRelease(release);
-  if (fault === undefined) return content;
-  throw refusal(path, lineOf(document, ['claims', 'release'], lines), fault.slice(0, -1));
+  const fault = settingFault(content);
+  if (fault !== undefined) throw refusal(path, lineOf(document, fault.place, lines), fault.reason);
+  const { claims } = content;
+  return claims?.revision === undefined
+    ? content
+    : { ...content, claims: { ...claims, release: claims.revision } };
+}
+
+/** The places of texts that may look like numbers, alone or as the entries of a list or a map. */
+const texts = ['version', 'claims.release', 'claims.revision', 'launch.argv', 'launch.env', 'commands.env'];
+
+/** Reads `3.9` and `4.0` as the texts that were written. */
+function keepAsWritten(document: Document): void {
+  for (const place of texts) {
+    const found = document.getIn(place.split('.'), true);
+    const nodes = isMap(found) ? found.items.map(({ value }) => value) : isSeq(found) ? found.items : [found];
+    for (const node of nodes) if (isScalar(node) && node.value !== null) node.value = node.source;
+  }
 }
 
 /** What text copied from a page may bring along, which YAML does not name. */

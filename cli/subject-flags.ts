@@ -1,6 +1,9 @@
-/** The argument and flags with which `ktck doctor` and `ktck smoke` name a subject, as `ktck run` does. */
+/** The argument and flags with which `ktck doctor`, `ktck smoke` and `ktck soak` name a subject, as `ktck run` does. */
+import { statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { Command } from 'commander';
-import type { Choice } from './chosen-adapter.ts';
+import { type Choice, fileScheme } from './chosen-adapter.ts';
+import { CommandError, exitCodes } from './exit.ts';
 import { readSubjectFile } from './subject-file.ts';
 
 export interface SubjectFlags {
@@ -21,9 +24,40 @@ export const addSubject = (command: Command): Command =>
       [],
     );
 
-/** The subject that the command line names. */
-export const choiceOf = (address: string | undefined, { adapter, subject }: SubjectFlags): Choice => ({
-  address,
-  adapter,
-  described: subject === undefined ? undefined : { path: subject, file: readSubjectFile(subject) },
-});
+const usualName = 'ktck.subject.yaml';
+
+/** The subject that the command line names. Its file may also be named by the address, or lie beside the program. */
+export function choiceOf(
+  address: string | undefined,
+  { adapter, subject }: Pick<SubjectFlags, 'adapter' | 'subject'>,
+): Choice {
+  const inAddress = address?.startsWith(fileScheme) ? address.slice(fileScheme.length) : undefined;
+  if (inAddress !== undefined && subject !== undefined)
+    throw new CommandError(
+      exitCodes.usage,
+      `${address} names the subject file already: leave out --subject.`,
+    );
+  const named = subject ?? inAddress;
+  const path = named ?? (adapter === undefined ? usualPlaces(address).find(isFile) : undefined);
+  if (path === undefined) return { address, adapter };
+  return { address, adapter, described: { path, file: readSubjectFile(path), isFound: named === undefined } };
+}
+
+/** Without an address the working directory; for `exec:` the folder of the program, which may follow an interpreter. */
+function usualPlaces(address: string | undefined): string[] {
+  if (address === undefined) return [usualName];
+  if (!address.startsWith('exec:')) return [];
+  const words = address.slice('exec:'.length).match(/"[^"]*"|'[^']*'|\S+/g) ?? [];
+  const option = words.findIndex((word) => word.startsWith('-'));
+  const beforeOptions = option < 0 ? words : words.slice(0, option);
+  const programs = beforeOptions.map((word) => word.replace(/^["']|["']$/g, '')).filter(isFile);
+  return programs.map((program) => join(dirname(program), usualName));
+}
+
+function isFile(path: string): boolean {
+  try {
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
+}

@@ -84,6 +84,15 @@ export interface SubjectParts {
   readonly openAnother: () => Promise<Subject>;
 }
 
+/** With enough brokers a coordinator can fail over, as with Kafka's defaults. */
+const replicatedInternalTopics = {
+  'offsets.topic.num.partitions': '3',
+  'offsets.topic.replication.factor': '3',
+  'transaction.state.log.num.partitions': '3',
+  'transaction.state.log.replication.factor': '3',
+  'transaction.state.log.min.isr': '2',
+};
+
 /** A subject that holds one cluster at a time. */
 export function openSubject(parts: SubjectParts): Subject {
   const { address, release, isKraft, migrates, makeCluster, directory, openAnother } = parts;
@@ -122,7 +131,7 @@ export function openSubject(parts: SubjectParts): Subject {
         const home = join(directory, `cluster-${++clusters}`);
         mkdirSync(home, { recursive: true });
         cluster = makeCluster(home, nodes, wanted);
-        await cluster.start(config);
+        await cluster.start({ ...(nodes >= 3 ? replicatedInternalTopics : {}), ...config });
         const { addresses, controllers, zookeeper } = cluster;
         const [controller] = controllers;
         return {

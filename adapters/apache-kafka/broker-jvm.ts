@@ -97,22 +97,7 @@ export class BrokerJvms {
     const { toolchain, release, directory, flags = [] } = this.#options;
     const name = `server-${++this.#spawned}`;
     mkdirSync(directory, { recursive: true });
-    const archive = existsSync(toolchain.classArchive)
-      ? [`-XX:SharedArchiveFile=${toolchain.classArchive}`]
-      : [];
-    const jvm = [
-      '-Xms64m',
-      '-Xmx320m',
-      '-XX:+UseSerialGC',
-      '-XX:TieredStopAtLevel=1',
-      '-Djava.net.preferIPv4Stack=true',
-      '-Xshare:auto',
-      '-Xlog:cds=off',
-      '-Xlog:cds+dynamic=off',
-      ...archive,
-      ...flags,
-      ...loggingFlags(directory, release, name),
-    ];
+    const jvm = [...quickStartFlags(toolchain), ...flags, ...loggingFlags(directory, release, name)];
     const main = this.#isHost ? [hostClass] : ['kafka.Kafka', properties];
     const args = [...jvm, '-cp', toolchain.classPath, ...main];
     const process = new ManagedProcess(toolchain.java, args, { cwd: directory });
@@ -121,9 +106,29 @@ export class BrokerJvms {
   }
 }
 
+/** The flags of a small JVM that starts quickly. */
+export const quickStartFlags = ({ classArchive }: Toolchain): string[] => [
+  '-Xms64m',
+  '-Xmx320m',
+  '-XX:+UseSerialGC',
+  '-XX:TieredStopAtLevel=1',
+  '-Djava.net.preferIPv4Stack=true',
+  '-Xshare:auto',
+  '-Xlog:cds=off',
+  '-Xlog:cds+dynamic=off',
+  ...(existsSync(classArchive) ? [`-XX:SharedArchiveFile=${classArchive}`] : []),
+];
+
 /** Whether a process holds TCP sockets, or files below a directory. Where the system does not say, it may. */
 function holdsAnything(pid: number, directory: string): boolean {
-  if (!existsSync(`/proc/${pid}/fd`)) return true;
+  try {
+    return holdsOnLinux(pid, directory);
+  } catch {
+    return true;
+  }
+}
+
+function holdsOnLinux(pid: number, directory: string): boolean {
   const targets = readdirSync(`/proc/${pid}/fd`).map((file) => {
     try {
       return readlinkSync(`/proc/${pid}/fd/${file}`);

@@ -16,6 +16,8 @@ const host = '127.0.0.1';
 const mostHeldBytes = 4 * 1024 * 1024;
 /** Four bytes of length, then API key, API version and correlation id of the request header. */
 const clientIdAt = 12;
+/** In another protocol no request header may ever come. */
+const firstRequestMs = 2_000;
 
 /** The node that a client id names. Observed on Apache Kafka 4.3.1: `1`, `broker-1-fetcher-0` or `raft-client-1`. */
 export function senderOf(clientId: string): number | undefined {
@@ -95,6 +97,9 @@ class Stream {
 
 /** The links between the nodes of one cluster. */
 export class Links {
+  readonly #isKafka: boolean;
+  /** The nodes before which a connection could not be attributed to a sender. */
+  readonly #withUnknownSender = new Set<number>();
   readonly #links = new Map<string, Link>();
   readonly #servers: Server[] = [];
   readonly #sockets = new Set<Socket>();
@@ -103,6 +108,20 @@ export class Links {
   /** What has arrived since it was last taken; absent until somebody asks for a recording. */
   #recorded: LinkFrame[] | undefined;
   #recordedFromMs = 0;
+
+  /** With `any protocol` the bytes need not be Kafka's frames, and nothing can be recorded. */
+  constructor(protocol: 'kafka' | 'any protocol' = 'kafka') {
+    this.#isKafka = protocol === 'kafka';
+  }
+
+  /** Why a cut would not hold back everything that the nodes send to each other, or `undefined`. */
+  whyIneffective(): string | undefined {
+    if (this.#connections === 0)
+      return 'no node has connected to another one through the proxies of the runner';
+    const [node] = this.#withUnknownSender;
+    if (node === undefined) return undefined;
+    return `a connection to the advertised port of node ${node} does not name the node that opened it`;
+  }
 
   /** The frames that have arrived since the last call. The first call begins the recording. */
   takeRecorded(): LinkFrame[] {
@@ -166,14 +185,20 @@ export class Links {
   #accept(node: number, port: number, socket: Socket): void {
     this.#keep(socket);
     let first = Buffer.alloc(0);
+    const join = (sender: number | undefined): void => {
+      clearTimeout(timer);
+      socket.off('data', take);
+      if (socket.destroyed) return;
+      if (sender === undefined) this.#withUnknownSender.add(node);
+      // A sender that is no node of the cluster has links of its own, which nobody cuts.
+      this.#join(sender ?? 0, node, port, socket).forward(first);
+    };
     const take = (chunk: Buffer): void => {
       first = Buffer.concat([first, chunk]);
       const clientId = clientIdOf(first);
-      if (clientId === undefined) return;
-      socket.off('data', take);
-      // A sender that is no node of the cluster has links of its own, which nobody cuts.
-      this.#join(senderOf(clientId) ?? 0, node, port, socket).forward(first);
+      if (clientId !== undefined) join(senderOf(clientId));
     };
+    const timer = this.#isKafka ? undefined : setTimeout(() => join(undefined), firstRequestMs).unref();
     socket.on('data', take);
   }
 
@@ -185,6 +210,7 @@ export class Links {
       const frames = new FrameSplitter();
       const isRequest = source === socket;
       const stream = new Stream(this.#link(from, to), source, target, (bytes) => {
+        if (!this.#isKafka) return;
         for (const frame of frames.take(bytes)) this.#record({ from, to, connection, isRequest }, frame);
       });
       const forward = (bytes: Buffer): void => stream.take(bytes);

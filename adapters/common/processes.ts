@@ -5,24 +5,14 @@
  * Errors  if a process ends before it is ready, the error contains the end of its output.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { untilStopped } from './process-states.ts';
 
 const keptOutput = 64 * 1024;
 const living = new Set<ChildProcess>();
 process.on('exit', () => {
   for (const child of living) child.kill('SIGKILL');
 });
-
-/** Whether the process is in the state `T`, which follows its name in parentheses. */
-function isStopped(pid: number): boolean {
-  try {
-    return /\) T [^)]*$/.test(readFileSync(`/proc/${pid}/stat`, 'latin1'));
-  } catch {
-    return true; // It has ended.
-  }
-}
 
 /** A child process. */
 export class ManagedProcess {
@@ -110,7 +100,7 @@ export class ManagedProcess {
   /** Freezes the process; returns when it stands still. */
   async pause(): Promise<void> {
     this.child.kill('SIGSTOP');
-    while (this.#exit === undefined && !isStopped(this.child.pid!)) await sleep(1);
+    await untilStopped('pid', this.child.pid!);
   }
 
   resume(): void {

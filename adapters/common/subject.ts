@@ -1,7 +1,7 @@
 /**
  * Builds a subject from handlers, one for each operation that it supports.
  *
- * Shape   an operation without a handler returns `unsupported`.
+ * Shape   an operation without a handler, or whose handler throws `Unsupported`, returns `unsupported`.
  * Errors  `Refused` becomes an `error` with its code. Any other exception gets the code `ADAPTER_FAULT`, an error of the adapter.
  */
 import {
@@ -31,6 +31,17 @@ export class Refused extends Error {
   }
 }
 
+/** An operation that the subject has, but not with these arguments or not in this state. */
+export class Unsupported extends Error {
+  override readonly name = 'Unsupported';
+  readonly feature: string;
+
+  constructor(feature: string, reason: string) {
+    super(reason);
+    this.feature = feature;
+  }
+}
+
 /** All properties of a subject except `call`. */
 export interface SubjectFacts extends Omit<Subject, 'call' | 'capabilities'> {
   readonly capabilities: readonly Capability[];
@@ -52,6 +63,7 @@ export function subjectOf({ handlers, capabilities, ...facts }: SubjectFacts): S
     } catch (error) {
       if (error instanceof SubjectUnavailable) throw error;
       const message = error instanceof Error ? error.message : String(error);
+      if (error instanceof Unsupported) return { unsupported: { feature: error.feature, reason: message } };
       if (error instanceof Refused) return { error: { code: error.code, definite: error.definite, message } };
       return { error: { code: 'ADAPTER_FAULT', definite: false, message: `${name}: ${message}` } };
     }

@@ -1,35 +1,23 @@
 /**
- * `exec:COMMAND`: the runner starts a broker on a free port, as with `launch` in a subject file, and can stop, kill and restart it.
+ * `exec:COMMAND`: the runner starts the command once for each node on free ports, as with `launch` in a subject file.
  *
- * Shape   a shell runs the command, so that it can use $KTCK_LISTEN and $KTCK_DATA_DIR. Several clusters run at the same time.
+ * Shape   a shell runs the command, so that it can use $KTCK_LISTEN and $KTCK_DATA_DIR.
  */
-import { mkdtempSync } from 'node:fs';
-import { join } from 'node:path';
-import type { Adapter, AdapterOptions, Subject } from '../../conformance/driver/operations.ts';
-import { freePorts } from '../common/processes.ts';
-import { type Control, LaunchedCluster } from '../launch/launch-adapter.ts';
+import type { Adapter } from '../../conformance/driver/operations.ts';
+import { defaultControl, type LaunchOptions, type NodeSettings } from '../launch/launch-options.ts';
+import { openLaunched } from '../launch/launched-subject.ts';
 
-/** The adapter for a broker that supports these controls. */
-export const execAdapter = (control: readonly Control[] = ['kill', 'restart']): Adapter => ({
+/** What a subject file says about the broker, apart from its command. */
+export type ExecOptions = Pick<LaunchOptions, 'control' | 'sizes' | 'reuse' | 'configNames'> & {
+  readonly settings?: Omit<NodeSettings, 'cwd'>;
+};
+
+export const execAdapter = ({ settings, ...rest }: ExecOptions = { control: defaultControl }): Adapter => ({
   scheme: 'exec',
-  open: async (address, options) => {
-    options.progress(`Starting ${commandOf(address)} …`);
-    return await open(address, options, control);
+  open: async (address, adapterOptions) => {
+    const command = address.replace(/^exec:/, '').trim();
+    adapterOptions.progress(`Starting ${command} …`);
+    const options = { ...rest, launch: { ...settings, argv: ['sh', '-c', command], cwd: process.cwd() } };
+    return await openLaunched({ name: command, address, options, addresses: [] }, adapterOptions);
   },
 });
-
-const commandOf = (address: string): string => address.replace(/^exec:/, '').trim();
-
-async function open(address: string, options: AdapterOptions, control: readonly Control[]): Promise<Subject> {
-  const command = commandOf(address);
-  const [port] = await freePorts(1);
-  const launch = { argv: ['sh', '-c', command], cwd: process.cwd() };
-  const workDirectory = mkdtempSync(join(options.workDirectory, 'broker-'));
-  const cluster = new LaunchedCluster(
-    { launch, control },
-    { host: '127.0.0.1', port: port! },
-    { ...options, workDirectory },
-  );
-  const subject = await cluster.open(address);
-  return { ...subject, name: command, openAnother: async () => await open(address, options, control) };
-}

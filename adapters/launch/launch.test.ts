@@ -9,8 +9,10 @@ import { join } from 'node:path';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import type { Subject } from '../../conformance/driver/operations.ts';
 import { perform } from '../../conformance/driver/perform.ts';
+import { livingStates } from '../common/process-states.ts';
 import { freePorts } from '../common/processes.ts';
-import { type Control, launchAdapter } from './launch-adapter.ts';
+import { launchAdapter } from './launch-adapter.ts';
+import type { Control } from './launch-options.ts';
 
 const program = `
 const { createServer } = require('node:net');
@@ -54,9 +56,7 @@ async function open(
 }
 
 const pids = (): number[] => readFileSync(join(folder, 'pids'), 'utf8').trim().split('\n').map(Number);
-/** A process that has ended may stay listed, with state Z, until its parent collects it. */
-const lives = (pid: number): boolean =>
-  existsSync(`/proc/${pid}`) && !readFileSync(`/proc/${pid}/stat`, 'utf8').includes(') Z ');
+const lives = (pid: number): boolean => livingStates('pid', pid)!.length > 0;
 
 /** Sends an API key that the broker does not know, and waits for its end. */
 async function crash(subject: Subject): Promise<void> {

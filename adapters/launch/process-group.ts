@@ -3,11 +3,10 @@
  *
  * Units   times are real milliseconds.
  * Errors  a command that cannot be started has ended at once: `end` says why.
- * Source  proc(5): /proc/<pid>/stat holds the state and the process group.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { livingStates, untilStopped } from '../common/process-states.ts';
 
 const keptOutput = 64 * 1024;
 const pollMs = 20;
@@ -34,6 +33,11 @@ export class ProcessGroup {
   readonly #ended: Promise<void>;
   #end: string | undefined;
   #output = '';
+  /** Whether all processes have closed the output of the command. */
+  #isOutputClosed = false;
+  /** Once the group is empty, another one may get its id. */
+  #isEmpty = false;
+  #isKilled = false;
 
   constructor([command, ...args]: readonly string[], { cwd, env, firstLine, onOutput }: GroupOptions) {
     this.#child = spawn(command!, args, { cwd, env, detached: true, stdio: ['pipe', 'pipe', 'pipe'] });
@@ -51,9 +55,12 @@ export class ProcessGroup {
         // A process that left the group may hold the pipes open for good.
         setTimeout(resolve, lastOutputMs).unref();
       };
-      this.#child.on('close', () => resolve());
+      this.#child.on('close', () => {
+        this.#isOutputClosed = true;
+        resolve();
+      });
       this.#child.on('error', (error: NodeJS.ErrnoException) =>
-        end(`cannot be started (${error.code ?? error.message})`),
+        end(`cannot be started (${error.code ?? error.message}) in ${cwd}`),
       );
       this.#child.on('exit', (code, signal) =>
         end(signal ? `ended by ${signal}` : `ended with code ${code}`),
@@ -73,7 +80,13 @@ export class ProcessGroup {
 
   /** Whether the command or a process that it started is running. */
   get running(): boolean {
-    return this.#child.pid !== undefined && hasMembers(this.#child.pid);
+    const { pid } = this.#child;
+    if (pid === undefined || this.#isEmpty) return false;
+    if (this.#end === undefined) return true;
+    // A signal also finds processes that have ended and were not collected.
+    const states = hasMembers(pid) ? livingStates('pgid', pid) : [];
+    this.#isEmpty = states === undefined ? this.#isOutputClosed || this.#isKilled : states.length === 0;
+    return !this.#isEmpty;
   }
 
   /** How the command ended, with its output; `undefined` while one of its processes runs. */
@@ -107,6 +120,12 @@ export class ProcessGroup {
     }
   }
 
+  /** Freezes the whole group; returns when it stands still. */
+  async pause(): Promise<void> {
+    this.signal('SIGSTOP');
+    if (this.running) await untilStopped('pgid', this.#child.pid!);
+  }
+
   /** Ends the whole group; `bySignal` says whether SIGKILL was needed. */
   async stop(how: 'clean' | 'kill', graceMs: number): Promise<{ bySignal: boolean }> {
     const deadline = performance.now() + (how === 'kill' ? 0 : graceMs);
@@ -119,6 +138,7 @@ export class ProcessGroup {
     while (this.running) {
       this.signal('SIGKILL');
       await sleep(pollMs);
+      this.#isKilled = true;
     }
     await this.#ended;
     started.delete(this);
@@ -126,16 +146,10 @@ export class ProcessGroup {
   }
 }
 
-/** Whether a process of the group is alive. One that has ended stays listed with state Z until its parent collects it. */
 function hasMembers(group: number): boolean {
-  return readdirSync('/proc').some((name) => {
-    if (!/^\d+$/.test(name)) return false;
-    try {
-      const stat = readFileSync(`/proc/${name}/stat`, 'utf8');
-      const [state, , processGroup] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-      return Number(processGroup) === group && state !== 'Z' && state !== 'X';
-    } catch {
-      return false; // It ended in between.
-    }
-  });
+  try {
+    return process.kill(-group, 0);
+  } catch {
+    return false;
+  }
 }

@@ -17,6 +17,7 @@ import {
   SubjectUnavailable,
 } from '../../conformance/driver/operations.ts';
 import { adapterVersion, type PlugIn } from '../../conformance/driver/plug-in.ts';
+import { withCheckedFaults } from '../common/checked-faults.ts';
 import { brokerAnswerFault, subjectFault } from './check-subject.ts';
 
 /** A file that is no adapter. */
@@ -102,13 +103,15 @@ function watchedBroker(file: string, subject: Subject, { timeoutScale = 1 }: Ada
     throw new AdapterFault(`${file} answered ${operation} in another form: ${fault}`);
   };
   const { openAnother } = subject;
-  return {
+  const watchedSubject: Subject = {
     name: subject.name,
     version: subject.version,
     address: subject.address,
     capabilities: new Set(subject.capabilities),
     clock: subject.clock,
     ...(subject.keepsTopics === undefined ? {} : { keepsTopics: subject.keepsTopics }),
+    ...(subject.reusesClusters && { reusesClusters: true }),
+    ...(subject.configFault && { configFault: (name: string) => subject.configFault!(name) }),
     ...(subject.waits && { waits: subject.waits }),
     call,
     diagnostics: () => subject.diagnostics(),
@@ -118,6 +121,7 @@ function watchedBroker(file: string, subject: Subject, { timeoutScale = 1 }: Ada
       openAnother: async () => watchedBroker(file, await openAnother(), { timeoutScale } as AdapterOptions),
     }),
   };
+  return subject.clock === 'real' ? withCheckedFaults(watchedSubject, timeoutScale) : watchedSubject;
 }
 
 /** Waits for the adapter, but not for ever. */

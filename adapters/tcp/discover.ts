@@ -10,19 +10,37 @@ import { decodeResponse, encodeRequest } from '../../conformance/wire/request.ts
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { connected, type SocketOperations, socketOperations } from '../common/sockets.ts';
 import { Refused } from '../common/subject.ts';
-import { isLoopback, type TcpAddress } from './tcp-address.ts';
+import { hostAndPort, isLoopback, type TcpAddress } from './tcp-address.ts';
 
 const bootstrapNode = -1;
 /** The newest version that the specification defines. */
 const newestMetadata = 13;
 
-/** Returns the nodes, sorted by id. */
+/** Returns the nodes that the first answering address of the list names, sorted by id. */
 export async function discoverNodes(
-  bootstrap: TcpAddress,
+  bootstrap: readonly TcpAddress[],
   allowRemote: readonly string[],
-  answerTimeoutMs = 15_000,
 ): Promise<NodeAddress[]> {
-  const where = `${bootstrap.host}:${bootstrap.port}`;
+  const faults: Error[] = [];
+  for (const address of bootstrap) {
+    const metadata = await metadataAt(address, 15_000).catch((error: Error) => void faults.push(error));
+    if (metadata === undefined) continue;
+    const nodes = brokersIn(metadata);
+    await reachAll(nodes, hostAndPort(address), allowRemote);
+    return nodes;
+  }
+  throw faults.length === 1
+    ? faults[0]
+    : new SubjectUnavailable(faults.map(({ message }) => message).join('\n'));
+}
+
+/** The answer of one broker to Metadata. */
+export async function metadataAt(
+  bootstrap: TcpAddress,
+  answerTimeoutMs: number,
+  topics?: 'all topics',
+): Promise<Tree> {
+  const where = hostAndPort(bootstrap);
   const sockets = socketOperations(() => ({ id: bootstrapNode, ...bootstrap }));
   const ask = async (api: string, version: number, body: Tree): Promise<Tree> =>
     await askOnce(sockets, where, answerTimeoutMs, { api, version, body });
@@ -33,15 +51,34 @@ export async function discoverNodes(
   const version = Math.max(oldest, Math.min(metadata.maxVersion as number, 9));
   if (version > newestMetadata)
     throw new SubjectUnavailable(`${where} offers Metadata only from v${oldest}, which ktck does not know.`);
-  const body = await ask('Metadata', version, { topics: [] });
-  const nodes = (body.brokers as readonly Tree[]).map((broker) => ({
+  // Version 0 has no null: there an empty list means all topics.
+  return await ask('Metadata', version, { topics: topics && version > 0 ? null : [] });
+}
+
+/** The brokers that a Metadata response names, sorted by id. */
+export function brokersIn(metadata: Tree): NodeAddress[] {
+  const nodes = (metadata.brokers as readonly Tree[]).map((broker) => ({
     id: broker.nodeId as number,
     host: broker.host as string,
     port: broker.port as number,
   }));
+  return nodes.sort((a, b) => a.id - b.id);
+}
+
+/** Checks that clients can connect to the nodes that the broker at `where` has named. */
+export async function reachAll(
+  nodes: readonly NodeAddress[],
+  where: string,
+  allowRemote: readonly string[],
+): Promise<void> {
   if (nodes.length === 0) throw new SubjectUnavailable(`${where} answers, but its Metadata names no broker.`);
   for (const node of nodes) await reach(node, where, allowRemote);
-  return nodes.sort((a, b) => a.id - b.id);
+}
+
+export async function isListening({ host, port }: TcpAddress): Promise<boolean> {
+  const socket = await connected(host, port).catch(() => undefined);
+  socket?.destroy();
+  return socket !== undefined;
 }
 
 async function reach(node: NodeAddress, where: string, allowRemote: readonly string[]): Promise<void> {

@@ -1,5 +1,5 @@
 /**
- * `tcp:host:port`: a broker that is already running. The adapter only sends requests; it never stops or configures the broker.
+ * `tcp:host:port`, or a bootstrap list: a broker that is already running. The adapter only sends requests; it never stops or configures the broker.
  *
  * Errors  remote hosts need `--allow-remote`; a broker whose advertised listeners cannot be reached is refused with the listener.
  */
@@ -13,16 +13,23 @@ import {
 import { type SocketOperations, socketOperations } from '../common/sockets.ts';
 import { Refused, subjectOf } from '../common/subject.ts';
 import { discoverNodes } from './discover.ts';
-import { isLoopback, parseTcpAddress, type TcpAddress, tcpAddressFault } from './tcp-address.ts';
+import {
+  hostAndPort,
+  isLoopback,
+  parseTcpAddresses,
+  type TcpAddress,
+  tcpAddressFault,
+} from './tcp-address.ts';
 
-/** Reads the address and checks that the run may talk to its host. */
-export function permittedAddress(address: string, allowRemote: readonly string[]): TcpAddress {
-  const parsed = parseTcpAddress(address);
-  if (!parsed) throw new SubjectUnavailable(tcpAddressFault(address)!);
-  const { host } = parsed;
-  if (isLoopback(host) || allowRemote.includes(host)) return parsed;
+/** Reads the bootstrap list and checks that the run may talk to its hosts. */
+export function permittedAddresses(address: string, allowRemote: readonly string[]): TcpAddress[] {
+  const fault = tcpAddressFault(address);
+  if (fault !== undefined) throw new SubjectUnavailable(fault);
+  const addresses = parseTcpAddresses(address);
+  const remote = addresses.find(({ host }) => !isLoopback(host) && !allowRemote.includes(host))?.host;
+  if (remote === undefined) return addresses;
   throw new SubjectUnavailable(
-    `${host} is not on this machine. The run creates and deletes topics; if that is wanted there, add --allow-remote ${host}.`,
+    `${remote} is not on this machine. The run creates and deletes topics; if that is wanted there, add --allow-remote ${remote}.`,
   );
 }
 
@@ -37,11 +44,11 @@ export const operationsOn = (nodes: () => readonly NodeAddress[]): SocketOperati
 export const tcpAdapter: Adapter = {
   scheme: 'tcp',
   open: async (address: string, options: AdapterOptions): Promise<Subject> => {
-    const bootstrap = permittedAddress(address, options.allowRemote);
+    const bootstrap = permittedAddresses(address, options.allowRemote);
     const nodes = await discoverNodes(bootstrap, options.allowRemote);
     const sockets = operationsOn(() => nodes);
     return subjectOf({
-      name: `${bootstrap.host}:${bootstrap.port}`,
+      name: bootstrap.map(hostAndPort).join(),
       version: 'unknown',
       address,
       capabilities: ['wire', 'time', 'nodes'],

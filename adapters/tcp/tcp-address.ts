@@ -1,5 +1,5 @@
 /**
- * The address of a broker that listens on TCP: `tcp:host:port`, an IPv6 address in brackets.
+ * The address of a broker that listens on TCP: `tcp:host:port`, an IPv6 address in brackets. A bootstrap list has commas.
  *
  * Errors  `tcpAddressFault` returns a message with the correct form.
  */
@@ -19,8 +19,26 @@ export function parseTcpAddress(address: string): TcpAddress | undefined {
   return port >= 1 && port <= largestPort ? { host: (bracketed ?? plain)!, port } : undefined;
 }
 
-/** Why an address is malformed, and how to write it. */
-export function tcpAddressFault(address: string): string | undefined {
+/** The entries of a bootstrap list, each in the form of an address. */
+const entriesOf = (list: string): string[] =>
+  list.split(',').map((entry, at) => (at === 0 ? entry : `tcp:${entry.trim()}`));
+
+/** Parses a bootstrap list that has no fault. */
+export const parseTcpAddresses = (list: string): TcpAddress[] =>
+  entriesOf(list).map((entry) => parseTcpAddress(entry)!);
+
+export const hostAndPort = ({ host, port }: TcpAddress): string =>
+  host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
+
+/** Why an address or a bootstrap list is malformed, and how to write it. */
+export function tcpAddressFault(list: string): string | undefined {
+  const entries = entriesOf(list);
+  if (entries.length === 1) return entryFault(list);
+  if (entries.every((entry) => parseTcpAddress(entry))) return undefined;
+  return `"${list}" is no bootstrap list: write it like tcp:127.0.0.1:9092,127.0.0.1:9093.`;
+}
+
+function entryFault(address: string): string | undefined {
   if (parseTcpAddress(address)) return undefined;
   const rest = address.replace(/^(tcp:)?(\/\/)?/, '').replace(/\/$/, '');
   const lacksPort = parseTcpAddress(`tcp:${rest}:9092`) !== undefined;

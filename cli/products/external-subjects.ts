@@ -5,12 +5,11 @@
  * Errors  a product without its tools is `SubjectUnavailable` when it is opened.
  */
 import { globSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
-import { freePorts } from '../../adapters/common/processes.ts';
-import { launchAdapter } from '../../adapters/launch/launch-adapter.ts';
+import { basename, dirname, join, relative } from 'node:path';
 import type { Adapter } from '../../conformance/driver/operations.ts';
+import { adapterOfFile, fileScheme } from '../chosen-adapter.ts';
 import type { RunRequest } from '../run-subject.ts';
-import { launchOf, readSubjectFile } from '../subject-file.ts';
+import { readSubjectFile } from '../subject-file.ts';
 import { adapterFor } from '../subjects.ts';
 
 /** How a run reaches the product. */
@@ -56,19 +55,20 @@ export const externalSubjects = (root: string): readonly ExternalSubject[] => [
 
 function productIn(path: string): ExternalSubject {
   const name = basename(dirname(path));
+  const isApacheKafka = name.startsWith('apache-kafka');
   return {
     name,
     file: name,
-    mayFail: true,
+    mayFail: !isApacheKafka,
     connect: async () => {
       const file = readSubjectFile(path);
-      const [port] = await freePorts(1);
+      const address = `${fileScheme}${relative(process.cwd(), path)}`;
       return {
-        address: `tcp:127.0.0.1:${port}`,
-        adapter: launchAdapter(launchOf(path, file)!),
+        address,
+        adapter: await adapterOfFile(address),
         name: file.name,
         version: file.version,
-        jobs: 1,
+        ...(isApacheKafka ? {} : { jobs: 1 }),
         ...file.claims,
       };
     },

@@ -24,6 +24,9 @@ export interface Cluster {
   resume(node: number): Promise<void>;
   /** Empties the disk of a stopped node: it starts with the same id and without data. */
   wipe(node: number): Promise<void>;
+  /** Cuts a node off from all others, by `links` or `isolate`; `rejoin` ends that. */
+  isolate(node: number): Promise<void>;
+  rejoin(node: number): Promise<void>;
   /** Holds back all bytes that `from` sends to `to`. */
   cut(from: number, to: number): Promise<void>;
   /** Delays all bytes that `from` sends to `to`. */

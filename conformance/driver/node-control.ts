@@ -1,13 +1,13 @@
 /**
  * Implements `Cluster`: stops, starts and pauses nodes, cuts links, and reads and changes files.
  *
- * Errors  a missing capability ends the case as untestable. The case is inconclusive if a kill did not end the process by a signal, or if
- *         a clean stop took so long that the process was killed.
+ * Errors  a missing capability ends the case as untestable. The case is inconclusive if a kill did not end the process by a signal, if
+ *         a clean stop took so long that the process was killed, or if the node still answers.
  */
 import type { Cluster, NodeDisk } from './cluster.ts';
-import { CaseEnded } from './endings.ts';
+import { CaseEnded, OperationFailed } from './endings.ts';
 import { fromBase64, perform, toBase64 } from './perform.ts';
-import { probe, type Session } from './session.ts';
+import { probe, runningNodes, type Session } from './session.ts';
 
 /**
  * Creates the `cluster` of one case run. The client has to forget its connections after a node was stopped or paused, and after a start: the
@@ -17,7 +17,7 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
   const { subject, controllers = [], zookeeper } = session;
   const disk = (node: number, directory?: number): NodeDisk => nodeDisk(session, node, directory);
   const stop: Cluster['stop'] = async (node, how) => {
-    const answer = await perform(subject, 'node.stop', { node, how });
+    const answer = await perform(subject, 'node.stop', { node, how }).catch(endIfIneffective);
     forgetConnections();
     if (how === 'kill' && !answer.bySignal) {
       throw new CaseEnded({
@@ -36,7 +36,8 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
   const start: Cluster['start'] = async (node, config) => {
     await perform(subject, 'node.start', config ? { node, config: { ...config } } : { node });
     forgetConnections();
-    if (!controllers.includes(node) && node !== zookeeper) await waitUntilAnswering(session, node);
+    const isBroker = !controllers.includes(node) && node !== zookeeper;
+    if (isBroker && !mayLackQuorum(session)) await waitUntilAnswering(session, node);
   };
   return {
     nodes: session.nodes.map((node) => node.id),
@@ -52,11 +53,13 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
       await start(node);
     },
     pause: async (node) => {
-      await perform(subject, 'node.pause', { node });
+      await perform(subject, 'node.pause', { node }).catch(endIfIneffective);
       forgetConnections();
     },
     resume: async (node) => void (await perform(subject, 'node.resume', { node })),
     wipe: async (node) => void (await perform(subject, 'node.wipe', { node })),
+    isolate: async (node) => await isolate(session, node, true),
+    rejoin: async (node) => await isolate(session, node, false),
     cut: async (from, to) => void (await perform(subject, 'link.set', { from, to, isCut: true })),
     slow: async (from, to, delayMs) => void (await perform(subject, 'link.set', { from, to, delayMs })),
     mend: async (from, to) => void (await perform(subject, 'link.set', { from, to })),
@@ -65,6 +68,30 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
     failDirectory: async (node, directory) => void (await perform(subject, 'disk.fail', { node, directory })),
     mendDirectory: async (node, directory) => void (await perform(subject, 'disk.mend', { node, directory })),
   };
+}
+
+function endIfIneffective(error: unknown): never {
+  if (!(error instanceof OperationFailed) || error.error.code !== 'STILL_ANSWERS') throw error;
+  throw new CaseEnded({ kind: 'inconclusive', reason: error.error.message });
+}
+
+/** Brokers that keep the metadata themselves need not answer while half of them are away. */
+function mayLackQuorum(session: Session): boolean {
+  const { nodes, controllers = [], zookeeper } = session;
+  return (
+    controllers.length === 0 && zookeeper === undefined && 2 * runningNodes(session).length <= nodes.length
+  );
+}
+
+async function isolate(session: Session, node: number, isCut: boolean): Promise<void> {
+  const { subject, nodes, controllers = [], zookeeper } = session;
+  if (subject.capabilities.has('isolate'))
+    return void (await perform(subject, 'node.isolate', { node, isCut }));
+  const all = [...nodes.map(({ id }) => id), ...controllers, ...(zookeeper === undefined ? [] : [zookeeper])];
+  for (const other of all.filter((id) => id !== node)) {
+    await perform(subject, 'link.set', { from: node, to: other, isCut });
+    await perform(subject, 'link.set', { from: other, to: node, isCut });
+  }
 }
 
 async function waitUntilAnswering(session: Session, node: number): Promise<void> {

@@ -22,6 +22,8 @@ export type Capability =
   | 'pause'
   /** `node.wipe`. */
   | 'wipe'
+  /** `node.isolate`. A subject with `links` does not need it. */
+  | 'isolate'
   /** `link.set`. */
   | 'links'
   /** ZooKeeper mode: `cluster.start` names ZooKeeper. */
@@ -80,6 +82,8 @@ export interface Operations {
   'node.resume': { args: { node: number }; ok: Record<never, never> };
   /** Empties the disk of a stopped node: it starts with the same id and without data. */
   'node.wipe': { args: { node: number }; ok: Record<never, never> };
+  /** Cuts a node off from all other nodes, or ends that. Clients may still reach it. */
+  'node.isolate': { args: { node: number; isCut: boolean }; ok: Record<never, never> };
   /**
    * Sets the link from one node to another: the bytes that `from` sends to `to`, on all connections between them. A cut link holds them
    * back and delivers them when it is open again; `delayMs` delays them. Without these fields the link is normal.
@@ -160,6 +164,10 @@ export interface Subject {
   /** Topics outlive a cluster that the runner stops, so each case deletes its own. */
   readonly keepsTopics?: boolean;
   readonly waits?: Waits;
+  /** `cluster.start` keeps a running cluster if it is healthy, so the runner stops only one that a case has harmed. */
+  readonly reusesClusters?: boolean;
+  /** With the capability `config`: why the subject cannot be given this broker configuration, or `undefined`. */
+  readonly configFault?: (name: string) => string | undefined;
   call<Name extends OperationName>(operation: Name, args: Operations[Name]['args']): Promise<Answer<Name>>;
   /** The subject's standard error output since the last call, at most 64 KiB. */
   diagnostics(): string;

@@ -5,7 +5,7 @@
  * Errors  a cluster that does not start, or does not answer, is `SubjectUnavailable`.
  */
 import { deadlinesOf } from '../driver/deadlines.ts';
-import { OperationFailed } from '../driver/endings.ts';
+import { CaseEnded, OperationFailed } from '../driver/endings.ts';
 import { AdapterFault } from '../driver/library/subject.ts';
 import { type Subject, SubjectUnavailable } from '../driver/operations.ts';
 import { perform } from '../driver/perform.ts';
@@ -77,7 +77,8 @@ export class ClusterHost {
       return roundTripMs;
     } catch (error) {
       if (error instanceof OperationFailed) throw new SubjectUnavailable(error.error.message);
-      if (error instanceof AdapterFault) throw new SubjectUnavailable(error.message);
+      if (error instanceof AdapterFault || error instanceof CaseEnded)
+        throw new SubjectUnavailable(error.message);
       throw error;
     }
   }
@@ -95,6 +96,7 @@ export class ClusterHost {
 
   /** Replaces a cluster that has ended. A subject that somebody else runs is given time to come back. */
   async replace(): Promise<string | undefined> {
+    if (this.subject.reusesClusters) await this.subject.call('cluster.stop', {});
     let why = await this.#attempt(this.#config, this.#brokers, this.#controllers);
     if (this.subject.capabilities.has('lifecycle')) return why;
     for (let waitedMs = 0; this.#mayReturn(why) && waitedMs < returnMs; waitedMs += returnStepMs) {
@@ -109,11 +111,12 @@ export class ClusterHost {
     this.#isClosed = true;
   }
 
+  /** A subject that reuses its cluster keeps it running until the subject itself stops. */
   async stop(): Promise<void> {
     if (!this.#session) return;
     this.#session = undefined;
     this.#isUnused = false;
-    await this.subject.call('cluster.stop', {});
+    if (!this.subject.reusesClusters) await this.subject.call('cluster.stop', {});
   }
 
   #mayReturn(why: string | undefined): boolean {

@@ -150,6 +150,7 @@ describe('operations and answers', () => {
     ['node.pause', { node: 1 }, {}],
     ['node.resume', { node: 1 }, {}],
     ['node.wipe', { node: 1 }, {}],
+    ['node.isolate', { node: 1, isCut: true }, {}],
     ['link.set', { from: 1, to: 2, isCut: true, delayMs: 5 }, {}],
     [
       'link.record',

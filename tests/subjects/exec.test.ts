@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { execAdapter } from '../../adapters/exec/exec-adapter.ts';
+import type { Control } from '../../adapters/launch/launch-options.ts';
 import { runSubject } from '../../cli/run-subject.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
 
@@ -14,11 +15,11 @@ const broker = join(import.meta.dirname, '../support/exec-broker.ts');
 const run = async (
   command: string,
   select: readonly string[],
-  control?: Parameters<typeof execAdapter>[0],
+  control: readonly Control[] = [],
 ): ReturnType<typeof runSubject> =>
   await runSubject({
     address: `exec:${command}`,
-    adapter: execAdapter(control),
+    adapter: execAdapter({ control }),
     selection: { select, skip: [], reqs: [], levels: [] },
     out: join(folder, 'report'),
     jobs: 1,

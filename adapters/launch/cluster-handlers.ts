@@ -1,0 +1,90 @@
+/** The operations on the nodes of a cluster that the runner has started, and the capabilities that they amount to. */
+import type { Capability } from '../../conformance/driver/operations.ts';
+import { fileHandlers } from '../common/files.ts';
+import { type Handlers, Unsupported } from '../common/subject.ts';
+import { configFault, takesConfig } from './config-names.ts';
+import type { Config, Control, LaunchOptions } from './launch-options.ts';
+import type { LaunchedCluster } from './launched-cluster.ts';
+import { exitOf } from './own-node.ts';
+
+const hasIsolateCommand = (options: LaunchOptions): boolean =>
+  'commands' in options && options.commands.isolate !== undefined;
+
+/** `isOneCommand`: one command runs several brokers, so that none can be disturbed alone. */
+export function capabilitiesOf(options: LaunchOptions, isOneCommand: boolean): Capability[] {
+  const has = (control: Control): boolean => !isOneCommand && options.control.includes(control);
+  const hasLinks = has('partition') && (options.sizes ?? []).some((size) => size > 1);
+  const offered: Partial<Record<Capability, boolean>> = {
+    config: takesConfig(options),
+    disk: options.control.includes('dataDir'),
+    crash: has('kill'),
+    pause: has('pause'),
+    wipe: has('wipe'),
+    links: hasLinks,
+    isolate: !isOneCommand && hasIsolateCommand(options),
+  };
+  const optional = (Object.keys(offered) as Capability[]).filter((name) => offered[name]);
+  return ['wire', 'time', 'lifecycle', 'nodes', ...optional];
+}
+
+/** Throws `Unsupported` for a configuration that the subject does not have. */
+export function requireConfig(options: LaunchOptions, config: Config = {}): void {
+  for (const name of Object.keys(config)) {
+    const fault = configFault(options, name);
+    if (fault !== undefined) throw new Unsupported('config', fault);
+  }
+}
+
+export function nodeHandlers(options: LaunchOptions, current: () => LaunchedCluster): Handlers {
+  /** The cluster, if the subject file allows this to be done to one of its nodes. */
+  const allowing = (control: Control): LaunchedCluster => {
+    const cluster = current();
+    if (cluster.isOneCommand)
+      throw new Unsupported(control, 'one command runs all brokers; see "topology" in the subject file');
+    if (options.control.includes(control)) return cluster;
+    const lacking =
+      'commands' in options
+        ? `names no command for "${control}"`
+        : `does not list "${control}" under "control"`;
+    throw new Unsupported(control, `the subject file ${lacking}`);
+  };
+  return {
+    'node.alive': async ({ node }) => {
+      const exit = await exitOf(current().member(node).node);
+      return exit === undefined ? { alive: true } : { alive: false, exit };
+    },
+    'node.stop': async ({ node, how }) =>
+      await allowing(how === 'kill' ? 'kill' : 'restart').stopNode(node, how),
+    'node.start': async ({ node, config }) => {
+      requireConfig(options, config);
+      return {
+        node: await allowing(options.control.includes('kill') ? 'kill' : 'restart').startNode(node, config),
+      };
+    },
+    'node.pause': async ({ node }) => await done(allowing('pause').member(node).pause()),
+    'node.resume': async ({ node }) => await done(allowing('pause').member(node).resume()),
+    'node.wipe': async ({ node }) => await done(allowing('wipe').member(node).wipe()),
+    'link.set': async ({ from, to, ...state }) => {
+      const cluster = allowing('partition');
+      const { links } = cluster;
+      if (!links) throw new Unsupported('links', 'the cluster has one node');
+      const fault = links.whyIneffective();
+      if (fault !== undefined) throw new Unsupported('links', fault);
+      links.set(cluster.member(from).plan.nodeId, cluster.member(to).plan.nodeId, state);
+      return {};
+    },
+    ...(hasIsolateCommand(options) && {
+      'node.isolate': async ({ node, isCut }) => await done(current().member(node).isolate(isCut)),
+    }),
+    ...(options.control.includes('dataDir') &&
+      fileHandlers(
+        (node, index) => current().member(node).directory(index),
+        (node) => current().member(node).state !== 'stopped',
+      )),
+  };
+}
+
+async function done(work: Promise<void>): Promise<Record<never, never>> {
+  await work;
+  return {};
+}

@@ -1,0 +1,166 @@
+/**
+ * A subject whose clusters the runner starts: by `exec:`, or by `launch` or `commands` of a subject file.
+ *
+ * Shape   each cluster gets empty directories. A broker that ignores them keeps its data, so the topics of the run are deleted there.
+ * Errors  `SubjectUnavailable` when the first start fails; later failures are results of the cases.
+ */
+import { mkdtempSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  type AdapterOptions,
+  type Subject,
+  SubjectUnavailable,
+} from '../../conformance/driver/operations.ts';
+import { withCheckedFaults } from '../common/checked-faults.ts';
+import { Refused, subjectOf } from '../common/subject.ts';
+import { operationsOn } from '../tcp/tcp-adapter.ts';
+import type { TcpAddress } from '../tcp/tcp-address.ts';
+import { capabilitiesOf, nodeHandlers, requireConfig } from './cluster-handlers.ts';
+import { configFault } from './config-names.ts';
+import { type Config, type LaunchOptions, sizeFor } from './launch-options.ts';
+import { LaunchedCluster } from './launched-cluster.ts';
+
+export interface Launch {
+  readonly name: string;
+  readonly address: string;
+  readonly options: LaunchOptions;
+  /** The addresses of the first nodes; the others get free ports. */
+  readonly addresses: readonly TcpAddress[];
+}
+
+/** Starts the first cluster. On free ports several clusters can run at the same time, unless each has several nodes. */
+export async function openLaunched(launch: Launch, adapterOptions: AdapterOptions): Promise<Subject> {
+  const { name, address, options, addresses } = launch;
+  const clusters = new Clusters(launch, adapterOptions);
+  const first = await clusters.startFirst().catch((error: unknown) => {
+    throw error instanceof Refused ? new SubjectUnavailable(error.message) : error;
+  });
+  const sockets = operationsOn(() => clusters.current.brokers);
+  const stop = async (): Promise<void> => {
+    sockets.closeAll();
+    await clusters.stop();
+  };
+  const isAlone = addresses.length > 0 || 'commands' in options || first.members.length > 1;
+  const subject = subjectOf({
+    name,
+    version: 'unknown',
+    address,
+    capabilities: capabilitiesOf(options, first.isOneCommand),
+    clock: 'real',
+    keepsTopics: options.reuse === true || !options.control.includes('dataDir'),
+    reusesClusters: options.reuse === true,
+    configFault: (configuration) => configFault(options, configuration),
+    handlers: {
+      ...sockets.handlers,
+      ...nodeHandlers(options, () => clusters.current),
+      'cluster.start': async ({ config, nodes = 1 }) => {
+        requireConfig(options, config);
+        sockets.closeAll();
+        return { nodes: [...(await clusters.provide(config, nodes)).brokers] };
+      },
+      'cluster.stop': async () => {
+        await stop();
+        return {};
+      },
+    },
+    diagnostics: () => clusters.takeOutput(),
+    stop,
+    ...(isAlone ? {} : { openAnother: async () => await openLaunched(launch, adapterOptions) }),
+  });
+  return withCheckedFaults(subject, adapterOptions.timeoutScale);
+}
+
+/** The clusters of one subject, one after the other. */
+class Clusters {
+  static #started = 0;
+  readonly #launch: Launch;
+  readonly #adapterOptions: AdapterOptions;
+  #sizes: readonly number[];
+  #cluster: LaunchedCluster | undefined;
+  /** The cluster of `startFirst` serves the first cases. */
+  #isUnused = false;
+
+  constructor(launch: Launch, adapterOptions: AdapterOptions) {
+    this.#launch = launch;
+    this.#adapterOptions = adapterOptions;
+    this.#sizes = launch.options.sizes ?? [1];
+  }
+
+  get current(): LaunchedCluster {
+    if (!this.#cluster) throw new Refused('NO_CLUSTER', 'no cluster runs');
+    return this.#cluster;
+  }
+
+  async startFirst(): Promise<LaunchedCluster> {
+    const size = sizeFor(1, this.#sizes);
+    const cluster = await this.#start({}, size).catch(async (error: unknown) => {
+      const mayRunAll = size > 1 && error instanceof Refused && 'launch' in this.#launch.options;
+      const whole = mayRunAll ? await this.#startAsOneCommand() : undefined;
+      if (whole === undefined) throw error;
+      return whole;
+    });
+    if (cluster.isOneCommand && this.#sizes.some((each) => each > 1)) {
+      this.#adapterOptions.progress(
+        `The command starts all ${cluster.brokers.length} brokers itself: it runs once, and no single node is stopped.`,
+      );
+    }
+    if (cluster.isOneCommand) this.#sizes = [1];
+    this.#isUnused = true;
+    return cluster;
+  }
+
+  /** A cluster with this configuration and, if there is such a size, at least so many nodes. */
+  async provide(config: Config, nodes: number): Promise<LaunchedCluster> {
+    const size = sizeFor(nodes, this.#sizes);
+    const [cluster, isUnused] = [this.#cluster, this.#isUnused];
+    this.#isUnused = false;
+    const fits =
+      cluster?.request.size === size && JSON.stringify(cluster.request.config) === JSON.stringify(config);
+    if (fits && (isUnused || (this.#launch.options.reuse && (await cluster.heal())))) return cluster;
+    return await this.#start(config, size);
+  }
+
+  async stop(): Promise<void> {
+    const cluster = this.#cluster;
+    this.#cluster = undefined;
+    await cluster?.discard('clean').catch((error: unknown) => {
+      if (!(error instanceof Refused)) throw error;
+      this.#adapterOptions.progress(`Nodes may be left running. ${error.message}`);
+    });
+  }
+
+  takeOutput(): string {
+    const members = this.#cluster?.members ?? [];
+    const outputs = members.map(({ node, address }) => {
+      const output = node.takeOutput();
+      if (members.length === 1 || output === '') return output;
+      return `node ${address.id}:\n${output.slice(-Math.floor(60_000 / members.length))}`;
+    });
+    return outputs.join('');
+  }
+
+  /** A command that starts all brokers of the topology itself cannot run once for each. */
+  async #startAsOneCommand(): Promise<LaunchedCluster | undefined> {
+    const cluster = await this.#start({}, 1).catch(() => undefined);
+    if (cluster?.isOneCommand) return cluster;
+    await this.stop();
+    return undefined;
+  }
+
+  async #start(config: Config, size: number): Promise<LaunchedCluster> {
+    await this.stop();
+    const { options, addresses } = this.#launch;
+    const { workDirectory, allowRemote, timeoutScale = 1 } = this.#adapterOptions;
+    this.#cluster = await LaunchedCluster.start({
+      options,
+      size,
+      config,
+      addresses,
+      directory: mkdtempSync(join(workDirectory, 'cluster-')),
+      runId: `${process.pid}-${++Clusters.#started}`,
+      allowRemote,
+      timeoutScale,
+    });
+    return this.#cluster;
+  }
+}

@@ -1,0 +1,88 @@
+/**
+ * A node that is a process of the runner, by `launch` in a subject file or by `exec:`.
+ *
+ * Shape   the command gets its contract as one line of JSON on standard input, and as KTCK_… variables. It stays in the foreground and stops
+ *         on SIGTERM, or when its standard input closes. A broker that chooses its own port prints one line,
+ *         {"ready": true, "bootstrap": ["127.0.0.1:49213"]}.
+ * Errors  `START_REFUSED` for a missing folder, and for such a line without a loopback address.
+ */
+import { existsSync } from 'node:fs';
+import { Refused } from '../common/subject.ts';
+import { isLoopback, parseTcpAddress, type TcpAddress } from '../tcp/tcp-address.ts';
+import type { NodeContract } from './cluster-plan.ts';
+import type { LaunchCommand } from './launch-options.ts';
+import type { OwnNode } from './own-node.ts';
+import { ProcessGroup } from './process-group.ts';
+
+export class NodeProcess implements OwnNode {
+  readonly name: string;
+  readonly #launch: LaunchCommand;
+  #group: ProcessGroup | undefined;
+
+  constructor(launch: LaunchCommand) {
+    const { argv } = launch;
+    this.name = `The launch command (${argv[1] === '-c' ? argv.slice(2).join(' ') : argv.join(' ')})`;
+    this.#launch = launch;
+  }
+
+  async start({ line, variables }: NodeContract): Promise<void> {
+    const { argv, cwd, env } = this.#launch;
+    if (!existsSync(cwd))
+      throw new Refused('START_REFUSED', `The folder of the launch command is missing: ${cwd}.`);
+    await this.stop('kill', 0);
+    this.#group = new ProcessGroup(argv, {
+      cwd,
+      env: { ...process.env, ...env, ...variables },
+      firstLine: line,
+    });
+  }
+
+  announced(): TcpAddress | undefined {
+    const line = this.#group?.output.match(/^\{.*"ready".*(?=\n)/gm)?.find(isAnnouncement);
+    if (line === undefined) return undefined;
+    const { bootstrap } = parsed(line) ?? {};
+    const address = parseTcpAddress(`tcp:${Array.isArray(bootstrap) ? bootstrap[0] : ''}`);
+    if (address && isLoopback(address.host)) return address;
+    const wanted = '{"ready": true, "bootstrap": ["127.0.0.1:49213"]}';
+    throw new Refused('START_REFUSED', `${this.name} printed ${line}; expected a line like ${wanted}.`);
+  }
+
+  async end(): Promise<string | undefined> {
+    return this.#group ? await this.#group.end() : 'was not started';
+  }
+
+  async stop(how: 'clean' | 'kill', graceMs: number): Promise<{ bySignal: boolean }> {
+    return (await this.#group?.stop(how, graceMs)) ?? { bySignal: false };
+  }
+
+  async pause(): Promise<void> {
+    await this.#group?.pause();
+  }
+
+  async resume(): Promise<void> {
+    this.#group?.signal('SIGCONT');
+  }
+
+  lastLines(count: number): string[] {
+    return this.#group?.lastLines(count) ?? [];
+  }
+
+  takeOutput(): string {
+    return this.#group?.takeOutput() ?? '';
+  }
+}
+
+/** Whether the line is meant for the runner. Any other line of JSON belongs to the broker's log. */
+function isAnnouncement(line: string): boolean {
+  const fields = parsed(line);
+  if (fields === undefined) return /^\{\s*"ready"\s*:/.test(line);
+  return 'ready' in fields && ('bootstrap' in fields || Object.keys(fields).length === 1);
+}
+
+function parsed(line: string): Readonly<Record<string, unknown>> | undefined {
+  try {
+    return JSON.parse(line);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,46 @@
+/** One node that the runner starts: a process of its own (node-process.ts), or one that commands control (commanded-node.ts). */
+import type { TcpAddress } from '../tcp/tcp-address.ts';
+import type { NodeContract } from './cluster-plan.ts';
+
+export interface OwnNode {
+  /** How messages name what starts it. */
+  readonly name: string;
+  /** Returns before the node answers. */
+  start(contract: NodeContract): Promise<void>;
+  /** The address that it has chosen itself and printed, if it has. */
+  announced(): TcpAddress | undefined;
+  /** How it ended, or `undefined` while it runs. */
+  end(): Promise<string | undefined>;
+  /** After `graceMs` a clean stop becomes a kill. */
+  stop(how: 'clean' | 'kill', graceMs: number): Promise<{ bySignal: boolean }>;
+  pause(): Promise<void>;
+  resume(): Promise<void>;
+  /** Removes the data that it has outside KTCK_DATA_DIR. */
+  wipe?(): Promise<void>;
+  /** Cuts it off from the other nodes, or ends that. */
+  isolate?(isCut: boolean): Promise<void>;
+  /** Its last lines of output. */
+  lastLines(count: number): string[];
+  takeOutput(): string;
+}
+
+const shownLines = 10;
+
+/** The sentence, followed by the end of the node's output. */
+export function withOutput(sentence: string, output: Pick<OwnNode, 'lastLines'>): string {
+  const lines = output.lastLines(shownLines).filter((line) => line.trim() !== '');
+  if (lines.length === 0) return `${sentence} It printed nothing.`;
+  return `${sentence} Its last output:\n${lines.map((line) => `  ${line}`).join('\n')}`;
+}
+
+/** A line that says why a process ended, as common languages print it. */
+const cause = /^(panic|fatal)|\b(ERROR|FATAL)\b|panicked at/;
+
+/** How the node ended, with the line of its output that says why, or `undefined` while it runs. */
+export async function exitOf(node: OwnNode): Promise<string | undefined> {
+  const how = await node.end();
+  if (how === undefined) return undefined;
+  const lines = node.lastLines(200).filter((line) => line.trim() !== '');
+  const why = lines.findLast((line) => cause.test(line)) ?? lines.at(-1);
+  return why === undefined ? how : `${how} (${why.trim().slice(0, 300)})`;
+}

@@ -1,0 +1,74 @@
+/**
+ * Waits until a node that was started serves clients, and finds out whether a cluster is healthy.
+ *
+ * Units   times are real milliseconds.
+ * Errors  `START_REFUSED` for a node that ends before it answers, with its last output.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { NodeAddress } from '../../conformance/driver/operations.ts';
+import type { Tree } from '../../conformance/wire/tree.ts';
+import { Refused } from '../common/subject.ts';
+import { brokersIn, metadataAt } from '../tcp/discover.ts';
+import { hostAndPort, type TcpAddress } from '../tcp/tcp-address.ts';
+import { type OwnNode, withOutput } from './own-node.ts';
+
+const pollMs = 50;
+const answerTimeoutMs = 2_000;
+
+export interface AwaitedNode {
+  readonly node: OwnNode;
+  readonly listen: TcpAddress;
+  readonly timeoutMs: number;
+  /** What the brokers in its Metadata lack, as the end of a sentence; `undefined` if the node is ready. */
+  readonly lack: (brokers: readonly NodeAddress[]) => string | undefined;
+  /** Ends the wait when another node has failed. */
+  readonly signal?: AbortSignal;
+}
+
+/** The brokers that the node names when it is ready, or a sentence that says why it was not ready in time. */
+export async function untilReady(awaited: AwaitedNode): Promise<NodeAddress[] | string> {
+  const { node, listen, timeoutMs, lack, signal } = awaited;
+  const deadline = performance.now() + timeoutMs;
+  const where = hostAndPort(listen);
+  for (;;) {
+    const brokers = await metadataAt(node.announced() ?? listen, answerTimeoutMs).then(
+      brokersIn,
+      () => undefined,
+    );
+    const how = await node.end();
+    if (how?.startsWith('cannot')) throw new Refused('START_REFUSED', `${node.name} ${how}.`);
+    if (how !== undefined) {
+      const why = `${node.name} ${how} before ${where} answered; it must stay in the foreground.`;
+      throw new Refused('START_REFUSED', withOutput(why, node));
+    }
+    const lacking = brokers && lack(brokers);
+    if (brokers && lacking === undefined) return brokers;
+    if (performance.now() > deadline || signal?.aborted) {
+      const limit = `${timeoutMs / 1000} s (readyTimeoutMs)`;
+      const why = brokers
+        ? `answers on ${where}, but after ${limit} its Metadata ${lacking}`
+        : `runs, but did not answer on ${where} within ${limit}`;
+      return withOutput(`${node.name} ${why}.`, node);
+    }
+    await sleep(pollMs);
+  }
+}
+
+/** Whether, within the time, each node names all brokers, and each partition has a leader and all its replicas in sync. */
+export async function becomesHealthy(nodes: readonly TcpAddress[], withinMs: number): Promise<boolean> {
+  const deadline = performance.now() + withinMs;
+  for (;;) {
+    const views = nodes.map(async (node) => await metadataAt(node, answerTimeoutMs, 'all topics'));
+    const answers = await Promise.all(views).catch(() => undefined);
+    if (answers?.every((answer) => isWhole(answer, nodes.length))) return true;
+    if (performance.now() > deadline) return false;
+    await sleep(4 * pollMs);
+  }
+}
+
+function isWhole(metadata: Tree, brokers: number): boolean {
+  const partitions = (metadata.topics as readonly Tree[]).flatMap((topic) => topic.partitions as Tree[]);
+  const isInSync = ({ leaderId, replicaNodes, isrNodes }: Tree): boolean =>
+    (leaderId as number) >= 0 && (isrNodes as number[]).length >= (replicaNodes as number[]).length;
+  return brokersIn(metadata).length === brokers && partitions.every(isInSync);
+}

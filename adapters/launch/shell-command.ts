@@ -1,0 +1,54 @@
+/**
+ * Runs a command of a subject file until it returns. What it has started in the background runs on.
+ *
+ * Units   times are real milliseconds.
+ */
+import { spawn } from 'node:child_process';
+import type { Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+/** The time to wait for remaining output of a command that has failed. */
+const lastOutputMs = 500;
+
+export interface ShellOptions {
+  readonly cwd: string;
+  readonly env: NodeJS.ProcessEnv;
+  readonly timeoutMs: number;
+  /** Receives both outputs, also those of background processes. */
+  readonly onOutput: (text: string) => void;
+}
+
+/** Returns how the command failed, or `undefined`. */
+export async function runInShell(command: string, options: ShellOptions): Promise<string | undefined> {
+  const { cwd, env, timeoutMs, onOutput } = options;
+  const child = spawn('sh', ['-c', command], { cwd, env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
+  for (const output of [child.stdout, child.stderr]) {
+    output.setEncoding('utf8').on('data', onOutput);
+    (output as Socket).unref();
+  }
+  const closed = new Promise((resolve) => child.on('close', resolve));
+  let timer: NodeJS.Timeout | undefined;
+  const fault = await new Promise<string | undefined>((resolve) => {
+    timer = setTimeout(() => {
+      resolve(`did not return within ${timeoutMs / 1000} s`);
+      endGroup(child.pid!);
+    }, timeoutMs);
+    child.on('error', (error: NodeJS.ErrnoException) =>
+      resolve(`cannot be started in ${cwd} (${error.code})`),
+    );
+    child.on('exit', (code, signal) =>
+      resolve(code === 0 ? undefined : signal ? `ended by ${signal}` : `ended with code ${code}`),
+    );
+  });
+  clearTimeout(timer);
+  if (fault !== undefined) await Promise.race([closed, sleep(lastOutputMs)]);
+  return fault;
+}
+
+function endGroup(group: number): void {
+  try {
+    process.kill(-group, 'SIGKILL');
+  } catch {
+    // It ended in between.
+  }
+}

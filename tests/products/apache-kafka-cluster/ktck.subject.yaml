@@ -1,0 +1,22 @@
+schemaVersion: 1
+name: Apache Kafka, three brokers by a subject file
+version: 4.3.1
+language: Java
+source: https://github.com/apache/kafka
+kind: broker
+launch:
+  argv: [./start]
+  ports: [controller]
+  readyTimeoutMs: 300000
+  stopTimeoutMs: 60000
+topology:
+  nodes: [3]
+  reuse: true
+control: [restart, kill, pause, wipe]
+waits:
+  failoverMs: 30000
+  retentionMs: 10000
+  compactionMs: 10000
+claims:
+  profiles: [protocol]
+  release: 4.3.1
