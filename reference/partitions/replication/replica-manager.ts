@@ -160,7 +160,8 @@ export class ReplicaManager {
   open(topic: TopicIdentity, number: number, now: Now, isNew: boolean): Partition | undefined {
     const { partitions } = this.#host(topic);
     const known = partitions.get(number);
-    const partition = known instanceof Partition ? known : this.#open(topic, number, now, isNew);
+    // DIR-017: a partition that was found offline does not become new by a later change, such as an election.
+    const partition = known instanceof Partition ? known : this.#open(topic, number, now, isNew && known === undefined);
     partitions.set(number, partition);
     return partition instanceof Partition ? partition : undefined;
   }
