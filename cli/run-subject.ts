@@ -32,7 +32,7 @@ import { defaultJobs } from './default-jobs.ts';
 import { runOnDirectory } from './run-directory.ts';
 import { type ReportRequest, RunReport, type SubjectRun } from './run-report.ts';
 import { type StopSignal, stopSignal } from './stop-signal.ts';
-import { type AnySubject, anyAdapterFor } from './subjects.ts';
+import { type AnySubject, anyAdapterFor, referenceFor } from './subjects.ts';
 
 /** Everything a run is asked for. */
 export interface RunRequest extends ReportRequest {
@@ -142,6 +142,7 @@ async function runOnBroker(
     timeoutScale: request.timeoutScale ?? 1,
     failFast: request.failFast ?? false,
     existingTopics: request.topic ?? [],
+    openReference: referenceFor(request.address),
     listener: listenerOf({ ...request, stop }, report, suite, { seed, jobs, ...facts }),
     ...(budget ? { plan: (runnable) => roundsOf(runnable, durations, claims.release) } : {}),
     signal: stop.signal,

@@ -8,6 +8,7 @@ import { parseApacheAddress } from '../adapters/apache-kafka/address.ts';
 import { tcpAddressFault } from '../adapters/tcp/tcp-address.ts';
 import type { LibrarySubject } from '../conformance/driver/library/subject.ts';
 import type { Adapter, Subject } from '../conformance/driver/operations.ts';
+import type { OpenReference } from '../conformance/runner/unusable-answers.ts';
 import { CommandError, exitCodes } from './exit.ts';
 import { unknownRelease } from './releases.ts';
 
@@ -55,6 +56,13 @@ const loaders: readonly [RegExp, () => Promise<Adapter>][] = [
     async () => (await import('../adapters/reference/reference-process-adapter.ts')).referenceProcessAdapter,
   ],
 ];
+
+/** The broker with which the runner tells a bug of a case from wrong answers. On the reference itself a case must not throw at all. */
+export const referenceFor = (address: string): OpenReference | undefined =>
+  /^(builtin:reference|reference-process)/.test(address)
+    ? undefined
+    : async (claims) =>
+        await (await import('../adapters/reference/reference-adapter.ts')).openSimulated(claims);
 
 /** A broker, or a library that is tested without one. */
 export type AnySubject = Subject | LibrarySubject;

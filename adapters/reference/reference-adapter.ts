@@ -52,3 +52,17 @@ export const referenceAdapter: Adapter = {
     return { ...inner, call: async (name, args) => throughJson(await inner.call(name, throughJson(args))) };
   },
 };
+
+/** The simulated reference for a release and a mode. */
+export const openSimulated = async (
+  { release, mode }: { readonly release: string; readonly mode?: string },
+  query = mode === 'zk' ? '?mode=zk' : '',
+  seed = 1,
+): Promise<Subject> =>
+  await referenceAdapter.open(`${referenceAdapter.scheme}${query}`, {
+    seed,
+    release,
+    allowRemote: [],
+    workDirectory: '',
+    progress: () => undefined,
+  });

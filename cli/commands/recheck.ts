@@ -1,4 +1,5 @@
 /** `ktck recheck <report>`: judges the cases of a report again from their evidence, without the subject. */
+
 import { resolve } from 'node:path';
 import { Command } from 'commander';
 import { harmlessLines } from '../../conformance/reports/harmless.ts';
@@ -16,6 +17,7 @@ import { helpText } from '../help.ts';
 import { readEvidence, readReport } from '../read-report.ts';
 import { endingText } from '../run-ending.ts';
 import { writeReport } from '../run-report.ts';
+import { referenceFor } from '../subjects.ts';
 import { toolFacts } from '../tool.ts';
 import {
   type FormatTarget,
@@ -68,7 +70,12 @@ async function recheckAction(path: string, { out, format }: RecheckFlags): Promi
   const left = new Map<string, string>();
   const results: CaseResult[] = [];
   for (const result of cases) {
-    const again = await recheck({ result, header, frames }, definitions.get(result.caseId), { store });
+    const again = await recheck(
+      { result, header, frames },
+      definitions.get(result.caseId),
+      { store },
+      referenceFor(header.subject.address),
+    );
     if (typeof again === 'string') left.set(caseName(result.caseId, result.axes), again);
     const judged = typeof again === 'string' ? notRechecked(result, again) : again;
     results.push({ ...judged, verdictBefore: result.verdict });

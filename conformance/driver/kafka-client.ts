@@ -39,7 +39,7 @@ import { perform } from './perform.ts';
 import { type VersionRange, versionUpTo } from './ranges.ts';
 import { Router } from './router.ts';
 import { probe, probeAll, runningNodes, type Session } from './session.ts';
-import { createTopic, isOnOneNode, topicIdOf } from './topics.ts';
+import { createTopic, isOnOneNode, noTopic, topicIdOf } from './topics.ts';
 import type { Transcript } from './transcript.ts';
 
 type FetchOptions = NonNullable<Parameters<Client['fetch']>[3]>;
@@ -69,6 +69,7 @@ export class KafkaClient implements Client {
   readonly #connections: Connections;
   readonly #router: Router;
   readonly #listeners: Listener[] = [];
+  readonly #created = new Set<string>();
   /** The leader of the first topic whose replicas the case did not choose. */
   #usualNode: number | undefined;
 
@@ -144,6 +145,7 @@ export class KafkaClient implements Client {
   async createTopic(name: string, options: TopicOptions = {}): Promise<{ topicId: string }> {
     const administrating = async (): Promise<WireConnection> => await this.#administrating();
     const topicId = await createTopic(this.#session, administrating, name, options);
+    this.#created.add(name);
     this.#router.topicIds.set(name, topicId);
     if (name === this.#session.existingTopic?.name) await requireEmpty(this, name);
     if (options.replicas) this.#router.placedByCase.add(name);
@@ -158,7 +160,13 @@ export class KafkaClient implements Client {
     this.version('DeleteTopics');
     const left = await deleteTopics(this.#session, await this.#administrating(), [name]);
     this.#router.topicIds.delete(name);
+    if (left.length === 0) this.#created.delete(name);
     if (left.length > 0) unexpected('not-deleted', `the topic ${name} could not be deleted`);
+  }
+
+  /** Whether `createTopic` has created the topic, and `deleteTopic` has not deleted it. */
+  hasCreated(name: string): boolean {
+    return this.#created.has(name);
   }
 
   async topicId(name: string): Promise<string> {
@@ -341,7 +349,7 @@ export class KafkaClient implements Client {
     if (!this.versions('ListOffsets')) return;
     for (let partition = 0; partition < partitions; partition++)
       await this.#whenLed(
-        `${topic}-${partition} never got a leader`,
+        `${noTopic}: it gets no leader`,
         async () => await this.listOffset(topic, partition, -1n),
         () => true,
       );

@@ -19,6 +19,8 @@ import type { Session } from './session.ts';
 
 /** The topic id that means "none". */
 export const zeroTopicId = 'AAAAAAAAAAAAAAAAAAAAAA';
+/** How the reason of every case begins that has no topic to work with; a colon and the cause follow. */
+export const noTopic = 'the topic that the case needs could not be created';
 const notController = 41;
 /** Also the answer while a topic of this name is still being deleted. */
 const topicAlreadyExists = 36;
@@ -42,11 +44,13 @@ export async function createTopic(
     const isPlain = (options.partitions ?? 1) === 1 && !options.configs && !options.replicas;
     throw new CaseEnded({
       kind: 'inconclusive',
-      reason: `the topic that the case needs could not be created: ${error.message}`,
+      reason: `${noTopic}: ${error.message}`,
       ...(isPlain ? { refusedTopic: name } : {}),
     });
   }
 }
+
+const withName = (code: number): string => `${errorName(code) ?? 'an unknown error'} (${code})`;
 
 /** Whether the node that creates the topic also serves it. Of others, the caller has to find the leaders. */
 export const isOnOneNode = (session: Session, options: TopicOptions): boolean =>
@@ -94,7 +98,7 @@ async function createByRequest(
       await perform(session.subject, 'time.advance', { ms: 100 });
       continue;
     }
-    const named = typeof code === 'number' ? errorName(code) : 'no result';
+    const named = errorName(Number(code));
     if (
       placed &&
       !options.replicas &&
@@ -106,7 +110,7 @@ async function createByRequest(
     if (configs.length > 0 && named === 'INVALID_CONFIG') {
       untestable('declined', `the subject refuses the topic configuration ${JSON.stringify(said)}`);
     }
-    unexpected('not-created', `${named}`);
+    unexpected('not-created', typeof code === 'number' ? withName(code) : 'the response has no entry for it');
   }
 }
 
@@ -162,10 +166,10 @@ async function waitUntilLed(
     if (last === undefined && rows.length === partitions) return;
     await perform(session.subject, 'time.advance', { ms: Math.min(20 + attempt * 5, 100) });
   }
-  const named = typeof last === 'number' ? errorName(last) : 'too few answers';
+  const named = typeof last === 'number' ? withName(last) : 'ListOffsets lacks a partition';
   throw new CaseEnded({
     kind: 'inconclusive',
-    reason: `the new topic's partitions never got a leader: ${named}`,
+    reason: `${noTopic}: it gets no leader: ${named}`,
   });
 }
 

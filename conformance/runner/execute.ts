@@ -2,13 +2,15 @@
  * Runs a case once, with one combination of axis values and a time limit, and returns its observations.
  *
  * Units   the time limit is real milliseconds, without the time in which nodes stop and start.
- * Errors  an unexpected exception is a `kit-fault`; an operation that failed although the subject is running is a `harness-fault`.
+ * Errors  an unexpected exception is a fault of the kit until unusable-answers.ts finds otherwise;
+ *         an operation that failed although the subject is running is a `harness-fault`.
  */
 import type { CaseContext, CaseDefinition } from '../case.ts';
 import { deleteTopics } from '../driver/delete-topics.ts';
 import { CaseEnded, type Ending, OperationFailed, untestable } from '../driver/endings.ts';
 import { makeExpect, type Observation } from '../driver/expectations.ts';
 import { KafkaClient } from '../driver/kafka-client.ts';
+import { describeTopics } from '../driver/leaders.ts';
 import { AdapterFault } from '../driver/library/subject.ts';
 import { makeCluster } from '../driver/node-control.ts';
 import { SubjectUnavailable } from '../driver/operations.ts';
@@ -38,6 +40,8 @@ export interface Executed {
   readonly trace: Trace;
   /** The position in the transcript at which each observation was made, in the order of `trace.observations`. */
   readonly positions: readonly number[];
+  /** The position at which the case ended; later frames delete its topics. */
+  readonly endPosition: number;
   readonly frames: readonly TranscriptFrame[];
   readonly transcript: Transcript;
   readonly leftovers: readonly string[];
@@ -73,7 +77,8 @@ export async function execute(execution: Execution): Promise<Executed> {
     untestable: (reason) => untestable('declined', reason),
   };
   const probed = { session: watched, caseSubject };
-  const outcome = await bounded(definition.run(context), execution.limitMs, probed);
+  const outcome = await bounded(started(definition, context), execution.limitMs, probed);
+  const endPosition = transcript.position;
   // If the broker has ended, perhaps because of a case that ran at the same time, a failed check is reported as a crash.
   const ranThrough = outcome.fault === undefined && (outcome.ending?.kind ?? 'stopped') === 'stopped';
   const isDoubtful = ranThrough && !definition.destructive && observations.some(({ passed }) => !passed);
@@ -84,11 +89,16 @@ export async function execute(execution: Execution): Promise<Executed> {
   return {
     trace: { observations, counters, ...outcome, ...(crash ? { ending: crash } : {}) },
     positions,
+    endPosition,
     frames: transcript.frames,
     transcript,
     leftovers,
   };
 }
+
+/** A case that is not an async function may throw at once. */
+const started = async (definition: CaseDefinition, context: CaseContext): Promise<void> =>
+  await definition.run(context);
 
 type Outcome = Pick<Trace, 'ending' | 'fault'>;
 
@@ -195,13 +205,20 @@ function topicNames({ definition, axis, prefix, session }: Execution): {
   return { next, given };
 }
 
-/** Deletes the topics of the case over a new connection, and returns those that could not be deleted. */
+/**
+ * Deletes the topics of the case over a new connection, and returns those that are still there. Some of the names are those of groups, or of
+ * topics that were refused. Where Metadata does not tell, the topics count that the client has created.
+ */
 async function tidyUp(session: Session, client: KafkaClient, names: ReadonlySet<string>): Promise<string[]> {
   if (names.size === 0) return [];
+  let left = [...names];
   try {
     const connection = await client.connect(await client.administrator());
-    return await deleteTopics(session, connection, [...names]);
+    left = await deleteTopics(session, connection, left);
+    if (left.length === 0) return [];
+    const listed = new Set((await describeTopics(session, connection, null)).map(({ name }) => name));
+    return left.filter((name) => listed.has(name));
   } catch {
-    return [...names];
+    return left.filter((name) => client.hasCreated(name));
   }
 }

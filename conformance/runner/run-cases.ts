@@ -20,7 +20,7 @@ import { RequestKinds } from './request-kinds.ts';
 import type { CaseResult } from './result.ts';
 import type { RunOptions } from './run-options.ts';
 import type { RunRecord } from './run-record.ts';
-import { judge } from './verdicts.ts';
+import { judgeExecution } from './unusable-answers.ts';
 
 const caseLimitMs = 180_000;
 
@@ -191,7 +191,11 @@ export class CaseRunner {
     for (const name of executed.leftovers) record.leftovers.add(name);
     const instead = existingTopic ? undefined : this.#topicInPlaceOf(executed.trace.ending);
     if (instead) return await this.#runOnce(host, { definition, axis }, attempt, instead);
-    const judgement = judge(definition, executed.trace, claims);
+    const judgement = await judgeExecution(
+      { definition, axis, claims, seed },
+      executed,
+      options.openReference,
+    );
     const result = caseResult({
       definition,
       axis,

@@ -11,6 +11,7 @@ import type { Recorder } from './history/recorder.ts';
 import type { AxisValues } from './plan.ts';
 import type { CaseResult, Evidence } from './result.ts';
 import type { Round } from './rounds.ts';
+import type { OpenReference } from './unusable-answers.ts';
 import type { Claims, Judgement } from './verdicts.ts';
 
 /** Receives the events of a run. */
@@ -46,6 +47,8 @@ export interface RunOptions {
   readonly existingTopics?: readonly string[];
   /** Puts the cases that can run into an order; by default they are one round. */
   readonly plan?: (cases: readonly CaseDefinition[]) => readonly Round[];
+  /** Tells a bug of a case from answers that it cannot use (unusable-answers.ts). Absent where the subject is the reference. */
+  readonly openReference?: OpenReference | undefined;
   readonly listener: RunListener;
   /** Ends the run. A text as its reason says why; without one the run was interrupted. */
   readonly signal?: AbortSignal;

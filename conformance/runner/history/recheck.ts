@@ -10,7 +10,8 @@ import { caseResult } from '../case-result.ts';
 import { type Executed, execute } from '../execute.ts';
 import type { AxisValues } from '../plan.ts';
 import type { CaseResult, Evidence, Header } from '../result.ts';
-import { judge } from '../verdicts.ts';
+import type { JudgedRun } from '../run-options.ts';
+import { judgeExecution, type OpenReference } from '../unusable-answers.ts';
 import { BadHistory, Replay } from './replay.ts';
 
 /** What is known of the recorded run. */
@@ -29,6 +30,7 @@ export async function recheck(
   { result, header: ofRun, frames }: RecordedCase,
   definition: CaseDefinition | undefined,
   store: FrameStore,
+  openReference?: OpenReference,
 ): Promise<CaseResult | string> {
   const header = headerOfCase(ofRun, result);
   if (definition === undefined) return 'this version of ktck has no such case';
@@ -45,8 +47,16 @@ export async function recheck(
         ? known
         : await replayed({ result, header }, definition, history, false);
     if (replay.missing !== undefined) return 'the case now sends something else';
-    const again = resultOf({ result, header }, definition, executed, [
-      ...evidenceOf(executed, judge(definition, executed.trace, header.subject.claims), store, false),
+    const { claims } = header.subject;
+    const judged = {
+      definition,
+      axis: inOrder(result.axes, definition),
+      claims,
+      seed: header.invocation.seed,
+    };
+    const judgement = await judgeExecution(judged, executed, openReference);
+    const again = resultOf({ result, header }, definition, { executed, judgement }, [
+      ...evidenceOf(executed, judgement, store, false),
       evidence,
     ]);
     return result.testedAs ? { ...again, testedAs: result.testedAs } : again;
@@ -83,7 +93,7 @@ async function replayed(
 function resultOf(
   { result, header }: Recorded,
   definition: CaseDefinition,
-  executed: Executed,
+  { executed, judgement }: Pick<JudgedRun, 'executed' | 'judgement'>,
   evidence: readonly Evidence[],
 ): CaseResult {
   const { subject, invocation } = header;
@@ -92,7 +102,7 @@ function resultOf(
   return caseResult({
     definition,
     axis: inOrder(result.axes, definition),
-    judgement: judge(definition, executed.trace, claims),
+    judgement,
     evidence,
     timing: { startedAt, durationMs, attempt },
     counters: executed.trace.counters,

@@ -6,7 +6,9 @@
  * Units   offsets and timestamps are bigint; a message of format 0 has no timestamp.
  * Source  KIP-31, KIP-32; KAFKA-3160 for the header checksum of LZ4 frames in format 0.
  */
+
 import type { CaseContext } from '../../case.ts';
+import { unexpected } from '../../driver/endings.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 import { type Codec, codecNames, compress } from '../../wire/compression.ts';
@@ -118,6 +120,11 @@ export async function fetchOld(
       };
     batches.push(...result.batches);
     const end = last.magic === 2 ? last.baseOffset + BigInt(last.lastOffsetDelta) : lastOffsetOf(last);
+    if (end < next && next > result.highWatermark)
+      unexpected(
+        'no-progress',
+        `Fetch at offset ${next}, behind the high watermark, returned earlier messages`,
+      );
     next = end >= next ? end + 1n : next + 1n;
   }
 }

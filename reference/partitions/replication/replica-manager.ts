@@ -161,7 +161,8 @@ export class ReplicaManager {
     const { partitions } = this.#host(topic);
     const known = partitions.get(number);
     // DIR-017: a partition that was found offline does not become new by a later change, such as an election.
-    const partition = known instanceof Partition ? known : this.#open(topic, number, now, isNew && known === undefined);
+    const partition =
+      known instanceof Partition ? known : this.#open(topic, number, now, isNew && known === undefined);
     partitions.set(number, partition);
     return partition instanceof Partition ? partition : undefined;
   }
