@@ -37,6 +37,7 @@ export const mechanisms = [
   { slug: 'membership', title: 'Brokers and controllers', areas: ['REG'] },
   { slug: 'quorum', title: 'Metadata quorum', areas: ['QUO'] },
   { slug: 'migration', title: 'Migration from ZooKeeper to KRaft', areas: ['MIG'] },
+  { slug: 'guarantees', title: 'Guarantees of a cluster', areas: ['GUA'] },
 ] as const;
 
 /** The mechanism of a case: the first part of its id. */

@@ -19,6 +19,7 @@ import { fov } from './fov.ts';
 import { fsn } from './fsn.ts';
 import { gof } from './gof.ts';
 import { grp } from './grp.ts';
+import { gua } from './gua.ts';
 import { idm } from './idm.ts';
 import { idx } from './idx.ts';
 import { isr } from './isr.ts';
@@ -98,6 +99,7 @@ const byId = {
   ...snp,
   ...fea,
   ...mig,
+  ...gua,
 };
 
 export type RequirementId = keyof typeof byId;

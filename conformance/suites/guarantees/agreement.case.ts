@@ -1,0 +1,48 @@
+import { isDeepStrictEqual } from 'node:util';
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { defineCase } from '../../case.ts';
+import { Brokers } from './brokers.ts';
+import { createTopic, deleteTopic, topicApis, type View, viewOf } from './topics.ts';
+
+const partitions = 4;
+
+const clusterIn = ({ clusterId, brokers }: View) => ({ clusterId, brokers });
+const topicIn = (view: View) => ({ id: view.topicId, partitions: view.partitions.length });
+
+export default defineCase({
+  id: 'guarantees/agreement',
+  why: 'A client must get the same picture of the cluster, whichever broker it asks.',
+  checks: ['GUA-001', 'GUA-002'],
+  nodes: 3,
+  apis: { ...topicApis, DeleteTopics: 0 },
+
+  async run(context) {
+    const { cluster, expect, topicName } = context;
+    const brokers = new Brokers(context);
+    const topic = topicName();
+    const settledAt = async (node: number, isWanted: (view: View) => boolean): Promise<View | undefined> =>
+      await brokers.settled(async () => await viewOf(brokers, topic, node), isWanted);
+
+    await createTopic(brokers, { name: topic, partitions, replicationFactor: 3 });
+    const first = await brokers.needed('a broker that knows all brokers and the new topic', async () => {
+      const view = await viewOf(brokers, topic);
+      const isWhole = view?.partitions.length === partitions && view.brokers.length >= cluster.nodes.length;
+      return isWhole ? view : undefined;
+    });
+    for (const node of cluster.nodes) {
+      const view = await settledAt(node, (found) =>
+        isDeepStrictEqual([clusterIn(found), topicIn(found)], [clusterIn(first), topicIn(first)]),
+      );
+      expect('GUA-001', view && clusterIn(view), `cluster at broker ${node}`).equals(clusterIn(first));
+      expect('GUA-002', view && topicIn(view), `new topic at broker ${node}`).equals(topicIn(first));
+    }
+
+    await deleteTopic(brokers, topic);
+    for (const node of cluster.nodes) {
+      const view = await settledAt(node, ({ errorCode }) => errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION);
+      expect('GUA-002', view?.errorCode, `error code of the deleted topic at broker ${node}`)
+        .isError('UNKNOWN_TOPIC_OR_PARTITION')
+        .orStop();
+    }
+  },
+});

@@ -1,0 +1,67 @@
+import { defineCase } from '../../case.ts';
+import {
+  type Consumer,
+  consumerApis,
+  consumersSince,
+  openConsumers,
+  sharedBy,
+  untilAssigned,
+} from '../consumer-groups/consumers.ts';
+import { Brokers } from './brokers.ts';
+import { commitApis, errorOfFetch } from './commits.ts';
+import { Coordinator } from './coordinator.ts';
+import { createDurableTopic } from './topics.ts';
+
+const partitions = 4;
+/** Below the default of group.consumer.session.timeout.ms, which a client cannot choose. */
+const sessionMs = 40_000;
+/** Longer than a coordinator waits between two assignments by default. */
+const [newcomerBeats, betweenBeatsMs] = [8, 250];
+
+export default defineCase({
+  id: 'guarantees/consumer-group',
+  why: 'A new coordinator that has forgotten a member gives its partitions to another while it still reads them.',
+  checks: ['GUA-033'],
+  since: consumersSince,
+  nodes: 3,
+  needs: ['crash'],
+  apis: { ...consumerApis, ...commitApis },
+  destructive: true,
+  minEvidence: { newCoordinators: 1 },
+
+  async run(context) {
+    const { client, expect, evidence, topicName, untestable } = context;
+    const brokers = new Brokers(context);
+    const topic = topicName();
+    await createDurableTopic(brokers, topic, { partitions });
+    const all = await openConsumers(context, 3, { topics: [topic] });
+    const [newcomer, ...members] = all as [Consumer, ...Consumer[]];
+    const { groupId } = newcomer;
+    const coordinator = new Coordinator(brokers, 'group', groupId);
+    await coordinator.untilReplicated();
+    await untilAssigned(context, members, partitions);
+
+    const lastBeat = await client.now();
+    await brokers.kill(await coordinator.node());
+    await coordinator.successor();
+    const topics = [{ name: topic, partitionIndexes: [0] }];
+    await coordinator.ask(['OffsetFetch', client.version('OffsetFetch', 7), { groupId, topics }], errorOfFetch);
+    const connection = await client.connect(await coordinator.node());
+    for (const consumer of all) consumer.connection = connection;
+    evidence('newCoordinators');
+
+    // The members have not been told to give up anything.
+    for (let beat = 0; beat < newcomerBeats; beat++) {
+      await newcomer.beat();
+      await client.sleep(betweenBeatsMs);
+    }
+    const shared = sharedBy(all);
+    const errorCodes: unknown[] = [];
+    for (const member of members) errorCodes.push((await member.beat()).errorCode);
+    const isForgotten = errorCodes.some((errorCode) => errorCode !== 0);
+    if (isForgotten && (await client.now()).monotonicMs - lastBeat.monotonicMs > sessionMs)
+      untestable('the failover took as long as the session of a member may last');
+    expect('GUA-033', shared, 'partitions that a new member has beside their owners').equals([]);
+    for (const errorCode of errorCodes) expect('GUA-033', errorCode, 'error code of a heartbeat').isError('NONE');
+  },
+});

@@ -1,0 +1,38 @@
+import { defineCase } from '../../case.ts';
+import { Brokers } from './brokers.ts';
+import { Partition, partitionApis } from './partition.ts';
+import { createDurableTopic } from './topics.ts';
+import { missingIn, Traffic } from './traffic.ts';
+
+export default defineCase({
+  id: 'guarantees/empty-disk',
+  why: 'A cluster that trusts the id of a broker elects an empty log, and the other replicas follow it.',
+  checks: ['GUA-012'],
+  nodes: 3,
+  needs: ['crash', 'wipe'],
+  apis: partitionApis,
+  destructive: true,
+  minEvidence: { emptiedDisks: 1 },
+
+  async run(context) {
+    const { cluster, expect, evidence, topicName } = context;
+    const brokers = new Brokers(context);
+    const partition = new Partition(brokers, topicName());
+    await createDurableTopic(brokers, partition.topic);
+    const traffic = await Traffic.begin(partition);
+
+    // At once, so that the cluster may not yet have noticed that the leader was lost.
+    const emptied = await traffic.killLeader();
+    await cluster.wipe(emptied);
+    await brokers.start(emptied);
+    evidence('emptiedDisks');
+    const lost = missingIn(await traffic.finalLog(), traffic.acknowledged);
+    expect('GUA-012', lost, `acknowledged records that are lost with the disk of broker ${emptied}`).equals([]).orStop();
+
+    // The emptied broker may be elected now, and must have copied the records by then.
+    const second = await traffic.killLeader();
+    if ((await brokers.within(2 * brokers.failoverMs, traffic.tryWrite)) === undefined) await brokers.start(second);
+    const missing = missingIn(await traffic.finalLog(), traffic.acknowledged);
+    expect('GUA-012', missing, 'acknowledged records that are lost after the next election').equals([]);
+  },
+});

@@ -1,0 +1,132 @@
+import { isDeepStrictEqual } from 'node:util';
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
+import { Brokers } from './brokers.ts';
+import { Partition, partitionApis } from './partition.ts';
+import { producerIdFrom } from './producer-ids.ts';
+import {
+  createDurableTopic,
+  createTopic,
+  deleteTopic,
+  isInSync,
+  isListed,
+  settingOf,
+  type View,
+  viewOf,
+} from './topics.ts';
+import { missingIn, Traffic } from './traffic.ts';
+
+const setting = 'retention.ms';
+const configs = { [setting]: '987654000' };
+
+/** The topics that the case has created and deleted, each as a broker has to describe it. */
+type Topics = Map<string, unknown>;
+
+async function described(brokers: Brokers, node: number, topic: string): Promise<unknown> {
+  const view = await viewOf(brokers, topic, node);
+  if (view === undefined) return undefined;
+  if (view.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) return 'unknown';
+  return { ...shapeOf(view), [setting]: await settingOf(brokers, node, topic, setting) };
+}
+
+const shapeOf = ({ topicId, partitions }: View) => ({ id: topicId, partitions: partitions.length });
+
+/** Creates one topic, and deletes the one of the round before. */
+async function changeTopics(brokers: Brokers, topics: Topics, name: string, former?: string): Promise<void> {
+  await createTopic(brokers, { name, partitions: 2, replicationFactor: 1, configs });
+  const view = await brokers.needed(`${name} in Metadata`, async () => {
+    const found = await viewOf(brokers, name);
+    return found?.partitions.length === 2 ? found : undefined;
+  });
+  topics.set(name, { ...shapeOf(view), ...configs });
+  if (former === undefined) return;
+  await deleteTopic(brokers, former);
+  topics.set(former, 'unknown');
+}
+
+async function expectTopics({ expect }: CaseContext, brokers: Brokers, topics: Topics): Promise<void> {
+  for (const node of brokers.running) {
+    for (const [topic, wanted] of topics) {
+      const look = async (): Promise<unknown> => await described(brokers, node, topic);
+      const found = await brokers.settled(look, (value) => isDeepStrictEqual(value, wanted));
+      expect('GUA-010', found, `${topic} at broker ${node}`).equals(wanted).orStop();
+    }
+  }
+}
+
+async function expectGone({ expect }: CaseContext, brokers: Brokers, topic: string, lost: number): Promise<void> {
+  for (const node of brokers.running) {
+    const view = await brokers.settled(
+      async () => await viewOf(brokers, topic, node),
+      (found) => !isListed(found, lost),
+    );
+    expect('GUA-007', view && isListed(view, lost), `broker ${node} lists the lost broker ${lost}`).equals(false);
+  }
+}
+
+async function expectBack({ expect }: CaseContext, brokers: Brokers, topic: string, back: number): Promise<void> {
+  for (const node of brokers.running) {
+    const view = await brokers.settled(
+      async () => await viewOf(brokers, topic, node),
+      (found) => isListed(found, back) && isInSync(found),
+    );
+    expect('GUA-008', view && isListed(view, back), `broker ${node} lists the returned broker ${back}`)
+      .equals(true)
+      .orStop();
+    const behind = view!.partitions.filter(({ replicas, isr }) => replicas.includes(back) && !isr.includes(back));
+    expect('GUA-009', behind, `partitions without broker ${back} in sync, at broker ${node}`).equals([]).orStop();
+  }
+}
+
+export default defineCase({
+  id: 'guarantees/every-broker',
+  why: 'Clients cannot know which broker controls the cluster, so each of three is killed in turn and returns.',
+  checks: ['GUA-007', 'GUA-008', 'GUA-009', 'GUA-010', 'GUA-011', 'GUA-014'],
+  nodes: 3,
+  needs: ['crash'],
+  apis: { ...partitionApis, DeleteTopics: 0, DescribeConfigs: 0, InitProducerId: 0 },
+  destructive: true,
+  minEvidence: { returned: 3 },
+
+  async run(context) {
+    const { cluster, expect, evidence, topicName } = context;
+    const brokers = new Brokers(context);
+    const topic = topicName();
+    const topics: Topics = new Map();
+    topics.set(topic, { ...shapeOf(await createDurableTopic(brokers, topic, { configs })), ...configs });
+    const traffic = await Traffic.begin(new Partition(brokers, topic));
+    const producerIds = new Set<bigint>();
+    const expectNewProducerIds = async (): Promise<void> => {
+      for (const node of brokers.running) {
+        const { producerId } = await producerIdFrom(brokers, node);
+        expect('GUA-011', producerId, `producer id from broker ${node}`).holds(
+          () => !producerIds.has(producerId),
+          'an id that no broker has returned before',
+        );
+        producerIds.add(producerId);
+      }
+    };
+
+    await expectNewProducerIds();
+    let former: string | undefined;
+    for (const node of cluster.nodes.slice(0, 3)) {
+      await traffic.write();
+      if (traffic.leader === node) await traffic.killLeader();
+      else await brokers.kill(node);
+      await traffic.write();
+      // A cluster that keeps lost brokers in its list takes the whole wait to show it; once is enough.
+      if (node === cluster.nodes[0]) await expectGone(context, brokers, topic, node);
+      const name = topicName(`without-${node}`);
+      await changeTopics(brokers, topics, name, former);
+      former = name;
+
+      await brokers.start(node);
+      await expectBack(context, brokers, topic, node);
+      evidence('returned');
+      await expectTopics(context, brokers, topics);
+      await expectNewProducerIds();
+    }
+    const missing = missingIn(await traffic.finalLog(), traffic.acknowledged);
+    expect('GUA-014', missing, 'acknowledged records that are lost').equals([]);
+  },
+});

@@ -1,0 +1,60 @@
+import { defineCase } from '../../case.ts';
+import { Brokers, mustSucceed } from './brokers.ts';
+import { IdempotentProducer } from './idempotent-producer.ts';
+import { Partition, partitionApis, succeeded } from './partition.ts';
+import { producerIdFrom } from './producer-ids.ts';
+import { createDurableTopic } from './topics.ts';
+import { missingIn, Traffic } from './traffic.ts';
+
+export default defineCase({
+  id: 'guarantees/killed-leader',
+  why: 'Producers and consumers must be able to go on at a new leader, without a lost or a repeated record.',
+  checks: ['GUA-013', 'GUA-014', 'GUA-015', 'GUA-020', 'GUA-021', 'GUA-022'],
+  nodes: 3,
+  needs: ['crash'],
+  apis: { ...partitionApis, InitProducerId: 0 },
+  destructive: true,
+  minEvidence: { elections: 1 },
+
+  async run(context) {
+    const { client, cluster, expect, evidence, topicName } = context;
+    const brokers = new Brokers(context);
+    const partition = new Partition(brokers, topicName());
+    await createDurableTopic(brokers, partition.topic);
+    const traffic = await Traffic.begin(partition);
+    const producer = new IdempotentProducer(partition, await producerIdFrom(brokers, cluster.nodes[0]!));
+    const latest = async (): Promise<bigint | undefined> => {
+      const row = await partition.atLeader(async (leader) => succeeded(await partition.listLatest(leader)));
+      return row?.offset as bigint | undefined;
+    };
+
+    for (let count = 0; count < 3; count++) mustSucceed('Produce', await producer.deliver(await producer.nextBatch()));
+    const latestBefore = await brokers.needed('the latest offset', latest);
+    // The producer never learns what became of this batch.
+    const unanswered = await client.connect(traffic.leader);
+    await unanswered.send(...partition.produceRequest(await producer.nextBatch()));
+    const killed = await traffic.killLeader();
+
+    const latestAfter = await brokers.until(latest);
+    const record = latestAfter === undefined ? undefined : await brokers.until(traffic.tryWrite);
+    expect('GUA-013', record, `record at a new leader after broker ${killed} was killed`)
+      .holds((found) => found !== undefined, 'an acknowledged record')
+      .orStop();
+    evidence('elections');
+    expect('GUA-022', latestAfter, 'first latest offset of the new leader').atLeast(latestBefore);
+
+    for (const batch of producer.last(3))
+      expect('GUA-020', await producer.deliver(batch), 'error code of a batch that is sent again').isError('NONE');
+    const next = await producer.deliver(await producer.nextBatch());
+    expect('GUA-021', next, 'error code of the next batch').isError('NONE');
+
+    const log = await traffic.finalLog();
+    expect('GUA-014', missingIn(log, traffic.acknowledged), 'acknowledged records that are lost').equals([]);
+    expect('GUA-015', missingIn(log, traffic.read), 'records that were read and are lost').equals([]);
+    const stored = [...log.values()].filter((value) => producer.values.includes(value!));
+    const newest = producer.values.at(-1);
+    const earlier = stored.filter((value) => value !== newest);
+    expect('GUA-020', earlier, 'records of the idempotent producer').equals(producer.values.slice(0, -1));
+    expect('GUA-021', stored.at(-1), 'last record of the idempotent producer').equals(newest);
+  },
+});

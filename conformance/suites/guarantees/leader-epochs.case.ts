@@ -1,0 +1,65 @@
+import { defineCase } from '../../case.ts';
+import { isRetriable } from '../support/replicas.ts';
+import { Brokers } from './brokers.ts';
+import { Partition, partitionApis } from './partition.ts';
+import { createDurableTopic } from './topics.ts';
+import { Traffic } from './traffic.ts';
+
+export default defineCase({
+  id: 'guarantees/leader-epochs',
+  why: 'By leader epochs a consumer notices an election, and finds out whether the log still has its position.',
+  checks: ['GUA-023', 'GUA-024', 'GUA-025'],
+  nodes: 3,
+  needs: ['crash'],
+  apis: { ...partitionApis, Metadata: 9, Fetch: 9, ListOffsets: 4, OffsetForLeaderEpoch: 2 },
+  destructive: true,
+  minEvidence: { elections: 1 },
+
+  async run(context) {
+    const { expect, evidence, topicName, untestable } = context;
+    const brokers = new Brokers(context);
+    const partition = new Partition(brokers, topicName());
+    await createDurableTopic(brokers, partition.topic);
+    const traffic = await Traffic.begin(partition);
+    const ownView = async () => {
+      await traffic.write();
+      const found = await partition.led(traffic.leader);
+      return found?.leader === traffic.leader ? found : undefined;
+    };
+
+    const isServedByAll = (await traffic.writeAt(brokers.others(traffic.leader)[0]!)) !== undefined;
+    const last = await traffic.write();
+    const before = await brokers.needed('a broker that names itself as leader', ownView);
+    if (before.leaderEpoch === -1) untestable('Metadata has no leader epochs');
+    const killed = await traffic.killLeader();
+    if (killed !== before.leader) return; // Another election came first; the evidence is missing then.
+    const first = await traffic.write();
+    const after = await brokers.needed('a new leader that names itself', ownView);
+    evidence('elections');
+    const least = before.leaderEpoch + (isServedByAll ? 0 : 1);
+    expect('GUA-023', after.leaderEpoch, 'leader epoch of the new leader').atLeast(least).orStop();
+    if (after.leaderEpoch === before.leaderEpoch)
+      untestable('every broker serves the partition, and the leader epoch stays the same');
+
+    const former = { currentLeaderEpoch: before.leaderEpoch };
+    const requests = {
+      Fetch: async (leader: number) => await partition.fetch(leader, 0n, former),
+      ListOffsets: async (leader: number) => await partition.listLatest(leader, former),
+      OffsetForLeaderEpoch: async (leader: number) =>
+        await partition.endOfEpoch(leader, before.leaderEpoch, before.leaderEpoch),
+    };
+    for (const [api, ask] of Object.entries(requests)) {
+      const { errorCode } = await brokers.needed(`an answer to ${api}`, async () => await partition.atLeader(ask));
+      expect('GUA-024', errorCode, `error code of ${api} with the former epoch`).isError('FENCED_LEADER_EPOCH');
+    }
+
+    const end = await brokers.needed('an answer to OffsetForLeaderEpoch', async () => {
+      const now = await partition.led();
+      const row = now && (await partition.endOfEpoch(now.leader, before.leaderEpoch, now.leaderEpoch));
+      return row && !isRetriable(row.errorCode as number) ? row : undefined;
+    });
+    expect('GUA-025', end.errorCode, 'error code of OffsetForLeaderEpoch').isError('NONE').orStop();
+    expect('GUA-025', end.endOffset, 'end offset of the former epoch').atLeast(last.offset + 1n);
+    expect('GUA-025', end.endOffset, 'end offset of the former epoch').atMost(first.offset);
+  },
+});

@@ -1,0 +1,64 @@
+import { defineCase } from '../../case.ts';
+import { Brokers } from './brokers.ts';
+import { followerFetchMs, loseAll } from './minority.ts';
+import { Partition, partitionApis, succeeded } from './partition.ts';
+import { createDurableTopic } from './topics.ts';
+import { missingIn, Traffic } from './traffic.ts';
+
+const writes = 3;
+/** Short, so that the cluster has not yet noticed that the others are lost when the leader is killed. */
+const timeoutMs = 500;
+
+export default defineCase({
+  id: 'guarantees/lone-leader',
+  why: 'A leader that acknowledges or shows records before they are safe is found out only if no other broker can have them.',
+  checks: ['GUA-016', 'GUA-015', 'GUA-022'],
+  nodes: 3,
+  needs: ['crash', 'pause'],
+  apis: partitionApis,
+  axes: { others: ['paused', 'killed'] },
+  destructive: true,
+  minEvidence: { writesAlone: writes },
+
+  async run(context) {
+    const { client, axis, expect, evidence, topicName } = context;
+    const brokers = new Brokers(context);
+    const partition = new Partition(brokers, topicName());
+    await createDurableTopic(brokers, partition.topic);
+    const traffic = await Traffic.begin(partition);
+    const { leader } = traffic;
+    const connections = await brokers.acceptedConnections(leader, writes);
+    const latestAt = async (node: number): Promise<bigint | undefined> =>
+      succeeded(await partition.listLatest(node))?.offset as bigint | undefined;
+    const safeEnd = (await traffic.write()).offset + 1n;
+    if (traffic.leader !== leader) return; // An election came in between; the evidence is missing then.
+
+    const bringBack = await loseAll(brokers, brokers.others(leader), axis.others === 'paused' ? 'pause' : 'kill');
+    await client.sleep(followerFetchMs);
+    await traffic.send(connections, { timeoutMs });
+    evidence('writesAlone', writes);
+    await traffic.collect(2 * timeoutMs);
+    await traffic.readAt(leader);
+    const latestAlone = (await latestAt(leader)) ?? 0n;
+
+    // A leader that has promised nothing has nothing to lose. On shared storage it may rightly have promised everything.
+    const hasPromised =
+      latestAlone > safeEnd || [...traffic.acknowledged, ...traffic.read].some(({ offset }) => offset >= safeEnd);
+    if (hasPromised) await brokers.kill(leader);
+    await bringBack();
+    const latest = async (): Promise<bigint | undefined> => await partition.atLeader(latestAt);
+    const latestWithout = hasPromised ? await brokers.within(2 * brokers.failoverMs, latest) : undefined;
+    // The cluster may wait for the broker that has the records.
+    if (hasPromised && latestWithout === undefined) await brokers.start(leader);
+    const latestAfter = latestWithout ?? (await brokers.needed('the latest offset', latest));
+    expect('GUA-022', latestAfter, 'latest offset after the other brokers have returned').atLeast(latestAlone);
+    if (!brokers.running.includes(leader)) {
+      await brokers.within(brokers.failoverMs, traffic.tryWrite);
+      await brokers.start(leader);
+    }
+
+    const log = await traffic.finalLog();
+    expect('GUA-016', missingIn(log, traffic.acknowledged), 'acknowledged records that are lost').equals([]);
+    expect('GUA-015', missingIn(log, traffic.read), 'records that were read and are lost').equals([]);
+  },
+});

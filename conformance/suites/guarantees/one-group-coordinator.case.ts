@@ -1,0 +1,55 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { findGroup, groupApis, Member } from '../groups/members.ts';
+import { Brokers, rowsOf } from './brokers.ts';
+import { Commits, commitApis, errorOfFetch } from './commits.ts';
+import { Coordinator, elsewhere } from './coordinator.ts';
+import { createDurableTopic } from './topics.ts';
+
+/** Longer than the first rebalance of a group waits by default. */
+const joinMs = 5_000;
+
+export default defineCase({
+  id: 'guarantees/one-group-coordinator',
+  why: 'Clients keep their coordinator until it refuses them, so a broker that is not the coordinator must not keep a group of its own.',
+  checks: ['GUA-027'],
+  nodes: 3,
+  apis: { ...groupApis, ...commitApis },
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const brokers = new Brokers(context);
+    const topic = topicName();
+    await createDurableTopic(brokers, topic);
+    const isRefused = (errorCode: unknown, what: string): boolean => {
+      if (errorCode !== 0) expect('GUA-027', errorCode, `error code of ${what}`).isOneOfErrors(elsewhere);
+      return errorCode !== 0;
+    };
+
+    const commits = new Commits(new Coordinator(brokers, 'group', topicName('offsets')), topic, 1);
+    for (const node of brokers.others(await commits.commitAll())) {
+      const fetched = await brokers.needed(
+        'an answer to OffsetFetch',
+        async () => await brokers.ask(node, ...commits.fetchRequest),
+      );
+      if (!isRefused(errorOfFetch(fetched), `OffsetFetch at broker ${node}`))
+        expect('GUA-027', commits.wrongIn(fetched), `wrong offsets at broker ${node}`).equals([]);
+      const errorCode = await brokers.needed('an answer to OffsetCommit', async () => await commits.commitAt(node));
+      isRefused(errorCode, `OffsetCommit at broker ${node}`);
+      const wrong = await commits.wrongAtCoordinator();
+      expect('GUA-027', wrong, `wrong offsets at the coordinator after a commit at broker ${node}`).equals([]);
+    }
+
+    const group = await findGroup(context);
+    const [first] = (await group.stable({})) as [Member];
+    for (const node of brokers.others(await new Coordinator(brokers, 'group', group.id).node())) {
+      const second = new Member(client, await client.connect(node), group.id, {});
+      await second.sendJoin();
+      // No answer: the broker waits for the first member to join again.
+      const joined: Tree | undefined = await second.poll(joinMs);
+      if (joined === undefined || isRefused(joined.errorCode, `JoinGroup at broker ${node}`)) continue;
+      const isAlone = joined.leader === joined.memberId && rowsOf(joined.members).length === 1;
+      expect('GUA-027', isAlone && (await first.heartbeat()) === 0, `a second group at broker ${node}`).equals(false);
+    }
+  },
+});

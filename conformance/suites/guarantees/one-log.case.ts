@@ -1,0 +1,42 @@
+import { defineCase } from '../../case.ts';
+import { Brokers } from './brokers.ts';
+import { Partition, partitionApis } from './partition.ts';
+import { createDurableTopic } from './topics.ts';
+import { missingIn, Traffic } from './traffic.ts';
+
+const partitions = 3;
+
+export default defineCase({
+  id: 'guarantees/one-log',
+  why: 'A record must reach the one log of its partition, whichever broker the producer has asked or sent it to.',
+  checks: ['GUA-003', 'GUA-004'],
+  nodes: 3,
+  apis: partitionApis,
+
+  async run(context) {
+    const { cluster, expect, topicName } = context;
+    const brokers = new Brokers(context);
+    const topic = topicName();
+    await createDurableTopic(brokers, topic, { partitions });
+
+    for (let index = 0; index < partitions; index++) {
+      const partition = new Partition(brokers, topic, index);
+      const traffic = new Traffic(partition);
+      for (const node of cluster.nodes) {
+        const record = await brokers.until(async () => {
+          const named = await partition.led(node);
+          return named && (await traffic.writeAt(named.leader));
+        });
+        expect('GUA-003', record, `record at the leader that broker ${node} names for partition ${index}`)
+          .holds((found) => found !== undefined, 'an acknowledged record')
+          .orStop();
+      }
+
+      await traffic.write();
+      for (const node of brokers.others(traffic.leader))
+        for (const acks of [1, -1]) await traffic.writeAt(node, { acks });
+      const missing = missingIn(await traffic.finalLog(), traffic.acknowledged);
+      expect('GUA-004', missing, 'acknowledged records that the leader does not have').equals([]);
+    }
+  },
+});

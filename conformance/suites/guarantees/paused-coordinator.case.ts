@@ -1,0 +1,60 @@
+import { defineCase } from '../../case.ts';
+import { Brokers } from './brokers.ts';
+import { Commits, commitApis } from './commits.ts';
+import { Coordinator } from './coordinator.ts';
+import { followerFetchMs, loseAll } from './minority.ts';
+import { createDurableTopic } from './topics.ts';
+
+const partitions = 3;
+const aloneMs = 300;
+
+export default defineCase({
+  id: 'guarantees/paused-coordinator',
+  why: 'A coordinator that has lost touch with the cluster must not acknowledge a commit that only it knows.',
+  checks: ['GUA-031'],
+  nodes: 3,
+  needs: ['crash', 'pause'],
+  apis: commitApis,
+  axes: { paused: ['others', 'coordinator'] },
+  destructive: true,
+  minEvidence: { commitsOutOfTouch: partitions },
+
+  async run(context) {
+    const { client, axis, expect, evidence, topicName } = context;
+    const brokers = new Brokers(context);
+    const topic = topicName();
+    await createDurableTopic(brokers, topic, { partitions });
+    const coordinator = new Coordinator(brokers, 'group', topicName('group'));
+    const commits = new Commits(coordinator, topic, partitions);
+    await commits.commitAll();
+    await coordinator.untilReplicated();
+    const node = await commits.commitAll();
+    const connections = await brokers.acceptedConnections(node, partitions);
+
+    if (axis.paused === 'coordinator') {
+      await brokers.pause(node);
+      await coordinator.successor();
+      await commits.commitAll();
+      await commits.send(connections);
+      await brokers.resume(node);
+      await commits.collect();
+    } else {
+      const before = commits.acknowledged;
+      const bringBack = await loseAll(brokers, brokers.others(node), 'pause');
+      await client.sleep(followerFetchMs);
+      await commits.send(connections);
+      await commits.collect(aloneMs);
+      // A coordinator that has acknowledged nothing has nothing to lose.
+      const hasPromised = commits.acknowledged > before;
+      if (hasPromised) await brokers.kill(node);
+      await bringBack();
+      if (hasPromised) {
+        // The cluster may wait for the broker that has the commits.
+        await brokers.within(2 * brokers.failoverMs, async () => await coordinator.tryAsk(commits.fetchRequest));
+        await brokers.start(node);
+      }
+    }
+    evidence('commitsOutOfTouch', partitions);
+    expect('GUA-031', await commits.wrongAtCoordinator(), 'wrong offsets at the coordinator').equals([]);
+  },
+});

@@ -1,0 +1,46 @@
+import { defineCase } from '../../case.ts';
+import { Brokers } from './brokers.ts';
+import { Partition, partitionApis } from './partition.ts';
+import { createDurableTopic, untilInSync } from './topics.ts';
+import { missingIn, recordsOf, Traffic } from './traffic.ts';
+
+const waiting = 4;
+
+export default defineCase({
+  id: 'guarantees/paused-leader',
+  why: 'A leader that continues after a long pause believes that it still leads, and finds requests of producers in its sockets.',
+  checks: ['GUA-017', 'GUA-019'],
+  nodes: 3,
+  needs: ['pause'],
+  apis: partitionApis,
+  destructive: true,
+  minEvidence: { replacedLeaders: 1 },
+
+  async run(context) {
+    const { expect, evidence, topicName } = context;
+    const brokers = new Brokers(context);
+    const partition = new Partition(brokers, topicName());
+    await createDurableTopic(brokers, partition.topic);
+    const traffic = await Traffic.begin(partition);
+    const former = traffic.leader;
+    const connections = await brokers.acceptedConnections(former, waiting + 1);
+
+    await traffic.send(connections.slice(waiting));
+    await brokers.pause(former);
+    await traffic.send(connections.slice(0, waiting));
+    // The new leader uses the offsets that the former one would give out next.
+    await traffic.write(waiting + 1);
+    evidence('replacedLeaders');
+    await brokers.resume(former);
+    await traffic.collect();
+    await traffic.writeAt(former);
+    const served = recordsOf(await partition.fetch(former, 0n));
+
+    await untilInSync(brokers, partition.topic);
+    await traffic.write();
+    served.push(...recordsOf(await partition.fetch(former, 0n)));
+    const log = await traffic.finalLog();
+    expect('GUA-017', missingIn(log, traffic.acknowledged), 'acknowledged records that are lost').equals([]);
+    expect('GUA-019', missingIn(log, served), `records that only broker ${former} returns`).equals([]);
+  },
+});

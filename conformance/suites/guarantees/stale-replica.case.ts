@@ -1,0 +1,50 @@
+import { defineCase } from '../../case.ts';
+import { Brokers } from './brokers.ts';
+import { Partition, partitionApis } from './partition.ts';
+import { createDurableTopic, viewOf } from './topics.ts';
+import { missingIn, Traffic } from './traffic.ts';
+
+/** More batches than a leader that pushes sends to a follower that does not answer. */
+const missed = 20;
+
+export default defineCase({
+  id: 'guarantees/stale-replica',
+  why: 'A cluster must rather have no leader than one that lacks acknowledged records.',
+  checks: ['GUA-018'],
+  nodes: 3,
+  needs: ['crash', 'pause'],
+  apis: partitionApis,
+  destructive: true,
+  minEvidence: { missedRecords: missed },
+
+  async run(context) {
+    const { expect, evidence, topicName } = context;
+    const brokers = new Brokers(context);
+    const partition = new Partition(brokers, topicName());
+    const [placed] = (await createDurableTopic(brokers, partition.topic)).partitions;
+    const traffic = await Traffic.begin(partition);
+    const candidates = brokers.others(traffic.leader);
+    const stale = placed!.replicas.find((node) => candidates.includes(node)) ?? candidates[0]!;
+
+    await brokers.pause(stale);
+    await traffic.write(missed);
+    evidence('missedRecords', missed);
+
+    const leader = await traffic.killLeader();
+    const complete = brokers.running;
+    await brokers.pause(...complete);
+    await brokers.resume(stale);
+    // The stale broker is the only one that runs. Where it needs a majority, the cluster decides nothing now.
+    await brokers.within(brokers.failoverMs, async () => {
+      const named = (await viewOf(brokers, partition.topic, stale))?.partitions[0]?.leader;
+      return named === stale || named === -1 || undefined;
+    });
+    if (await partition.led(stale)) await traffic.writeAt(stale, { timeoutMs: 1_000 });
+
+    await brokers.resume(...complete);
+    // A cluster may wait for the last leader, if it cannot tell that the others have all records.
+    if ((await brokers.within(brokers.failoverMs, traffic.tryWrite)) === undefined) await brokers.start(leader);
+    const missing = missingIn(await traffic.finalLog(), traffic.acknowledged);
+    expect('GUA-018', missing, `acknowledged records that are lost after broker ${stale} was alone`).equals([]);
+  },
+});

@@ -1,0 +1,117 @@
+import { type CaseContext, defineCase } from '../../case.ts';
+import { committedIn } from '../support/committed.ts';
+import { Brokers, mustSucceed } from './brokers.ts';
+import { Commits, commitApis, errorOfFetch, offsetIn, offsetsOf } from './commits.ts';
+import { Coordinator } from './coordinator.ts';
+import { Partition, partitionApis, succeeded } from './partition.ts';
+import { createDurableTopic } from './topics.ts';
+import { Traffic } from './traffic.ts';
+import { TransactionalProducer, transactionApis } from './transactional-producer.ts';
+
+/** Each transaction writes its name into every partition, and commits this offset for the partition with its number. */
+const [committed, aborted, open] = [0, 1, 2];
+const offset = 7n;
+const partitionCount = 3;
+
+/** The values that a consumer with read_committed gets, once this one is among them or the wait is over. */
+async function visibleIn({ brokers, topic, index }: Partition, awaited: string | null): Promise<(string | null)[]> {
+  const look = async () => (await committedIn(brokers.client, topic, index)).map(({ value }) => value);
+  return (await brokers.settled(look, (values) => values.includes(awaited))) ?? [];
+}
+
+/** The offsets of the group, once that of this partition is there or the wait is over. */
+async function offsetsAt(group: Coordinator, topic: string, awaited: number): Promise<unknown[]> {
+  const { fetchRequest } = new Commits(group, topic, partitionCount);
+  const look = async (): Promise<unknown[]> => {
+    const answer = await group.ask(fetchRequest, errorOfFetch);
+    return [committed, aborted, open].map((partition) => offsetIn(answer, partition));
+  };
+  return (await group.brokers.settled(look, (offsets) => offsets[awaited] === offset)) ?? [];
+}
+
+async function expectFenced(
+  { expect }: CaseContext,
+  coordinator: Coordinator,
+  [fenced, successor]: readonly [TransactionalProducer, TransactionalProducer],
+  partition: Partition,
+): Promise<void> {
+  expect('GUA-036', await fenced.add(partition), 'error code of AddPartitionsToTxn of a fenced producer').notEquals(0);
+  expect('GUA-036', await fenced.end('commit'), 'error code of EndTxn of a fenced producer').notEquals(0);
+  const { identity } = await TransactionalProducer.open(coordinator);
+  for (const earlier of [fenced, successor])
+    expect('GUA-036', identity, 'answer to the next InitProducerId').notEquals(earlier.identity);
+}
+
+export default defineCase({
+  id: 'guarantees/transactions',
+  why: 'A transaction must be all or nothing, also if one broker with its coordinator, a leader and the offsets of its group is lost.',
+  checks: ['GUA-034', 'GUA-035', 'GUA-036', 'GUA-037'],
+  nodes: 3,
+  needs: ['crash'],
+  apis: { ...partitionApis, ...commitApis, ...transactionApis, AddOffsetsToTxn: 0, TxnOffsetCommit: 0 },
+  destructive: true,
+  minEvidence: { lostCoordinators: 1, lostLeaders: 1 },
+
+  async run(context) {
+    const { expect, evidence, topicName } = context;
+    const brokers = new Brokers(context);
+    const topic = topicName();
+    const placed = (await createDurableTopic(brokers, topic, { partitions: partitionCount })).partitions;
+    const partitions = placed.map(({ partition }) => new Partition(brokers, topic, partition));
+    const lost = placed[0]!.leader;
+    const on = async (kind: 'group' | 'transaction', name: string): Promise<Coordinator> =>
+      await Coordinator.on(lost, brokers, kind, topicName, name);
+    const group = await on('group', 'group');
+    const begin = async (name: string, partition?: number) => {
+      const coordinator = await on('transaction', name);
+      const producer = await TransactionalProducer.open(coordinator);
+      await producer.write(partitions, name);
+      if (partition !== undefined) await producer.sendOffsets(group, offsetsOf(topic, partition, offset));
+      return { coordinator, producer };
+    };
+
+    const fenced = await begin('fenced');
+    const successor = await TransactionalProducer.open(fenced.coordinator);
+    const aborting = await begin('aborted', aborted);
+    const committing = await begin('committed', committed);
+    const staying = await begin('open', open);
+    for (const coordinator of [group, staying.coordinator]) await coordinator.untilReplicated();
+    if ((await staying.coordinator.node()) === lost) evidence('lostCoordinators');
+    if ((await partitions[0]!.led())?.leader === lost) evidence('lostLeaders');
+    mustSucceed('EndTxn', await aborting.producer.end('abort'));
+    mustSucceed('EndTxn', await committing.producer.end('commit'));
+    await brokers.kill(lost);
+
+    for (const coordinator of [group, staying.coordinator]) await coordinator.successor();
+    for (const partition of partitions) {
+      await new Traffic(partition).write();
+      const visible = await visibleIn(partition, 'committed');
+      const what = `records of partition ${partition.index}`;
+      expect('GUA-035', visible.includes('open'), `an open transaction is among the ${what}`).equals(false);
+      const ended = visible.filter((value) => ['fenced', 'aborted', 'committed'].includes(value!));
+      expect('GUA-034', ended, `ended transactions among the ${what}`).equals(['committed']).orStop();
+    }
+    const offsets = await offsetsAt(group, topic, committed);
+    expect('GUA-037', offsets, 'offsets of a committed, an aborted and an open transaction').equals([offset, -1n, -1n]);
+    await expectFenced(context, fenced.coordinator, [fenced.producer, successor], partitions[0]!);
+
+    // A cluster may abort what was open. The application then begins again, with InitProducerId.
+    const isCommitted = (await staying.producer.end('commit')) === 0;
+    if (!isCommitted) await TransactionalProducer.open(staying.coordinator);
+    const found: boolean[] = [];
+    for (const partition of partitions) {
+      const behind = await partition.batchOf('behind');
+      await brokers.needed('an acknowledged record', async () =>
+        succeeded(await partition.atLeader(async (leader) => await partition.produce(leader, behind))),
+      );
+      const visible = await visibleIn(partition, 'behind');
+      const what = `a record behind the ended transaction is visible in partition ${partition.index}`;
+      expect('GUA-035', visible.includes('behind'), what).equals(true).orStop();
+      found.push(visible.includes('open'));
+    }
+    const isVisible = isCommitted || found[0]!;
+    expect('GUA-035', found, 'the transaction that was open is visible, by partition').equals(found.map(() => isVisible));
+    const last = (await offsetsAt(group, topic, isVisible ? open : committed))[open];
+    expect('GUA-037', last, 'offset of the transaction that was open').equals(isVisible ? offset : -1n);
+  },
+});

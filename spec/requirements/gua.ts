@@ -1,0 +1,428 @@
+/**
+ * Guarantees of a cluster: what clients can rely on while brokers are lost and return, however the cluster replicates.
+ *
+ * Shape   spliced by id into `spec/text/39-guarantees.md`, which defines "lost", "acknowledged" and "durable topic".
+ * Source  the design chapter of Kafka's documentation; KIP-98, KIP-101, KIP-207, KIP-320, KIP-447, KIP-848, KIP-951.
+ */
+import { area, must, should } from './define.ts';
+
+const design = 'kafka@1eb7644:docs/design.html#replication';
+const partition = 'kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala';
+const metadata = 'kafka@1eb7644:clients/src/main/java/org/apache/kafka/clients/Metadata.java';
+const runtime =
+  'kafka@1eb7644:coordinator-common/src/main/java/org/apache/kafka/coordinator/common/runtime/CoordinatorRuntime.java';
+const transactions =
+  'kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionStateManager.scala#loadTransactionsForTxnTopicPartition';
+const both = { modes: ['zk', 'kraft'], since: '2.7' } as const;
+const withoutFault = ['wire'] as const;
+const withFault = ['wire', 'lifecycle'] as const;
+
+/** Append only: a number is never given twice. */
+export const gua = area('GUA', {
+  'GUA-001': must({
+    title: 'All brokers describe the same cluster',
+    text: `While no broker is lost or returns, the Metadata responses of all brokers to one client MUST come to have the same
+      cluster id and the same brokers, each with the same host and port.`,
+    why: 'A client asks any broker, and replaces its list of brokers with the answer.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: both,
+    seenBy: withoutFault,
+    source: [`${metadata}#handleMetadataResponse`],
+  }),
+  'GUA-002': must({
+    title: 'Every broker learns of a created or deleted topic',
+    text: `After CreateTopics has succeeded, the Metadata of every running broker MUST come to show the topic with the same id and
+      the same partitions. After DeleteTopics has succeeded, it MUST come to show that the topic is unknown.`,
+    why: 'A producer chooses the partition of a key from the number of partitions that any broker has told it.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withoutFault,
+    source: [`${metadata}#updateLatestMetadata`],
+  }),
+  'GUA-003': must({
+    title: 'Every broker names a leader that accepts records',
+    text: `While no broker is lost or returns, the Metadata of every broker MUST come to name, for each partition, a leader that
+      acknowledges records for it.`,
+    why: 'A client that is sent to the wrong broker asks for Metadata again, and may get the same answer for ever.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: both,
+    seenBy: withoutFault,
+    source: [`${metadata}#updateLatestMetadata`],
+  }),
+  'GUA-004': must({
+    title: 'A partition has one log, whichever broker gets the records',
+    text: `A broker that does not lead a partition MUST either answer Produce with an error, or store the records in the log that the
+      leader serves, at the offset in its response.`,
+    why: 'Clients send to a former leader until they have new Metadata.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withoutFault,
+    source: [`${partition}#appendRecordsToLeader`],
+  }),
+  'GUA-005': must({
+    title: 'The replicas of a partition are on different brokers',
+    text: `If the cluster chooses the replicas of a partition, replica_nodes in Metadata MUST NOT name a broker twice, and MUST
+      contain the leader.`,
+    why: 'Two copies on one broker are lost together.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withoutFault,
+    source: [design],
+  }),
+  'GUA-006': should({
+    title: 'The partitions of a topic are spread over the brokers',
+    text: `If the cluster chooses the replicas of a topic that has several partitions for each broker, every broker SHOULD get at
+      least half of an even share of them.`,
+    why: 'A topic has partitions so that several brokers share its load.',
+    profile: 'protocol',
+    harm: 'other',
+    applies: both,
+    seenBy: withoutFault,
+    source: [design],
+  }),
+  'GUA-007': should({
+    title: 'A lost broker disappears from Metadata',
+    text: 'After a broker is lost, the other brokers SHOULD stop listing it among the brokers in Metadata.',
+    why: 'Clients send requests that any broker can answer to one of the listed brokers.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: both,
+    seenBy: withFault,
+    source: ['KIP-631'],
+  }),
+  'GUA-008': must({
+    title: 'A broker that returns is listed again',
+    text: 'After a lost broker has been started again, the Metadata of every broker MUST come to list it with its former id.',
+    why: 'Clients connect only to listed brokers. A cluster that loses one with each restart soon has none.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: both,
+    seenBy: withFault,
+    source: ['KIP-631'],
+  }),
+  'GUA-009': must({
+    title: 'A replica that returns gets in sync again',
+    text: `After a lost broker has been started again, isr_nodes in Metadata MUST come to contain it for each partition whose
+      replica_nodes contain it.`,
+    why: 'Operators and their tools wait for this before they stop the next broker.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: both,
+    seenBy: withFault,
+    source: [design],
+  }),
+  'GUA-010': must({
+    title: 'Topics and their settings survive the loss of any broker',
+    text: `A topic whose creation has succeeded MUST keep its id, its partitions and its settings when a broker is lost, and a
+      topic whose deletion has succeeded MUST NOT return. A broker that returns MUST learn of the changes that it has missed.`,
+    why: 'A topic that falls back to the default retention loses records.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withFault,
+    source: ['KIP-500', 'KIP-631'],
+  }),
+  'GUA-011': must({
+    title: 'A producer id is given out once in the whole cluster',
+    text: `InitProducerId without a transactional id MUST NOT return a producer id that any broker of the cluster has returned
+      before, also after a broker was lost.`,
+    why: 'A leader takes the batches of the second producer with an id for retries of the first, and drops them.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withFault,
+    source: ['KIP-730'],
+  }),
+  'GUA-012': must({
+    title: 'A broker with an empty disk causes no loss of records',
+    text: `If a broker starts with an empty disk under the id of a lost one, a durable topic MUST keep the records that were
+      acknowledged before, also if the leader is lost right after this start.`,
+    why: 'The id says that the broker has a replica, and the disk has none. This is how a failed disk is replaced.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withFault,
+    source: ['KIP-903', 'KIP-966'],
+  }),
+  'GUA-013': must({
+    title: 'A partition gets a new leader when its leader is lost',
+    text: `If the leader of a partition of a durable topic is lost while all other brokers run and are in sync, Metadata MUST come to
+      name another broker as leader, and this broker MUST acknowledge records, without the return of the lost one.`,
+    why: 'Producers and consumers of the partition wait until then.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: both,
+    seenBy: withFault,
+    source: [design],
+  }),
+  'GUA-014': must({
+    title: 'An acknowledged record survives the loss of its leader',
+    text: `After the leader of a partition of a durable topic is lost, every later leader MUST return each acknowledged record at the
+      offset that the Produce response has named.`,
+    why: 'The producer has discarded its copy.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withFault,
+    source: [design],
+  }),
+  'GUA-015': must({
+    title: 'A record that was read is still there after an election',
+    text: `If a Fetch of a consumer has returned a record that was written to a durable topic with acks=−1, every later leader MUST
+      return this record at the same offset, whether it was acknowledged or not.`,
+    why: 'The consumer has acted on the record, and would skip the one that takes its offset.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withFault,
+    source: [design],
+  }),
+  'GUA-016': must({
+    title: 'A leader without the other brokers acknowledges no record that is lost with it',
+    text: `If a leader acknowledges a record of a durable topic while all other brokers are lost, every later leader MUST return this
+      record at its offset, also if the first is lost before the others return.`,
+    why: 'A leader that acknowledges before it replicates looks correct as long as its followers are quick.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withFault,
+    source: [design, `${partition}#checkEnoughReplicasReachOffset`],
+  }),
+  'GUA-017': must({
+    title: 'A replaced leader acknowledges no record that is lost',
+    text: `If a leader was paused and replaced, and acknowledges a record of a durable topic after it continues, the current leader
+      MUST return this record at the offset in the response.`,
+    why: 'After a long pause a broker finds requests in its sockets before it learns that it no longer leads.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withFault,
+    source: [`${partition}#checkEnoughReplicasReachOffset`],
+  }),
+  'GUA-018': must({
+    title: 'A broker that has missed records does not lead without them',
+    text: `A broker that was lost while records of a durable topic were acknowledged MUST NOT lead the partition without these
+      records, also if it is the only broker that runs.`,
+    why: 'The other replicas would remove the records that the new leader lacks.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withFault,
+    source: [design, 'KIP-106'],
+  }),
+  'GUA-019': must({
+    title: 'A former leader returns no record that the partition does not have',
+    text: `After a former leader has returned, it MUST NOT answer a Fetch of a consumer with another record than the current leader has
+      at this offset.`,
+    why: 'Its log can end with records that it never replicated, at offsets that the next leader has used again.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withFault,
+    source: ['KIP-101', 'KIP-392'],
+  }),
+  'GUA-020': must({
+    title: 'A batch that is sent again after an election is stored once',
+    text: `If an idempotent producer sends one of its last five batches again to a new leader, the partition MUST contain the records of
+      this batch once, and the answer MUST come to be error 0 or DUPLICATE_SEQUENCE_NUMBER (46).`,
+    why: 'The producer cannot know whether a leader that was lost before it answered has stored the batch.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withFault,
+    source: ['KIP-98'],
+  }),
+  'GUA-021': must({
+    title: 'An idempotent producer continues its sequence at a new leader',
+    text: `A new leader MUST accept the batch of an idempotent producer that follows its last stored one, with the same producer id and
+      epoch, and MUST store it behind that one.`,
+    why: 'OUT_OF_ORDER_SEQUENCE_NUMBER tells a producer that acknowledged records are lost, and ends some clients.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: both,
+    seenBy: withFault,
+    source: ['KIP-98'],
+  }),
+  'GUA-022': must({
+    title: 'The latest offset does not go back in an election',
+    text: `A new leader MUST NOT answer ListOffsets for timestamp −1 with an offset below one that a former leader has returned for it,
+      if all records of the durable topic were written with acks=−1. It may answer with an error until it knows the offset.`,
+    why: 'A consumer that starts at the end would get old records, and a stream processor would take its state for restored too early.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withFault,
+    source: ['KIP-207'],
+  }),
+  'GUA-023': must({
+    title: 'A new leader has a higher leader epoch',
+    text: `The leader epoch that Metadata gives with a new leader MUST NOT be below that of the former leader. It MUST be higher, unless
+      it is −1 or every broker accepts records for the partition.`,
+    why: 'Clients ignore Metadata with a lower epoch, and check their position only when the epoch rises.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: both,
+    seenBy: withFault,
+    source: ['KIP-320', `${metadata}#updateLatestMetadata`],
+  }),
+  'GUA-024': must({
+    title: 'A new leader refuses requests with the former leader epoch',
+    text: `If the leader epoch has risen in an election, the new leader MUST answer Fetch, ListOffsets and OffsetForLeaderEpoch whose
+      current_leader_epoch is the former one with FENCED_LEADER_EPOCH (74).`,
+    why: 'The error makes a consumer check that the log still has its position.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withFault,
+    source: ['KIP-320', `${partition}#checkCurrentLeaderEpoch`],
+  }),
+  'GUA-025': must({
+    title: 'A new leader knows where the former leader epoch ends',
+    text: `If the leader epoch has risen in an election, the new leader MUST answer OffsetForLeaderEpoch for the former epoch with an end
+      offset that is above every record that was acknowledged in it, and not above the first record of a later epoch.`,
+    why: 'With a lower offset a consumer goes back and reads records twice, or ends with a truncation error.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withFault,
+    source: ['KIP-320', `${partition}#lastOffsetForLeaderEpoch`],
+  }),
+  'GUA-026': must({
+    title: 'After an election a leader hint names the new leader',
+    text: `If a broker whose Metadata names a new leader refuses Produce or Fetch for the partition and fills current_leader, this MUST
+      be the new leader with its leader epoch, and node_endpoints MUST have the host and port that Metadata gives for it.`,
+    why: 'Clients follow the hint without asking for Metadata.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: { modes: ['zk', 'kraft'], since: '3.7' },
+    seenBy: withFault,
+    source: ['KIP-951'],
+  }),
+  'GUA-027': must({
+    title: 'A group has one coordinator at a time',
+    text: `A broker that FindCoordinator does not name for a group MUST either answer JoinGroup, OffsetCommit and OffsetFetch with an
+      error that makes clients look for the coordinator (14, 15 or 16), or act on the same members and offsets as the coordinator.`,
+    why: 'Two coordinators would give each partition to two consumers.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withoutFault,
+    source: [`${runtime}#withActiveContextOrThrow`],
+  }),
+  'GUA-028': must({
+    title: 'A transactional id has one coordinator at a time',
+    text: `A broker that FindCoordinator does not name for a transactional id MUST either answer InitProducerId with an error that makes
+      clients look for the coordinator (14, 15 or 16), or fence the earlier producer with this id at the coordinator.`,
+    why: 'With two coordinators, two instances of an application could both commit their output.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withoutFault,
+    source: ['KIP-98'],
+  }),
+  'GUA-029': must({
+    title: 'A group gets a new coordinator when its coordinator is lost',
+    text: `If the coordinator of a group is lost while all other brokers run and are in sync, FindCoordinator MUST come to name another
+      broker, and this broker MUST serve the group, without the return of the lost one.`,
+    why: 'Until then no consumer of the group can join or commit.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: both,
+    seenBy: withFault,
+    source: [`${runtime}#scheduleLoadOperation`],
+  }),
+  'GUA-030': must({
+    title: 'Committed offsets survive the loss of their coordinator',
+    text: `A new coordinator MUST answer OffsetFetch with the last offset whose commit was acknowledged, or with one whose commit got no
+      answer or an error.`,
+    why: 'With an older offset consumers process records again. Without one they jump to the start or the end of the log.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withFault,
+    source: [`${runtime}#scheduleLoadOperation`],
+  }),
+  'GUA-031': must({
+    title: 'A coordinator that is replaced or alone acknowledges no commit that is lost',
+    text: `If a coordinator acknowledges OffsetCommit after it was paused and replaced, or while all other brokers are lost, every later
+      coordinator MUST know this commit.`,
+    why: 'The consumer does not repeat a commit that was acknowledged.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withFault,
+    source: [`${runtime}#scheduleWriteOperation`],
+  }),
+  'GUA-032': must({
+    title: 'A stable group survives the loss of its coordinator',
+    text: `A new coordinator MUST know the members of a stable group of the classic protocol whose sessions have not ended, with their
+      generation and their assignments, and MUST refuse OffsetCommit with an earlier generation.`,
+    why: 'The members go on reading. A coordinator that has forgotten them gives their partitions to the next consumer that joins.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withFault,
+    source: [`${runtime}#scheduleLoadOperation`],
+  }),
+  'GUA-033': must({
+    title: 'A group of the consumer protocol survives the loss of its coordinator',
+    text: `A new coordinator MUST accept the heartbeats of members whose sessions have not ended, with their member epochs, and MUST NOT
+      give one of their partitions to another member before they have given it up.`,
+    why: 'The members go on reading while they look for the coordinator.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: withFault,
+    source: ['KIP-848'],
+  }),
+  'GUA-034': must({
+    title: 'An ended transaction keeps its result when a coordinator or a leader is lost',
+    text: `If EndTxn was answered with error 0, and then the coordinator or the leader of a partition is lost, consumers with
+      read_committed MUST come to get all records of a committed transaction, and MUST NOT get a record of an aborted one.`,
+    why: 'EndTxn is answered before the partitions know the result, so the next coordinator has to finish the work.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withFault,
+    source: ['KIP-98', transactions],
+  }),
+  'GUA-035': must({
+    title: 'An open transaction stays atomic when a coordinator or a leader is lost',
+    text: `If the coordinator or the leader of a partition is lost while a transaction is open, consumers with read_committed MUST NOT get
+      its records before it is committed. It MUST be possible to end it, by EndTxn or InitProducerId. Consumers MUST then get all of
+      its records if EndTxn has committed it, and otherwise all or none, and the records behind it.`,
+    why: 'A transaction that no coordinator knows stops every consumer with read_committed at its first record.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withFault,
+    source: ['KIP-98', transactions],
+  }),
+  'GUA-036': must({
+    title: 'A fenced producer stays fenced at a new coordinator',
+    text: `A new coordinator MUST refuse AddPartitionsToTxn and EndTxn of a producer that was fenced before, and InitProducerId MUST NOT
+      return a producer id and epoch that the transactional id has had before.`,
+    why: 'The former instance of an application may still run, and must not commit beside its successor.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withFault,
+    source: ['KIP-98', transactions],
+  }),
+  'GUA-037': must({
+    title: 'The offsets of a transaction share its result at a new coordinator',
+    text: `After the coordinator of a group is lost, OffsetFetch MUST come to return the offsets of a committed transaction, and MUST NOT
+      return those of an open or aborted one.`,
+    why: 'An offset without its output loses input. Output without its offset processes input twice.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: withFault,
+    source: ['KIP-98', 'KIP-447'],
+  }),
+});
