@@ -206,6 +206,23 @@ import groupsSlowFollowers from './groups/slow-followers.case.ts';
 import groupsSlowMembers from './groups/slow-members.case.ts';
 import groupsStaticMembers from './groups/static-members.case.ts';
 import groupsUnusedId from './groups/unused-id.case.ts';
+import guaranteesAgreement from './guarantees/agreement.case.ts';
+import guaranteesConsumerGroup from './guarantees/consumer-group.case.ts';
+import guaranteesEmptyDisk from './guarantees/empty-disk.case.ts';
+import guaranteesEveryBroker from './guarantees/every-broker.case.ts';
+import guaranteesKilledCoordinator from './guarantees/killed-coordinator.case.ts';
+import guaranteesKilledLeader from './guarantees/killed-leader.case.ts';
+import guaranteesLeaderEpochs from './guarantees/leader-epochs.case.ts';
+import guaranteesLeaderHints from './guarantees/leader-hints.case.ts';
+import guaranteesLoneLeader from './guarantees/lone-leader.case.ts';
+import guaranteesOneGroupCoordinator from './guarantees/one-group-coordinator.case.ts';
+import guaranteesOneLog from './guarantees/one-log.case.ts';
+import guaranteesOneTransactionCoordinator from './guarantees/one-transaction-coordinator.case.ts';
+import guaranteesPausedCoordinator from './guarantees/paused-coordinator.case.ts';
+import guaranteesPausedLeader from './guarantees/paused-leader.case.ts';
+import guaranteesPlacement from './guarantees/placement.case.ts';
+import guaranteesStaleReplica from './guarantees/stale-replica.case.ts';
+import guaranteesTransactions from './guarantees/transactions.case.ts';
 import idempotenceEachPartitionItsOwn from './idempotence/each-partition-its-own.case.ts';
 import idempotenceEmptiedLog from './idempotence/emptied-log.case.ts';
 import idempotenceEpochs from './idempotence/epochs.case.ts';
@@ -785,6 +802,23 @@ export const cases: readonly CaseDefinition[] = [
   groupsSlowMembers,
   groupsStaticMembers,
   groupsUnusedId,
+  guaranteesAgreement,
+  guaranteesConsumerGroup,
+  guaranteesEmptyDisk,
+  guaranteesEveryBroker,
+  guaranteesKilledCoordinator,
+  guaranteesKilledLeader,
+  guaranteesLeaderEpochs,
+  guaranteesLeaderHints,
+  guaranteesLoneLeader,
+  guaranteesOneGroupCoordinator,
+  guaranteesOneLog,
+  guaranteesOneTransactionCoordinator,
+  guaranteesPausedCoordinator,
+  guaranteesPausedLeader,
+  guaranteesPlacement,
+  guaranteesStaleReplica,
+  guaranteesTransactions,
   idempotenceEachPartitionItsOwn,
   idempotenceEmptiedLog,
   idempotenceEpochs,

@@ -39,7 +39,10 @@ export default defineCase({
 
     await deleteTopic(brokers, topic);
     for (const node of cluster.nodes) {
-      const view = await settledAt(node, ({ errorCode }) => errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION);
+      const view = await settledAt(
+        node,
+        ({ errorCode }) => errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
+      );
       expect('GUA-002', view?.errorCode, `error code of the deleted topic at broker ${node}`)
         .isError('UNKNOWN_TOPIC_OR_PARTITION')
         .orStop();

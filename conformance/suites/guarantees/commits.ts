@@ -54,7 +54,10 @@ export class Commits {
   async commitAll(): Promise<number> {
     let node = -1;
     for (const partition of this.#partitions)
-      node = await this.#brokers.needed('an acknowledged commit', async () => await this.tryCommit(partition));
+      node = await this.#brokers.needed(
+        'an acknowledged commit',
+        async () => await this.tryCommit(partition),
+      );
     return node;
   }
 
@@ -86,8 +89,12 @@ export class Commits {
     return this.#partitions.flatMap((partition) => {
       const found = offsetIn(answer, partition);
       const last = this.#last.get(partition) ?? noOffset;
-      const isPossible = [...this.#unknown].some((one) => one.partition === partition && one.offset === found);
-      return found === last || isPossible ? [] : [`${found} for partition ${partition}, after a commit of ${last}`];
+      const isPossible = [...this.#unknown].some(
+        (one) => one.partition === partition && one.offset === found,
+      );
+      return found === last || isPossible
+        ? []
+        : [`${found} for partition ${partition}, after a commit of ${last}`];
     });
   }
 
@@ -133,7 +140,8 @@ export function commitRequest(
 
 export const errorOfCommit = ({ topics }: Tree): unknown => onlyRow(topics)?.errorCode;
 
-export const errorOfFetch = ({ errorCode, topics }: Tree): unknown => errorCode || (onlyRow(topics)?.errorCode ?? 0);
+export const errorOfFetch = ({ errorCode, topics }: Tree): unknown =>
+  errorCode || (onlyRow(topics)?.errorCode ?? 0);
 
 /** The offset of a partition in a response to OffsetFetch for one topic. */
 export const offsetIn = ({ topics }: Tree, partition: number): unknown =>

@@ -45,7 +45,10 @@ export default defineCase({
     await brokers.kill(await coordinator.node());
     await coordinator.successor();
     const topics = [{ name: topic, partitionIndexes: [0] }];
-    await coordinator.ask(['OffsetFetch', client.version('OffsetFetch', 7), { groupId, topics }], errorOfFetch);
+    await coordinator.ask(
+      ['OffsetFetch', client.version('OffsetFetch', 7), { groupId, topics }],
+      errorOfFetch,
+    );
     const connection = await client.connect(await coordinator.node());
     for (const consumer of all) consumer.connection = connection;
     evidence('newCoordinators');
@@ -62,6 +65,7 @@ export default defineCase({
     if (isForgotten && (await client.now()).monotonicMs - lastBeat.monotonicMs > sessionMs)
       untestable('the failover took as long as the session of a member may last');
     expect('GUA-033', shared, 'partitions that a new member has beside their owners').equals([]);
-    for (const errorCode of errorCodes) expect('GUA-033', errorCode, 'error code of a heartbeat').isError('NONE');
+    for (const errorCode of errorCodes)
+      expect('GUA-033', errorCode, 'error code of a heartbeat').isError('NONE');
   },
 });

@@ -22,7 +22,11 @@ const kinds = {
 type Kind = keyof typeof kinds;
 
 /** The errors after which a client looks for the coordinator again. */
-export const elsewhere = ['COORDINATOR_LOAD_IN_PROGRESS', 'COORDINATOR_NOT_AVAILABLE', 'NOT_COORDINATOR'] as const;
+export const elsewhere = [
+  'COORDINATOR_LOAD_IN_PROGRESS',
+  'COORDINATOR_NOT_AVAILABLE',
+  'NOT_COORDINATOR',
+] as const;
 
 /** Also: a write was not replicated in time, the broker does not know a new topic yet, or the transaction before is still ending. */
 const passing: ReadonlySet<unknown> = new Set([

@@ -27,11 +27,14 @@ export default defineCase({
     await brokers.start(emptied);
     evidence('emptiedDisks');
     const lost = missingIn(await traffic.finalLog(), traffic.acknowledged);
-    expect('GUA-012', lost, `acknowledged records that are lost with the disk of broker ${emptied}`).equals([]).orStop();
+    expect('GUA-012', lost, `acknowledged records that are lost with the disk of broker ${emptied}`)
+      .equals([])
+      .orStop();
 
     // The emptied broker may be elected now, and must have copied the records by then.
     const second = await traffic.killLeader();
-    if ((await brokers.within(2 * brokers.failoverMs, traffic.tryWrite)) === undefined) await brokers.start(second);
+    if ((await brokers.within(2 * brokers.failoverMs, traffic.tryWrite)) === undefined)
+      await brokers.start(second);
     const missing = missingIn(await traffic.finalLog(), traffic.acknowledged);
     expect('GUA-012', missing, 'acknowledged records that are lost after the next election').equals([]);
   },

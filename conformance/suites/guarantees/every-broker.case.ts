@@ -54,17 +54,29 @@ async function expectTopics({ expect }: CaseContext, brokers: Brokers, topics: T
   }
 }
 
-async function expectGone({ expect }: CaseContext, brokers: Brokers, topic: string, lost: number): Promise<void> {
+async function expectGone(
+  { expect }: CaseContext,
+  brokers: Brokers,
+  topic: string,
+  lost: number,
+): Promise<void> {
   for (const node of brokers.running) {
     const view = await brokers.settled(
       async () => await viewOf(brokers, topic, node),
       (found) => !isListed(found, lost),
     );
-    expect('GUA-007', view && isListed(view, lost), `broker ${node} lists the lost broker ${lost}`).equals(false);
+    expect('GUA-007', view && isListed(view, lost), `broker ${node} lists the lost broker ${lost}`).equals(
+      false,
+    );
   }
 }
 
-async function expectBack({ expect }: CaseContext, brokers: Brokers, topic: string, back: number): Promise<void> {
+async function expectBack(
+  { expect }: CaseContext,
+  brokers: Brokers,
+  topic: string,
+  back: number,
+): Promise<void> {
   for (const node of brokers.running) {
     const view = await brokers.settled(
       async () => await viewOf(brokers, topic, node),
@@ -73,8 +85,12 @@ async function expectBack({ expect }: CaseContext, brokers: Brokers, topic: stri
     expect('GUA-008', view && isListed(view, back), `broker ${node} lists the returned broker ${back}`)
       .equals(true)
       .orStop();
-    const behind = view!.partitions.filter(({ replicas, isr }) => replicas.includes(back) && !isr.includes(back));
-    expect('GUA-009', behind, `partitions without broker ${back} in sync, at broker ${node}`).equals([]).orStop();
+    const behind = view!.partitions.filter(
+      ({ replicas, isr }) => replicas.includes(back) && !isr.includes(back),
+    );
+    expect('GUA-009', behind, `partitions without broker ${back} in sync, at broker ${node}`)
+      .equals([])
+      .orStop();
   }
 }
 

@@ -41,7 +41,11 @@ export default defineCase({
 
     const served = async () => await ofOffsets.tryAsk(commits.fetchRequest, errorOfFetch);
     const fetched = (await ofOffsets.successor()) === undefined ? undefined : await brokers.until(served);
-    expect('GUA-029', fetched && errorOfFetch(fetched), `error code of OffsetFetch after broker ${lost} was killed`)
+    expect(
+      'GUA-029',
+      fetched && errorOfFetch(fetched),
+      `error code of OffsetFetch after broker ${lost} was killed`,
+    )
       .equals(0)
       .orStop();
     if (isOnLost) evidence('newCoordinators');
@@ -53,14 +57,21 @@ export default defineCase({
     for (const [index, { id: memberId, generation }] of members.entries()) {
       const name = { groupId, memberId, generationId: generation };
       // SyncGroup first: a coordinator that is still loading may answer Heartbeat without a look at the group.
-      const synced = await ofMembers.ask(['SyncGroup', client.version('SyncGroup', 4), { ...name, assignments: [] }]);
+      const synced = await ofMembers.ask([
+        'SyncGroup',
+        client.version('SyncGroup', 4),
+        { ...name, assignments: [] },
+      ]);
       expect('GUA-032', synced.errorCode, 'error code of SyncGroup').isError('NONE').orStop();
       expect('GUA-032', text(synced.assignment), 'assignment').equals(`m${index}`);
       const beat = await ofMembers.ask(['Heartbeat', client.version('Heartbeat', 4), name]);
       expect('GUA-032', beat.errorCode, 'error code of Heartbeat').isError('NONE');
     }
     const [{ id: memberId, generation }] = members as [Member];
-    const late = commitRequest(brokers, groupId, offsetsOf(topic, 0, 1n), { memberId, generation: generation - 1 });
+    const late = commitRequest(brokers, groupId, offsetsOf(topic, 0, 1n), {
+      memberId,
+      generation: generation - 1,
+    });
     const refused = errorOfCommit(await ofMembers.ask(late, errorOfCommit));
     expect('GUA-032', refused, 'error code of a commit with the generation before').notEquals(0);
   },

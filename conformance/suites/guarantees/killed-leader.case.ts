@@ -28,7 +28,8 @@ export default defineCase({
       return row?.offset as bigint | undefined;
     };
 
-    for (let count = 0; count < 3; count++) mustSucceed('Produce', await producer.deliver(await producer.nextBatch()));
+    for (let count = 0; count < 3; count++)
+      mustSucceed('Produce', await producer.deliver(await producer.nextBatch()));
     const latestBefore = await brokers.needed('the latest offset', latest);
     // The producer never learns what became of this batch.
     const unanswered = await client.connect(traffic.leader);
@@ -44,7 +45,9 @@ export default defineCase({
     expect('GUA-022', latestAfter, 'first latest offset of the new leader').atLeast(latestBefore);
 
     for (const batch of producer.last(3))
-      expect('GUA-020', await producer.deliver(batch), 'error code of a batch that is sent again').isError('NONE');
+      expect('GUA-020', await producer.deliver(batch), 'error code of a batch that is sent again').isError(
+        'NONE',
+      );
     const next = await producer.deliver(await producer.nextBatch());
     expect('GUA-021', next, 'error code of the next batch').isError('NONE');
 

@@ -49,8 +49,13 @@ export default defineCase({
         await partition.endOfEpoch(leader, before.leaderEpoch, before.leaderEpoch),
     };
     for (const [api, ask] of Object.entries(requests)) {
-      const { errorCode } = await brokers.needed(`an answer to ${api}`, async () => await partition.atLeader(ask));
-      expect('GUA-024', errorCode, `error code of ${api} with the former epoch`).isError('FENCED_LEADER_EPOCH');
+      const { errorCode } = await brokers.needed(
+        `an answer to ${api}`,
+        async () => await partition.atLeader(ask),
+      );
+      expect('GUA-024', errorCode, `error code of ${api} with the former epoch`).isError(
+        'FENCED_LEADER_EPOCH',
+      );
     }
 
     const end = await brokers.needed('an answer to OffsetForLeaderEpoch', async () => {

@@ -22,9 +22,16 @@ function hintIn(answer: Tree | undefined, row: Tree | undefined): Hint | undefin
 }
 
 /** The hints of this broker for a client that still has this leader epoch, by API. */
-async function hintsAt(partition: Partition, node: number, currentLeaderEpoch: number): Promise<[string, Hint][]> {
+async function hintsAt(
+  partition: Partition,
+  node: number,
+  currentLeaderEpoch: number,
+): Promise<[string, Hint][]> {
   const { brokers, topic } = partition;
-  const produced = await brokers.ask(node, ...partition.produceRequest(await partition.batchOf('misdirected')));
+  const produced = await brokers.ask(
+    node,
+    ...partition.produceRequest(await partition.batchOf('misdirected')),
+  );
   const hints = { Produce: hintIn(produced, producedRow(produced)), Fetch: undefined as Hint | undefined };
   if (brokers.client.version('Fetch') >= firstFetchWithEndpoints) {
     const id = (await viewOf(brokers, topic, node))?.topicId as string | undefined;
@@ -67,14 +74,20 @@ export default defineCase({
     await traffic.killLeader();
     await traffic.write();
     for (const node of brokers.others(traffic.leader)) {
-      const { hints, wanted } = await brokers.needed(`the new leader in the Metadata of broker ${node}`, async () => {
-        await traffic.write();
-        const wanted = await leaderAt(partition, node);
-        if (wanted?.leader !== traffic.leader) return undefined;
-        const hints = await hintsAt(partition, node, before!.leaderEpoch);
-        return (await leaderAt(partition, node))?.leaderEpoch === wanted.leaderEpoch ? { hints, wanted } : undefined;
-      });
-      for (const [api, hint] of hints) expect('GUA-026', hint, `hint in ${api} at broker ${node}`).equals(wanted);
+      const { hints, wanted } = await brokers.needed(
+        `the new leader in the Metadata of broker ${node}`,
+        async () => {
+          await traffic.write();
+          const wanted = await leaderAt(partition, node);
+          if (wanted?.leader !== traffic.leader) return undefined;
+          const hints = await hintsAt(partition, node, before!.leaderEpoch);
+          return (await leaderAt(partition, node))?.leaderEpoch === wanted.leaderEpoch
+            ? { hints, wanted }
+            : undefined;
+        },
+      );
+      for (const [api, hint] of hints)
+        expect('GUA-026', hint, `hint in ${api} at broker ${node}`).equals(wanted);
       evidence('hints', hints.length);
     }
   },

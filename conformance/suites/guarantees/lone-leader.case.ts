@@ -33,7 +33,11 @@ export default defineCase({
     const safeEnd = (await traffic.write()).offset + 1n;
     if (traffic.leader !== leader) return; // An election came in between; the evidence is missing then.
 
-    const bringBack = await loseAll(brokers, brokers.others(leader), axis.others === 'paused' ? 'pause' : 'kill');
+    const bringBack = await loseAll(
+      brokers,
+      brokers.others(leader),
+      axis.others === 'paused' ? 'pause' : 'kill',
+    );
     await client.sleep(followerFetchMs);
     await traffic.send(connections, { timeoutMs });
     evidence('writesAlone', writes);
@@ -43,7 +47,8 @@ export default defineCase({
 
     // A leader that has promised nothing has nothing to lose. On shared storage it may rightly have promised everything.
     const hasPromised =
-      latestAlone > safeEnd || [...traffic.acknowledged, ...traffic.read].some(({ offset }) => offset >= safeEnd);
+      latestAlone > safeEnd ||
+      [...traffic.acknowledged, ...traffic.read].some(({ offset }) => offset >= safeEnd);
     if (hasPromised) await brokers.kill(leader);
     await bringBack();
     const latest = async (): Promise<bigint | undefined> => await partition.atLeader(latestAt);
@@ -51,7 +56,9 @@ export default defineCase({
     // The cluster may wait for the broker that has the records.
     if (hasPromised && latestWithout === undefined) await brokers.start(leader);
     const latestAfter = latestWithout ?? (await brokers.needed('the latest offset', latest));
-    expect('GUA-022', latestAfter, 'latest offset after the other brokers have returned').atLeast(latestAlone);
+    expect('GUA-022', latestAfter, 'latest offset after the other brokers have returned').atLeast(
+      latestAlone,
+    );
     if (!brokers.running.includes(leader)) {
       await brokers.within(brokers.failoverMs, traffic.tryWrite);
       await brokers.start(leader);

@@ -34,10 +34,15 @@ export default defineCase({
       );
       if (!isRefused(errorOfFetch(fetched), `OffsetFetch at broker ${node}`))
         expect('GUA-027', commits.wrongIn(fetched), `wrong offsets at broker ${node}`).equals([]);
-      const errorCode = await brokers.needed('an answer to OffsetCommit', async () => await commits.commitAt(node));
+      const errorCode = await brokers.needed(
+        'an answer to OffsetCommit',
+        async () => await commits.commitAt(node),
+      );
       isRefused(errorCode, `OffsetCommit at broker ${node}`);
       const wrong = await commits.wrongAtCoordinator();
-      expect('GUA-027', wrong, `wrong offsets at the coordinator after a commit at broker ${node}`).equals([]);
+      expect('GUA-027', wrong, `wrong offsets at the coordinator after a commit at broker ${node}`).equals(
+        [],
+      );
     }
 
     const group = await findGroup(context);
@@ -49,7 +54,11 @@ export default defineCase({
       const joined: Tree | undefined = await second.poll(joinMs);
       if (joined === undefined || isRefused(joined.errorCode, `JoinGroup at broker ${node}`)) continue;
       const isAlone = joined.leader === joined.memberId && rowsOf(joined.members).length === 1;
-      expect('GUA-027', isAlone && (await first.heartbeat()) === 0, `a second group at broker ${node}`).equals(false);
+      expect(
+        'GUA-027',
+        isAlone && (await first.heartbeat()) === 0,
+        `a second group at broker ${node}`,
+      ).equals(false);
     }
   },
 });

@@ -29,7 +29,10 @@ export default defineCase({
         const added = await first.add(new Partition(brokers, topic));
         const what = `error code for the first producer after broker ${node} has admitted a second`;
         expect('GUA-028', added, what).notEquals(0);
-      } else expect('GUA-028', errorCode, `error code of InitProducerId at broker ${node}`).isOneOfErrors(elsewhere);
+      } else
+        expect('GUA-028', errorCode, `error code of InitProducerId at broker ${node}`).isOneOfErrors(
+          elsewhere,
+        );
     }
   },
 });

@@ -96,7 +96,8 @@ export const producedRow = (answer: Tree | undefined): Tree | undefined =>
   onlyRow(answer?.responses, 'partitionResponses');
 
 /** The row if it has no error. */
-export const succeeded = (row: Tree | undefined): Tree | undefined => (row?.errorCode === 0 ? row : undefined);
+export const succeeded = (row: Tree | undefined): Tree | undefined =>
+  row?.errorCode === 0 ? row : undefined;
 
 /** The whole batches in a row of a Fetch response. */
 export const batchesOf = (row: Tree | undefined): readonly ParsedBatch[] =>

@@ -27,7 +27,9 @@ export default defineCase({
     const single = await placed(1);
     for (const node of cluster.nodes) {
       const held = single.filter(({ replicas }) => replicas.includes(node)).length;
-      expect('GUA-006', held, `number of the ${partitions} partitions on broker ${node}`).atLeast(perBroker / 2);
+      expect('GUA-006', held, `number of the ${partitions} partitions on broker ${node}`).atLeast(
+        perBroker / 2,
+      );
     }
     for (const { partition, leader, replicas } of await placed(3)) {
       expect('GUA-005', replicas, `replicas of partition ${partition}`).holds(

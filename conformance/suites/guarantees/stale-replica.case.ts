@@ -43,8 +43,11 @@ export default defineCase({
 
     await brokers.resume(...complete);
     // A cluster may wait for the last leader, if it cannot tell that the others have all records.
-    if ((await brokers.within(brokers.failoverMs, traffic.tryWrite)) === undefined) await brokers.start(leader);
+    if ((await brokers.within(brokers.failoverMs, traffic.tryWrite)) === undefined)
+      await brokers.start(leader);
     const missing = missingIn(await traffic.finalLog(), traffic.acknowledged);
-    expect('GUA-018', missing, `acknowledged records that are lost after broker ${stale} was alone`).equals([]);
+    expect('GUA-018', missing, `acknowledged records that are lost after broker ${stale} was alone`).equals(
+      [],
+    );
   },
 });

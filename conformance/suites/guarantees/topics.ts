@@ -146,7 +146,12 @@ export async function deleteTopic(brokers: Brokers, name: string): Promise<void>
 }
 
 /** The value of a topic's setting, as this broker describes it. */
-export async function settingOf(brokers: Brokers, node: number, topic: string, key: string): Promise<unknown> {
+export async function settingOf(
+  brokers: Brokers,
+  node: number,
+  topic: string,
+  key: string,
+): Promise<unknown> {
   const resources = [{ resourceType: 2, resourceName: topic, configurationKeys: [key] }];
   const version = brokers.client.version('DescribeConfigs', 4);
   const answer = await brokers.ask(node, 'DescribeConfigs', version, { resources });

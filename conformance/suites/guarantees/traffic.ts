@@ -58,7 +58,10 @@ export class Traffic {
   /** One Produce to this broker; returns the record if it is acknowledged. */
   async writeAt(node: number, options: WriteOptions = {}): Promise<StoredRecord | undefined> {
     const value = this.#nextValue();
-    return this.#note(value, await this.#partition.produce(node, await this.#partition.batchOf(value), options));
+    return this.#note(
+      value,
+      await this.#partition.produce(node, await this.#partition.batchOf(value), options),
+    );
   }
 
   /** One Produce to the leader, if Metadata names one that runs. */
@@ -131,7 +134,9 @@ export class Traffic {
     let next = 0n;
     await this.#brokers.needed(`the records up to offset ${end}, which was acknowledged`, async () => {
       while (next <= end) {
-        const row = await this.#partition.atLeader(async (leader) => await this.#partition.fetch(leader, next));
+        const row = await this.#partition.atLeader(
+          async (leader) => await this.#partition.fetch(leader, next),
+        );
         const after = offsetAfter(row);
         if (after === undefined || after <= next) return undefined;
         for (const { offset, value } of recordsOf(row)) log.set(offset, value);
@@ -169,4 +174,7 @@ export const recordsOf = (row: Tree | undefined): StoredRecord[] =>
 export const missingIn = (log: Log, records: readonly StoredRecord[]): string[] =>
   records
     .filter(({ offset, value }) => log.get(offset) !== value)
-    .map(({ offset, value }) => `${value} at offset ${offset}, where the log has ${log.get(offset) ?? 'nothing'}`);
+    .map(
+      ({ offset, value }) =>
+        `${value} at offset ${offset}, where the log has ${log.get(offset) ?? 'nothing'}`,
+    );

@@ -15,7 +15,13 @@ export const transactionApis = { FindCoordinator: 1, InitProducerId: 0, AddParti
 const transactionTimeoutMs = 600_000;
 
 /** Up to these versions a producer adds its partitions itself and keeps its epoch (KIP-890). */
-const lastVersions = { InitProducerId: 4, AddPartitionsToTxn: 3, AddOffsetsToTxn: 3, TxnOffsetCommit: 3, EndTxn: 3 };
+const lastVersions = {
+  InitProducerId: 4,
+  AddPartitionsToTxn: 3,
+  AddOffsetsToTxn: 3,
+  TxnOffsetCommit: 3,
+  EndTxn: 3,
+};
 
 export class TransactionalProducer {
   producerId = -1n;
@@ -64,10 +70,18 @@ export class TransactionalProducer {
     for (const partition of partitions) {
       mustSucceed('AddPartitionsToTxn', await this.add(partition));
       const baseSequence = this.#sequences.get(partition) ?? 0;
-      const batch = await partition.batchOf(value, { producerId, producerEpoch, baseSequence, transactional: true });
+      const batch = await partition.batchOf(value, {
+        producerId,
+        producerEpoch,
+        baseSequence,
+        transactional: true,
+      });
       const produce = async (leader: number): Promise<Tree | undefined> =>
         succeeded(await partition.produce(leader, batch, { transactionalId }));
-      await brokers.needed('an acknowledged transactional record', async () => await partition.atLeader(produce));
+      await brokers.needed(
+        'an acknowledged transactional record',
+        async () => await partition.atLeader(produce),
+      );
       this.#sequences.set(partition, baseSequence + 1);
     }
   }

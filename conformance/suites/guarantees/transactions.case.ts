@@ -14,7 +14,10 @@ const offset = 7n;
 const partitionCount = 3;
 
 /** The values that a consumer with read_committed gets, once this one is among them or the wait is over. */
-async function visibleIn({ brokers, topic, index }: Partition, awaited: string | null): Promise<(string | null)[]> {
+async function visibleIn(
+  { brokers, topic, index }: Partition,
+  awaited: string | null,
+): Promise<(string | null)[]> {
   const look = async () => (await committedIn(brokers.client, topic, index)).map(({ value }) => value);
   return (await brokers.settled(look, (values) => values.includes(awaited))) ?? [];
 }
@@ -35,7 +38,11 @@ async function expectFenced(
   [fenced, successor]: readonly [TransactionalProducer, TransactionalProducer],
   partition: Partition,
 ): Promise<void> {
-  expect('GUA-036', await fenced.add(partition), 'error code of AddPartitionsToTxn of a fenced producer').notEquals(0);
+  expect(
+    'GUA-036',
+    await fenced.add(partition),
+    'error code of AddPartitionsToTxn of a fenced producer',
+  ).notEquals(0);
   expect('GUA-036', await fenced.end('commit'), 'error code of EndTxn of a fenced producer').notEquals(0);
   const { identity } = await TransactionalProducer.open(coordinator);
   for (const earlier of [fenced, successor])
@@ -92,7 +99,11 @@ export default defineCase({
       expect('GUA-034', ended, `ended transactions among the ${what}`).equals(['committed']).orStop();
     }
     const offsets = await offsetsAt(group, topic, committed);
-    expect('GUA-037', offsets, 'offsets of a committed, an aborted and an open transaction').equals([offset, -1n, -1n]);
+    expect('GUA-037', offsets, 'offsets of a committed, an aborted and an open transaction').equals([
+      offset,
+      -1n,
+      -1n,
+    ]);
     await expectFenced(context, fenced.coordinator, [fenced.producer, successor], partitions[0]!);
 
     // A cluster may abort what was open. The application then begins again, with InitProducerId.
@@ -110,7 +121,9 @@ export default defineCase({
       found.push(visible.includes('open'));
     }
     const isVisible = isCommitted || found[0]!;
-    expect('GUA-035', found, 'the transaction that was open is visible, by partition').equals(found.map(() => isVisible));
+    expect('GUA-035', found, 'the transaction that was open is visible, by partition').equals(
+      found.map(() => isVisible),
+    );
     const last = (await offsetsAt(group, topic, isVisible ? open : committed))[open];
     expect('GUA-037', last, 'offset of the transaction that was open').equals(isVisible ? offset : -1n);
   },
