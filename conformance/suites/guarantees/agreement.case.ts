@@ -24,17 +24,19 @@ export default defineCase({
       await brokers.settled(async () => await viewOf(brokers, topic, node), isWanted);
 
     await createTopic(brokers, { name: topic, partitions, replicationFactor: 3 });
-    const first = await brokers.needed('a broker that knows all brokers and the new topic', async () => {
-      const view = await viewOf(brokers, topic);
-      const isWhole = view?.partitions.length === partitions && view.brokers.length >= cluster.nodes.length;
-      return isWhole ? view : undefined;
-    });
-    for (const node of cluster.nodes) {
+    const [asked, ...others] = cluster.nodes as [number, ...number[]];
+    const first = await settledAt(
+      asked,
+      (view) => view.partitions.length === partitions && view.brokers.length >= cluster.nodes.length,
+    );
+    expect('GUA-002', first?.partitions.length, `number of partitions at broker ${asked}`).equals(partitions).orStop();
+    const wanted = { cluster: clusterIn(first!), topic: topicIn(first!) };
+    for (const node of others) {
       const view = await settledAt(node, (found) =>
-        isDeepStrictEqual([clusterIn(found), topicIn(found)], [clusterIn(first), topicIn(first)]),
+        isDeepStrictEqual({ cluster: clusterIn(found), topic: topicIn(found) }, wanted),
       );
-      expect('GUA-001', view && clusterIn(view), `cluster at broker ${node}`).equals(clusterIn(first));
-      expect('GUA-002', view && topicIn(view), `new topic at broker ${node}`).equals(topicIn(first));
+      expect('GUA-001', view && clusterIn(view), `cluster at broker ${node}`).equals(wanted.cluster);
+      expect('GUA-002', view && topicIn(view), `new topic at broker ${node}`).equals(wanted.topic);
     }
 
     await deleteTopic(brokers, topic);

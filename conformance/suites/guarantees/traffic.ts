@@ -109,9 +109,10 @@ export class Traffic {
     await this.write();
     const { leader } = this;
     const connections = await this.#brokers.acceptedConnections(leader, inFlight);
-    await this.writeAt(leader);
     await this.send(connections);
     await this.readAt(leader);
+    // Followers learn only with their next request that this record is committed.
+    await this.writeAt(leader);
     let isOver = false;
     const writing = async (): Promise<void> => {
       while (!isOver && (await this.writeAt(leader))) {

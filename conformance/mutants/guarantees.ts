@@ -1,0 +1,318 @@
+/** Mutants of chapter 39: each breaks a guarantee on several brokers, or when one of them is lost. */
+import type { Mutant } from './define.ts';
+
+const metadata = 'reference/node/broker/apis/metadata.ts';
+const partition = 'reference/partitions/replication/partition.ts';
+const election = 'reference/cluster/election/elect-leader.ts';
+const coordinatorLog = 'reference/coordinators/log/coordinator-log.ts';
+const writer = 'reference/coordinators/log/partition-writer.ts';
+const groupShard = 'reference/coordinators/groups/group-shard.ts';
+const transactionShard = 'reference/coordinators/transactions/transaction-shard.ts';
+
+export const guaranteeMutants: readonly Mutant[] = [
+  {
+    // Each broker makes up a cluster id.
+    id: 'GUA-001-a',
+    requirement: 'GUA-001',
+    file: metadata,
+    from: "clusterId, // META-014",
+    to: "clusterId: clusterId + context.nodeId,",
+    killedBy: 'guarantees/agreement',
+  },
+  {
+    // A cache of topics that forgets nothing.
+    id: 'GUA-002-a',
+    requirement: 'GUA-002',
+    file: metadata,
+    from: "const topic = image.topics.get(name);",
+    to: "const seen = (byName.seen ??= new Map()); const topic = image.topics.get(name) ?? seen.get(name); seen.set(name, topic);",
+    killedBy: 'guarantees/agreement',
+  },
+  {
+    id: 'GUA-003-a',
+    requirement: 'GUA-003',
+    file: metadata,
+    from: "hasLeader ? partition.leader : -1",
+    to: "hasLeader ? partition.replicas.at(-1) : -1",
+    killedBy: 'guarantees/one-log',
+    fundamental: 'every client of a replicated partition is sent to a follower',
+  },
+  {
+    // A follower appends to its own log.
+    id: 'GUA-004-a',
+    requirement: 'GUA-004',
+    file: partition,
+    from: "const refused = this.checkLeader(NO_LEADER_EPOCH);",
+    to: "if (!this.isLeader && acks === 1) return append(); const refused = this.checkLeader(NO_LEADER_EPOCH);",
+    killedBy: 'guarantees/one-log',
+  },
+  {
+    id: 'GUA-005-a',
+    requirement: 'GUA-005',
+    file: 'reference/cluster/controller/placement.ts',
+    from: "if (next !== undefined) replicas.push(next);",
+    to: "if (next !== undefined) replicas.push(replicas.length === 2 ? leader : next);",
+    killedBy: 'guarantees/placement',
+  },
+  {
+    // Only the first process of each broker is listed.
+    id: 'GUA-008-a',
+    requirement: 'GUA-008',
+    file: metadata,
+    from: "live.map(brokerAnswer)",
+    to: "live.filter(({ id, incarnationId }) => ((context.first ??= {})[id] ??= incarnationId) === incarnationId).map(brokerAnswer)",
+    killedBy: 'guarantees/every-broker',
+  },
+  {
+    id: 'GUA-009-a',
+    requirement: 'GUA-009',
+    file: 'reference/partitions/replication/leadership.ts',
+    from: "if (mayJoin) this.#propose(",
+    to: "if (mayJoin && this.isr.length < 2) this.#propose(",
+    killedBy: 'guarantees/every-broker',
+  },
+  {
+    // A broker that starts skips the settings of topics.
+    id: 'GUA-010-a',
+    requirement: 'GUA-010',
+    file: 'reference/node/broker/broker-metadata.ts',
+    from: "this.#loader.apply(batch, this.#delta)",
+    to: "this.#loader.apply(this.#publisher ? batch : { ...batch, records: batch.records.filter(({ value }) => value.resourceType !== 2) }, this.#delta)",
+    killedBy: 'guarantees/every-broker',
+  },
+  {
+    // Each broker has a range of its own, and begins it again after a start.
+    id: 'GUA-011-a',
+    requirement: 'GUA-011',
+    file: 'reference/cluster/controller/producer-ids.ts',
+    from: "const firstId = image.nextProducerId;",
+    to: "const firstId = brokerId * BLOCK_LENGTH;",
+    killedBy: 'guarantees/every-broker',
+  },
+  {
+    // A new process is taken for the old one, and keeps its partitions.
+    id: 'GUA-012-a',
+    requirement: 'GUA-012',
+    file: 'reference/cluster/controller/register-broker.ts',
+    from: "const isSame = known?.incarnationId === incarnationId;",
+    to: "const isSame = known !== undefined;",
+    killedBy: 'guarantees/empty-disk',
+  },
+  {
+    id: 'GUA-013-a',
+    requirement: 'GUA-013',
+    file: election,
+    from: ": [leader, ...replicas];",
+    to: ": [leader, preferred];",
+    killedBy: 'guarantees/killed-leader',
+    fundamental: 'no partition fails over',
+  },
+  {
+    // A new leader removes what it does not know to be committed.
+    id: 'GUA-014-a',
+    requirement: 'GUA-014',
+    file: partition,
+    from: "const refused = this.log.assignEpochStartOffset(image.leaderEpoch);",
+    to: "this.log.truncateTo(this.highWatermark, now); const refused = this.log.assignEpochStartOffset(image.leaderEpoch);",
+    killedBy: 'guarantees/killed-leader',
+  },
+  {
+    // Consumers read beyond the high watermark.
+    id: 'GUA-015-a',
+    requirement: 'GUA-015',
+    file: 'reference/partitions/fetch/read-partition.ts',
+    from: "partition.lastStableOffset : partition.highWatermark;",
+    to: "partition.lastStableOffset : partition.log.logEndOffset;",
+    killedBy: 'guarantees/lone-leader',
+  },
+  {
+    // The leader acknowledges before it replicates.
+    id: 'GUA-016-a',
+    requirement: 'GUA-016',
+    file: partition,
+    from: "if (this.highWatermark < requiredOffset) return undefined;",
+    to: "if (this.log.logEndOffset < requiredOffset) return undefined;",
+    killedBy: 'guarantees/lone-leader',
+  },
+  {
+    // A replaced leader acknowledges what was waiting for its followers.
+    id: 'GUA-017-a',
+    requirement: 'GUA-017',
+    file: partition,
+    from: "if (leadership === undefined) return errorCodes.NOT_LEADER_OR_FOLLOWER;",
+    to: "if (leadership === undefined) return errorCodes.NONE;",
+    killedBy: 'guarantees/paused-leader',
+  },
+  {
+    // Any replica is elected.
+    id: 'GUA-018-a',
+    requirement: 'GUA-018',
+    file: election,
+    from: "const holdsAll = isr.length > 0 ? isr : eligibleLeaders;",
+    to: "const holdsAll = replicas;",
+    killedBy: 'guarantees/stale-replica',
+  },
+  {
+    // A former leader continues at the end of its own log.
+    id: 'GUA-019-a',
+    requirement: 'GUA-019',
+    file: 'reference/partitions/followers/followed-partition.ts',
+    from: "lastFetchedEpoch: latestEpoch ?? -1,",
+    to: "lastFetchedEpoch: -1,",
+    killedBy: 'guarantees/paused-leader',
+  },
+  {
+    // A new leader knows no producer.
+    id: 'GUA-020-a',
+    requirement: 'GUA-020',
+    file: partition,
+    from: "const refused = this.log.assignEpochStartOffset(image.leaderEpoch);",
+    to: "this.log.producers.reload([], this.log.logEndOffset); const refused = this.log.assignEpochStartOffset(image.leaderEpoch);",
+    killedBy: 'guarantees/killed-leader',
+  },
+  {
+    // A new leader fences all producers.
+    id: 'GUA-021-a',
+    requirement: 'GUA-021',
+    file: partition,
+    from: "const refused = this.log.assignEpochStartOffset(image.leaderEpoch);",
+    to: "for (const entry of this.log.producers.entries()) entry.producerEpoch += 1; const refused = this.log.assignEpochStartOffset(image.leaderEpoch);",
+    killedBy: 'guarantees/killed-leader',
+  },
+  {
+    id: 'GUA-022-a',
+    requirement: 'GUA-022',
+    file: 'reference/partitions/offsets/list-offsets.ts',
+    from: "partition.lastStableOffset : partition.highWatermark;",
+    to: "partition.lastStableOffset : partition.log.logEndOffset;",
+    killedBy: 'guarantees/lone-leader',
+  },
+  {
+    id: 'GUA-023-a',
+    requirement: 'GUA-023',
+    file: metadata,
+    from: "leaderEpoch: partition.leaderEpoch,",
+    to: "leaderEpoch: 0,",
+    killedBy: 'guarantees/leader-epochs',
+  },
+  {
+    id: 'GUA-024-a',
+    requirement: 'GUA-024',
+    file: partition,
+    from: "if (verdict !== 'NONE') return errorCodes[verdict];",
+    to: "if (verdict === 'UNKNOWN_LEADER_EPOCH') return errorCodes[verdict];",
+    killedBy: 'guarantees/leader-epochs',
+  },
+  {
+    id: 'GUA-025-a',
+    requirement: 'GUA-025',
+    file: 'reference/partitions/offsets/offset-for-leader-epoch.ts',
+    from: "endOffset: end.endOffset,",
+    to: "endOffset: partition.log.logEndOffset,",
+    killedBy: 'guarantees/leader-epochs',
+  },
+  {
+    // Every broker coordinates every key.
+    id: 'GUA-027-a',
+    requirement: 'GUA-027',
+    file: coordinatorLog,
+    from: "this.#led.get(partitionOfKey(key, this.#partitions))",
+    to: "(this.#led.get(partitionOfKey(key, this.#partitions)) ?? [...this.#led.values()][0])",
+    killedBy: 'guarantees/one-group-coordinator',
+  },
+  {
+    id: 'GUA-028-a',
+    requirement: 'GUA-028',
+    file: coordinatorLog,
+    from: "this.#led.get(partitionOfKey(key, this.#partitions))",
+    to: "(this.#led.get(partitionOfKey(key, this.#partitions)) ?? [...this.#led.values()].at(-1))",
+    killedBy: 'guarantees/one-transaction-coordinator',
+  },
+  {
+    // Only the first leader of a partition becomes a coordinator.
+    id: 'GUA-029-a',
+    requirement: 'GUA-029',
+    file: coordinatorLog,
+    from: "if (partition !== undefined) this.#lead(",
+    to: "if (partition?.leaderEpoch === 0) this.#lead(",
+    killedBy: 'guarantees/killed-coordinator',
+    fundamental: 'no coordinator returns after a restart',
+  },
+  {
+    // A new coordinator loads no offsets.
+    id: 'GUA-030-a',
+    requirement: 'GUA-030',
+    file: groupShard,
+    from: "else if (transaction === undefined) offsets.set(topic, partition, committed);",
+    to: "else if (transaction === undefined) offsets.delete(topic, partition);",
+    killedBy: 'guarantees/killed-coordinator',
+  },
+  {
+    // A coordinator acknowledges before it replicates.
+    id: 'GUA-031-a',
+    requirement: 'GUA-031',
+    file: writer,
+    from: "this.#awaitReplicas(end, now, (errorCode, then) => written(errorCode, then, info.firstOffset));",
+    to: "written(errorCodes.NONE, now, info.firstOffset);",
+    killedBy: 'guarantees/paused-coordinator',
+  },
+  {
+    // A replaced coordinator acknowledges what was waiting for its followers.
+    id: 'GUA-031-b',
+    requirement: 'GUA-031',
+    file: writer,
+    from: "[errorCodes.NOT_LEADER_OR_FOLLOWER, errorCodes.NOT_COORDINATOR],",
+    to: "[errorCodes.NOT_LEADER_OR_FOLLOWER, errorCodes.NONE],",
+    killedBy: 'guarantees/paused-coordinator',
+  },
+  {
+    id: 'GUA-032-a',
+    requirement: 'GUA-032',
+    file: groupShard,
+    from: "if (value !== null) restoreGroup(group, value);",
+    to: "",
+    killedBy: 'guarantees/killed-coordinator',
+  },
+  {
+    id: 'GUA-033-a',
+    requirement: 'GUA-033',
+    file: groupShard,
+    from: "if (stored !== undefined) this.consumer.replay(stored);",
+    to: "",
+    killedBy: 'guarantees/consumer-group',
+  },
+  {
+    // A new coordinator writes no markers for its predecessor.
+    id: 'GUA-034-a',
+    requirement: 'GUA-034',
+    file: transactionShard,
+    from: "this.#options.ending(entry, now);",
+    to: "void now;",
+    killedBy: 'guarantees/transactions',
+  },
+  {
+    // A new coordinator forgets open transactions.
+    id: 'GUA-035-a',
+    requirement: 'GUA-035',
+    file: transactionShard,
+    from: "this.entryOrNew(transactionalId).transaction = transaction;",
+    to: "this.entryOrNew(transactionalId).transaction = transaction.state === 'Ongoing' ? undefined : transaction;",
+    killedBy: 'guarantees/transactions',
+  },
+  {
+    id: 'GUA-036-a',
+    requirement: 'GUA-036',
+    file: transactionShard,
+    from: "this.entryOrNew(transactionalId).transaction = transaction;",
+    to: "this.entryOrNew(transactionalId).transaction = { ...transaction, producerEpoch: 0 };",
+    killedBy: 'guarantees/transactions',
+  },
+  {
+    id: 'GUA-037-a',
+    requirement: 'GUA-037',
+    file: groupShard,
+    from: "else offsets.setPending(transaction, topic, partition, committed);",
+    to: "else offsets.set(topic, partition, committed);",
+    killedBy: 'guarantees/transactions',
+  },
+];
