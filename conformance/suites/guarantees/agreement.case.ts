@@ -29,7 +29,9 @@ export default defineCase({
       asked,
       (view) => view.partitions.length === partitions && view.brokers.length >= cluster.nodes.length,
     );
-    expect('GUA-002', first?.partitions.length, `number of partitions at broker ${asked}`).equals(partitions).orStop();
+    expect('GUA-002', first?.partitions.length, `number of partitions at broker ${asked}`)
+      .equals(partitions)
+      .orStop();
     const wanted = { cluster: clusterIn(first!), topic: topicIn(first!) };
     for (const node of others) {
       const view = await settledAt(node, (found) =>
