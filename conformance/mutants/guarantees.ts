@@ -59,8 +59,8 @@ export const guaranteeMutants: readonly Mutant[] = [
     id: 'GUA-008-a',
     requirement: 'GUA-008',
     file: metadata,
-    from: 'live.map(brokerAnswer)',
-    to: 'live.filter(({ id, incarnationId }) => ((context.first ??= {})[id] ??= incarnationId) === incarnationId).map(brokerAnswer)',
+    from: 'Array.from(liveBrokers(image), clientAddress)',
+    to: '[...liveBrokers(image)].filter(({ id, incarnationId }) => ((context.first ??= {})[id] ??= incarnationId) === incarnationId).map(clientAddress)',
     killedBy: 'guarantees/every-broker',
   },
   {
@@ -210,6 +210,15 @@ export const guaranteeMutants: readonly Mutant[] = [
     from: 'endOffset: end.endOffset,',
     to: 'endOffset: partition.log.logEndOffset,',
     killedBy: 'guarantees/leader-epochs',
+  },
+  {
+    // The hint names the preferred leader.
+    id: 'GUA-026-a',
+    requirement: 'GUA-026',
+    file: 'reference/partitions/apis/leader-hints.ts',
+    from: 'const leaderId = known?.leader ?? -1;',
+    to: 'const leaderId = this.#image.topics.get(topic)?.partitions.get(partition)?.replicas[0] ?? -1;',
+    killedBy: 'guarantees/leader-hints',
   },
   {
     // Every broker coordinates every key.

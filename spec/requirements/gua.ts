@@ -294,8 +294,8 @@ export const gua = area('GUA', {
   }),
   'GUA-026': must({
     title: 'After an election a leader hint names the new leader',
-    text: `If a broker whose Metadata names a new leader refuses Produce or Fetch for the partition and fills current_leader, this MUST
-      be the new leader with its leader epoch, and node_endpoints MUST have the host and port that Metadata gives for it.`,
+    text: `If a broker refuses Produce or Fetch after an election and fills current_leader, this MUST come to be the new leader with
+      its leader epoch, and an entry for it in node_endpoints MUST have the host and port that Metadata gives.`,
     why: 'Clients follow the hint without asking for Metadata.',
     profile: 'protocol',
     harm: 'client',

@@ -4,7 +4,7 @@ import { Brokers, mustSucceed } from './brokers.ts';
 import { Commits, commitApis, errorOfFetch, offsetIn, offsetsOf } from './commits.ts';
 import { Coordinator } from './coordinator.ts';
 import { Partition, partitionApis, succeeded } from './partition.ts';
-import { createDurableTopic } from './topics.ts';
+import { createDurableTopic, untilInSync } from './topics.ts';
 import { Traffic } from './traffic.ts';
 import { TransactionalProducer, transactionApis } from './transactional-producer.ts';
 
@@ -32,6 +32,31 @@ async function offsetsAt(group: Coordinator, topic: string, awaited: number): Pr
   return (await group.brokers.settled(look, (offsets) => offsets[awaited] === offset)) ?? [];
 }
 
+interface KillSteps {
+  readonly beforeFirst: () => Promise<void>;
+  /** Waits until the cluster can lose the next broker. */
+  readonly untilWhole: () => Promise<void>;
+}
+
+/** Kills the broker that has each role, one at a time. Each function returns that broker. The last one stays lost. */
+async function killEach(
+  brokers: Brokers,
+  roles: readonly (() => Promise<number>)[],
+  { beforeFirst, untilWhole }: KillSteps,
+): Promise<void> {
+  for (let left = roles; left.length > 0; ) {
+    const holders: number[] = [];
+    for (const holder of left) holders.push(await holder());
+    const lost = holders[0]!;
+    if (left === roles) await beforeFirst();
+    await brokers.kill(lost);
+    left = left.filter((_, at) => holders[at] !== lost);
+    if (left.length === 0) return;
+    await brokers.start(lost);
+    await untilWhole();
+  }
+}
+
 async function expectFenced(
   { expect }: CaseContext,
   coordinator: Coordinator,
@@ -51,13 +76,13 @@ async function expectFenced(
 
 export default defineCase({
   id: 'guarantees/transactions',
-  why: 'A transaction must be all or nothing, also if one broker with its coordinator, a leader and the offsets of its group is lost.',
+  why: 'A transaction must be all or nothing, also if its coordinator, a leader and the coordinator of its group are lost.',
   checks: ['GUA-034', 'GUA-035', 'GUA-036', 'GUA-037'],
   nodes: 3,
   needs: ['crash'],
   apis: { ...partitionApis, ...commitApis, ...transactionApis, AddOffsetsToTxn: 0, TxnOffsetCommit: 0 },
   destructive: true,
-  minEvidence: { lostCoordinators: 1, lostLeaders: 1 },
+  minEvidence: { lostRoles: 3 },
 
   async run(context) {
     const { expect, evidence, topicName } = context;
@@ -65,9 +90,10 @@ export default defineCase({
     const topic = topicName();
     const placed = (await createDurableTopic(brokers, topic, { partitions: partitionCount })).partitions;
     const partitions = placed.map(({ partition }) => new Partition(brokers, topic, partition));
-    const lost = placed[0]!.leader;
+    // If one broker has all roles, one fault is enough.
+    const preferred = placed[0]!.leader;
     const on = async (kind: 'group' | 'transaction', name: string): Promise<Coordinator> =>
-      await Coordinator.on(lost, brokers, kind, topicName, name);
+      await Coordinator.on(preferred, brokers, kind, topicName, name);
     const group = await on('group', 'group');
     const begin = async (name: string, partition?: number) => {
       const coordinator = await on('transaction', name);
@@ -83,11 +109,20 @@ export default defineCase({
     const committing = await begin('committed', committed);
     const staying = await begin('open', open);
     for (const coordinator of [group, staying.coordinator]) await coordinator.untilReplicated();
-    if ((await staying.coordinator.node()) === lost) evidence('lostCoordinators');
-    if ((await partitions[0]!.led())?.leader === lost) evidence('lostLeaders');
+    const holders = [
+      async () => await staying.coordinator.node(),
+      async () => await group.node(),
+      async () => (await brokers.needed('a leader', async () => await partitions[0]!.led())).leader,
+    ];
     mustSucceed('EndTxn', await aborting.producer.end('abort'));
-    mustSucceed('EndTxn', await committing.producer.end('commit'));
-    await brokers.kill(lost);
+    await killEach(brokers, holders, {
+      beforeFirst: async () => mustSucceed('EndTxn', await committing.producer.end('commit')),
+      untilWhole: async () => {
+        await untilInSync(brokers, topic);
+        for (const coordinator of [group, staying.coordinator]) await coordinator.untilReplicated();
+      },
+    });
+    evidence('lostRoles', holders.length);
 
     for (const coordinator of [group, staying.coordinator]) await coordinator.successor();
     for (const partition of partitions) {

@@ -1,5 +1,6 @@
 /** The records of a partition as a READ_COMMITTED consumer gets them. */
 import type { Client } from '../../driver/client.ts';
+import { unexpected } from '../../driver/endings.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { type Content, contents } from './batches.ts';
@@ -15,7 +16,10 @@ export async function committedIn(client: Client, topic: string, partition = 0):
     if (last === undefined) return found;
     const listed = (result.partition.abortedTransactions ?? []) as readonly Tree[];
     found.push(...contents(result.batches.filter(isCommitted(listed))));
-    next = last.baseOffset + BigInt(last.lastOffsetDelta) + 1n;
+    const after = last.baseOffset + BigInt(last.lastOffsetDelta) + 1n;
+    if (after <= next)
+      unexpected('no-progress', `Fetch at offset ${next} returned batches that end before it`);
+    next = after;
   }
 }
 
