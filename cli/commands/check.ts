@@ -1,6 +1,6 @@
 /** `ktck check`: checks a data directory without a broker. It opens files for reading only. */
-import { writeFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Command, Option } from 'commander';
 import type { Inspection } from '../../conformance/inspect/check-directory.ts';
@@ -23,7 +23,8 @@ interface CheckFlags {
 }
 
 const help = `
-The directory is a log.dirs entry, a folder of several, or one partition directory. A finding has one of three levels:
+The directory is a log.dirs entry, a folder of several of one broker, or one partition directory. Of a cluster, check each node.
+A finding has one of three levels:
   error    a requirement is violated, and the next start refuses the directory or loses data
   warning  no requirement is violated, but neither a running broker nor a crash leaves this state
   note     an ordinary state worth knowing: a stop that was not clean, a torn tail that the next start cuts off
@@ -60,6 +61,7 @@ export function checkCommand(): Command {
     .addHelpText('after', helpText(help))
     .action((directory: string, flags: CheckFlags) => {
       if (flags.out !== undefined) refuseInside(flags.out, directory, '--out');
+      refuseCluster(directory);
       const inspection = inspected(directory, flags.stopped);
       write(rendered(inspection, directory, flags), flags.out);
       const counting: readonly Severity[] = flags.strict
@@ -67,6 +69,27 @@ export function checkCommand(): Command {
         : ['error', 'warning'];
       if (inspection.findings.some(({ severity }) => counting.includes(severity))) process.exitCode = 1;
     });
+}
+
+/** The log directories in one folder are taken for the disks of one broker, so those of several nodes would contradict each other. */
+function refuseCluster(directory: string): void {
+  const isNode = (name: string): boolean =>
+    /^(node|broker|controller)[-_]?\d+$/.test(name) && existsSync(join(directory, name, 'meta.properties'));
+  const nodes = namesIn(directory).filter(isNode);
+  if (nodes.length < 2) return;
+  const commands = nodes.map((name) => `\n  ktck check ${join(directory, name)}`).join('');
+  throw new CommandError(
+    exitCodes.usage,
+    `${directory} holds ${nodes.length} nodes of a cluster. Check each of them:${commands}`,
+  );
+}
+
+function namesIn(directory: string): string[] {
+  try {
+    return readdirSync(directory).sort();
+  } catch {
+    return []; // The inspection says why it cannot be read.
+  }
 }
 
 function rendered(inspection: Inspection, directory: string, { format, out }: CheckFlags): string {

@@ -1,10 +1,11 @@
 /** `ktck reference`: runs the reference broker until it is stopped. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
-import type { End } from '../../reference/hosts/node/run-reference.ts';
+import type { BrokerConfig } from '../../reference/core/config/broker-config.ts';
 import { type RefusalKind, StartRefused } from '../../reference/hosts/node/start-refused.ts';
+import type { End } from '../../reference/hosts/node/until-asked.ts';
 import type { ControllerAddress } from '../../reference/node/server/node.ts';
 import type { ReleaseName } from '../../spec/protocol/api-keys.ts';
 import { CommandError, exitCodes } from '../exit.ts';
@@ -33,6 +34,7 @@ type AskedFlags = Omit<ReferenceFlags, 'data'> & { readonly data?: string[] };
 const examples = `
 Examples:
   ktck reference
+  ktck reference config/server.properties
   ktck reference --data /tmp/kafka
   ktck reference --data /tmp/disk-1 --data /tmp/disk-2
   ktck reference --data /tmp/kafka --release 3.9
@@ -48,7 +50,11 @@ Examples:
   ktck reference --data /tmp/controller --release 3.9 --node-id 9 --controller 9@127.0.0.1:9099 --zookeeper 127.0.0.1:2181 \
     --cluster-id ZnJvbS16ay10by1rcmFmdA --config zookeeper.metadata.migration.enable=true
 
-Prints one line of JSON when it is ready:
+A server.properties of Apache Kafka gives the settings, and with log.dirs, node.id, process.roles, listeners, controller.quorum.voters
+and zookeeper.connect also the options; the command line counts before it. The node listens on 127.0.0.1 only.
+An authorizer, SASL, TLS, stored ACLs or credentials, and tiered topics stop the start. Other settings without effect get a warning.
+
+Prints one line of JSON when it is ready, that is when there is a controller and all brokers know each other:
   {"ready":true,"bootstrap":["127.0.0.1:9092"],"nodes":[{"id":1,"port":9092,"pid":4711,"dataDir":"/tmp/kafka"}]}
 With several brokers each is a process with its files in <dir>/node-<id>, and so is their controller. The line then names, for each
 node, the command that starts it again alone, for example after a kill. With three controllers, which the line has in "controllers", one
@@ -60,13 +66,13 @@ In ZooKeeper mode every broker is a process. Without --zookeeper there is also a
 the line names its address: "zookeeper":"127.0.0.1:2181". Only a ZooKeeper on this machine can be used. With --config broker.id=-1 it
 gives the broker an id. A broker that was killed is refused its id until zookeeper.session.timeout.ms is over.
 The last example is the controller of a migration from ZooKeeper to KRaft: docs/guides/migrate-from-zookeeper.md has all steps.
-Stops on SIGTERM, on SIGINT, and when standard input is a pipe that closes.
+Stops on SIGTERM, on SIGINT, and when standard input is a pipe that closes, also while it starts.
 
 Exit codes:
   0    stopped as asked
   64   wrong usage or configuration
-  65   the directory holds data that this node cannot read
-  69   a port, directory or disk that cannot be used
+  65   the directory holds data that this node cannot read or honour
+  69   a port, directory or disk that cannot be used, or other nodes that do not answer
   70   a bug in the reference`;
 
 const EXIT_CODES: Readonly<Record<RefusalKind, number>> = {
@@ -89,6 +95,7 @@ const TEMPORARY = 'Note: the data is deleted at the end. --data <dir> keeps it.\
 export function referenceCommand(): Command {
   return new Command('reference')
     .description('run the reference broker')
+    .argument('[server.properties]', 'settings of one node, in the file that Apache Kafka reads')
     .option(
       '--data <dir>',
       'log directory, created if missing (repeatable; default: one until the end)',
@@ -139,7 +146,25 @@ export function referenceCommand(): Command {
     .action(referenceAction);
 }
 
-async function referenceAction({ data, ...flags }: AskedFlags): Promise<void> {
+/** The options of the file, and over them those of the command line. */
+async function withFile(path: string, asked: AskedFlags, command: Command): Promise<AskedFlags> {
+  const { optionsOfFile } = await import('../server-properties.ts');
+  const { warnOnce } = await import('../../reference/hosts/node/prepare-node.ts');
+  const given = Object.entries(asked).filter(([name]) => command.getOptionValueSource(name) === 'cli');
+  const { config, ...options } = optionsOfFile(path, asked.config, warnOnce);
+  const flags: AskedFlags = { ...asked, ...options, ...Object.fromEntries(given), config };
+  const hasPeers = flags.mode === 'kraft' && (flags.controller ?? []).some(({ id }) => id !== flags.nodeId);
+  const isFormatted = flags.data?.some((directory) => existsSync(join(directory, 'meta.properties')));
+  if (hasPeers && !isFormatted && flags.clusterId === undefined)
+    throw new CommandError(
+      exitCodes.usage,
+      'The directory is new, and all nodes of a cluster need one cluster id: add --cluster-id with 22 characters of base64url.',
+    );
+  return flags;
+}
+
+async function referenceAction(file: string | undefined, asked: AskedFlags, command: Command): Promise<void> {
+  const { data, ...flags } = file === undefined ? asked : await withFile(file, asked, command);
   if (data !== undefined) return await runAsAsked({ ...flags, data });
   const temporary = mkdtempSync(join(tmpdir(), 'ktck-reference-'));
   try {
@@ -182,7 +207,7 @@ function usageFault(flags: ReferenceFlags): string | undefined {
 }
 
 /** The quorum keeps its voters in the log, and this node finds it by the addresses of other controllers. */
-const joins = ({ config }: ReferenceFlags): boolean => Boolean(config[BOOTSTRAP_SERVERS]);
+const joins = ({ config }: ReferenceFlags): boolean => Boolean(config[BOOTSTRAP_SERVERS]?.trim());
 
 function voterFault(flags: ReferenceFlags, isCluster: boolean): string | undefined {
   const { controller = [], nodeId, standalone = false } = flags;
@@ -198,7 +223,7 @@ function voterFault(flags: ReferenceFlags, isCluster: boolean): string | undefin
 
 /** Kafka's setting for the controllers, and for the brokers in ZooKeeper mode, of a migration to KRaft. */
 const MIGRATION = 'zookeeper.metadata.migration.enable';
-const migrates = ({ config }: ReferenceFlags): boolean => config[MIGRATION]?.toLowerCase() === 'true';
+const migrates = ({ config }: ReferenceFlags): boolean => /^\s*true\s*$/i.test(config[MIGRATION] ?? '');
 
 /** Of a controller. A broker in KRaft mode does not have the setting any more. */
 function migrationFault({
@@ -276,6 +301,7 @@ async function runInCluster(flags: ReferenceFlags): Promise<End> {
       brokers,
       controllers,
       isCombined,
+      config: await parsed(config, release),
       command,
       shared: ['--release', release, ...settingArgs(config)],
     },
@@ -292,7 +318,8 @@ async function runInZooKeeperMode(flags: ReferenceFlags): Promise<End> {
   );
   const dataDirectory = data[0]!;
   const identity = id === undefined ? {} : { clusterId: id };
-  if (brokers === 0) return await runZooKeeper({ dataDirectory, port }, write);
+  if (brokers === 0)
+    return await runZooKeeper({ dataDirectory, port, config: await parsed(config, '3.9.2') }, write);
   if (brokers === 1 && zookeeper !== undefined)
     return await runZkBroker(
       { nodeId, directories: data, port, zookeeper, kraftControllers, config, peerPort, ...identity },
@@ -300,7 +327,23 @@ async function runInZooKeeperMode(flags: ReferenceFlags): Promise<End> {
     );
   const command = [...thisCommand(), '--mode', 'zk'];
   const shared = settingArgs({ ...QUICK_STOP, ...config });
-  return await runZkCluster({ brokers, dataDirectory, port, zookeeper, command, shared, ...identity }, write);
+  const { 'broker.id': _, ...ofAll } = config; // Each broker checks its id.
+  const cluster = {
+    brokers,
+    dataDirectory,
+    port,
+    zookeeper,
+    command,
+    shared,
+    config: await parsed(ofAll, '3.9.2'),
+  };
+  return await runZkCluster({ ...cluster, ...identity }, write);
+}
+
+/** Refuses wrong settings before any node of a cluster has started. */
+async function parsed(config: Readonly<Record<string, string>>, release: ReleaseName): Promise<BrokerConfig> {
+  const { parseConfig } = await import('../../reference/hosts/node/prepare-node.ts');
+  return parseConfig(config, release);
 }
 
 const write = (line: string): void => void process.stdout.write(line);

@@ -14,15 +14,24 @@ const PLACES = ['/config/clients', '/config/users', '/config/ips', '/delegation_
 /** Each has a znode for each type of resource. */
 const ACL_PLACES = ['/kafka-acl', '/kafka-acl-extended/prefixed'] as const;
 
-/** The first znode of them that is found. */
-export function* findUncopied(): Steps<string | undefined> {
-  const places: string[] = [...PLACES];
-  for (const place of ACL_PLACES) places.push(...(yield* namesIn(place)).map((type) => `${place}/${type}`));
+function* firstIn(places: readonly string[]): Steps<string | undefined> {
   for (const place of places) {
     const [name] = yield* namesIn(place);
     if (name !== undefined) return `${place}/${name}`;
   }
   return undefined;
+}
+
+/** The first znode with ACLs. */
+export function* findAcl(): Steps<string | undefined> {
+  const places: string[] = [];
+  for (const place of ACL_PLACES) places.push(...(yield* namesIn(place)).map((type) => `${place}/${type}`));
+  return yield* firstIn(places);
+}
+
+/** The first znode of them that is found. */
+export function* findUncopied(): Steps<string | undefined> {
+  return (yield* firstIn(PLACES)) ?? (yield* findAcl());
 }
 
 /** Why the settings of a topic or broker cannot be copied. */

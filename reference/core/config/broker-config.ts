@@ -5,7 +5,8 @@
  *         all others by `number(name)` and its like. Settings that were changed at run time are two layers
  *         over the file (`dynamic-config.ts`).
  * Units   as the names say; a limit beyond 2^53 is `Infinity`.
- * Errors  `ConfigError` for an invalid value, and for values that do not fit together. A name that Kafka does
+ * Errors  `ConfigError` for an invalid value, for values that do not fit together, and for a protection that this broker lacks.
+ *         A name that Kafka does
  *         not define is kept, as Kafka keeps it for plug-ins, and warned of.
  * Source  kafka@1eb7644:server/src/main/java/org/apache/kafka/server/config/,
  *         core/src/main/scala/kafka/server/KafkaConfig.scala
@@ -24,6 +25,7 @@ import {
 import { brokenRule } from './cross-checks.ts';
 import { brokerDefinition, CONFIG_RELEASE, similarBrokerName } from './definitions.ts';
 import { topicDefaultFault } from './topic-config.ts';
+import { protectionFault, warnOfUnserved } from './unserved-settings.ts';
 
 export type { BrokerConfig, BrokerLayers } from './broker-values.ts';
 
@@ -36,6 +38,9 @@ export function parseBrokerConfig(
   const file = new Map(Object.entries(texts));
   const config = parseBrokerLayers({ own: new Map(), cluster: new Map(), file, release, warn });
   if (isConfigError(config)) return config;
+  const unprotected = protectionFault(config);
+  if (unprotected !== undefined) return configError(unprotected);
+  warnOfUnserved(file.keys(), config);
   for (const name of file.keys())
     if (config.definition(name) === undefined) warn?.(unknownName(name, release)); // CFG-031
   const broken = brokenRule(config);

@@ -9,10 +9,7 @@
 import type { ConfigType } from '../../../spec/protocol/configs.ts';
 import type { ConfigSource } from './topic-config.ts';
 
-/**
- * Kinds of resources that this release serves. Client metrics (16) and groups (32) belong to mechanisms that
- * it does not have.
- */
+/** Kinds of resources. Groups (32) are in `group-config.ts`; client metrics (16) belong to a mechanism that this broker does not have. */
 export const TOPIC = 2;
 export const BROKER = 4;
 export const BROKER_LOGGER = 8;

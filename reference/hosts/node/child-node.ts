@@ -8,7 +8,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { StartRefused } from './start-refused.ts';
+import { reportOnce } from './prepare-node.ts';
+import { type RefusalKind, StartRefused } from './start-refused.ts';
 
 export interface ChildNode<Line> {
   readonly process: ChildProcess;
@@ -16,21 +17,35 @@ export interface ChildNode<Line> {
   readonly line: Line;
 }
 
-/** Starts a process and waits for its ready line. */
+/** By the exit code of the node. */
+const REFUSALS: Readonly<Record<number, RefusalKind>> = { 64: 'config', 65: 'data' };
+
+/** Starts a process and waits for its ready line. The signal ends a process that has not written it. */
 export async function startChild<Line>(
   command: readonly string[],
   args: readonly string[],
+  signal: AbortSignal,
 ): Promise<ChildNode<Line>> {
+  signal.throwIfAborted();
   const [program = '', ...before] = command;
-  const child = spawn(program, [...before, ...args], { stdio: ['pipe', 'pipe', 'inherit'], detached: true });
+  const child = spawn(program, [...before, ...args], { detached: true });
   child.stdin.on('error', () => undefined); // The node has gone.
-  const lines = createInterface({ input: child.stdout });
+  createInterface({ input: child.stderr }).on('line', (text) => {
+    if (text.startsWith('Warning: ')) reportOnce(text);
+    else process.stderr.write(`${text}\n`);
+  });
+  const giveUp = (): void => void endChild(child);
+  signal.addEventListener('abort', giveUp);
   const line = await Promise.race([
-    once(lines, 'line').then(([text]) => String(text)),
-    once(child, 'exit').then(() => undefined),
+    once(createInterface({ input: child.stdout }), 'line').then(([text]) => String(text)),
+    once(child, 'close').then(() => undefined),
   ]);
-  if (line === undefined) throw new StartRefused('unavailable', 'A node of the cluster did not start.');
-  return { process: child, line: JSON.parse(line) as Line };
+  signal.removeEventListener('abort', giveUp);
+  if (line !== undefined) return { process: child, line: JSON.parse(line) as Line };
+  throw new StartRefused(
+    REFUSALS[child.exitCode ?? 0] ?? 'unavailable',
+    'A node of the cluster did not start.',
+  );
 }
 
 /** The command that starts the node again, on the port that it has. */
@@ -39,11 +54,12 @@ export function commandAgain(command: readonly string[], args: readonly string[]
   return [...command, ...again].map(quoted).join(' ');
 }
 
-/** Ends the node in good order, and waits for it. */
+/** Ends the node in good order, also one that was paused, and waits for it. */
 export async function endChild(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
   const exit = once(child, 'exit');
-  child.kill('SIGTERM');
+  if (!child.killed) child.kill('SIGTERM'); // A second one would end the node at once.
+  if (process.platform !== 'win32') child.kill('SIGCONT');
   await exit;
 }
 

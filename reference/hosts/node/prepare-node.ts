@@ -14,6 +14,7 @@ import { type BrokerConfig, parseBrokerConfig } from '../../core/config/broker-c
 import { isConfigError } from '../../core/config/config-value.ts';
 import { DiskFault } from '../../core/ports/disk.ts';
 import { NodeUnavailable } from '../../node/server/node.ts';
+import { storedNodes } from './node-directory.ts';
 import type { NodeNetwork } from './sockets.ts';
 import { reasonOf, StartRefused } from './start-refused.ts';
 
@@ -34,20 +35,25 @@ export function parseConfig(texts: Readonly<Record<string, string>>, release?: R
     if (own !== undefined)
       throw new StartRefused('config', `${name} is not a setting here: ${own} has an option of its own`);
   }
-  const config = parseBrokerConfig(texts, release, warnOnce());
+  const config = parseBrokerConfig(texts, release, warnOnce);
   if (isConfigError(config)) throw new StartRefused('config', sentence(config.message));
   return config;
 }
 
-/** Writes each warning once to standard error. Text of users stands in it: control characters are left out. */
-function warnOnce(): (warning: string) => void {
-  const written = new Set<string>();
-  return (warning) => {
-    if (written.has(warning)) return;
-    written.add(warning);
-    const line = warning.replace(/\p{Cc}/gu, ' ');
-    process.stderr.write(`Warning: ${line}${/[.?]$/.test(line) ? '' : '.'}\n`);
-  };
+/** The nodes of a cluster have the same settings, and say the same about them. */
+const written = new Set<string>();
+
+/** Writes a line to standard error, unless this process has written it before. */
+export function reportOnce(line: string): void {
+  if (written.has(line)) return;
+  written.add(line);
+  process.stderr.write(`${line}\n`);
+}
+
+/** Text of users stands in a warning: control characters are left out. */
+export function warnOnce(warning: string): void {
+  const line = warning.replace(/\p{Cc}/gu, ' ');
+  reportOnce(`Warning: ${line}${/[.?]$/.test(line) ? '' : '.'}`);
 }
 
 /**
@@ -55,6 +61,12 @@ function warnOnce(): (warning: string) => void {
  * it serves.
  */
 export function makeUsable(directories: readonly string[]): void {
+  const ofCluster = directories.find((directory) => storedNodes(directory).length > 0);
+  if (ofCluster !== undefined)
+    throw new StartRefused(
+      'data',
+      `${ofCluster} has the nodes ${storedNodes(ofCluster).join(', ')} of a cluster: start it with the mode, brokers and controllers that it had.`,
+    );
   const reasons = directories.map((directory) => {
     try {
       makeDirectories(directory);

@@ -3,15 +3,15 @@
  *
  * Errors  `StartRefused` before the line is written; a later failure is the value `{ failed }`.
  */
-import { type End, endAsked } from './run-reference.ts';
 import { keepYoungGenerationSmall } from './small-young-generation.ts';
 import { type MemberOptions, startMember } from './start-member.ts';
+import { type End, untilAsked } from './until-asked.ts';
 
 export async function runMember(options: MemberOptions, write: (line: string) => void): Promise<End> {
   keepYoungGenerationSmall();
-  const asked = endAsked();
-  try {
-    const { nodeId: id, port, dataDirectory: dataDir, broker, failed, stop } = await startMember(options);
+  return await untilAsked(async (signal) => {
+    const member = await startMember({ ...options, signal });
+    const { nodeId: id, port, dataDirectory: dataDir, broker } = member;
     const node = { id, port, pid: process.pid, dataDir };
     const own = options.controllers.find((controller) => controller.id === id);
     const ready =
@@ -19,10 +19,6 @@ export async function runMember(options: MemberOptions, write: (line: string) =>
         ? { bootstrap: [], nodes: [], controller: { host: own!.host, ...node } }
         : { bootstrap: [`127.0.0.1:${port}`], nodes: [node] };
     write(`${JSON.stringify({ ready: true, ...ready })}\n`);
-    const end = await Promise.race([asked, failed.then((error): End => ({ failed: error }))]);
-    if ('stopped' in end) await stop();
-    return end;
-  } finally {
-    process.stdin.destroy();
-  }
+    return member;
+  });
 }

@@ -7,29 +7,43 @@
  */
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { BrokerConfig } from '../../core/config/broker-config.ts';
+import { awaitReady } from './await-ready.ts';
 import { type ChildNode, commandAgain, endChild, startChild } from './child-node.ts';
+import { checkZkDirectory } from './cluster-directory.ts';
 import { nodeDirectory } from './node-directory.ts';
-import { type End, endAsked } from './run-reference.ts';
 import { keepYoungGenerationSmall } from './small-young-generation.ts';
+import { StartRefused } from './start-refused.ts';
+import { startTogether } from './start-together.ts';
 import { startZkBroker, type ZkBrokerPlace } from './start-zk-broker.ts';
 import { startZooKeeper } from './start-zookeeper.ts';
 import type { StartedNode } from './started-cluster.ts';
+import { type End, untilAsked } from './until-asked.ts';
 import { askWord } from './zookeeper-word.ts';
 
 type Write = (line: string) => void;
 
 const HOST = '127.0.0.1';
-/** Shorter than in production, where the server stands on another machine: sessions end after 1 to 10 s. */
+/** Shorter than in production, where the server stands on another machine: a session can be as short as 1 s. */
 const TICK_MS = 500;
-const LONGEST_SESSION_MS = 20 * TICK_MS + 1_000;
+const SESSION_TIMEOUT = 'zookeeper.session.timeout.ms';
+/** One broker waits so long for a controller. It serves without one, too: the controller may be a node that is down. */
+const CONTROLLER_WAIT_MS = 2_000;
+
+/** The server grants what its brokers ask for. */
+const longestSessionMs = (config: BrokerConfig): number =>
+  Math.max(20 * TICK_MS, config.number(SESSION_TIMEOUT));
 
 /** One broker in this process. */
 export async function runZkBroker(place: ZkBrokerPlace, write: Write): Promise<End> {
   keepYoungGenerationSmall();
-  return await untilAsked(async () => {
-    const broker = await startZkBroker(place);
+  return await untilAsked(async (signal) => {
+    const broker = await startZkBroker(place, signal);
     const { nodeId: id, port, dataDirectory: dataDir } = broker;
     const nodes = [{ id, port, pid: process.pid, dataDir }];
+    await awaitReady(nodes, { timeoutMs: CONTROLLER_WAIT_MS }).catch((error: unknown) => {
+      if (!(error instanceof StartRefused)) throw error;
+    });
     write(readyLine({ bootstrap: [`${HOST}:${port}`], nodes, zookeeper: place.zookeeper }));
     return broker;
   });
@@ -37,28 +51,19 @@ export async function runZkBroker(place: ZkBrokerPlace, write: Write): Promise<E
 
 /** The ZooKeeper server alone. */
 export async function runZooKeeper(
-  { dataDirectory, port }: { readonly dataDirectory: string; readonly port: number },
+  { dataDirectory, port, config }: Pick<ZkClusterOptions, 'dataDirectory' | 'port' | 'config'>,
   write: Write,
 ): Promise<End> {
   return await untilAsked(async () => {
-    const server = await startZooKeeper({ dataDirectory, port, tickMs: TICK_MS });
+    const server = await startZooKeeper({
+      dataDirectory,
+      port,
+      tickMs: TICK_MS,
+      maxSessionTimeoutMs: longestSessionMs(config),
+    });
     write(readyLine({ bootstrap: [], nodes: [], zookeeper: server.address }));
     return { failed: server.failed, stop: server.close };
   });
-}
-
-async function untilAsked(
-  start: () => Promise<{ readonly failed: Promise<Error>; stop(): Promise<void> }>,
-): Promise<End> {
-  const asked = endAsked();
-  try {
-    const { failed, stop } = await start();
-    const end = await Promise.race([asked, failed.then((error): End => ({ failed: error }))]);
-    if ('stopped' in end) await stop();
-    return end;
-  } finally {
-    process.stdin.destroy();
-  }
 }
 
 interface Ready {
@@ -76,70 +81,90 @@ export interface ZkClusterOptions {
   readonly clusterId?: string;
   /** A ZooKeeper that runs already. Without it the cluster has one of its own. */
   readonly zookeeper?: string | undefined;
+  /** The settings that `shared` gives every broker. */
+  readonly config: BrokerConfig;
   /** `ktck reference --mode zk`, as program and arguments. */
   readonly command: readonly string[];
   /** Arguments that every broker gets. */
   readonly shared: readonly string[];
 }
 
-export async function runZkCluster(options: ZkClusterOptions, write: Write): Promise<End> {
-  const asked = endAsked();
-  const running: ChildNode<Ready>[] = [];
-  const stop = async (): Promise<void> => {
-    for (const child of running.toReversed()) await endChild(child.process); // ZooKeeper is the last.
-  };
-  try {
-    const zookeeper = options.zookeeper ?? (await startOwnZooKeeper(options, running));
-    const ids = Array.from({ length: options.brokers }, (_, at) => at + 1);
-    const outcomes = await Promise.allSettled(ids.map((id) => startBroker(options, id, zookeeper)));
-    for (const outcome of outcomes) if (outcome.status === 'fulfilled') running.push(outcome.value.child);
-    const refused = outcomes.find((outcome) => outcome.status === 'rejected');
-    if (refused !== undefined) throw refused.reason;
-    const nodes = outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? [outcome.value.node] : []));
-    write(readyLine({ bootstrap: nodes.map(({ port }) => `${HOST}:${port}`), nodes, zookeeper }));
-    return await asked;
-  } finally {
-    await stop();
-    process.stdin.destroy();
-  }
-}
+export const runZkCluster = (options: ZkClusterOptions, write: Write): Promise<End> =>
+  untilAsked(async (signal) => {
+    checkZkDirectory(options.dataDirectory);
+    const server = options.zookeeper === undefined ? await startOwnZooKeeper(options, signal) : undefined;
+    const zookeeper = options.zookeeper ?? server!.line.zookeeper;
+    const brokers: RunningBroker[] = [];
+    const stop = async (): Promise<void> => {
+      for (const { child } of brokers.toReversed()) await endChild(child.process);
+      if (server !== undefined) await endChild(server.process);
+    };
+    try {
+      if (server !== undefined) await lastSessionsEnded(zookeeper, options, signal);
+      const starts = Array.from(
+        { length: options.brokers },
+        (_, at) => (either: AbortSignal) => startBroker(options, at + 1, zookeeper, either),
+      );
+      await startTogether(starts, brokers, signal);
+      const nodes = brokers.map(({ node }) => node);
+      await awaitReady(nodes, { signal });
+      write(readyLine({ bootstrap: nodes.map(({ port }) => `${HOST}:${port}`), nodes, zookeeper }));
+      return { stop };
+    } catch (error) {
+      await stop();
+      throw error;
+    }
+  });
 
-async function startOwnZooKeeper(
-  { command, dataDirectory, port, brokers }: ZkClusterOptions,
-  running: ChildNode<Ready>[],
-): Promise<string> {
+function startOwnZooKeeper(
+  { command, dataDirectory, port, brokers, config }: ZkClusterOptions,
+  signal: AbortSignal,
+): Promise<ChildNode<Ready>> {
   const directory = join(resolve(dataDirectory), 'zookeeper');
   const own = ['--brokers', '0', '--data', directory, '--port', String(port === 0 ? 0 : port + brokers)];
-  const child = await startChild<Ready>(command, own);
-  running.push(child);
-  const { zookeeper } = child.line;
-  await lastSessionsEnded(zookeeper, brokers);
-  return zookeeper;
+  return startChild<Ready>(
+    command,
+    [...own, '--config', `${SESSION_TIMEOUT}=${config.number(SESSION_TIMEOUT)}`],
+    signal,
+  );
 }
 
 /** After a kill of the whole cluster its brokers are still registered, but no longer than their sessions last. */
-async function lastSessionsEnded(zookeeper: string, brokers: number): Promise<void> {
-  const deadline = performance.now() + LONGEST_SESSION_MS;
-  const isOwn = (id: string): boolean => Number(id) <= brokers;
-  while (performance.now() < deadline) {
-    const registered = [...(await askWord(zookeeper, 'dump')).matchAll(/\/brokers\/ids\/(\d+)$/gm)];
-    if (!registered.some(([, id]) => isOwn(id!))) return;
-    await sleep(100);
-  }
+async function lastSessionsEnded(
+  zookeeper: string,
+  { brokers, config }: ZkClusterOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  const deadline = performance.now() + longestSessionMs(config) + 2 * TICK_MS;
+  const isRegistered = async (): Promise<boolean> =>
+    [...(await askWord(zookeeper, 'dump')).matchAll(/\/brokers\/ids\/(\d+)$/gm)].some(
+      ([, id]) => Number(id) <= brokers,
+    );
+  if (!(await isRegistered())) return;
+  process.stderr.write(
+    `Note: the brokers were not stopped. They start when their sessions have ended (${SESSION_TIMEOUT}).\n`,
+  );
+  while (performance.now() < deadline && (await isRegistered())) await sleep(100, undefined, { signal });
+}
+
+interface RunningBroker {
+  readonly child: ChildNode<Ready>;
+  readonly node: StartedNode & { readonly start: string };
 }
 
 async function startBroker(
   { command, dataDirectory, port, clusterId, shared }: ZkClusterOptions,
   id: number,
   zookeeper: string,
-): Promise<{ readonly child: ChildNode<Ready>; readonly node: StartedNode & { readonly start: string } }> {
+  signal: AbortSignal,
+): Promise<RunningBroker> {
   const args = [
     ...['--data', nodeDirectory(resolve(dataDirectory), id), '--node-id', String(id)],
     ...['--port', String(port === 0 ? 0 : port + id - 1), '--zookeeper', zookeeper],
     ...(clusterId === undefined ? [] : ['--cluster-id', clusterId]),
     ...shared,
   ];
-  const child = await startChild<Ready>(command, args);
+  const child = await startChild<Ready>(command, args, signal);
   const node = child.line.nodes[0]!;
   return { child, node: { ...node, start: commandAgain(command, args, node.port) } };
 }

@@ -2,11 +2,12 @@
  * Gives a node of a cluster its turns, from its start until it has stopped.
  *
  * Shape   `serveNode` resolves when the node serves. Its list of actors may change between turns.
- * Errors  what a turn throws before the node serves; a later failure is in `failed`.
+ * Errors  what a turn throws before the node serves, and the reason of an aborted signal; a later failure is in `failed`.
  */
+import { MetadataFault } from '../../cluster/metadata/record-framing.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';
 import type { MonotonicMs } from '../../core/base/ids.ts';
-import type { Lifecycle } from '../../node/server/node.ts';
+import { type Lifecycle, NodeUnavailable } from '../../node/server/node.ts';
 import { EventLoop } from './event-loop.ts';
 import type { HostClock } from './host-clock.ts';
 import { guard } from './prepare-node.ts';
@@ -28,12 +29,18 @@ export interface Serving {
   stop(): Promise<void>;
 }
 
-/** `controllerNetwork` belongs to the controller's listener, if the node has one beside that for clients. */
+export interface ServeOptions {
+  /** Of the controller's listener, if the node has one beside that for clients. */
+  readonly controllerNetwork?: NodeNetwork | undefined;
+  /** Stops a node that does not serve yet. */
+  readonly signal?: AbortSignal | undefined;
+}
+
 export async function serveNode(
   node: ServedNode,
   network: NodeNetwork,
   clock: HostClock,
-  controllerNetwork?: NodeNetwork,
+  { controllerNetwork, signal }: ServeOptions = {},
 ): Promise<Serving> {
   const networks = controllerNetwork === undefined ? [network] : [network, controllerNetwork];
   const shutdown = async (): Promise<void> => {
@@ -68,10 +75,6 @@ export async function serveNode(
   );
   if (node.controllerListener !== undefined)
     controllerNetwork?.attach(node.controllerListener, () => loop.run());
-  const serves = reached('running');
-  loop.run();
-  const failure = await Promise.race([serves, failed]);
-  if (failure !== undefined) throw failure;
   const end = async (): Promise<void> => {
     if (node.stop !== undefined) {
       const isDone = reached('stopped');
@@ -88,8 +91,21 @@ export async function serveNode(
     stopped ??= end();
     return stopped;
   };
-  return { failed, loop, stop };
+  const serves = reached('running');
+  loop.run();
+  const failure = await Promise.race([serves, failed, aborted(signal)]);
+  if (failure === undefined) return { failed, loop, stop };
+  // A node that was refused gives its directories back, so that this process can try again.
+  if (failure === 'aborted') await stop();
+  else if (failure instanceof MetadataFault || failure instanceof NodeUnavailable) node.close(clock.now());
+  throw failure === 'aborted' ? signal?.reason : failure;
 }
+
+const aborted = (signal: AbortSignal | undefined): Promise<'aborted'> =>
+  new Promise((done) => {
+    if (signal?.aborted) done('aborted');
+    signal?.addEventListener('abort', () => done('aborted'), { once: true });
+  });
 
 /** All actors of the node as one. */
 const together = (node: ServedNode): Actor => ({

@@ -49,6 +49,8 @@ export interface MemberOptions {
   /** Handles requests before the node does; for faults on demand. */
   readonly intercept?: BrokerServerOptions['intercept'];
   readonly clock?: HostClock;
+  /** Gives up a start that waits for other nodes. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** The node does not know to which cluster its quorum belongs. */
@@ -70,7 +72,7 @@ export async function startMember(options: MemberOptions): Promise<Member> {
   const { nodeId, controllers, dataDirectory, port = 0, isCombined = false, isNewQuorum, ...place } = options;
   if (!isNewQuorum && hasNoClusterId(options))
     throw new StartRefused('config', 'A new node needs the cluster id of the quorum that it joins.');
-  const { migrationEntered } = options;
+  const { migrationEntered, signal } = options;
   const address = controllers.find(({ id }) => id === nodeId);
   const own = isCombined ? undefined : address;
   const servers = options.zookeeper === undefined ? undefined : localServers(options.zookeeper);
@@ -97,7 +99,7 @@ export async function startMember(options: MemberOptions): Promise<Member> {
     const broker = node instanceof ClusterBroker ? node : undefined;
     const { port: boundPort, directories } = core;
     const started = { nodeId, port: boundPort, dataDirectory: directories[0]!, clusterId: node.clusterId };
-    return { ...started, broker, ...(await serveNode(node, network, clock, controllerNetwork)) };
+    return { ...started, broker, ...(await serveNode(node, network, clock, { controllerNetwork, signal })) };
   } catch (error) {
     await network.shutdown();
     await controllerNetwork?.shutdown();

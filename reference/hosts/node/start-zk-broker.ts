@@ -30,7 +30,7 @@ export interface StartedZkBroker extends Serving {
 
 const HOST = '127.0.0.1';
 
-export async function startZkBroker(place: ZkBrokerPlace): Promise<StartedZkBroker> {
+export async function startZkBroker(place: ZkBrokerPlace, signal?: AbortSignal): Promise<StartedZkBroker> {
   const servers = localServers(place.zookeeper);
   // A negative id in the settings: the log directory or ZooKeeper gives one.
   const { 'broker.id': ownId = '', ...settings } = place.config ?? {};
@@ -41,7 +41,7 @@ export async function startZkBroker(place: ZkBrokerPlace): Promise<StartedZkBrok
   try {
     const kraft = place.kraftControllers === undefined ? {} : { kraftControllers: place.kraftControllers };
     const node = ZkBroker.start({ ...core, zookeeper: connectZooKeeper(servers, core), ...kraft });
-    const serving = await serveNode(node, network, new HostClock());
+    const serving = await serveNode(node, network, new HostClock(), { signal });
     return { nodeId: node.brokerId!, port: core.port, dataDirectory: core.directories[0]!, ...serving };
   } catch (error) {
     await network.shutdown();

@@ -26,6 +26,8 @@ export interface ZooKeeperOptions {
   readonly host?: string;
   /** ZooKeeper's `tickTime`: sessions last from 2 to 20 of them. */
   readonly tickMs?: number;
+  /** ZooKeeper's `maxSessionTimeout`, in place of 20 ticks. */
+  readonly maxSessionTimeoutMs?: number;
   /** `false` leaves writes to the operating system: faster, but a power failure can lose what was answered. */
   readonly isSynced?: boolean;
 }
@@ -39,7 +41,7 @@ export interface StartedZooKeeper {
 }
 
 export async function startZooKeeper(options: ZooKeeperOptions): Promise<StartedZooKeeper> {
-  const { host = '127.0.0.1', tickMs, isSynced = true } = options;
+  const { host = '127.0.0.1', tickMs, maxSessionTimeoutMs, isSynced = true } = options;
   const directory = resolve(options.dataDirectory);
   makeUsable([directory]);
   const network = new NodeNetwork();
@@ -52,7 +54,7 @@ export async function startZooKeeper(options: ZooKeeperOptions): Promise<Started
       random: nodeRandom(),
       digest: nodeDigest(),
     };
-    const core = { ports, directory, ...(tickMs === undefined ? {} : { tickMs }) };
+    const core = { ports, directory, maxSessionTimeoutMs, ...(tickMs === undefined ? {} : { tickMs }) };
     const server = ZooKeeperServer.start(core, clock.now());
     if ('refused' in server) throw new StartRefused('data', sentence(server.refused));
     return { port, address: `${host}:${port}`, ...serve(server, network, clock) };

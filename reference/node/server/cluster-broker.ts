@@ -43,6 +43,7 @@ import { joinQuorum, type OpenRaft } from './open-raft.ts';
 import { loadLogs, newReplicas } from './open-replicas.ts';
 import { channelTo, coordinatorChannelTo } from './peer-channels.ts';
 import { lastCleanEpoch, registrationOf } from './registration-body.ts';
+import { metadataFault } from './stored-state.ts';
 
 interface Parts {
   readonly clusterId: string;
@@ -208,7 +209,10 @@ function connected(
     load: (then) => {
       const lastEpoch = lastCleanEpoch(ports.disk, options.directories);
       current.follow(metadata.image);
-      const refused = loadLogs({ options, logs, metadata, current }, metadata.deleted, then);
+      // The controllers may have more than the log of this node had at its start.
+      const refused =
+        metadataFault(metadata.image, options) ??
+        loadLogs({ options, logs, metadata, current }, metadata.deleted, then);
       if (refused !== undefined) throw new MetadataFault(refused.refused);
       return lastEpoch;
     },

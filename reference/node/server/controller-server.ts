@@ -14,11 +14,13 @@ import type { Actor, Now } from '../../core/base/actor.ts';
 import { Channels } from '../../network/channels/channels.ts';
 import type { SocketServer } from '../../network/requests/socket-server.ts';
 import { claimDirectories } from '../../storage/directories/claimed-directories.ts';
+import { controllerDirectory } from './directories.ts';
 import { clusterIdOf } from './identity.ts';
 import { snapshotUpkeep } from './metadata-snapshots.ts';
 import type { ClusterNodeOptions, Lifecycle, Refused } from './node.ts';
 import { type OpenController, openController } from './open-controller.ts';
 import { joinQuorum, type OpenRaft } from './open-raft.ts';
+import { storedStateFault } from './stored-state.ts';
 
 interface Parts extends OpenController {
   readonly clusterId: string;
@@ -71,7 +73,9 @@ export class ControllerServer implements Lifecycle {
 
   static start(options: ClusterNodeOptions, now: Now): ControllerServer | Refused {
     const { ports, nodeId } = options;
-    const directory = options.directories[0]!;
+    const directory = controllerDirectory(options);
+    const refused = storedStateFault({ ...options, directories: [directory] }, directory);
+    if (refused !== undefined) return refused;
     const clusterId = options.clusterId ?? clusterIdOf(ports.disk, [directory], ports.random);
     const opened = claimDirectories([directory], { ports, clusterId, nodeId });
     if ('refused' in opened) return opened;

@@ -17,6 +17,7 @@ import { type BrokerConfig, parseBrokerLayers } from '../../core/config/broker-c
 import { isConfigError } from '../../core/config/config-value.ts';
 import { layered } from '../../core/config/dynamic-config.ts';
 import type { LogConfig } from '../../core/config/topic-config.ts';
+import { warnOfUnserved } from '../../core/config/unserved-settings.ts';
 import { type ConnectionLimits, parseOverrides } from '../../network/requests/connection-quotas.ts';
 import type { ReplicaManager } from '../../partitions/replication/replica-manager.ts';
 import type { MetadataPublisher } from '../broker/broker-metadata.ts';
@@ -106,6 +107,8 @@ export class CurrentConfig {
         this.#file.layers.warn?.(`The stored setting ${name} of ${whose} is ignored: ${reason}`); // CFG-032
       },
     );
+    const { layers } = this.#config;
+    warnOfUnserved(new Set([...layers.own.keys(), ...layers.cluster.keys()]), this.#config);
     this.#connectionLimits = connectionLimitsOf(this.#config);
   }
 

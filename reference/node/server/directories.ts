@@ -6,12 +6,13 @@
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaRaftServer.scala#initializeLogDirs
  */
 
-import { CLUSTER_METADATA_TOPIC } from '../../cluster/metadata/topic-name.ts';
+import { metadataLogIn } from '../../cluster/quorum/preview-log.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import { claimDirectories, type Refused } from '../../storage/directories/claimed-directories.ts';
 import { LogManager } from '../../storage/directories/log-manager.ts';
 import { clusterIdOf, peek } from './identity.ts';
 import type { NodePorts } from './node.ts';
+import { storedStateFault } from './stored-state.ts';
 
 export interface DirectoryOptions {
   readonly ports: NodePorts;
@@ -33,7 +34,9 @@ export function openDirectories(options: DirectoryOptions): OpenDirectories | Re
   const { ports, config, nodeId, directories } = options;
   const metadataDirectory = config.text('metadata.log.dir') ?? directories[0]!; // DIR-010
   const all = directories.includes(metadataDirectory) ? directories : [...directories, metadataDirectory];
-  const refused = metadataElsewhere(ports, all, metadataDirectory);
+  const refused =
+    metadataElsewhere(ports, all, metadataDirectory) ??
+    storedStateFault({ ports, config, directories: all }, metadataDirectory);
   if (refused !== undefined) return refused;
   const clusterId = options.clusterId ?? clusterIdOf(ports.disk, all, ports.random);
   const owner = { ports, clusterId, nodeId };
@@ -55,9 +58,15 @@ export function openDirectories(options: DirectoryOptions): OpenDirectories | Re
 
 /** Refuses if the metadata log is in another directory: a new, empty one would lose all topics. */
 function metadataElsewhere({ disk }: NodePorts, all: readonly string[], own: string): Refused | undefined {
-  const path = all.find(
-    (one) => one !== own && peek(() => disk.exists(`${one}/${CLUSTER_METADATA_TOPIC}-0`)),
-  );
+  const path = all.find((one) => one !== own && peek(() => disk.exists(metadataLogIn(one))));
   if (path === undefined) return undefined;
   return { refused: `the metadata log lies in ${path}, and metadata.log.dir says ${own}` }; // DIR-010
+}
+
+/** The one directory of a node that is only a controller. A metadata log that is in its first log directory stays there. */
+export function controllerDirectory({ ports, config, directories }: DirectoryOptions): string {
+  const first = directories[0]!;
+  return peek(() => ports.disk.exists(metadataLogIn(first)))
+    ? first
+    : (config.text('metadata.log.dir') ?? first);
 }

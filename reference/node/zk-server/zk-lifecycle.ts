@@ -19,6 +19,8 @@ import type { ZkSessionListener } from '../../zookeeper/api/zookeeper.ts';
 import { type BrokerJsonVersion, encodeBroker } from '../../zookeeper/znodes/broker.ts';
 import { type Lifecycle, NodeUnavailable, type Refused } from '../server/node.ts';
 import { endPointsOf } from '../server/registration-body.ts';
+import { metadataFault } from '../server/stored-state.ts';
+import { accessRulesFault } from './access-rules.ts';
 import { type BrokerIdentity, identify } from './broker-identity.ts';
 import { type OpenBroker, openBroker, type ZkBrokerOptions } from './open-broker.ts';
 import { checkAddresses, register } from './registration.ts';
@@ -123,9 +125,11 @@ export class ZkLifecycle implements Actor, ZkSessionListener {
   }
 
   *#preparation(): Steps<BrokerIdentity | Refused> {
-    const identity = yield* identify(this.#options);
+    const identity = (yield* accessRulesFault()) ?? (yield* identify(this.#options));
     if ('refused' in identity) return identity;
     yield* loadSettings(this.#cache.image, identity.nodeId);
+    const unserved = metadataFault(this.#cache.image, this.#options);
+    if (unserved !== undefined) return unserved;
     const taken = yield* checkAddresses(identity.nodeId, endPointsOf(this.#options));
     return taken ?? identity;
   }

@@ -21,7 +21,7 @@ import {
 import type { LogPorts } from '../log/load-log.ts';
 import type { LogDirectory } from '../log/log-directory.ts';
 import { isLogError } from '../log/log-results.ts';
-import { CLEAN_SHUTDOWN, directoryKind } from '../log/names.ts';
+import { CLEAN_SHUTDOWN, directoryKind, REMOTE_INDEX_CACHE } from '../log/names.ts';
 import { PartitionLog } from '../log/partition-log.ts';
 import { readTopicId } from '../log/partition-metadata.ts';
 import { futureOf } from './future-name.ts';
@@ -71,6 +71,7 @@ export function loadDirectory(options: DirectoryOptions): DirectoryContents | { 
   const doomed: string[] = [];
   for (const { name, directory } of logDir.disk.list(logDir.path)) {
     if (!directory) continue; // RCV-030
+    if (name === REMOTE_INDEX_CACHE) continue; // Its files have other names than those of a log.
     const why = whyUnreadable(logDir.disk, logDir.at(name));
     if (why !== undefined) return { refused: why };
     const future = futureOf(name);

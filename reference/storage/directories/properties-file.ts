@@ -1,5 +1,5 @@
 /**
- * The `.properties` form of Java, as far as it can hold names and numbers.
+ * The `.properties` form of Java.
  *
  * Shape   `parseProperties` gives every property; of two with one key the last.
  * Errors  none: every text has a meaning in this form.
@@ -34,7 +34,9 @@ function logicalLines(text: string): string[] {
   return open === '' ? lines : [...lines, open];
 }
 
+const CONTROL_SIGNS: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' };
+
 const unescaped = (text: string): string =>
   text.replace(/\\(?:u([0-9a-fA-F]{4})|(.))/g, (_, hex: string | undefined, sign: string) =>
-    hex === undefined ? sign : String.fromCharCode(Number.parseInt(hex, 16)),
+    hex === undefined ? (CONTROL_SIGNS[sign] ?? sign) : String.fromCharCode(Number.parseInt(hex, 16)),
   );

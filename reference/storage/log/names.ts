@@ -15,10 +15,11 @@ export type SegmentSuffix = (typeof SEGMENT_SUFFIXES)[number];
 /** '' for a file in force; the others are written behind the suffix. */
 export type SegmentStage = '' | 'deleted' | 'cleaned' | 'swap';
 export const PARTITION_METADATA = 'partition.metadata';
+export const REMOTE_INDEX_CACHE = 'remote-log-index-cache';
 export const CLEAN_SHUTDOWN = '.kafka_cleanshutdown';
 export const LOCK = '.lock';
 /** Directories that are not partitions of this node. */
-const FOREIGN_DIRECTORIES = new Set(['remote-log-index-cache', '__cluster_metadata-0']);
+const FOREIGN_DIRECTORIES = new Set([REMOTE_INDEX_CACHE, '__cluster_metadata-0']);
 const LONGEST_NAME = 255;
 
 /** `%020d.log` and its siblings. */

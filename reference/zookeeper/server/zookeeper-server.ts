@@ -38,6 +38,8 @@ export interface ZooKeeperServerOptions {
   readonly directory: string;
   /** ZooKeeper's `tickTime`: a session lasts from 2 to 20 of them without a sign of life. */
   readonly tickMs?: number;
+  /** ZooKeeper's `maxSessionTimeout`; by default 20 ticks. */
+  readonly maxSessionTimeoutMs?: number | undefined;
   /** ZooKeeper's `jute.maxbuffer`: larger requests close their connection. */
   readonly maxRequestBytes?: number;
 }
@@ -184,8 +186,8 @@ export class ZooKeeperServer implements Actor, PeerListener {
       connection.isEnding = true;
       return;
     }
-    const { tickMs = TICK_MS } = this.#options;
-    const timeoutMs = Math.min(Math.max(request.timeoutMs, 2 * tickMs), 20 * tickMs);
+    const { tickMs = TICK_MS, maxSessionTimeoutMs = 20 * tickMs } = this.#options;
+    const timeoutMs = Math.min(Math.max(request.timeoutMs, 2 * tickMs), maxSessionTimeoutMs);
     const session = this.#sessionFor(request, timeoutMs, now);
     const answer =
       session === undefined

@@ -1,0 +1,58 @@
+/** Goal: no setting of Kafka is ignored in silence, and none that protects a cluster is accepted. */
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { parseBrokerConfig } from './broker-config.ts';
+import { brokerConfigNames, topicDefinitions } from './definitions.ts';
+import { isWithoutEffect } from './unserved-settings.ts';
+
+test.each([
+  ['authorizer.class.name', 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'],
+  ['create.topic.policy.class.name', 'example.Policy'],
+  ['listener.security.protocol.map', 'CONTROLLER:PLAINTEXT, plaintext : sasl_ssl'],
+  ['listener.security.protocol.map', 'OUTER:SSL'],
+  ['security.inter.broker.protocol', 'SASL_PLAINTEXT'],
+  ['inter.broker.listener.name', 'SSL'],
+  ['zookeeper.set.acl', 'TRUE'],
+])('refuses %s=%s', (name, value) => {
+  expect(parseBrokerConfig({ [name]: value }, '3.9.2')).toMatchObject({
+    message: expect.stringContaining(`${name}`),
+  });
+});
+
+test('accepts the values that protect nothing, and warns once of all settings without effect', () => {
+  const warnings: string[] = [];
+  const settings = {
+    'authorizer.class.name': ' ',
+    'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,SSL:SSL,SASL_SSL:SASL_SSL',
+    'num.network.threads': '3',
+    'num.io.threads': '8',
+    'remote.log.storage.system.enable': 'true',
+  };
+  expect(parseBrokerConfig(settings, '4.3.1', (warning) => warnings.push(warning))).not.toHaveProperty(
+    'error',
+  );
+  expect(warnings).toEqual([
+    'Settings without effect in the reference: num.network.threads, remote.log.storage.system.enable',
+  ]);
+});
+
+/** Their names are put together in the code; the last one is read by the command. */
+const COMPOSED =
+  /replication\.quota\.window\.|^group\.consumer\.(min|max)\.|^zookeeper\.metadata\.migration\.enable$/;
+
+test('every setting of a broker is read by the code, or is known to have no effect', () => {
+  const root = join(import.meta.dirname, '../..');
+  const code = globSync('**/*.ts', { cwd: root })
+    .filter((path) => !/\.test\.ts$|generated|^(testing|simulation|hosts\/sim)\//.test(path))
+    .map((path) => readFileSync(join(root, path), 'utf8'));
+  const named = new Set(code.flatMap((text) => text.match(/(?<=')[a-z][\w.]+(?=')/g) ?? []));
+  for (const release of ['4.3.1', '3.9.2'] as const) {
+    for (const { name, server } of topicDefinitions(release).values())
+      if (server && named.has(name)) named.add(server);
+    const silent = [...brokerConfigNames(release)].filter(
+      (name) => !named.has(name) && !COMPOSED.test(name) && !isWithoutEffect(name),
+    );
+    expect(silent).toEqual([]);
+  }
+});

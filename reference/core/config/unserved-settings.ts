@@ -1,0 +1,89 @@
+/**
+ * Settings of Kafka for mechanisms that this broker does not have. One that would protect the cluster stops the start; the others have no
+ * effect, and get a warning.
+ *
+ * Shape   pure functions of the settings.
+ * Errors  a refusal is a sentence.
+ * Source  OURS
+ */
+import type { BrokerConfig } from './broker-values.ts';
+
+/** With each of them Kafka refuses requests that this broker would serve. */
+const PROTECTIONS: Readonly<Record<string, string>> = {
+  'authorizer.class.name': 'has no authorizer, and would allow every request',
+  'create.topic.policy.class.name': 'loads no policy, and would create every topic',
+  'alter.config.policy.class.name': 'loads no policy, and would accept every setting',
+  'zookeeper.set.acl': 'sets no ACLs in ZooKeeper, so that everybody could change its znodes',
+  'zookeeper.ssl.client.enable': 'would connect to ZooKeeper without TLS',
+};
+
+const PLAINTEXT = 'PLAINTEXT';
+const SECURED = ['SSL', 'SASL_PLAINTEXT', 'SASL_SSL'];
+const NAMES_LISTENERS = [
+  'inter.broker.listener.name',
+  'control.plane.listener.name',
+  'controller.listener.names',
+];
+const ONLY_PLAINTEXT = 'has neither SASL nor TLS, and would serve everybody in plain text';
+
+const refusal = (what: string, consequence: string): string =>
+  `The setting ${what} cannot be honoured: this broker ${consequence}. Remove the setting, or use Apache Kafka`;
+
+const itemsOf = (config: BrokerConfig, name: string): string[] =>
+  (config.text(name) ?? '').split(',').map((item) => item.trim().toUpperCase());
+
+/** Why the broker must not start with these settings, or `undefined`. */
+export function protectionFault(config: BrokerConfig): string | undefined {
+  for (const [name, consequence] of Object.entries(PROTECTIONS))
+    if (config.definition(name) !== undefined && config.value(name)) return refusal(name, consequence);
+  const between = 'security.inter.broker.protocol';
+  if (config.text(between) !== PLAINTEXT)
+    return refusal(`${between}=${config.text(between)}`, ONLY_PLAINTEXT);
+  const map = 'listener.security.protocol.map';
+  for (const entry of itemsOf(config, map)) {
+    const [listener, protocol = ''] = entry.split(':').map((part) => part.trim());
+    // Kafka's default gives each protocol a listener of its name, which need not exist.
+    if (SECURED.includes(protocol) && listener !== protocol)
+      return refusal(`${map}=${entry}`, ONLY_PLAINTEXT);
+  }
+  for (const name of NAMES_LISTENERS) {
+    const secured = itemsOf(config, name).find((listener) => SECURED.includes(listener));
+    if (secured !== undefined) return refusal(`${name}=${secured}`, ONLY_PLAINTEXT);
+  }
+  return undefined;
+}
+
+/** A test compares this list with the settings that the code reads. */
+const WITHOUT_EFFECT: readonly RegExp[] = [
+  // Security and plug-ins.
+  /^(ssl|sasl|zookeeper\.ssl|delegation\.token|password\.encoder)\./,
+  /^(principal\.builder\.class|security\.providers|config\.providers|client\.quota\.callback\.class)$/,
+  /^(connections\.max\.reauth\.ms|connection\.failed\.authentication\.delay\.ms|alter\.config\.policy\.kraft\..*)$/,
+  // Tiered storage, share groups, streams groups, quotas and metrics.
+  /^(remote|log\.local|follower\.fetch\.last\.tiered|share|group\.share|group\.streams|quota|controller\.quota)\./,
+  /^(metrics?|kafka\.metrics|telemetry|controller\.performance|auto\.include\.jmx)\./,
+  // Threads, buffers and batching.
+  /\.(threads|fetchers|threads\.per\.data\.dir)$(?<!^(num\.io|log\.cleaner)\.threads)/,
+  /\.(purge\.interval\.requests|append\.linger\.ms|load\.buffer\.size|cached\.buffer\.max\.bytes)$/,
+  /^(socket\.(send|receive|connection)|replica\.socket\.receive|internal\.metadata|add\.partitions\.to\.txn|unstable)\./,
+  /^(queued\.max\.request\.bytes|max\.connection\.creation\.rate|controller\.quorum\.fetch\.max\.bytes)$/,
+  /^zookeeper\.(clientCnxnSocket|max\.in\.flight\.requests|metadata\.migration\.min\.batch\.size)$/,
+  // Options of the command take their place.
+  /^(zookeeper\.connect|controller\.quorum\.voters|control\.plane\.listener\.name|early\.start\.listeners)$/,
+  /^(controller\.quorum\.auto\.join\.enable|cordoned\.log\.dirs|eligible\.leader\.replicas\.enable)$/,
+  /^(log\.dir\.failure\.timeout\.ms|log\.message\.format\.version|metadata\.max\.idle\.interval\.ms|server\.max\.startup\.time\.ms)$/,
+  /^(group\.coordinator\.new\.enable|group\.consumer\.regex\.refresh\.interval\.ms|transaction\.two\.phase\.commit\.enable)$/,
+  /^offsets\.(commit\.required\.acks|topic\.compression\.codec)$/,
+];
+
+export const isWithoutEffect = (name: string): boolean =>
+  WITHOUT_EFFECT.some((pattern) => pattern.test(name));
+
+/** One warning for all of these names that Kafka defines and this broker does not use. */
+export function warnOfUnserved(names: Iterable<string>, config: BrokerConfig): void {
+  const unserved = [...names].filter(
+    (name) => config.definition(name) !== undefined && isWithoutEffect(name),
+  );
+  if (unserved.length > 0)
+    config.layers.warn?.(`Settings without effect in the reference: ${unserved.sort().join(', ')}`);
+}

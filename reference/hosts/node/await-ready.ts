@@ -1,0 +1,84 @@
+/**
+ * Waits until a cluster is ready for clients: each broker names a controller and all the others in its Metadata.
+ *
+ * Shape   asks as a client does, so that it works for nodes of this process and of others.
+ * Units   milliseconds.
+ * Errors  `StartRefused` that says what is missing; the reason of the signal if that is aborted.
+ */
+import { connect } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { apiKeys } from '../../../spec/protocol/api-keys.ts';
+import { codec, type Messages } from '../../core/protocol/codec.ts';
+import { decodeResponseHeader, encodeRequest } from '../../core/protocol/headers.ts';
+import { StartRefused } from './start-refused.ts';
+
+interface Broker {
+  readonly id: number;
+  readonly port: number;
+}
+
+export interface ReadyOptions {
+  readonly host?: string;
+  readonly signal?: AbortSignal | undefined;
+  readonly timeoutMs?: number;
+}
+
+const VERSION = 4;
+const LENGTH_BYTES = 4;
+const PAUSE_MS = 10;
+/** Longer than the sessions that brokers of an earlier run may still have. */
+const TIMEOUT_MS = 60_000;
+const ANSWER_MS = 2_000;
+
+export async function awaitReady(brokers: readonly Broker[], options: ReadyOptions = {}): Promise<void> {
+  const { host = '127.0.0.1', signal, timeoutMs = TIMEOUT_MS } = options;
+  const deadline = performance.now() + timeoutMs;
+  for (const { id, port } of brokers) {
+    for (;;) {
+      signal?.throwIfAborted();
+      const missing = missingIn(await askMetadata(host, port), brokers);
+      if (missing === undefined) break;
+      if (performance.now() > deadline)
+        throw new StartRefused(
+          'unavailable',
+          `The cluster is not ready after ${timeoutMs / 1_000} s: broker ${id} ${missing}.`,
+        );
+      await sleep(PAUSE_MS);
+    }
+  }
+}
+
+function missingIn(
+  metadata: Messages['MetadataResponse'] | undefined,
+  brokers: readonly Broker[],
+): string | undefined {
+  if (metadata === undefined) return 'does not answer';
+  if (metadata.controllerId < 0) return 'knows no controller';
+  // Another port is that of an earlier process.
+  const isShown = ({ id, port }: Broker): boolean =>
+    metadata.brokers.some((shown) => shown.nodeId === id && shown.port === port);
+  const unknown = brokers.find((broker) => !isShown(broker));
+  return unknown && `does not know broker ${unknown.id}`;
+}
+
+function askMetadata(host: string, port: number): Promise<Messages['MetadataResponse'] | undefined> {
+  const header = { correlationId: 1, clientId: 'await-ready' };
+  const request = encodeRequest('Metadata', VERSION, header, { topics: [], allowAutoTopicCreation: false });
+  return new Promise((answered) => {
+    let bytes = Buffer.alloc(0);
+    const isWhole = (): boolean =>
+      bytes.length >= LENGTH_BYTES && bytes.length >= LENGTH_BYTES + bytes.readInt32BE(0);
+    const socket = connect({ host, port, timeout: ANSWER_MS }, () => socket.write(request));
+    socket.on('data', (part: Buffer) => {
+      bytes = Buffer.concat([bytes, part]);
+      if (isWhole()) socket.destroy();
+    });
+    socket.on('timeout', () => socket.destroy()).on('error', () => undefined);
+    socket.on('close', () => answered(isWhole() ? decoded(bytes.subarray(LENGTH_BYTES)) : undefined));
+  });
+}
+
+function decoded(frame: Uint8Array): Messages['MetadataResponse'] {
+  const { end } = decodeResponseHeader(apiKeys.Metadata, VERSION, frame);
+  return codec('MetadataResponse', VERSION).decode(frame, end).value;
+}

@@ -1,0 +1,99 @@
+/**
+ * Stored state that this broker cannot honour: with it the node would open access to the cluster, or damage its data.
+ *
+ * Shape   functions that only read. A node calls them before it changes any file.
+ * Errors  a refusal to start is a value.
+ * Source  OURS
+ */
+import type { MetadataImage } from '../../cluster/metadata/image.ts';
+import { type MetadataRecordName, TOPIC_RESOURCE } from '../../cluster/metadata/records.ts';
+import { readBootstrapFile } from '../../cluster/quorum/bootstrap-file.ts';
+import { metadataLogIn, previewLog } from '../../cluster/quorum/preview-log.ts';
+import type { BrokerConfig } from '../../core/config/broker-config.ts';
+import { storedValue } from '../../core/config/topic-config.ts';
+import type { Disk } from '../../core/ports/disk.ts';
+import { readMetaProperties } from '../../storage/directories/meta-properties.ts';
+import { peek } from './identity.ts';
+import type { NodePorts, Refused } from './node.ts';
+
+export interface StoredPlace {
+  readonly ports: Pick<NodePorts, 'disk' | 'digest' | 'compression'>;
+  readonly config: BrokerConfig;
+  /** All of the node, that of the metadata log among them. */
+  readonly directories: readonly string[];
+}
+
+const ACCESS_RULES: Partial<Record<MetadataRecordName, string>> = {
+  AccessControlEntryRecord: 'ACLs',
+  UserScramCredentialRecord: 'SCRAM credentials',
+  DelegationTokenRecord: 'delegation tokens',
+};
+
+/** Apache Kafka has one of them as soon as it runs with tiered storage. */
+const REMOTE_METADATA_TOPIC = '__remote_log_metadata';
+const REMOTE_FOLDER = /^(remote-log-index-cache|__remote_log_metadata-\d+)$/;
+
+/** Why a node in KRaft mode must not open these directories. */
+export function storedStateFault(place: StoredPlace, metadataDirectory: string): Refused | undefined {
+  const { ports, directories } = place;
+  const { disk } = ports;
+  if (peek(() => disk.exists(metadataLogIn(metadataDirectory))) !== false)
+    return (
+      metadataFault(previewLog(ports, metadataDirectory).image, place) ??
+      bootstrapFault(place, metadataDirectory)
+    );
+  // A broker that migrates has a metadata log before it changes its mode.
+  const ofZooKeeper = directories.find((path) => peek(() => readMetaProperties(disk, path))?.version === 0);
+  if (ofZooKeeper === undefined) return bootstrapFault(place, metadataDirectory);
+  return {
+    refused: `${ofZooKeeper} belongs to a broker in ZooKeeper mode, and KRaft mode would know none of its topics. Start it with --mode zk, or migrate the cluster`,
+  };
+}
+
+/** The records of a formatted directory count until the log has its first segment. */
+function bootstrapFault({ ports }: StoredPlace, directory: string): Refused | undefined {
+  const path = metadataLogIn(directory);
+  const records = peek(() => {
+    if (ports.disk.exists(path) && ports.disk.list(path).some(({ name }) => name.endsWith('.log'))) return [];
+    const bootstrap = readBootstrapFile(ports.disk, directory, ports);
+    return 'refused' in bootstrap ? [] : bootstrap.records;
+  });
+  return accessFaultOf(records ?? []);
+}
+
+/** Why no node may serve a cluster with these metadata. */
+export const metadataFault = (image: MetadataImage, place: StoredPlace): Refused | undefined =>
+  accessFaultOf(image.kept.values()) ?? tieredFault(image, place);
+
+function accessFaultOf(records: Iterable<{ readonly type: MetadataRecordName }>): Refused | undefined {
+  for (const { type } of records) {
+    const rules = ACCESS_RULES[type];
+    if (rules !== undefined) return accessFault(rules);
+  }
+  return undefined;
+}
+
+export const accessFault = (rules: string): Refused => ({
+  refused: `the cluster has ${rules}. The reference checks none, and would serve everybody: use Apache Kafka, or delete them with its tools first`,
+});
+
+/** The reference would take the local start of a log for its start, and remove the leader epochs before it. */
+function tieredFault(image: MetadataImage, { ports, config, directories }: StoredPlace): Refused | undefined {
+  const prefix = `${TOPIC_RESOURCE}:`;
+  const [resource] =
+    [...image.configs].find(
+      ([name, settings]) =>
+        name.startsWith(prefix) && storedValue(settings, 'remote.storage.enable', config) === true,
+    ) ?? [];
+  if (resource === undefined) return undefined;
+  // The setting alone may be from a run of the reference, which copies nothing.
+  const hasRemoteLog =
+    image.topics.has(REMOTE_METADATA_TOPIC) || directories.some((path) => hasRemoteFolder(ports.disk, path));
+  if (!hasRemoteLog) return undefined;
+  return {
+    refused: `the topic ${resource.slice(prefix.length)} uses tiered storage, which the reference does not have. Its remote segments would be lost: use Apache Kafka`,
+  };
+}
+
+const hasRemoteFolder = (disk: Disk, directory: string): boolean =>
+  peek(() => disk.list(directory))?.some(({ name }) => REMOTE_FOLDER.test(name)) === true;
