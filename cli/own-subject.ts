@@ -17,19 +17,23 @@ interface Wanted {
   /** In place of the one that belongs to the address. */
   readonly adapter?: Adapter;
   readonly seed?: number;
+  /** In place of the one that belongs to the address. */
+  readonly release?: string;
+  readonly allowRemote?: readonly string[];
+  readonly timeoutScale?: number;
   readonly progress: (line: string) => void;
 }
 
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 export async function withSubject(
-  { address, adapter: wanted, seed = 1, progress }: Wanted,
+  { address, adapter: wanted, seed = 1, allowRemote = [], timeoutScale = 1, progress, ...claimed }: Wanted,
   work: (subject: Subject, release: string) => Promise<void>,
 ): Promise<void> {
-  const { release } = claimsOf({ address });
+  const { release } = claimsOf({ address, ...claimed });
   const adapter = wanted ?? (await adapterFor(address));
   const open = async (workDirectory: string): Promise<Subject> =>
-    await adapter.open(address, { seed, release, allowRemote: [], workDirectory, progress });
+    await adapter.open(address, { seed, release, allowRemote, timeoutScale, workDirectory, progress });
   await withOpened(open, async (subject) => await work(subject, release));
 }
 

@@ -1,14 +1,23 @@
-/** `ktck soak <subject>`: kills, pauses and cuts off nodes under load, and checks that no acknowledged record is lost. */
-import { createWriteStream } from 'node:fs';
+/** `ktck soak <subject>`: kills, pauses and cuts off nodes under load, and checks that nothing that was acknowledged is lost. */
+import { closeSync, openSync, writeSync } from 'node:fs';
 import { Command, InvalidArgumentError } from 'commander';
+import type { Adapter } from '../../conformance/driver/operations.ts';
 import type { Operation } from '../../conformance/history/operations.ts';
-import { asTyped } from '../../conformance/reports/command-line.ts';
-import { type SoakResult, soak } from '../../conformance/soak/soak.ts';
+import { asTyped, quoted } from '../../conformance/reports/command-line.ts';
+import { harmlessLines } from '../../conformance/reports/harmless.ts';
+import { soak } from '../../conformance/soak/soak.ts';
+import { fewestForFailover } from '../../conformance/soak/soak-topics.ts';
+import { chosenAdapter } from '../chosen-adapter.ts';
+import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { withSubject } from '../own-subject.ts';
+import { claimsOf } from '../run-subject.ts';
+import { soakSummary } from '../soak-summary.ts';
+import { addSubject, choiceOf, type SubjectFlags } from '../subject-flags.ts';
+import type { AnySubject } from '../subjects.ts';
 import { positiveInteger, positiveNumber } from './run.ts';
 
-interface SoakFlags {
+interface SoakFlags extends SubjectFlags {
   brokers: number;
   kills: number;
   records: number;
@@ -18,13 +27,18 @@ interface SoakFlags {
 }
 
 const examples = `
-Producers write with acks=all and min.insync.replicas=2, readers follow them. Meanwhile brokers and controllers are killed and paused, and
-links between them are cut and slowed, one fault after the other. Some killed brokers also lose what they had not flushed. At the end every
-acknowledged record must be there once, in order, and all replicas must have equal logs.
+Producers write with acks=all and min.insync.replicas=2, readers follow them, offsets are committed and transactions written. Meanwhile the
+nodes get the faults that the subject offers, one after the other: kills, pauses, cut and slow links. Some leaders are killed while the
+other brokers are paused, and some killed brokers lose their disk, or what they had not flushed. A running cluster (tcp:) gets only the load:
+disturb it yourself meanwhile.
 
+The history of the clients is judged as by ktck history check. If the subject claims the profile disk, all replicas must have equal logs too.
 With several controllers every second kill hits the active one. Topics are created all the time, and at the end every broker must know them.
 
 Examples:
+  ktck soak --subject ktck.subject.yaml --history history.ndjson
+  ktck soak --adapter ./my-adapter.ts
+  ktck soak tcp:127.0.0.1:9092,127.0.0.1:9093
   ktck soak apache-kafka@4.3.1
   ktck soak apache-kafka@4.3.1 --kills 20 --records 100000
   ktck soak apache-kafka@3.9.2 --brokers 5 --kills 3 --seed 7
@@ -33,19 +47,18 @@ Examples:
   ktck soak "reference-process?controllers=3"
 
 Exit codes:
-  0    no acknowledged record is lost, repeated or out of order
+  0    no acknowledged record, offset or transaction is lost, repeated or out of order
   1    one is, or a node ended by itself
   2    undecided: the cluster did not recover in time
   64   wrong usage
-  69   the subject cannot be started, or not with several brokers
+  69   the subject cannot be reached or started
   70   a bug in ktck
   130  interrupted`;
 
 /** The command. */
 export function soakCommand(): Command {
-  return new Command('soak')
+  return addSubject(new Command('soak'))
     .description('kill and cut off brokers under load, and check that no acknowledged record is lost')
-    .argument('<subject>', 'cluster to start, for example apache-kafka@4.3.1')
     .option('--brokers <n>', 'number of brokers, at least 3', brokerCount, 3)
     .option('--kills <n>', 'number of kills; every second one hits a leader', positiveInteger, 5)
     .option('--records <n>', 'least number of acknowledged records', positiveInteger, 20_000)
@@ -56,50 +69,71 @@ export function soakCommand(): Command {
     .action(soakAction);
 }
 
-/** Three replicas, of which two must acknowledge, survive the loss of one. */
-const fewestBrokers = 3;
-
 function brokerCount(value: string): number {
   const count = positiveInteger(value);
-  if (count < fewestBrokers) throw new InvalidArgumentError(`At least ${fewestBrokers} are needed.`);
+  if (count < fewestForFailover) throw new InvalidArgumentError(`At least ${fewestForFailover} are needed.`);
   return count;
 }
 
-const say = (line: string): void => void process.stdout.write(`${line}\n`);
+const say = (line: string): void => void process.stdout.write(harmlessLines(`${line}\n`));
 
-async function soakAction(address: string, flags: SoakFlags): Promise<void> {
-  const { brokers, kills, records, timeoutScale, history, seed = Date.now() % 1_000_000 } = flags;
-  const scale = timeoutScale === undefined ? {} : { timeoutScale };
-  const file = history === undefined ? undefined : createWriteStream(history);
-  const record = (operation: Operation): void => void file?.write(`${JSON.stringify(operation)}\n`);
-  await withSubject({ address, seed, progress: say }, async (subject, release) => {
-    const options = { brokers, kills, records, seed, release, ...scale, progress: say, record };
-    const result = await soak(subject, options);
-    file?.end();
-    say(summaryOf(result));
-    const command = `soak ${address} --brokers ${brokers} --kills ${kills} --records ${records} --seed ${seed}`;
+async function soakAction(named: string | undefined, flags: SoakFlags): Promise<void> {
+  const { brokers, kills, records, allowRemote, timeoutScale = 1, seed = Date.now() % 1_000_000 } = flags;
+  const choice = choiceOf(named, flags);
+  const { address, adapter } = await chosenAdapter(choice);
+  const { profiles, release } = claimsOf({ address, ...choice.described?.file.claims });
+  const file = flags.history === undefined ? undefined : openHistory(flags.history);
+  const record = (operation: Operation): void => {
+    if (file !== undefined) writeSync(file, `${JSON.stringify(operation)}\n`);
+  };
+  const common = { seed, release, timeoutScale, progress: say };
+  await withSubject({ address, adapter: ofBroker(adapter), allowRemote, ...common }, async (subject) => {
+    const claimsDisk = profiles.includes('disk');
+    if (claimsDisk && !subject.capabilities.has('disk'))
+      say(
+        'The files are not compared: the subject claims the profile disk, but offers no access to them (control: [dataDir]).',
+      );
+    const result = await soak(subject, { brokers, kills, records, claimsDisk, record, ...common });
+    say(soakSummary(result));
     process.exitCode = result.problems.length > 0 ? 1 : result.undecided === undefined ? 0 : 2;
-    say(`${process.exitCode === 0 ? 'Seed' : 'Repeat it'}: ${asTyped(`ktck ${command}`)}`);
+    say(`${process.exitCode === 0 ? 'Seed' : 'Repeat it'}: ${asTyped(commandOf(named, { ...flags, seed }))}`);
   });
+  if (file !== undefined) closeSync(file);
 }
 
-const shownProblems = 20;
+function openHistory(path: string): number {
+  try {
+    return openSync(path, 'w');
+  } catch (error) {
+    throw new CommandError(
+      exitCodes.usage,
+      `The history cannot be written to ${path}: ${(error as Error).message}.`,
+    );
+  }
+}
 
-function summaryOf({ problems, undecided, counts, ...totals }: SoakResult): string {
-  const { acknowledged, repeatedBatches, read, createdTopics } = totals;
-  const { kills, killedLeaders, killedControllers, pauses, cuts, slowLinks, lostBytes } = counts;
-  const number = (value: number): string => value.toLocaleString('en-US');
-  const verdict =
-    undecided !== undefined
-      ? `Undecided: ${undecided}`
-      : problems.length === 0
-        ? 'Every acknowledged record is there once and in order, and all replicas have equal logs.'
-        : `${problems.length} problems:\n${problems
-            .slice(0, shownProblems)
-            .map((problem) => `  ${problem}`)
-            .join('\n')}`;
-  return `
-${number(acknowledged)} records acknowledged, ${number(read)} read, ${number(repeatedBatches)} batches sent again, ${number(createdTopics)} topics created
-${kills} kills (${killedLeaders} of leaders, ${killedControllers} of active controllers, ${number(lostBytes)} unflushed bytes lost), ${pauses} pauses, ${cuts} cut links, ${slowLinks} slow links
-${verdict}`;
+const ofBroker = ({ scheme, open }: Adapter<AnySubject>): Adapter => ({
+  scheme,
+  open: async (address, options) => {
+    const subject = await open(address, options);
+    if (!('operations' in subject)) return subject;
+    await subject.stop();
+    throw new CommandError(exitCodes.usage, `${address} is no broker, and this command needs one.`);
+  },
+});
+
+/** The command that repeats the soak. */
+function commandOf(address: string | undefined, flags: SoakFlags): string {
+  const { subject, adapter, allowRemote, brokers, kills, records, seed } = flags;
+  const words = [
+    ...(address === undefined ? [] : [quoted(address)]),
+    ...(subject === undefined ? [] : ['--subject', quoted(subject)]),
+    ...(adapter === undefined ? [] : ['--adapter', quoted(adapter)]),
+    ...allowRemote.flatMap((host) => ['--allow-remote', quoted(host)]),
+  ];
+  return [
+    'ktck soak',
+    ...words,
+    `--brokers ${brokers} --kills ${kills} --records ${records} --seed ${seed}`,
+  ].join(' ');
 }

@@ -35,6 +35,7 @@ export class CaseSubject {
       address: subject.address,
       capabilities: subject.capabilities,
       clock: subject.clock,
+      ...(subject.keepsTopics === undefined ? {} : { keepsTopics: subject.keepsTopics }),
       ...(subject.waits && { waits: subject.waits }),
       call,
       diagnostics: () => subject.diagnostics(),

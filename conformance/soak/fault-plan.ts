@@ -10,8 +10,20 @@
 export type Victim = 'leader' | 'broker' | 'controller';
 
 export type Fault =
-  /** `losesTail`: the node also loses what it had not flushed. */
-  | { readonly kind: 'kill'; readonly victim: Victim; readonly losesTail: boolean }
+  | {
+      readonly kind: 'kill';
+      readonly victim: Victim;
+      /** The node also loses what it had not flushed, or all its data. */
+      readonly losesTail: boolean;
+      readonly losesDisk?: boolean;
+      /** The other brokers are paused before, so that they lack what the victim acknowledges alone. */
+      readonly isAlone?: boolean;
+    }
+  /** A clean stop and a start, if the subject allows them. */
+  | { readonly kind: 'restart'; readonly victim: Victim; readonly orRestMs: number }
+  | { readonly kind: 'isolate'; readonly victim: Victim; readonly forMs: number }
+  /** Only load, on a subject that offers no fault. */
+  | { readonly kind: 'rest'; readonly forMs: number }
   | { readonly kind: 'pause'; readonly victim: Victim; readonly forMs: number }
   /** Both directions between two nodes, or only one. */
   | { readonly kind: 'cut'; readonly isOneWay: boolean; readonly forMs: number }

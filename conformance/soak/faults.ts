@@ -4,15 +4,25 @@
  * Errors  `Stalled` when the cluster does not recover.
  */
 import type { Cluster } from '../driver/cluster.ts';
+import { CaseEnded } from '../driver/endings.ts';
 import { perform } from '../driver/perform.ts';
 import type { Session } from '../driver/session.ts';
+import type { Tree } from '../wire/tree.ts';
 import { activeController } from './active-controller.ts';
 import type { CreatedTopics } from './created-topics.ts';
 import type { EnduringClient } from './enduring-client.ts';
 import type { Fault, Victim } from './fault-plan.ts';
+import type { History } from './history.ts';
 import { moveLeader } from './leader-move.ts';
-import { type History, inSync } from './load.ts';
 import { loseUnflushed } from './log-files.ts';
+import { fewestForFailover } from './soak-topics.ts';
+
+/** Shorter than any session, so that the paused brokers stay in the cluster. */
+const aloneMs = 1_000;
+/** Brokers that were paused on a busy machine may have left the ISR, and then only the killed leader can go on. */
+const looksAfterAlone = 300;
+
+const inSync = (row: Tree): readonly number[] => row.isrNodes as readonly number[];
 
 /** How often each fault happened. */
 export interface FaultCounts {
@@ -21,7 +31,10 @@ export interface FaultCounts {
   killedLeaders: number;
   /** Kills of the active controller while others could take over. */
   killedControllers: number;
+  wipedDisks: number;
+  restarts: number;
   pauses: number;
+  isolations: number;
   cuts: number;
   slowLinks: number;
   moves: number;
@@ -44,7 +57,10 @@ export class Faults {
     kills: 0,
     killedLeaders: 0,
     killedControllers: 0,
+    wipedDisks: 0,
+    restarts: 0,
     pauses: 0,
+    isolations: 0,
     cuts: 0,
     slowLinks: 0,
     moves: 0,
@@ -57,7 +73,10 @@ export class Faults {
 
   /** Injects one fault, ends it, and returns what happened. */
   async inject(fault: Fault): Promise<string> {
-    if (fault.kind === 'kill') return await this.#kill(fault.victim, fault.losesTail);
+    if (fault.kind === 'kill') return await this.#kill(fault);
+    if (fault.kind === 'restart') return await this.#restart(fault.victim, fault.orRestMs);
+    if (fault.kind === 'isolate') return await this.#isolate(fault.victim, fault.forMs);
+    if (fault.kind === 'rest') return await this.#rest(fault.forMs);
     if (fault.kind === 'pause') return await this.#pause(fault.victim, fault.forMs);
     if (fault.kind === 'move') return await this.#moveLeader();
     return await this.#disturbLink(fault);
@@ -66,12 +85,14 @@ export class Faults {
   /** Waits until all replicas of all partitions are in sync, and every broker knows it. */
   async recovered(): Promise<void> {
     const { client, cluster, history, topic } = this.#parts;
-    const all = cluster.nodes.join();
+    const isInSync = (row: Tree): boolean =>
+      (row.leaderId as number) >= 0 &&
+      (row.replicaNodes as readonly number[]).every((id) => inSync(row).includes(id));
     await this.#until('not all replicas are in sync', async () => {
       for (const node of cluster.nodes) {
         const rows = await client.partitions(topic, node);
         const isWhole = rows.length === history.acknowledged.length;
-        if (!isWhole || rows.some((row) => inSync(row).join() !== all)) return false;
+        if (!isWhole || !rows.every(isInSync)) return false;
       }
       return true;
     });
@@ -85,24 +106,18 @@ export class Faults {
     );
   }
 
-  async #kill(victim: Victim, losesTail: boolean): Promise<string> {
+  async #kill({ victim, losesTail, losesDisk, isAlone }: Extract<Fault, { kind: 'kill' }>): Promise<string> {
     const { cluster, client, history, created, topic, random } = this.#parts;
     const node = await this.#nodeOf(victim);
     const led = (await client.partitions(topic)).filter(({ leaderId }) => leaderId === node);
     const wasZkController = (await this.#zkController()) === node;
-    await cluster.stop(node, 'kill');
+    await (isAlone ? this.#killAlone(node) : cluster.stop(node, 'kill'));
     const killedAtMs = performance.now();
     let took = '';
     this.counts.kills++;
     if (led.length > 0) this.counts.killedLeaders++;
     if (wasZkController) this.counts.killedControllers++;
-    const before = [...history.acknowledged];
-    await this.#until('no other leader acknowledges records', async () =>
-      led.every(({ partitionIndex }) => {
-        const partition = partitionIndex as number;
-        return history.acknowledged[partition]! > before[partition]!;
-      }),
-    );
+    await this.#untilReplaced(led, isAlone ? looksAfterAlone : Number.POSITIVE_INFINITY);
     if (cluster.controllers.length > 1 && cluster.controllers.includes(node)) {
       const { count } = created;
       await this.#until('no other controller creates topics', async () => created.count > count + 1);
@@ -110,16 +125,74 @@ export class Faults {
       this.counts.killedControllers++;
     }
     let lostBytes = 0;
+    if (wasZkController && (losesTail || losesDisk)) await this.#untilOutOfSync(node);
+    if (losesDisk) {
+      await cluster.wipe(node);
+      this.counts.wipedDisks++;
+    }
     if (losesTail) {
-      if (wasZkController) await this.#untilOutOfSync(node);
       for (const partition of history.acknowledged.keys())
         lostBytes += await loseUnflushed(cluster.disk(node), topic, partition, random);
     }
     this.counts.lostBytes += lostBytes;
     await cluster.start(node);
-    const lost = losesTail ? `, lost ${lostBytes} bytes that it had not flushed` : '';
+    const lost = losesTail
+      ? `, lost ${lostBytes} bytes that it had not flushed`
+      : losesDisk
+        ? ', lost its disk'
+        : '';
     const role = cluster.controllers.includes(node) ? '' : `, leader of ${led.length} partitions`;
-    return `killed ${this.#named(node)}${wasZkController ? ', the controller' : ''}${role}${lost}${took}`;
+    return `killed ${this.#named(node)}${wasZkController ? ', the controller' : ''}${role}${isAlone ? ', while the others were paused' : ''}${lost}${took}`;
+  }
+
+  async #killAlone(node: number): Promise<void> {
+    const { cluster } = this.#parts;
+    const others = cluster.nodes.filter((other) => other !== node);
+    await Promise.all(others.map(async (other) => await cluster.pause(other)));
+    await this.#wait(aloneMs);
+    await cluster.stop(node, 'kill');
+    await Promise.all(others.map(async (other) => await cluster.resume(other)));
+  }
+
+  /** Waits until other leaders have acknowledged records of these partitions, if there are enough brokers for that. */
+  async #untilReplaced(partitions: readonly Tree[], mostLooks: number): Promise<void> {
+    const { cluster, history } = this.#parts;
+    if (cluster.nodes.length < fewestForFailover) return;
+    const before = [...history.acknowledged];
+    const hasGrown = (partition: number): boolean => history.acknowledged[partition]! > before[partition]!;
+    let looks = 0;
+    await this.#until(
+      'no other leader acknowledges records',
+      async () =>
+        looks++ >= mostLooks || partitions.every(({ partitionIndex }) => hasGrown(partitionIndex as number)),
+    );
+  }
+
+  async #restart(victim: Victim, orRestMs: number): Promise<string> {
+    const node = await this.#nodeOf(victim);
+    try {
+      await this.#parts.cluster.restart(node, 'clean');
+    } catch (error) {
+      if (!(error instanceof CaseEnded) || error.ending.kind !== 'untestable') throw error;
+      return await this.#rest(orRestMs);
+    }
+    this.counts.restarts++;
+    return `restarted ${this.#named(node)}`;
+  }
+
+  async #isolate(victim: Victim, forMs: number): Promise<string> {
+    const { cluster } = this.#parts;
+    const node = await this.#nodeOf(victim);
+    await cluster.isolate(node);
+    await this.#wait(forMs);
+    await cluster.rejoin(node);
+    this.counts.isolations++;
+    return `cut off ${this.#named(node)} for ${forMs} ms`;
+  }
+
+  async #rest(forMs: number): Promise<string> {
+    await this.#wait(forMs);
+    return `${forMs} ms without a fault`;
   }
 
   /**

@@ -45,9 +45,12 @@ export async function soakInRounds(subject: Subject, options: RoundsOptions): Pr
   for (let round = 1; round <= rounds; round++) {
     const topic = `round-${round}`;
     const result = await soakCluster(session, {
-      ...{ topic, seed: seed + round - 1 },
+      topic,
+      seed: seed + round - 1,
+      hasOnlyRecords: true,
       controllers: controllers[(round - 1) % controllers.length]!,
-      ...{ moves: shareOf(moves, round), kills: shareOf(kills, round) },
+      moves: shareOf(moves, round),
+      kills: shareOf(kills, round),
       killsBefore: Math.floor(((round - 1) * kills) / rounds),
       records: Math.ceil(records / rounds),
       progress: (line) => progress(`${topic}  ${line}`),

@@ -1,28 +1,32 @@
 /**
- * A soak: producers with acks=all and readers work while nodes are killed and paused and links are cut. At the end every acknowledged record
- * must be there once, in order, and all replicas must have equal logs. With several controllers topics are created, too, and every broker must
- * know them at the end.
+ * A soak: producers with acks=all, readers, committers of offsets and a transactional producer work while the nodes get the faults that the
+ * subject offers. The history checker judges what the clients saw. Where the nodes have Kafka's files, all replicas must have equal logs. With
+ * several controllers topics are created, too, and every broker must know them at the end.
  *
- * Errors  `SubjectUnavailable` if the subject lacks a capability or does not start; everything later is part of the result.
+ * Errors  `SubjectUnavailable` if the subject is simulated, lacks an API or does not start; everything later is part of the result.
  */
 import type { Cluster } from '../driver/cluster.ts';
 import { CaseEnded, OperationFailed } from '../driver/endings.ts';
 import { makeCluster } from '../driver/node-control.ts';
-import { type Capability, type Subject, SubjectUnavailable } from '../driver/operations.ts';
+import { type Subject, SubjectUnavailable } from '../driver/operations.ts';
 import { probeAll, type Session } from '../driver/session.ts';
 import type { Operation } from '../history/operations.ts';
 import { chanceOf } from '../runner/chance.ts';
 import { startCluster } from '../runner/cluster-host.ts';
 import { activate } from './active-controller.ts';
 import { chooseController } from './controller-choice.ts';
+import { CoordinatorLoad } from './coordinator-load.ts';
 import { CreatedTopics } from './created-topics.ts';
 import { EnduringClient, Stalled } from './enduring-client.ts';
 import { planFaults } from './fault-plan.ts';
 import { type FaultCounts, Faults } from './faults.ts';
-import { consume, History, produce, type Target } from './load.ts';
+import { History } from './history.ts';
+import { consume, produce, readAgain, type Target } from './load.ts';
 import { storedBatches } from './log-files.ts';
+import { offeredFaults } from './offered-faults.ts';
 import { logProblems } from './replica-logs.ts';
 import { performScript, type ScriptedFault } from './scripted-faults.ts';
+import { createTopic, deleteTopics, fewestForFailover } from './soak-topics.ts';
 
 /** One load on a cluster that runs. */
 export interface LoadOptions {
@@ -32,7 +36,12 @@ export interface LoadOptions {
   /** The least number of acknowledged records. */
   readonly records: number;
   readonly seed: number;
+  /** By default `soak`. On a cluster that keeps its topics it gets a new ending, and is deleted afterwards. */
   readonly topic?: string;
+  /** The subject claims the profile `disk`. By default any that offers its files does. */
+  readonly claimsDisk?: boolean;
+  /** No offsets are committed and no transactions written. */
+  readonly hasOnlyRecords?: boolean;
   /** The kills of earlier soaks on this cluster. They decide whom the first kill hits. */
   readonly killsBefore?: number;
   /**
@@ -70,9 +79,13 @@ export interface SoakResult {
   readonly repeatedBatches: number;
   readonly read: number;
   readonly createdTopics: number;
+  readonly commits: number;
+  readonly transactions: number;
+  /** Whether the logs of the replicas were compared. */
+  readonly comparedFiles: boolean;
 }
 
-const needed: readonly Capability[] = ['nodes', 'lifecycle', 'crash', 'config', 'disk', 'pause', 'links'];
+const neededApis = ['CreateTopics', 'InitProducerId', 'Produce', 'Fetch'];
 /** About as many as a producer writes until a killed broker is back. */
 const batchesPerKill = 800;
 const brokerConfig = {
@@ -81,11 +94,6 @@ const brokerConfig = {
   'unclean.leader.election.enable': 'false',
   // Leaders return to their own broker after a restart, which adds elections.
   'leader.imbalance.check.interval.seconds': '10',
-};
-const topicConfigs = {
-  'min.insync.replicas': '2',
-  'unclean.leader.election.enable': 'false',
-  'segment.bytes': '1048576',
 };
 
 /** Runs the soak on a subject that was opened for it. */
@@ -102,18 +110,25 @@ export async function startForSoak(
   subject: Subject,
   { brokers, release, config, timeoutScale, progress }: StartOptions,
 ): Promise<Session> {
-  const lacking = needed.filter((capability) => !subject.capabilities.has(capability));
-  if (lacking.length > 0 || subject.clock === 'virtual') {
-    const why = lacking.length > 0 ? `it offers no ${lacking.join(', ')}` : 'it has a simulated clock';
-    throw new SubjectUnavailable(`${subject.name} cannot be used for a soak: ${why}.`);
-  }
-  progress(`Starting ${brokers} brokers …`);
-  return await startCluster(subject, {
-    config: { ...brokerConfig, ...config },
-    brokers,
+  const refuse = (why: string): Error =>
+    new SubjectUnavailable(`${subject.name} cannot be used for a soak: ${why}.`);
+  if (subject.clock === 'virtual')
+    throw refuse('it has a simulated clock. Use reference-process, or ktck sim');
+  if (subject.capabilities.has('lifecycle')) progress(`Starting ${brokers} brokers …`);
+  const taken = Object.entries(brokerConfig).filter(
+    ([name]) => subject.capabilities.has('config') && subject.configFault?.(name) === undefined,
+  );
+  const session = await startCluster(subject, {
+    config: { ...Object.fromEntries(taken), ...config },
+    brokers: subject.capabilities.has('nodes') ? brokers : 1,
     release,
     timeoutScale,
   });
+  const lacking = neededApis.filter((api) => session.common(api) === undefined);
+  if (lacking.length > 0) throw refuse(`it does not offer ${lacking.join(', ')}`);
+  const { length } = session.nodes;
+  if (length !== brokers) progress(`The cluster has ${length} ${length === 1 ? 'broker' : 'brokers'}.`);
+  return session;
 }
 
 class Soak {
@@ -123,6 +138,7 @@ class Soak {
   readonly #history: History;
   readonly #created: CreatedTopics;
   readonly #faults: Faults;
+  readonly #coordinated: CoordinatorLoad | undefined;
   readonly #clients: EnduringClient[] = [];
   readonly #beganMs = performance.now();
   #areFaultsOver = false;
@@ -131,7 +147,8 @@ class Soak {
   constructor(session: Session, options: LoadOptions) {
     this.#session = session;
     this.#options = options;
-    this.#topic = options.topic ?? 'soak';
+    const { topic = 'soak', hasOnlyRecords = options.script !== undefined } = options;
+    this.#topic = this.#outlivesSoak ? `ktck-${topic}-${Date.now().toString(36)}` : topic;
     // As many partitions as brokers, so that each broker leads one.
     this.#history = new History(session.nodes.length, options.record);
     this.#created = new CreatedTopics(this.#newClient(), `${this.#topic}-created-`);
@@ -144,48 +161,86 @@ class Soak {
       topic: this.#topic,
       random: chanceOf(options.seed, 'victims'),
     });
+    this.#coordinated = hasOnlyRecords
+      ? undefined
+      : new CoordinatorLoad({
+          session,
+          history: this.#history,
+          newClient: () => this.#newClient(),
+          topic: this.#topic,
+          random: chanceOf(options.seed, 'transactions'),
+        });
   }
 
   async run(): Promise<SoakResult> {
     const history = this.#history;
     let undecided: string | undefined;
     try {
-      await this.#createTopic();
-      const targets = history.acknowledged.map((_, partition) => this.#target(partition));
-      const producers = Promise.all(targets.map(produce));
-      const readers = Promise.all(
-        targets.map(
-          async (target) => await consume({ ...target, client: this.#newClient() }, () => this.#isOver),
-        ),
-      );
-      const topics = this.#created.createUntil(() => this.#areFaultsOver || !this.#hasStandbyControllers);
-      for (const work of [producers, readers, topics]) work.catch(() => undefined);
-      await Promise.race([this.#injectAll(), failed(producers), failed(readers), failed(topics)]);
-      this.#areFaultsOver = true;
-      await topics;
-      await producers;
-      this.#isOver = true;
-      await readers;
-      if (history.problems.length === 0) await this.#compareLogs();
-      for (const { id } of this.#session.nodes) history.problems.push(...(await this.#created.problems(id)));
+      await this.#createTopics();
+      await this.#loadAndDisturb();
+      await this.#readBack();
+      if (this.#outlivesSoak) await this.#deleteTopics();
     } catch (error) {
       undecided = await this.#explain(error);
+      if (this.#outlivesSoak) this.#tell(`topics may be left behind: ${this.#topics.join(', ')}`);
     }
+    this.#areFaultsOver = true;
     this.#isOver = true;
     for (const client of this.#clients) await client.close().catch(() => undefined);
-    const { problems, total, repeatedBatches, read } = history;
-    const counts = this.#faults.counts;
+    const problems = [...history.anomalies(), ...history.problems];
     const hasNoVerdict = undecided !== undefined && problems.length === 0;
     return {
       problems,
       ...(hasNoVerdict ? { undecided: undecided! } : {}),
-      counts,
-      acknowledged: total,
+      counts: this.#faults.counts,
+      acknowledged: history.total,
       acknowledgedIn: history.acknowledged,
-      repeatedBatches,
-      read,
+      repeatedBatches: history.repeatedBatches,
+      read: history.read,
       createdTopics: this.#created.count,
+      commits: history.commits,
+      transactions: history.transactions,
+      comparedFiles: this.#hasKafkaFiles,
     };
+  }
+
+  async #loadAndDisturb(): Promise<void> {
+    const producers = Promise.all(this.#targets().map(produce));
+    const readers = Promise.all(
+      this.#targets().map(async (target) => await consume(target, () => this.#isOver)),
+    );
+    const others = Promise.all([
+      this.#created.createUntil(() => this.#areFaultsOver || !this.#hasStandbyControllers),
+      this.#coordinated?.runUntil(() => this.#areFaultsOver),
+    ]);
+    await Promise.race([this.#injectAll(), failed(producers), failed(readers), failed(others)]);
+    this.#areFaultsOver = true;
+    await others;
+    await producers;
+    this.#isOver = true;
+    await readers;
+  }
+
+  async #readBack(): Promise<void> {
+    const { problems } = this.#history;
+    this.#tell('reading everything again');
+    await Promise.all([...this.#targets().map(readAgain), this.#coordinated?.readBack()]);
+    if (problems.length === 0 && this.#hasKafkaFiles) await this.#compareLogs();
+    for (const { id } of this.#session.nodes) problems.push(...(await this.#created.problems(id)));
+  }
+
+  get #hasKafkaFiles(): boolean {
+    return this.#session.subject.capabilities.has('disk') && (this.#options.claimsDisk ?? true);
+  }
+
+  /** Whether the topics stay when the subject stops. */
+  get #outlivesSoak(): boolean {
+    const { keepsTopics, capabilities } = this.#session.subject;
+    return keepsTopics ?? !capabilities.has('lifecycle');
+  }
+
+  get #topics(): string[] {
+    return [this.#topic, ...(this.#coordinated?.topics ?? [])];
   }
 
   /** Topics are created meanwhile, and the active controller is killed. */
@@ -199,14 +254,15 @@ class Soak {
     return client;
   }
 
-  #target(partition: number): Target {
-    return {
+  /** One for each partition, each with a new client. */
+  #targets(): Target[] {
+    return this.#history.acknowledged.map((_, partition) => ({
       client: this.#newClient(),
       history: this.#history,
       topic: this.#topic,
       partition,
       next: () => this.#next(partition),
-    };
+    }));
   }
 
   /** Spreads the records over the expected time of the faults; what is missing then follows at once. */
@@ -218,30 +274,27 @@ class Soak {
     return left > 0 && !this.#isOver ? { records: left, isLast: true } : undefined;
   }
 
-  async #createTopic(): Promise<void> {
-    const topic = this.#topic;
+  async #createTopics(): Promise<void> {
     const client = this.#newClient();
-    const version = client.version('CreateTopics', 5);
-    const configs = Object.entries(topicConfigs).map(([name, value]) => ({ name, value }));
     const ids = this.#session.nodes.map(({ id }) => id);
-    const assignments = ids.map((_, partitionIndex) => ({
-      partitionIndex,
-      brokerIds: [...ids.slice(partitionIndex), ...ids.slice(0, partitionIndex)],
-    }));
-    const wanted = { name: topic, numPartitions: -1, replicationFactor: -1, assignments, configs };
-    while ((await client.partitions(topic)).length < ids.length) {
-      const controller = await client.controller();
-      if (controller !== undefined)
-        await client.ask(controller, 'CreateTopics', version, { topics: [wanted], timeoutMs: 30_000 });
-      await client.pause();
-    }
+    for (const topic of this.#topics) await createTopic(client, topic, ids);
     await this.#faults.recovered();
+  }
+
+  async #deleteTopics(): Promise<void> {
+    const canDelete = this.#session.common('DeleteTopics') !== undefined;
+    if (canDelete && (await deleteTopics(this.#newClient(), this.#topics))) return;
+    this.#tell(`the cluster did not delete ${this.#topics.join(', ')}`);
   }
 
   async #injectAll(): Promise<void> {
     const { kills, seed, moves, killsBefore, script } = this.#options;
     const random = chanceOf(seed, 'faults');
-    const plan = planFaults(kills, random, moves, this.#hasStandbyControllers, killsBefore);
+    const plan = offeredFaults(planFaults(kills, random, moves, this.#hasStandbyControllers, killsBefore), {
+      capabilities: this.#session.subject.capabilities,
+      hasKafkaFiles: this.#hasKafkaFiles,
+      canFailOver: this.#session.nodes.length >= fewestForFailover,
+    });
     await this.#faults.started();
     if (script !== undefined) {
       await this.#perform(script);

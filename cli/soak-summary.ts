@@ -1,0 +1,54 @@
+/** The last lines of `ktck soak`: the load, the faults, and the verdict with what it does not cover. */
+import type { FaultCounts } from '../conformance/soak/faults.ts';
+import type { SoakResult } from '../conformance/soak/soak.ts';
+
+const shownProblems = 20;
+
+const number = (value: number): string => value.toLocaleString('en-US');
+
+export function soakSummary(result: SoakResult): string {
+  const { acknowledged, read, repeatedBatches, commits, transactions, createdTopics } = result;
+  const load = [
+    `${number(acknowledged)} records acknowledged`,
+    `${number(read)} read`,
+    `${number(repeatedBatches)} batches sent again`,
+    `${number(commits)} offsets committed`,
+    `${number(transactions)} transactions ended`,
+    `${number(createdTopics)} topics created`,
+  ];
+  return ['', load.join(', '), faultsOf(result.counts), ...verdictOf(result)].join('\n');
+}
+
+function faultsOf(counts: FaultCounts): string {
+  const { kills, killedLeaders, killedControllers, lostBytes, wipedDisks } = counts;
+  const { restarts, pauses, isolations, cuts, slowLinks } = counts;
+  if (kills + restarts + pauses + isolations + cuts + slowLinks === 0)
+    return 'ktck caused no fault. The guide "Test your cluster" shows how a subject offers them.';
+  const lost = `${number(lostBytes)} unflushed bytes and ${wipedDisks} disks lost`;
+  return [
+    `${kills} kills (${killedLeaders} of leaders, ${killedControllers} of active controllers, ${lost})`,
+    `${restarts} clean restarts`,
+    `${pauses} pauses`,
+    `${isolations} nodes cut off`,
+    `${cuts} cut links`,
+    `${slowLinks} slow links`,
+  ].join(', ');
+}
+
+function verdictOf({ problems, undecided, comparedFiles, commits, transactions }: SoakResult): string[] {
+  if (undecided !== undefined) return [`Undecided: ${undecided}`];
+  if (problems.length > 0)
+    return [
+      `${problems.length} problems:`,
+      ...problems.slice(0, shownProblems).map((problem) => `  ${problem}`),
+    ];
+  return [
+    `Every acknowledged record is there once and in order${comparedFiles ? ', and all replicas have equal logs' : ''}.`,
+    commits > 0
+      ? 'Every group has its last committed offset.'
+      : 'Not checked: the cluster acknowledged no commit of an offset.',
+    transactions > 0
+      ? 'Every committed transaction was read whole, and no aborted one.'
+      : 'Not checked: the cluster acknowledged the end of no transaction.',
+  ];
+}
