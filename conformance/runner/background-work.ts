@@ -8,8 +8,11 @@ import type { BackgroundWork, CaseDefinition } from '../case.ts';
 import type { Subject, Waits } from '../driver/operations.ts';
 
 type Config = Readonly<Record<string, string>>;
-type Offers = Pick<Subject, 'capabilities' | 'waits'>;
+type Offers = Pick<Subject, 'capabilities' | 'waits'> & {
+  readonly configFault?: (name: string) => string | undefined;
+};
 
+/** The first setting of each kind is its interval. */
 const kinds: Readonly<Record<BackgroundWork, { readonly wait: keyof Waits; readonly config: Config }>> = {
   retention: {
     wait: 'retentionMs',
@@ -22,20 +25,25 @@ const kinds: Readonly<Record<BackgroundWork, { readonly wait: keyof Waits; reado
 /** No case waits more often than this for one kind of work. */
 const mostWaits = 12;
 
+const takes = (subject: Offers, name: string): boolean =>
+  subject.capabilities.has('config') && subject.configFault?.(name) === undefined;
+
 /** The broker settings of the cluster on which the case runs. */
 export function configOf(definition: CaseDefinition, subject: Offers): Config {
-  const { config = {}, optionalConfig = {}, waitsFor = [] } = definition;
-  if (!subject.capabilities.has('config')) return config;
-  const unstated = waitsFor.filter((work) => subject.waits?.[kinds[work].wait] === undefined);
-  return Object.assign({}, ...unstated.map((work) => kinds[work].config), optionalConfig, config);
+  const { config = {}, optionalConfig = {} } = definition;
+  const quicker = unstated(definition, subject).flatMap((work) => Object.entries(kinds[work].config));
+  const optional = [...quicker, ...Object.entries(optionalConfig)].filter(([name]) => takes(subject, name));
+  return { ...Object.fromEntries(optional), ...config };
 }
 
 /** The keys that the subject file lacks for this case. */
-export function missingWaits({ waitsFor = [] }: CaseDefinition, subject: Offers): string[] {
-  if (subject.capabilities.has('config')) return [];
-  const keys = waitsFor.map((work) => kinds[work].wait);
-  return keys.filter((key) => subject.waits?.[key] === undefined).map((key) => `waits.${key}`);
-}
+export const missingWaits = (definition: CaseDefinition, subject: Offers): string[] =>
+  unstated(definition, subject)
+    .filter((work) => !takes(subject, Object.keys(kinds[work].config)[0]!))
+    .map((work) => `waits.${kinds[work].wait}`);
+
+const unstated = ({ waitsFor = [] }: CaseDefinition, { waits = {} }: Offers): BackgroundWork[] =>
+  waitsFor.filter((work) => waits[kinds[work].wait] === undefined);
 
 /** By how much the stated times extend the time limit of the case. */
 export const waitingMsOf = ({ waitsFor = [] }: CaseDefinition, { waits = {} }: Offers): number =>

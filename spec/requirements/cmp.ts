@@ -166,7 +166,7 @@ export const cmp = area('CMP', {
     text: `When the dirty part holds more keys than fit into log.cleaner.dedupe.buffer.size, cleaning MUST take
       several rounds, and CMP-001 and CMP-002 MUST hold after each of them.`,
     why: `A round with a full offset map knows only some of the keys. It has to keep the records of all others.`,
-    profile: 'protocol',
+    profile: 'apache',
     harm: 'other',
     applies: both,
     seenBy: ['wire'],
@@ -179,7 +179,7 @@ export const cmp = area('CMP', {
     title: "A batch larger than the cleaner's buffer is cleaned",
     text: 'A batch that is larger than log.cleaner.io.buffer.size MUST be cleaned like any other.',
     why: 'One large batch must not stop the cleaning of its log.',
-    profile: 'protocol',
+    profile: 'apache',
     harm: 'other',
     applies: both,
     seenBy: ['wire'],
@@ -272,7 +272,7 @@ export const cmp = area('CMP', {
       other log MUST still be cleaned.`,
     why: `In old releases one damaged batch ended the cleaner thread, which went unnoticed until the disks were
       full.`,
-    profile: 'protocol',
+    profile: 'disk',
     harm: 'crash',
     applies: { modes: ['zk', 'kraft'], since: '2.0' },
     seenBy: ['wire', 'disk', 'lifecycle'],
@@ -377,7 +377,7 @@ export const cmp = area('CMP', {
       MUST NOT remove a record that cleaning has to keep and MUST NOT stop the cleaning of other logs. The
       broker may remove the message or stop cleaning this log.`,
     why: 'Formats 0 and 1 have no empty batch that could preserve the last offset of the round.',
-    profile: 'protocol',
+    profile: 'disk',
     harm: 'data',
     applies: both,
     seenBy: ['wire', 'disk', 'lifecycle'],

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { batch, records } from '../support/batches.ts';
 import { wallClock } from '../support/refusal.ts';
-import { BROKER, DELETE, errorsOf, SET, TOPIC, until, untilValue } from './configs.ts';
+import { BROKER, DELETE, described, errorsOf, SET, TOPIC, until, untilValue } from './configs.ts';
 
 const broker = 'message.max.bytes';
 const name = 'max.message.bytes';
@@ -12,20 +12,20 @@ export default defineCase({
   checks: ['CFG-022'],
   apis: { DescribeConfigs: 1, IncrementalAlterConfigs: 0, Produce: 3 },
   // Cluster-wide defaults affect the topics of other cases, so this case has its own cluster.
-  needs: ['config'],
-  config: { [broker]: '950000' },
+  destructive: true,
   minEvidence: { produced: 3 },
 
   async run({ client, expect, evidence, topicName }) {
     const [plain, own] = [topicName('plain'), topicName('own')];
     const bytes = batch(records(20, await wallClock(client)));
-    await client.createTopic(plain);
+    await client.createTopic(plain, { subjectDefaults: true });
     await client.createTopic(own, { configs: { [name]: '100000' } });
     const produce = async (topic: string, what: string, error: string): Promise<void> => {
       const { errorCode } = await client.produce(topic, 0, bytes);
       expect('CFG-022', errorCode, what).isError(error);
       evidence('produced');
     };
+    const before = (await described(client, TOPIC, plain, [name])).get(name)?.value;
     const limit = String(bytes.length - 1);
     expect('CFG-022', await errorsOf(client, [[BROKER, '', [[broker, SET, limit]]]]), 'error codes')
       .equals([0])
@@ -34,7 +34,7 @@ export default defineCase({
     await produce(plain, 'a topic without a value of its own', 'MESSAGE_TOO_LARGE');
     await produce(own, 'a topic with a value of its own', 'NONE');
     await errorsOf(client, [[BROKER, '', [[broker, DELETE, null]]]]);
-    await until(client, [TOPIC, plain, name], (row) => row?.value === '950000');
+    await until(client, [TOPIC, plain, name], (row) => row?.value === before);
     await produce(plain, 'after the setting was deleted', 'NONE');
     await client.expectAlive();
   },

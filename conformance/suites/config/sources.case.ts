@@ -1,24 +1,42 @@
 import { defineCase } from '../../case.ts';
+import type { Client } from '../../driver/client.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { BROKER, type Change, DELETE, described, errorsOf, SET, TOPIC, until } from './configs.ts';
 
 const name = 'max.message.bytes';
 const broker = 'message.max.bytes';
-const fromFile = '900000';
+const kafkaDefault = '1048588';
+
+const synonymsOf = (entry: Tree | undefined): unknown[][] =>
+  ((entry?.synonyms ?? []) as readonly Tree[]).map((row) => [row.name, row.value, row.source]);
+
+/** The settings of all brokers. The controller may have made min.insync.replicas. */
+const defaultsOfAll = async (client: Client): Promise<unknown[][]> =>
+  [...(await described(client, BROKER, '')).values()]
+    .map((row) => [row.name, row.value, row.configSource])
+    .filter(([setting]) => setting !== 'min.insync.replicas');
 
 export default defineCase({
   id: 'config/sources',
   why: 'To change a value, an operator has to know where it is set and which value applies without it.',
   checks: ['CFG-017', 'CFG-018', 'CFG-022'],
   apis: { DescribeConfigs: 1, IncrementalAlterConfigs: 0 },
-  needs: ['config'],
-  config: { [broker]: fromFile, 'log.segment.delete.delay.ms': '61000' },
+  optionalConfig: { [broker]: '900000' },
+  // Cluster-wide defaults affect the topics of other cases.
+  destructive: true,
   minEvidence: { layers: 7 },
 
-  async run({ client, cluster, expect, evidence, topicName }) {
+  async run({ client, config, expect, evidence, topicName, untestable }) {
     const [topic, other] = [topicName('topic'), topicName('other')];
-    const node = String(cluster.nodes[0]);
-    await client.createTopic(topic);
+    await client.createTopic(topic, { subjectDefaults: true });
+    const node = String(await client.leaderOf(topic));
+    const atFirst = await until(client, [TOPIC, topic, name], () => true);
+    const fromFile = config?.[broker];
+    const firstValue = fromFile ?? String(atFirst?.value);
+    const firstSource = fromFile === undefined && atFirst?.configSource !== 4 ? 5 : 4;
+    const others = await defaultsOfAll(client);
+    if (others.some(([setting]) => setting === broker))
+      untestable(`the cluster has a default for ${broker} already`);
     const change = async (type: number, resource: string, line: Change): Promise<void> => {
       const codes = await errorsOf(client, [[type, resource, [line]]]);
       expect('CFG-017', codes, `error codes of ${line.join(' ')}`)
@@ -37,32 +55,34 @@ export default defineCase({
       return entry;
     };
 
-    await inForce(topic, fromFile, 4);
+    await inForce(topic, firstValue, firstSource);
     await change(BROKER, '', [broker, SET, '800000']);
     await inForce(topic, '800000', 3);
-    await client.createTopic(other);
+    await client.createTopic(other, { subjectDefaults: true });
     const elsewhere = await until(client, [TOPIC, other, name], (row) => row?.value === '800000');
     expect('CFG-022', elsewhere?.value, 'a topic that was created afterwards').equals('800000');
-    const defaults = await described(client, BROKER, '');
-    const told = [...defaults.values()]
-      .map((row) => [row.name, row.value, row.configSource])
-      .filter(([setting]) => setting !== 'min.insync.replicas'); // The controller may have made it.
-    expect('CFG-022', told, 'the settings of all brokers').equals([[broker, '800000', 3]]);
+    const added = (await defaultsOfAll(client)).filter(
+      ([setting]) => !others.some(([old]) => old === setting),
+    );
+    expect('CFG-022', added, 'new settings of all brokers').equals([[broker, '800000', 3]]);
+    const notForAll = others.filter(([, , source]) => source !== 3);
+    expect('CFG-022', notForAll, 'settings of all brokers that were made elsewhere').equals([]);
     await change(BROKER, node, [broker, SET, '700000']);
     await inForce(topic, '700000', 2);
     await change(TOPIC, topic, [name, SET, '600000']);
     const entry = await inForce(topic, '600000', 1);
-    const synonyms = ((entry?.synonyms ?? []) as readonly Tree[]).map((row) => [
-      row.name,
-      row.value,
-      row.source,
-    ]);
-    expect('CFG-018', synonyms, 'all synonyms, in the order of precedence').equals([
+    const below =
+      fromFile === undefined
+        ? synonymsOf(atFirst)
+        : [
+            [broker, fromFile, 4],
+            [broker, kafkaDefault, 5],
+          ];
+    expect('CFG-018', synonymsOf(entry), 'all synonyms, in the order of precedence').equals([
       [name, '600000', 1],
       [broker, '700000', 2],
       [broker, '800000', 3],
-      [broker, fromFile, 4],
-      [broker, '1048588', 5],
+      ...below,
     ]);
     const bare = await described(client, TOPIC, topic, [name]);
     expect('CFG-018', bare.get(name)?.synonyms, 'synonyms that were not requested').equals([]);
@@ -72,6 +92,6 @@ export default defineCase({
     await change(BROKER, node, [broker, DELETE, null]);
     await inForce(topic, '800000', 3);
     await change(BROKER, '', [broker, DELETE, null]);
-    await inForce(topic, fromFile, 4);
+    await inForce(topic, firstValue, firstSource);
   },
 });

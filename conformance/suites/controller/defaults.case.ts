@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
+import { brokerSetting } from '../support/broker-settings.ts';
 import { metadataUntil, topicNamed } from '../support/metadata.ts';
 import { aTopic, create } from './topics.ts';
 
@@ -8,9 +9,10 @@ export default defineCase({
   why: 'An application does not have to know the size of the cluster.',
   checks: ['TOP-019'],
   axes: { version: { api: 'CreateTopics', from: 4 } },
-  config: { 'auto.create.topics.enable': 'true', 'num.partitions': '3' },
+  optionalConfig: { 'auto.create.topics.enable': 'true', 'num.partitions': '3' },
 
-  async run({ client, expect, axis, topicName }) {
+  async run(context) {
+    const { client, expect, axis, topicName } = context;
     const name = topicName();
     const topic = aTopic(name, { numPartitions: -1, replicationFactor: -1 });
     const result = (await create(client, Number(axis.version), [topic])).get(name);
@@ -23,8 +25,15 @@ export default defineCase({
       (body) => topicNamed(body, name)?.errorCode === 0,
     );
     const partitions = (topicNamed(answer, name)?.partitions ?? []) as readonly Tree[];
-    expect('TOP-019', partitions.length, 'number of partitions').equals(3);
     const replicas = partitions.map((row) => (row.replicaNodes as readonly number[]).length);
-    expect('TOP-019', replicas, 'replicas of each partition').equals([1, 1, 1]);
+    expect('TOP-019', Math.min(partitions.length, ...replicas), 'least of partitions and replicas').atLeast(
+      1,
+    );
+    const count = await brokerSetting(context, 'num.partitions');
+    if (count !== undefined)
+      expect('TOP-019', partitions.length, 'number of partitions').equals(Number(count));
+    const factor = await brokerSetting(context, 'default.replication.factor');
+    if (factor !== undefined)
+      expect('TOP-019', replicas, 'replicas of each partition').equals(replicas.map(() => Number(factor)));
   },
 });

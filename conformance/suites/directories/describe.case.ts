@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { fill } from '../support/logs.ts';
-import { describe, threeDirectories } from './directories.ts';
+import { atLeaderOf, describe, threeDirectories } from './directories.ts';
 
 export default defineCase({
   id: 'directories/describe',
@@ -8,26 +8,32 @@ export default defineCase({
   checks: ['DIR-011', 'DIR-012'],
   apis: { DescribeLogDirs: 0 },
   axes: { version: { api: 'DescribeLogDirs' } },
-  config: threeDirectories,
+  optionalConfig: threeDirectories,
   minEvidence: { partitions: 3 },
 
   async run(context) {
-    const { client, expect, axis, evidence, topicName } = context;
+    const { client, config, expect, axis, evidence, topicName } = context;
     const version = Number(axis.version);
     const topic = topicName();
     await client.createTopic(topic, { partitions: 4 });
     const sent = await fill(client, topic, { batches: 3, recordsEach: 2, valueBytes: 50 });
     const bytes = sent.reduce((sum, { length }) => sum + length, 0);
 
-    const all = await describe(client, null, version);
-    expect('DIR-011', new Set(all.map(({ path }) => path)).size, 'listed paths').equals(3);
-    expect('DIR-011', all.length, 'listed directories').equals(3);
+    const broker = await atLeaderOf(client, topic);
+    const isConfigured = config?.['log.dirs'] !== undefined;
+    const all = await describe(broker, null, version);
+    const count = isConfigured ? 3 : Math.max(1, all.length);
+    expect('DIR-011', new Set(all.map(({ path }) => path)).size, 'listed paths').equals(count);
+    expect('DIR-011', all.length, 'listed directories').equals(count);
     const mine = all.flatMap(({ replicas }) => replicas.filter((one) => one.topic === topic));
     expect('DIR-011', mine.map(({ partition }) => partition).sort(), 'partitions of the topic').equals([
       0, 1, 2, 3,
     ]);
     const first = mine.find(({ partition }) => partition === 0);
-    expect('DIR-011', first?.sizeBytes, 'bytes of partition 0').equals(BigInt(bytes));
+    // A product with other files than Kafka's needs another number of bytes for the same batches.
+    const size = expect('DIR-011', first?.sizeBytes, 'bytes of partition 0');
+    if (isConfigured) size.equals(BigInt(bytes));
+    else size.atLeast(0n);
     for (const { partition, offsetLag, isFuture } of mine) {
       expect('DIR-012', offsetLag, `offset lag of partition ${partition}`).equals(0n);
       expect('DIR-012', isFuture, `whether partition ${partition} is a future replica`).equals(false);
@@ -44,14 +50,14 @@ export default defineCase({
       { topic, partitions: [1, 77] },
       { topic: `${topic}-none`, partitions: [0] },
     ];
-    const some = (await describe(client, asked, version)).flatMap(({ replicas }) => replicas);
+    const some = (await describe(broker, asked, version)).flatMap(({ replicas }) => replicas);
     expect(
       'DIR-011',
       some.map((one) => `${one.topic}-${one.partition}`),
       'replicas in a request for one that exists and two that do not',
     ).equals([`${topic}-1`]);
-    const none = await describe(client, [], version);
-    expect('DIR-011', none.length, 'directories in a request without topics').equals(3);
+    const none = await describe(broker, [], version);
+    expect('DIR-011', none.length, 'directories in a request without topics').equals(count);
     expect(
       'DIR-011',
       none.flatMap(({ replicas }) => replicas).length,

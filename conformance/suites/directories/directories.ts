@@ -14,6 +14,15 @@ import { namesIn } from '../support/partition-directory.ts';
 /** Three log directories; the first one holds the metadata log. */
 export const threeDirectories = { 'log.dirs': 'data,data-2,data-3' } as const;
 
+/** A client, or the same for the requests to one broker. */
+type AtBroker = Pick<Client, 'request' | 'version'>;
+
+/** For requests about the directories of the broker that leads partition 0. */
+export async function atLeaderOf(client: Client, topic: string): Promise<AtBroker> {
+  const connection = await client.connect(await client.leaderOf(topic));
+  return { request: connection.request.bind(connection), version: client.version.bind(client) };
+}
+
 /** A replica in a DescribeLogDirs response. */
 export interface Replica {
   readonly topic: string;
@@ -40,7 +49,7 @@ export interface Spread {
 
 /** Describes these partitions, or all of them. */
 export async function describe(
-  client: Client,
+  client: AtBroker,
   asked: readonly { readonly topic: string; readonly partitions: readonly number[] }[] | null,
   version = client.version('DescribeLogDirs'),
 ): Promise<Described[]> {
@@ -87,7 +96,7 @@ export async function anotherThan(
 
 /** Sends an AlterReplicaLogDirs request and returns the error code of each partition. */
 export async function move(
-  client: Client,
+  client: AtBroker,
   path: string,
   topic: string,
   partitions: readonly number[],

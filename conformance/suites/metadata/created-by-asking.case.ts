@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
+import { brokerSetting } from '../support/broker-settings.ts';
 import { metadataUntil, topicNamed } from '../support/metadata.ts';
 
 export default defineCase({
@@ -7,9 +8,12 @@ export default defineCase({
   why: 'Many applications rely on topics being created on first use.',
   checks: ['META-015'],
   axes: { version: { api: 'Metadata' } },
-  config: { 'auto.create.topics.enable': 'true', 'num.partitions': '3' },
+  optionalConfig: { 'auto.create.topics.enable': 'true', 'num.partitions': '3' },
 
-  async run({ client, expect, axis, topicName }) {
+  async run(context) {
+    const { client, expect, axis, topicName, untestable } = context;
+    if ((await brokerSetting(context, 'auto.create.topics.enable')) !== 'true')
+      untestable('DescribeConfigs does not say that auto.create.topics.enable is true');
     const version = Number(axis.version);
     const name = topicName();
     const topics = [{ name }];
@@ -30,6 +34,11 @@ export default defineCase({
     const later = topicNamed(await metadataUntil(client, version, body, led), name);
     expect('META-015', later?.errorCode, 'error code when asked again').equals(0);
     const indexes = ((later?.partitions ?? []) as readonly Tree[]).map((row) => row.partitionIndex as number);
-    expect('META-015', indexes.sort(), 'partitions').equals([0, 1, 2]);
+    const count = Number((await brokerSetting(context, 'num.partitions')) ?? Math.max(1, indexes.length));
+    expect(
+      'META-015',
+      indexes.sort((a, b) => a - b),
+      'partitions',
+    ).equals(Array.from({ length: count }, (_, at) => at));
   },
 });

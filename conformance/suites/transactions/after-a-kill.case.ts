@@ -1,23 +1,26 @@
 import { defineCase } from '../../case.ts';
 import { committedValues } from '../support/committed.ts';
+import { untilServed } from '../support/offsets.ts';
 import {
   findCoordinator,
   fixedCoordinator,
+  newProducer,
   openProducer,
-  Producer,
   transactionApis,
   untilDone,
 } from './producers.ts';
 
 const partitions = [0, 1, 2, 3] as const;
+/** Longer than any restart. */
+const timeoutMs = 600_000;
 
 export default defineCase({
   id: 'transactions/after-a-kill',
   why: 'A transaction that was answered with success must not be half there when its coordinator has crashed.',
   checks: ['TXN-011'],
   apis: transactionApis,
-  needs: ['config', 'lifecycle', 'crash'],
-  config: fixedCoordinator,
+  needs: ['lifecycle', 'crash'],
+  optionalConfig: fixedCoordinator,
   nodes: 2,
   destructive: true,
   minEvidence: { restarts: 3 },
@@ -25,16 +28,15 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, evidence, topicName } = context;
     const topic = topicName();
-    let producer = await openProducer(context);
+    let producer = await openProducer(context, { timeoutMs });
     const coordinator = await findCoordinator(client, producer.transactionalId);
     // The partitions keep their leader, so that only the coordinator has to recover.
     const leader = cluster.nodes.find((node) => node !== coordinator)!;
     await client.createTopic(topic, { partitions: partitions.length, replicas: [leader] });
     const crash = async (): Promise<void> => {
-      await cluster.restart(coordinator, 'kill');
-      const { transactionalId } = producer;
-      await findCoordinator(client, transactionalId);
-      const next = new Producer(client, await client.connect(coordinator), transactionalId, 60_000);
+      await cluster.restart(await client.coordinatorOf('transaction', producer.transactionalId), 'kill');
+      await untilServed(client, topic);
+      const next = await newProducer(context, { timeoutMs });
       next.goOnAs(producer);
       producer = next;
       evidence('restarts');

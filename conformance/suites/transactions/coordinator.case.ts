@@ -7,8 +7,7 @@ export default defineCase({
   why: 'All requests for a transaction must reach the one broker that knows its state.',
   checks: ['TXN-001'],
   apis: { ...transactionApis, AddOffsetsToTxn: 0 },
-  needs: ['config'],
-  config: { 'transaction.state.log.num.partitions': '5' },
+  optionalConfig: { 'transaction.state.log.num.partitions': '5' },
   nodes: 2,
   minEvidence: { ids: 6 },
 

@@ -10,9 +10,9 @@ export default defineCase({
   checks: ['TXN-020'],
   since: '3.0',
   apis: { ...transactionApis, DescribeTransactions: 0 },
-  needs: ['config', 'lifecycle', 'crash'],
-  config: fixedCoordinator,
-  nodes: 2,
+  needs: ['lifecycle', 'crash'],
+  optionalConfig: fixedCoordinator,
+  nodes: 3, // A coordinator that replicates its state needs two of them.
   destructive: true,
 
   async run(context) {

@@ -1,0 +1,36 @@
+import { defineCase } from '../../case.ts';
+import { writtenTopic } from '../support/log-contents.ts';
+import { anotherThan, directoryNumber, move, placeOf, placesOf, threeDirectories } from './directories.ts';
+
+export default defineCase({
+  id: 'directories/wished-directory',
+  why: 'A reassignment names the directory of a replica before the broker has it.',
+  checks: ['DIR-019'],
+  needs: ['disk'],
+  apis: { AlterReplicaLogDirs: 0, DescribeLogDirs: 0 },
+  axes: { version: { api: 'AlterReplicaLogDirs' } },
+  config: threeDirectories,
+
+  async run(context) {
+    const { client, expect, axis, topicName } = context;
+    const version = Number(axis.version);
+    const { topic } = await writtenTopic(context);
+    const place = await placeOf(context, topic);
+
+    // By default a new partition would not be placed in the directory with the most logs.
+    const to = await anotherThan(context, place.path);
+    const later = topicName('later');
+    const wished = await move(client, to, later, [0, 1, 2, 3], version);
+    expect('DIR-019', new Set(wished.values()), 'error codes before there is such a topic').equals(
+      new Set([3]),
+    );
+    await client.createTopic(later, { partitions: 4 });
+    for (const partition of [0, 1, 2, 3]) {
+      expect(
+        'DIR-019',
+        await placesOf(context, later, partition),
+        `directories of partition ${partition}`,
+      ).equals([`${directoryNumber(to)}/${later}-${partition}`]);
+    }
+  },
+});
