@@ -8,9 +8,7 @@ import type { BackgroundWork, CaseDefinition } from '../case.ts';
 import type { Subject, Waits } from '../driver/operations.ts';
 
 type Config = Readonly<Record<string, string>>;
-type Offers = Pick<Subject, 'capabilities' | 'waits'> & {
-  readonly configFault?: (name: string) => string | undefined;
-};
+type Offers = Pick<Subject, 'capabilities' | 'waits' | 'configFault'>;
 
 /** The first setting of each kind is its interval. */
 const kinds: Readonly<Record<BackgroundWork, { readonly wait: keyof Waits; readonly config: Config }>> = {

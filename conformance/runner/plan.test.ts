@@ -125,6 +125,15 @@ describe('a case that waits for background work', () => {
     expect(configOn(offering(['config'], { retentionMs: 1_000 }))).toEqual({ k: 'v' });
   });
 
+  test('gets only the settings that the subject has, and cannot do without those that it needs', () => {
+    const configFault = (name: string) => (name === 'k' ? undefined : `no ${name}`);
+    const subject = { ...offering(['config']), configFault };
+    expect(configOn(subject)).toEqual({ k: 'v' });
+    expect(reasonOn(subject)).toContain('add waits.retentionMs');
+    const needing = make('a/needing', { config: { other: 'v' } });
+    expect(refusalOf(needing, subject, { release: '4.3.1', allowCrash: true })?.reason).toBe('no other');
+  });
+
   test('names the key of the subject file where the subject offers neither', () => {
     expect(reasonOn(offering([], { compactionMs: 1_000 }))).toContain('add waits.retentionMs');
   });

@@ -183,6 +183,8 @@ export function refusalOf(
       reason: `the subject offers no ${lacking.join(', ')}`,
     };
   }
+  const [refused] = Object.keys(definition.config ?? {}).flatMap((name) => subject.configFault?.(name) ?? []);
+  if (refused !== undefined) return { verdict: 'untestable', cause: 'capability', reason: refused };
   const unstated = missingWaits(definition, subject);
   if (unstated.length > 0) {
     const reason = `the case waits for ${definition.waitsFor!.join(' and ')}; add ${unstated.join(' and ')} to the subject file`;

@@ -25,10 +25,11 @@ export default defineCase({
     for (const at of [0, 1]) await table.send(rowsOf(4, 4, 'again', `replaced${at}-`));
     await table.close();
     const batches = await table.cleaned('CMP-009');
+    const connection = await client.connect(await client.leaderOf(table.topic));
     const end = BigInt(table.sent.length);
     for (let from = 0n; from < end; from++) {
       const next = batches.find((one) => lastOffset(one) >= from);
-      const answer = await client.fetch(table.topic, 0, from, { version });
+      const answer = await client.fetch(table.topic, 0, from, { version, connection });
       expect('CMP-009', answer.errorCode, `error code of a fetch at ${from}`).equals(0);
       const got = answer.batches[0]?.baseOffset;
       expect('CMP-009', got, `base offset of the first batch in a Fetch at ${from}`).equals(next?.baseOffset);
@@ -37,7 +38,7 @@ export default defineCase({
     }
     let reached = 0n;
     for (let step = 0; step < table.sent.length && reached < end; step++) {
-      const { batches: read } = await client.fetch(table.topic, 0, reached, { version });
+      const { batches: read } = await client.fetch(table.topic, 0, reached, { version, connection });
       if (read.length > 0) reached = lastOffset(read.at(-1)!) + 1n;
     }
     expect('CMP-009', reached, 'offset that a consumer reaches by fetching after each batch').equals(end);

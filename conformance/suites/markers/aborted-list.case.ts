@@ -65,9 +65,11 @@ export default defineCase({
       written.at(-1)!.marker + 1n,
       version,
     );
+    const connection = await client.connect(await client.leaderOf(topic));
     for (let from = 0n; from < end; from += 3n) {
       const read = await readCommitted(context, topic, from, {
         version,
+        connection,
         partitionMaxBytes: Number(axis.maxBytes),
       });
       expect('MARK-007', read.batches.length, `batches at offset ${from}`).atLeast(1).orStop();

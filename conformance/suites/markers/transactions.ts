@@ -8,7 +8,7 @@
  * Source  KIP-98; KIP-890: up to Produce v11, a broker without verification accepts the batch.
  */
 import type { CaseContext } from '../../case.ts';
-import type { ProduceResult } from '../../driver/client.ts';
+import type { Connection, ProduceResult } from '../../driver/client.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { batch, records } from '../support/batches.ts';
 import { wallClock } from '../support/refusal.ts';
@@ -181,7 +181,7 @@ export async function readCommitted(
   { client }: CaseContext,
   topic: string,
   offset: bigint,
-  options: { version?: number; partitionMaxBytes?: number } = {},
+  options: { version?: number; partitionMaxBytes?: number; connection?: Connection } = {},
 ) {
   const result = await client.fetch(topic, 0, offset, { ...options, isolationLevel: 1, maxWaitMs: 0 });
   const listed = (result.partition.abortedTransactions ?? []) as readonly Tree[];
