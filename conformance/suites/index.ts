@@ -139,6 +139,7 @@ import directoriesSlowMove from './directories/slow-move.case.ts';
 import directoriesThrottledMove from './directories/throttled-move.case.ts';
 import directoriesTwoOfOne from './directories/two-of-one.case.ts';
 import directoriesUnreadableName from './directories/unreadable-name.case.ts';
+import directoriesWishedDirectory from './directories/wished-directory.case.ts';
 import electionAlterPartition from './election/alter-partition.case.ts';
 import electionEligibleLeaders from './election/eligible-leaders.case.ts';
 import electionImpossibleIsr from './election/impossible-isr.case.ts';
@@ -735,6 +736,7 @@ export const cases: readonly CaseDefinition[] = [
   directoriesThrottledMove,
   directoriesTwoOfOne,
   directoriesUnreadableName,
+  directoriesWishedDirectory,
   electionAlterPartition,
   electionEligibleLeaders,
   electionImpossibleIsr,
