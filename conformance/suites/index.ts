@@ -144,6 +144,7 @@ import electionAlterPartition from './election/alter-partition.case.ts';
 import electionEligibleLeaders from './election/eligible-leaders.case.ts';
 import electionImpossibleIsr from './election/impossible-isr.case.ts';
 import electionKilledLeader from './election/killed-leader.case.ts';
+import electionLostPreferredLeader from './election/lost-preferred-leader.case.ts';
 import electionNoReplicaLeft from './election/no-replica-left.case.ts';
 import electionPreferredLeader from './election/preferred-leader.case.ts';
 import electionRegularPreferred from './election/regular-preferred.case.ts';
@@ -741,6 +742,7 @@ export const cases: readonly CaseDefinition[] = [
   electionEligibleLeaders,
   electionImpossibleIsr,
   electionKilledLeader,
+  electionLostPreferredLeader,
   electionNoReplicaLeft,
   electionPreferredLeader,
   electionRegularPreferred,

@@ -13,7 +13,7 @@ export default defineCase({
   destructive: true,
   minEvidence: { elections: 3 },
 
-  async run({ client, cluster, expect, evidence, topicName }) {
+  async run({ client, cluster, expect, evidence, topicName, untestable }) {
     const [first, second, third] = cluster.nodes as [number, number, number];
     const topic = topicName();
     await client.createTopic(topic, { replicas: [first, second, third] });
@@ -32,7 +32,8 @@ export default defineCase({
     await reorder(client, topic, [second, first, third]);
     await cluster.cut(first, second);
     await producer.write(1, 'b');
-    await untilInSync(client, topic, [first, third]);
+    const { isr } = await untilInSync(client, topic, [first, third]);
+    if (isr.includes(second)) untestable('Metadata shows a replica in sync that gets no records');
     expect('ELE-021', await elect(), 'error code while the preferred replica is out of sync').isError(
       'PREFERRED_LEADER_NOT_AVAILABLE',
     );

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import {
+  eventually,
   readUpTo,
   SteadyProducer,
   sorted,
@@ -15,46 +16,61 @@ export default defineCase({
   checks: ['RAS-002', 'RAS-003', 'RAS-004', 'RAS-005', 'RAS-006'],
   nodes: 3,
   apis: { AlterPartitionReassignments: 0, ListPartitionReassignments: 0 },
-  needs: ['links'],
-  config: { 'replica.lag.time.max.ms': '300000' },
+  needs: ['pause'],
   destructive: true,
   minEvidence: { reassignments: 3 },
 
-  async run({ client, cluster, expect, evidence, topicName }) {
+  async run({ client, cluster, expect, evidence, topicName, untestable }) {
     const [first, second, third] = cluster.nodes as [number, number, number];
     const topic = topicName();
     await client.createTopic(topic, { replicas: [first, second] });
     const producer = await SteadyProducer.open(client, topic);
     await producer.write(3, 'a');
-    await untilInSync(client, topic, [first, second]);
+    const placed = await untilInSync(client, topic, [first, second]);
+    if (placed.replicas.length !== 2) untestable('Metadata does not show the replicas that were assigned');
     const reassign = async (replicas: readonly number[] | null): Promise<unknown> => {
       evidence('reassignments');
       return await errorOfReassignment(client, topic, replicas);
     };
 
     // The new replica gets no records, so the reassignment cannot end.
-    for (const source of [first, second]) await cluster.cut(source, third);
-    expect('RAS-002', await reassign([third, first]), 'error code').equals(0);
-    const during = await untilPartition(client, topic, ({ replicas }) => replicas.length === 3);
-    const all = sorted(cluster.nodes);
+    await cluster.pause(third);
+    expect('RAS-003', await reassign([third, first]), 'error code')
+      .equals(0)
+      .orStop();
+    const during = await untilPartition(client, topic, ({ replicas }) => replicas.includes(third));
+    if (during.isr.includes(third) && !during.replicas.includes(second))
+      untestable('a new replica is in sync without a copy, so no reassignment stays in progress');
+    const all = sorted([first, second, third]);
     expect('RAS-002', sorted(during.replicas), 'replicas during the reassignment').equals(all);
     expect('RAS-006', await inProgress(client, topic), 'replicas in ListPartitionReassignments').equals(all);
     await producer.write(1, 'b');
     const still = await untilPartition(client, topic, () => true);
-    expect('RAS-003', still.replicas.length, 'number of replicas before the new one is in sync').equals(3);
+    expect(
+      'RAS-003',
+      await inProgress(client, topic),
+      'reassigned replicas before the new one is in sync',
+    ).notEquals([]);
 
     expect('RAS-005', await reassign(null), 'error code of the cancellation').equals(0);
-    const restored = await untilPartition(client, topic, ({ replicas }) => replicas.length === 2);
+    const restored = await untilPartition(client, topic, ({ replicas }) => !replicas.includes(third));
     expect('RAS-005', restored.replicas, 'replicas after the cancellation').equals([first, second]);
-    expect('RAS-004', restored.leaderEpoch, 'leader epoch after a replica was removed').atLeast(
+    // With ZooKeeper the brokers may learn of the replicas before the leader epoch.
+    const raised = await untilPartition(client, topic, ({ leaderEpoch }) => leaderEpoch > still.leaderEpoch);
+    expect('RAS-004', raised.leaderEpoch, 'leader epoch after a replica was removed').atLeast(
       still.leaderEpoch + 1,
     );
     expect('RAS-005', await reassign(null), 'error code of a second cancellation').isError(
       'NO_REASSIGNMENT_IN_PROGRESS',
     );
 
-    for (const source of [first, second]) await cluster.mend(source, third);
-    await reassign([third, first]);
+    await cluster.resume(third);
+    // With ZooKeeper a broker whose session has ended cannot be named before it has registered again.
+    await eventually(
+      client,
+      async () => await reassign([third, first]),
+      (errorCode) => errorCode === 0,
+    );
     // With ZooKeeper the brokers learn of the replicas and of the ISR one after the other.
     const moved = await untilPartition(
       client,

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { partitionState, untilInSync } from '../support/replicas.ts';
+import { partitionState } from '../support/replicas.ts';
 import { errorOfReassignment } from './reassigning.ts';
 
 export default defineCase({
@@ -11,10 +11,10 @@ export default defineCase({
   minEvidence: { refused: 3 },
 
   async run({ client, cluster, expect, evidence, topicName }) {
-    const [first, second] = cluster.nodes as [number, number, number];
+    const first = cluster.nodes[0]!;
     const topic = topicName();
-    await client.createTopic(topic, { replicas: [first, second] });
-    await untilInSync(client, topic, [first, second]);
+    await client.createTopic(topic);
+    const before = await partitionState(client, topic);
     for (const [what, replicas] of [
       ['no replicas', []],
       ['a broker twice', [first, first]],
@@ -25,6 +25,6 @@ export default defineCase({
       evidence('refused');
     }
     const { replicas } = await partitionState(client, topic);
-    expect('RAS-001', replicas, 'replicas after the refused requests').equals([first, second]);
+    expect('RAS-001', replicas, 'replicas after the refused requests').equals(before.replicas);
   },
 });

@@ -1,0 +1,58 @@
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { defineCase } from '../../case.ts';
+import { Brokers } from '../guarantees/brokers.ts';
+import { Partition } from '../guarantees/partition.ts';
+import { createDurableTopic, type PartitionView, topicApis } from '../guarantees/topics.ts';
+import { errorOfElection } from './electing.ts';
+
+export default defineCase({
+  id: 'election/lost-preferred-leader',
+  why: 'Tools that balance leaders ask for elections all the time, also while a broker is down.',
+  checks: ['ELE-020', 'ELE-021'],
+  nodes: 3,
+  apis: { ...topicApis, ElectLeaders: 1 },
+  needs: ['crash'],
+  destructive: true,
+  minEvidence: { lostLeaders: 1 },
+
+  async run(context) {
+    const { client, expect, evidence, topicName, untestable } = context;
+    const brokers = new Brokers(context);
+    const topic = topicName();
+    const [{ leader, replicas }] = (await createDurableTopic(brokers, topic)).partitions as [PartitionView];
+    const preferred = replicas[0]!;
+    const partition = new Partition(brokers, topic);
+    if (leader !== preferred) {
+      await errorOfElection(client, topic, 'preferred');
+      await brokers.needed(
+        'the preferred leader',
+        async () => (await partition.led())?.leader === preferred || undefined,
+      );
+    }
+    for (const type of ['preferred', 'unclean'] as const) {
+      const errorCode = await errorOfElection(client, topic, type);
+      expect(
+        'ELE-020',
+        errorCode,
+        `error code of a ${type} election while the preferred replica leads`,
+      ).isError('ELECTION_NOT_NEEDED');
+    }
+
+    await brokers.kill(preferred);
+    const elected = await brokers.needed('a new leader', async () => await partition.led());
+    if (elected.replicas[0] !== preferred) untestable('the cluster has chosen another preferred replica');
+    evidence('lostLeaders');
+    // The lost broker may have been the controller.
+    const errorCode = await brokers.needed('a controller that answers ElectLeaders', async () => {
+      const found = await errorOfElection(client, topic, 'preferred');
+      return found === errorCodes.NOT_CONTROLLER || found === errorCodes.REQUEST_TIMED_OUT
+        ? undefined
+        : found;
+    });
+    expect('ELE-021', errorCode, 'error code while the preferred replica is lost').isError(
+      'PREFERRED_LEADER_NOT_AVAILABLE',
+    );
+    const kept = await brokers.needed('a leader', async () => await partition.led());
+    expect('ELE-021', kept.leader, 'leader after the refused election').equals(elected.leader);
+  },
+});
