@@ -10,9 +10,7 @@ export default defineCase({
   axes: { version: { api: 'DeleteRecords' } },
 
   async run(context) {
-    const { client, cluster, expect, axis, untestable } = context;
-    // In a cluster another node may lead the topic, and would be the only one to reject the request.
-    if (cluster.nodes.length > 1) untestable('the connected node may not lead the internal topic');
+    const { client, expect, axis } = context;
     await ensureInternalTopic(context);
     const before = await earliest(context, internal);
     // Offset 0 deletes nothing if the broker wrongly accepts the request.

@@ -6,7 +6,25 @@ source: https://github.com/twmb/franz-go/tree/master/pkg/kfake
 kind: broker
 launch:
   argv: [./start]
+  ports: [second, third]
   readyTimeoutMs: 600000
 control: [kill, restart]
+config:
+  auto.create.topics.enable: auto.create.topics.enable
+  group.consumer.heartbeat.interval.ms: group.consumer.heartbeat.interval.ms
+  group.consumer.session.timeout.ms: group.consumer.session.timeout.ms
+  group.max.session.timeout.ms: group.max.session.timeout.ms
+  group.max.size: group.max.size
+  group.min.session.timeout.ms: group.min.session.timeout.ms
+  max.incremental.fetch.session.cache.slots: max.incremental.fetch.session.cache.slots
+  message.max.bytes: message.max.bytes
+  num.partitions: num.partitions
+  offsets.retention.check.interval.ms: offsets.retention.check.interval.ms
+  offsets.retention.minutes: offsets.retention.minutes
+  transaction.max.timeout.ms: transaction.max.timeout.ms
+  transactional.id.expiration.ms: transactional.id.expiration.ms
+waits:
+  retentionMs: 100
+  compactionMs: 100
 claims:
   profiles: [protocol]

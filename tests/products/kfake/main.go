@@ -1,10 +1,11 @@
-// kfake as a process that ktck starts: it listens on KTCK_LISTEN and keeps its data in KTCK_DATA_DIR.
+// kfake as a process that ktck starts: three brokers, the first on KTCK_LISTEN, with their data in KTCK_DATA_DIR and the broker
+// configurations of KTCK_CONFIG.
 package main
 
 import (
+	"encoding/json"
 	"io"
 	"log"
-	"net"
 	"os"
 	"os/signal"
 	"strconv"
@@ -13,21 +14,32 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 )
 
+func number(text string) int {
+	value, err := strconv.Atoi(text)
+	if err != nil {
+		log.Fatal(err)
+	}
+	return value
+}
+
 func main() {
-	_, port, err := net.SplitHostPort(os.Getenv("KTCK_LISTEN"))
-	if err != nil {
-		log.Fatal(err)
+	// kfake applies retention and compaction at this one interval; the subject file states it under "waits".
+	configs := map[string]string{"log.cleaner.backoff.ms": "100", "num.partitions": "1"}
+	if err := json.Unmarshal([]byte(os.Getenv("KTCK_CONFIG")), &configs); err != nil {
+		log.Fatalf("KTCK_CONFIG: %v", err)
 	}
-	number, err := strconv.Atoi(port)
-	if err != nil {
-		log.Fatal(err)
-	}
-	cluster, err := kfake.NewCluster(
-		kfake.NumBrokers(1),
-		kfake.Ports(number),
-		kfake.DefaultNumPartitions(1),
+	options := []kfake.Opt{
+		kfake.Ports(number(os.Getenv("KTCK_PORT_CLIENT")), number(os.Getenv("KTCK_PORT_SECOND")), number(os.Getenv("KTCK_PORT_THIRD"))),
+		kfake.DefaultNumPartitions(number(configs["num.partitions"])),
 		kfake.DataDir(os.Getenv("KTCK_DATA_DIR")),
-	)
+	}
+	if configs["auto.create.topics.enable"] == "true" {
+		options = append(options, kfake.AllowAutoTopicCreation())
+	}
+	// These two are options of kfake, not broker configurations.
+	delete(configs, "num.partitions")
+	delete(configs, "auto.create.topics.enable")
+	cluster, err := kfake.NewCluster(append(options, kfake.BrokerConfigs(configs))...)
 	if err != nil {
 		log.Fatal(err)
 	}
