@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 /**
- * `ktck`: judges an implementation of Kafka's protocol against the numbered specification.
+ * `ktck`: tests an implementation of Kafka's protocol against the numbered specification.
  *
  * Shape   one command a file in commands/; this file mounts them and turns errors into sentences and exit codes.
  * Errors  see exit.ts.
@@ -14,44 +14,62 @@ import { loadZstd } from '../reference/hosts/node/compression-zstd.ts';
 import { exitCodeOfError, exitCodes, sentenceOf } from './exit.ts';
 import { toolVersion } from './tool.ts';
 
-/** Each command with its own file: who starts the reference waits for nothing that only the judge needs, and the other way round. */
-const commandLoaders: Readonly<Record<string, () => Promise<Command>>> = {
-  run: async () => (await import('./commands/run.ts')).runCommand(),
-  init: async () => (await import('./commands/init.ts')).initCommand(),
-  doctor: async () => (await import('./commands/doctor.ts')).doctorCommand(),
-  smoke: async () => (await import('./commands/smoke.ts')).smokeCommand(),
-  list: async () => (await import('./commands/list.ts')).listCommand(),
-  explain: async () => (await import('./commands/explain.ts')).explainCommand(),
-  baseline: async () => (await import('./commands/baseline.ts')).baselineCommand(),
-  diff: async () => (await import('./commands/diff.ts')).diffCommand(),
-  merge: async () => (await import('./commands/merge.ts')).mergeCommand(),
-  recheck: async () => (await import('./commands/recheck.ts')).recheckCommand(),
-  repro: async () => (await import('./commands/repro.ts')).reproCommand(),
-  decode: async () => (await import('./commands/decode.ts')).decodeCommand(),
-  encode: async () => (await import('./commands/decode.ts')).encodeCommand(),
-  check: async () => (await import('./commands/check.ts')).checkCommand(),
-  dump: async () => (await import('./commands/dump.ts')).dumpCommand(),
-  shell: async () => (await import('./commands/shell.ts')).shellCommand(),
-  exchange: async () => (await import('./commands/exchange.ts')).exchangeCommand(),
-  record: async () => (await import('./commands/record.ts')).recordCommand(),
-  soak: async () => (await import('./commands/soak.ts')).soakCommand(),
-  sim: async () => (await import('./commands/sim.ts')).simCommand(),
-  history: async () => (await import('./commands/history.ts')).historyCommand(),
-  model: async () => (await import('./commands/model.ts')).modelCommand(),
-  reference: async () => (await import('./commands/reference.ts')).referenceCommand(),
+type Loader = () => Promise<Command>;
+
+/** The commands under their headings. Each is loaded when it is needed, so that `ktck reference` does not wait for the runner. */
+const commandGroups: Readonly<Record<string, Readonly<Record<string, Loader>>>> = {
+  'Test a broker or a library': {
+    run: async () => (await import('./commands/run.ts')).runCommand(),
+    doctor: async () => (await import('./commands/doctor.ts')).doctorCommand(),
+    smoke: async () => (await import('./commands/smoke.ts')).smokeCommand(),
+    soak: async () => (await import('./commands/soak.ts')).soakCommand(),
+    init: async () => (await import('./commands/init.ts')).initCommand(),
+    list: async () => (await import('./commands/list.ts')).listCommand(),
+    explain: async () => (await import('./commands/explain.ts')).explainCommand(),
+    repro: async () => (await import('./commands/repro.ts')).reproCommand(),
+  },
+  Reports: {
+    baseline: async () => (await import('./commands/baseline.ts')).baselineCommand(),
+    diff: async () => (await import('./commands/diff.ts')).diffCommand(),
+    merge: async () => (await import('./commands/merge.ts')).mergeCommand(),
+    recheck: async () => (await import('./commands/recheck.ts')).recheckCommand(),
+  },
+  'Bytes and files': {
+    decode: async () => (await import('./commands/decode.ts')).decodeCommand(),
+    encode: async () => (await import('./commands/decode.ts')).encodeCommand(),
+    check: async () => (await import('./commands/check.ts')).checkCommand(),
+    dump: async () => (await import('./commands/dump.ts')).dumpCommand(),
+    shell: async () => (await import('./commands/shell.ts')).shellCommand(),
+    exchange: async () => (await import('./commands/exchange.ts')).exchangeCommand(),
+  },
+  Clusters: {
+    record: async () => (await import('./commands/record.ts')).recordCommand(),
+    history: async () => (await import('./commands/history.ts')).historyCommand(),
+    model: async () => (await import('./commands/model.ts')).modelCommand(),
+    sim: async () => (await import('./commands/sim.ts')).simCommand(),
+  },
+  'The reference broker': {
+    reference: async () => (await import('./commands/reference.ts')).referenceCommand(),
+  },
 };
 
 /** Builds the program with the command that is asked for, or with all, for help and for misspelt names. */
 export async function program(argv: readonly string[]): Promise<Command> {
   const root = new Command('ktck')
     .description(
-      "A conformance kit for Apache Kafka's protocol and storage. Not affiliated with the Apache Software Foundation.",
+      "A conformance kit for Apache Kafka's protocol, storage, clusters, groups and transactions. Not affiliated with the Apache Software Foundation.",
     )
     .version(toolVersion())
     .showHelpAfterError('(--help shows what is possible)');
-  const asked = commandLoaders[argv[2] ?? ''];
-  const loaders = asked ? [asked] : Object.values(commandLoaders);
-  const commands = await Promise.all(loaders.map((load) => load()));
+  const all = Object.entries(commandGroups).flatMap(([heading, loaders]) =>
+    Object.entries(loaders).map(([name, load]) => ({ heading, name, load })),
+  );
+  const asked = all.filter(({ name }) => name === argv[2]);
+  const commands = await Promise.all(
+    (asked.length > 0 ? asked : all).map(async ({ heading, load }) =>
+      (await load()).helpGroup(`${heading}:`),
+    ),
+  );
   for (const command of commands) root.addCommand(tellDefaults(command));
   for (const command of [root, ...commands]) command.exitOverride();
   return root;

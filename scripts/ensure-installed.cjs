@@ -1,4 +1,4 @@
-/* Installs the locked dependencies when they are absent or older than the lock. CommonJS, so that any Node can run it. */
+/* Installs the locked dependencies when they are absent or older than the lock, and checks that some Node.js runs the sources. CommonJS, so that any Node can run it. */
 const { execFileSync } = require('node:child_process');
 const { existsSync, readFileSync } = require('node:fs');
 const { join } = require('node:path');
@@ -17,4 +17,15 @@ if (!installed || Object.keys(wanted).some(stale)) {
     cwd: root,
     stdio: 'inherit',
   });
+}
+
+// The pinned Node.js exists only for Linux. Elsewhere the sources run in this one.
+if (
+  !existsSync(join(root, 'node_modules', '.bin', 'node')) &&
+  Number.parseInt(process.versions.node, 10) < 24
+) {
+  process.stderr.write(
+    `A clone needs Node.js 24 on ${process.platform}-${process.arch}; this is ${process.versions.node}. Install Node.js 24, or use the package, which runs on Node.js 20.\n`,
+  );
+  process.exit(69);
 }

@@ -5,7 +5,7 @@
  * Units   a thread that does not answer an operation within 20 real seconds is ended and counts as hung.
  * Errors  an unknown mutant, or one whose text does not occur exactly once, is `SubjectUnavailable`.
  */
-import { globSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { Worker } from 'node:worker_threads';
@@ -42,9 +42,12 @@ const root = fileURLToPath(new URL('../../', import.meta.url));
 /** All mutants of the clone, in the order of their ids. */
 export async function loadMutants(): Promise<Mutant[]> {
   const found: Mutant[] = [];
-  for (const file of globSync('conformance/mutants/*.ts', { cwd: root }).sort()) {
+  for (const file of readdirSync(join(root, 'conformance/mutants')).sort()) {
     if (file.endsWith('.test.ts')) continue;
-    const module = (await import(pathToFileURL(join(root, file)).href)) as Record<string, unknown>;
+    const module = (await import(pathToFileURL(join(root, 'conformance/mutants', file)).href)) as Record<
+      string,
+      unknown
+    >;
     for (const value of Object.values(module)) if (Array.isArray(value)) found.push(...(value as Mutant[]));
   }
   return found.sort((a, b) => (a.id < b.id ? -1 : 1));

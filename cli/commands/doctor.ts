@@ -7,6 +7,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Command } from 'commander';
+import type { CaseDefinition } from '../../conformance/case.ts';
 import { checkedAnswer } from '../../conformance/driver/library/check-answer.ts';
 import { type LibraryOperationName, libraryOperations } from '../../conformance/driver/library/operations.ts';
 import { AdapterFault, type LibrarySubject } from '../../conformance/driver/library/subject.ts';
@@ -19,16 +20,19 @@ import { asTyped, quoted } from '../../conformance/reports/command-line.ts';
 import { startCluster } from '../../conformance/runner/cluster-host.ts';
 import { refusalOf } from '../../conformance/runner/plan.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
+import type { Claims } from '../../conformance/runner/verdicts.ts';
+import { reachOf, stepsFor } from '../additions.ts';
 import { chosenAdapter } from '../chosen-adapter.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
-import { newestRelease } from '../run-subject.ts';
+import { claimsOf } from '../run-subject.ts';
 import { addSubject, choiceOf, type SubjectFlags } from '../subject-flags.ts';
 
 const examples = `
 Examples:
   ktck doctor 'stdio:python3 adapter.py'
   ktck doctor 'exec:./my-broker --listen $KTCK_LISTEN'
+  ktck doctor --subject ktck.subject.yaml
 
 Exit codes:
   0    the subject can be tested
@@ -44,11 +48,13 @@ export const doctorCommand = (): Command =>
 async function examine(named: string | undefined, flags: SubjectFlags): Promise<void> {
   if (named?.startsWith('dir:'))
     throw new CommandError(exitCodes.usage, 'A directory needs no connection: use ktck run.');
-  const { address, adapter } = await chosenAdapter(choiceOf(named, flags));
+  const choice = choiceOf(named, flags);
+  const { address, adapter } = await chosenAdapter(choice);
+  const claims = claimsOf({ address, ...choice.described?.file.claims });
   const workDirectory = mkdtempSync(join(tmpdir(), 'ktck-'));
   const options: AdapterOptions = {
     seed: 1,
-    release: newestRelease,
+    release: claims.release,
     allowRemote: flags.allowRemote,
     workDirectory,
     progress: tell,
@@ -56,7 +62,9 @@ async function examine(named: string | undefined, flags: SubjectFlags): Promise<
   try {
     const subject = await adapter.open(address, options);
     try {
-      const isSound = await ('operations' in subject ? examineLibrary(subject) : examineBroker(subject));
+      const isSound = await ('operations' in subject
+        ? examineLibrary(subject)
+        : examineBroker(subject, claims));
       if (!isSound) process.exitCode = 2;
       const words = process.argv.slice(3).map(quoted).join(' ');
       tell(
@@ -105,26 +113,36 @@ const needed: readonly (readonly [api: string, why: string])[] = [
   ['ListOffsets', 'the runner waits for new topics with it'],
 ];
 
-async function examineBroker(subject: Subject): Promise<boolean> {
-  const session = await startCluster(subject, { config: {}, brokers: 1, release: newestRelease });
+async function examineBroker(subject: Subject, claims: Claims): Promise<boolean> {
+  const session = await startCluster(subject, { config: {}, brokers: 1, release: claims.release });
   const nodes = session.nodes.map(({ id, host, port }) => `${id} at ${host}:${port}`);
   tell(`${subject.name} answers: node ${nodes.join(', ')}.`);
   row('advertises', `${session.advertised.size} APIs`);
   for (const [api, why] of needed) if (!session.advertised.has(api)) row('lacks', `${api}: ${why}`);
-  await describeCases(subject, session);
+  await describeCases(session, claims);
   return true;
 }
 
-/** How many cases can run, and why the others cannot. */
-async function describeCases(subject: Subject, { release }: Session): Promise<void> {
-  const suite = await loadSuite();
-  const reasons = new Map<string, number>();
-  for (const definition of suite) {
-    const reason = refusalOf(definition, subject, { release, allowCrash: false })?.reason;
-    if (reason !== undefined) reasons.set(reason, (reasons.get(reason) ?? 0) + 1);
-  }
-  const refused = [...reasons.values()].reduce((sum, count) => sum + count, 0);
-  row('cases', `${suite.length - refused} of ${suite.length} can run`);
-  for (const [reason, count] of [...reasons].sort(([, a], [, b]) => b - a))
-    row('', `${count} cannot: ${reason}`);
+/** How many cases can run, and what to add for more. */
+async function describeCases(session: Session, claims: Claims): Promise<void> {
+  const capabilities = new Set(session.subject.capabilities);
+  if (!capabilities.has('lifecycle') && session.nodes.length < 2) capabilities.delete('nodes');
+  const subject = { ...session.subject, capabilities };
+  const refusal = (definition: CaseDefinition) =>
+    refusalOf(definition, subject, { ...claims, allowCrash: false });
+  const isServed = ({ apis = {} }: CaseDefinition): boolean =>
+    Object.entries(apis).every(([api, lowest]) => (session.common(api)?.max ?? -1) >= lowest);
+  const suite = (await loadSuite()).filter(
+    (each) => isServed(each) && refusal(each)?.verdict !== 'inapplicable',
+  );
+  const runnable = suite.filter((each) => refusal(each) === undefined);
+  row('profiles', claims.profiles.join(', '));
+  row(
+    'cases',
+    `${runnable.length} of ${suite.length} can run, for ${reachOf(suite, subject, claims)} requirements`,
+  );
+  const steps = stepsFor(suite, subject, claims);
+  if (steps.length === 0) return;
+  tell('\nAdd to the subject file (ktck.subject.yaml), for verdicts on more requirements:');
+  for (const { text, gain } of steps) tell(`  ${`+${gain}`.padStart(5)}  ${text}`);
 }

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Command } from 'commander';
 import type { CaseDefinition } from '../../conformance/case.ts';
-import { readMarks, readMutants } from '../../conformance/ledger/collect.ts';
+
 import { asTyped } from '../../conformance/reports/command-line.ts';
 import { mechanismOfRequirement } from '../../conformance/runner/mechanisms.ts';
 import { levelOf } from '../../conformance/runner/plan.ts';
@@ -80,6 +80,8 @@ export async function explainRequirement(
 async function inSources(id: RequirementId): Promise<{ code: string[]; mutants: string[] }> {
   const root = fileURLToPath(new URL('../..', import.meta.url));
   if (!existsSync(join(root, 'cli/commands/explain.ts'))) return { code: [], mutants: [] };
+  // It reads the clone with functions that Node.js 20 does not have.
+  const { readMarks, readMutants } = await import('../../conformance/ledger/collect.ts');
   const marks = readMarks(root).filter((mark) => mark.id === id);
   const mutants = (await readMutants(root)).filter((mutant) => mutant.requirement === id);
   return {
@@ -92,7 +94,7 @@ async function inSources(id: RequirementId): Promise<{ code: string[]; mutants: 
 export function explainCase(definition: CaseDefinition): string {
   const axes = Object.entries(definition.axes ?? {}).map(([name, axis]) => `${name}: ${axisText(axis)}`);
   const needs = Object.entries(definition.minEvidence ?? {}).map(([counter, need]) => `${counter} ≥ ${need}`);
-  const config = Object.entries(definition.config ?? {}).map(([key, value]) => `${key}=${value}`);
+
   return [
     definition.id,
     `${levelOf(definition)}${definition.destructive ? ' · destructive' : ''}${definition.mayCrash ? ' · may crash' : ''}`,
@@ -104,11 +106,16 @@ export function explainCase(definition: CaseDefinition): string {
       definition.checks.map((id) => `${id} (${requirements[id].level}) ${requirements[id].title}`),
     ),
     ...section('Needs', [...(definition.needs ?? [])]),
-    ...section('Configuration', config),
+    ...section('Waits for', definition.waitsFor ?? []),
+    ...section('Configuration', settingsOf(definition.config)),
+    ...section('Configuration where the subject takes one', settingsOf(definition.optionalConfig)),
     ...section('Axes', axes),
     ...section('Minimum evidence', needs),
   ].join('\n');
 }
+
+const settingsOf = (config: CaseDefinition['config'] = {}): string[] =>
+  Object.entries(config).map(([key, value]) => `${key}=${value}`);
 
 const axisText = (axis: NonNullable<CaseDefinition['axes']>[string]): string =>
   'api' in axis

@@ -32,6 +32,11 @@ const languages = {
     file: 'adapter.ts',
     subject: '--adapter ./adapter.ts',
   },
+  javascript: {
+    example: 'javascript/library-adapter.mjs',
+    file: 'adapter.mjs',
+    subject: '--adapter ./adapter.mjs',
+  },
 } as const satisfies Readonly<Record<string, Template>>;
 
 /** In a Cargo project the adapter is an example, which can use the crate. */
@@ -60,8 +65,14 @@ export const initCommand = (): Command =>
     .addHelpText('after', helpText(examples))
     .action(({ lang }: { lang: keyof typeof languages }) => write(templateOf(lang)));
 
-const templateOf = (lang: keyof typeof languages): Template =>
-  lang === 'rust' && existsSync('Cargo.toml') ? cargoExample : languages[lang];
+function templateOf(lang: keyof typeof languages): Template {
+  if (lang === 'rust' && existsSync('Cargo.toml')) return cargoExample;
+  if (lang !== 'typescript' || process.features.typescript) return languages[lang];
+  process.stdout.write(
+    `Node.js ${process.versions.node} runs no TypeScript, so the adapter is JavaScript.\n`,
+  );
+  return languages.javascript;
+}
 
 function write({ example, file, subject }: Template): void {
   const folder = import.meta.url.endsWith('.ts') ? '../../examples/' : 'examples/';

@@ -2,32 +2,20 @@
  * The package on every supported release of Node: from the tarball, and from a git address.
  *
  * Shape   part of `npm run test:external`: the last line on standard error is the result. Exit 0 all work, 1 one does not, 69 npm
- *         has no Node for this machine. The versions of Node come from npm, once, into `$XDG_CACHE_HOME/kafka-tck/node`.
+ *         has no Node for this machine.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { exitCodes } from '../../cli/exit.ts';
 import { packClone, tryPackage } from '../package/installed-package.ts';
+import { nodeOf, oldestNode } from '../package/node-releases.ts';
 
 /** 22.14 is the last without zstd. */
-const releases = ['20.20.2', '22.14.0', '22.24.0', '24.21.0'];
+const releases = [oldestNode, '22.14.0', '22.24.0', '24.21.0'];
 const clone = join(import.meta.dirname, '../..');
-const cache = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'kafka-tck', 'node');
-
-/** The path of that Node, or undefined where npm has none for this machine. */
-function nodeOf(release: string): string | undefined {
-  const name = `node-${process.platform}-${process.arch}`;
-  const folder = join(cache, release);
-  const node = join(folder, 'node_modules', name, 'bin/node');
-  if (existsSync(node)) return node;
-  mkdirSync(folder, { recursive: true });
-  const args = ['install', '--prefix', folder, '--no-audit', '--no-fund', '--no-save', `${name}@${release}`];
-  spawnSync('npm', args, { cwd: folder, stdio: 'ignore' });
-  return existsSync(node) ? node : undefined;
-}
 
 function session(folder: string): number {
   const nodes = releases.map(nodeOf);

@@ -1,5 +1,6 @@
 /**
- * Tests the packed package outside the clone: types, `startCluster()` and the command. It uses the Node that runs this test;
+ * Tests the packed package outside the clone: types, `startCluster()` and every command. It uses the oldest supported Node.js, or the one
+ * that runs this test where npm has none for this machine;
  * `npm run test:external -- --only package` covers other versions and the installation from a git address.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -7,10 +8,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { packClone, tryPackage } from './installed-package.ts';
+import { nodeOf, oldestNode } from './node-releases.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-tarball-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-test('the tarball installs, starts a cluster and runs the command', { timeout: 300_000 }, () => {
-  expect(tryPackage(packClone(folder), process.execPath, ['--engine-strict'])).toBeGreaterThan(0);
+test('the tarball installs, starts a cluster and runs every command', { timeout: 300_000 }, () => {
+  const node = nodeOf(oldestNode) ?? process.execPath;
+  expect(tryPackage(packClone(folder), node, ['--engine-strict'])).toBeGreaterThan(0);
 });

@@ -64,9 +64,10 @@ export function tryPackage(spec: string, node: string, flags: readonly string[] 
     const sources = ['use.ts', 'adapter.ts'];
     run(folder, process.execPath, process.execPath, [typeScript, ...options, '--types', 'node', ...sources]);
     run(folder, node, node, ['use.js']);
-    run(folder, node, 'npx', ['ktck', 'run', 'builtin:reference', '--select', 'records/codecs']);
+
     run(folder, node, 'npx', ['ktck', 'run', '--adapter', './adapter.js']);
-    run(folder, node, 'npx', ['ktck', 'init', '--lang', 'go']);
+    copyFileSync(join(import.meta.dirname, 'every-command.mjs'), join(folder, 'every-command.mjs'));
+    run(folder, node, node, ['every-command.mjs']);
     const installedBytes = sizeOf(join(folder, 'node_modules'));
     if (installedBytes > maxInstalledBytes) throw new Error(`the package takes ${installedBytes} bytes`);
     return installedBytes;

@@ -52,3 +52,11 @@ test('says what is missing on the command line', limits, () => {
   expect(ktck('init', '--lang', 'cobol').stderr).toContain('Allowed choices are python, go, java, rust');
   expect(existsSync(join(folder, 'adapter.go'))).toBe(false);
 });
+
+test('doctor says which addition to the subject file gives how many more verdicts', limits, () => {
+  const broker = join(import.meta.dirname, '../support/exec-broker.ts');
+  const { status, stdout } = ktck('doctor', `exec:${process.execPath} ${broker}`);
+  expect(status).toBe(0);
+  expect(stdout).toMatch(/\+[1-9]\d* {2}topology: /);
+  expect(stdout).toMatch(/\+[1-9]\d* {2}(control: \[config\]|waits: )/);
+});

@@ -1,0 +1,72 @@
+/**
+ * Runs every command of the installed package once, in the folder of the installation. JavaScript, because Node.js 20 runs it.
+ *
+ * Errors  exit 1 with the output of each command that ended otherwise than expected, or with the commands that this file lacks.
+ */
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+
+const ktck = 'node_modules/kafka-tck/dist/ktck.js';
+const tried = new Set();
+
+/** Runs the words of `line`, and returns the standard output. */
+function run(line, expected = [0]) {
+  const words = line.split(' ');
+  tried.add(words[0]);
+  return new Promise((resolve, reject) => {
+    execFile(process.execPath, [ktck, ...words], (error, stdout, stderr) => {
+      if (expected.includes(error?.code ?? 0)) resolve(stdout);
+      else reject(new Error(`ktck ${line} ended with ${error?.code ?? 0}:\n${stdout}${stderr}`));
+    });
+  });
+}
+
+async function inOrder(...lines) {
+  for (const line of lines) await run(line);
+}
+
+async function withReference() {
+  tried.add('reference');
+  const words = [ktck, 'reference', '--data', 'data', '--port', '0'];
+  const broker = spawn(process.execPath, words, { stdio: ['pipe', 'pipe', 'inherit'] });
+  const exit = once(broker, 'exit');
+  try {
+    const [ready] = await Promise.race([once(broker.stdout, 'data'), exit]);
+    await run(`smoke tcp:${/127\.0\.0\.1:\d+/.exec(ready)?.[0] ?? `127.0.0.1:${/"port":(\d+)/.exec(ready)[1]}`}`);
+  } finally {
+    broker.kill();
+    await exit;
+  }
+  await inOrder('check data', 'dump data/__cluster_metadata-0', 'shell data ls /');
+}
+
+async function withAdapter() {
+  await run('init --lang typescript');
+  await run(`doctor --adapter ./${existsSync('adapter.mjs') ? 'adapter.mjs' : 'adapter.ts'}`);
+}
+
+const one = 'run builtin:reference --select records/codecs --select records/deltas';
+const results = await Promise.allSettled([
+  inOrder('--version', 'list', 'explain PRD-002', 'repro leader-and-isr/stale-epochs'),
+  run('rnu', [64]),
+  inOrder(`${one} --shard 1/2 --out a --evidence all`, `${one} --shard 2/2 --out b`, 'merge a b --out c').then(() =>
+    inOrder('diff c c', 'recheck a', 'baseline update c'),
+  ),
+  inOrder('decode request 00120000000000010000', 'encode MetadataRequest 1 {"value":{"topics":null}}'),
+  inOrder('model kip-320 --epochs 1', 'exchange --writers reference --readers reference --stop clean --only whole'),
+  run('sim --time 5s --seed 1', [0, 2]),
+  inOrder('soak builtin:reference --kills 1 --records 100 --seed 1 --history h.ndjson', 'history check h.ndjson'),
+  run('record builtin:reference killed-leader'),
+  withReference(),
+  withAdapter(),
+]);
+
+const faults = results.flatMap(({ reason }) => reason?.message ?? []);
+const offered = [...(await run('--help')).matchAll(/^ {2}([a-z]+) /gm)].map(([, name]) => name);
+const lacking = offered.filter((name) => name !== 'help' && !tried.has(name));
+if (offered.length === 0 || lacking.length > 0) faults.push(`Commands that did not run: ${lacking.join(', ')}`);
+if (faults.length > 0) {
+  process.stderr.write(`${faults.join('\n')}\n`);
+  process.exitCode = 1;
+}
