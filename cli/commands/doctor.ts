@@ -51,6 +51,8 @@ async function examine(named: string | undefined, flags: SubjectFlags): Promise<
   const choice = choiceOf(named, flags);
   const { address, adapter } = await chosenAdapter(choice);
   const claims = claimsOf({ address, ...choice.described?.file.claims });
+  const sizes = choice.described?.file.topology?.nodes ?? [];
+  const isSingle = /^(exec|tcp|file):/.test(address) && sizes.every((size) => size === 1);
   const workDirectory = mkdtempSync(join(tmpdir(), 'ktck-'));
   const options: AdapterOptions = {
     seed: 1,
@@ -64,7 +66,7 @@ async function examine(named: string | undefined, flags: SubjectFlags): Promise<
     try {
       const isSound = await ('operations' in subject
         ? examineLibrary(subject)
-        : examineBroker(subject, claims));
+        : examineBroker(subject, { claims, isSingle }));
       if (!isSound) process.exitCode = 2;
       const words = process.argv.slice(3).map(quoted).join(' ');
       tell(
@@ -105,6 +107,13 @@ async function examineLibrary(subject: LibrarySubject): Promise<boolean> {
   return isSound;
 }
 
+/** What the command line and the subject file say about a broker. */
+interface Stated {
+  readonly claims: Claims;
+  /** The runner starts at most one node of it. */
+  readonly isSingle: boolean;
+}
+
 /** The APIs without which most cases cannot run, and what needs them. */
 const needed: readonly (readonly [api: string, why: string])[] = [
   ['CreateTopics', 'the cases create their topics with it'],
@@ -113,20 +122,21 @@ const needed: readonly (readonly [api: string, why: string])[] = [
   ['ListOffsets', 'the runner waits for new topics with it'],
 ];
 
-async function examineBroker(subject: Subject, claims: Claims): Promise<boolean> {
-  const session = await startCluster(subject, { config: {}, brokers: 1, release: claims.release });
+async function examineBroker(subject: Subject, stated: Stated): Promise<boolean> {
+  const { release } = stated.claims;
+  const session = await startCluster(subject, { config: {}, brokers: 1, release });
   const nodes = session.nodes.map(({ id, host, port }) => `${id} at ${host}:${port}`);
   tell(`${subject.name} answers: node ${nodes.join(', ')}.`);
   row('advertises', `${session.advertised.size} APIs`);
   for (const [api, why] of needed) if (!session.advertised.has(api)) row('lacks', `${api}: ${why}`);
-  await describeCases(session, claims);
+  await describeCases(session, stated);
   return true;
 }
 
 /** How many cases can run, and what to add for more. */
-async function describeCases(session: Session, claims: Claims): Promise<void> {
+async function describeCases(session: Session, { claims, isSingle }: Stated): Promise<void> {
   const capabilities = new Set(session.subject.capabilities);
-  if (!capabilities.has('lifecycle') && session.nodes.length < 2) capabilities.delete('nodes');
+  if (isSingle && session.nodes.length < 2) capabilities.delete('nodes');
   const subject = { ...session.subject, capabilities };
   const refusal = (definition: CaseDefinition) =>
     refusalOf(definition, subject, { ...claims, allowCrash: false });

@@ -18,7 +18,7 @@ import { readReport, readReportSoFar } from '../read-report.ts';
 import { unknownRelease } from '../releases.ts';
 import { endingText } from '../run-ending.ts';
 import { type RunRequest, runSubject } from '../run-subject.ts';
-import { readSubjectFile } from '../subject-file.ts';
+import { choiceOf } from '../subject-flags.ts';
 import { addressHelp } from '../subjects.ts';
 import { readText } from '../text-input.ts';
 import {
@@ -65,6 +65,7 @@ Examples:
   ktck run builtin:reference
   ktck run tcp:127.0.0.1:9092
   ktck run 'exec:./my-broker --listen $KTCK_LISTEN --data $KTCK_DATA_DIR'
+  ktck run --subject ktck.subject.yaml
   ktck run 'stdio:python3 adapter.py'
   ktck run --adapter ./my-adapter.ts
   ktck run tcp:127.0.0.1:9092 --subject ktck.subject.yaml
@@ -201,16 +202,11 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
     adapter: file,
     ...rest
   } = flags;
-  const described = subject === undefined ? undefined : readSubjectFile(subject);
+  const choice = choiceOf(named, { ...(file && { adapter: file }), ...(subject && { subject }) });
+  const described = choice.described?.file;
   const claims = described?.claims;
   const known = baseline === undefined ? undefined : { path: baseline, baseline: readBaseline(baseline) };
-  const chosen = named?.startsWith('dir:')
-    ? { address: named }
-    : await chosenAdapter({
-        address: named,
-        adapter: file,
-        described: described && { path: subject!, file: described },
-      });
+  const chosen = named?.startsWith('dir:') ? { address: named } : await chosenAdapter(choice);
   prepareTargets(format);
   const earlier = rerunFailed === undefined ? undefined : readReport(rerunFailed);
   const select = earlier ? failedCases(earlier) : flags.select;

@@ -69,6 +69,7 @@ export async function execute(execution: Execution): Promise<Executed> {
       positions.push(transcript.position);
     }),
     axis,
+    config: execution.session.config ?? {},
     evidence: (counter, amount = 1) => {
       counters[counter] = (counters[counter] ?? 0) + amount;
     },

@@ -120,7 +120,7 @@ export const isr = area('ISR', {
     text: `A broker that has a replica of the partition but does not lead it MUST answer Produce with
       NOT_LEADER_OR_FOLLOWER (6) and append nothing.`,
     why: 'Two brokers that append would give one offset to two records.',
-    profile: 'protocol',
+    profile: 'apache',
     harm: 'data',
     applies: both,
     seenBy: ['wire'],
@@ -133,7 +133,7 @@ export const isr = area('ISR', {
       MUST return NOT_LEADER_OR_FOLLOWER (6).`,
     why: `After a reassignment clients still ask the former replicas. UNKNOWN_TOPIC_OR_PARTITION would tell them that the
       topic was deleted.`,
-    profile: 'protocol',
+    profile: 'apache',
     harm: 'client',
     applies: both,
     seenBy: ['wire'],

@@ -33,7 +33,7 @@ export const ras = area('RAS', {
     title: 'Old replicas stay until the new ones are in sync',
     text: `While a reassignment is in progress, Metadata MUST show the old replicas and the new ones together.`,
     why: 'The partition keeps its replication factor at every moment.',
-    profile: 'protocol',
+    profile: 'apache',
     harm: 'data',
     applies: bothModes,
     seenBy: ['wire', 'lifecycle'],

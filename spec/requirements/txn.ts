@@ -21,7 +21,7 @@ export const txn = area('TXN', {
       is its number of partitions and the hash that of java.lang.String. Other brokers MUST answer InitProducerId,
       AddPartitionsToTxn, AddOffsetsToTxn and EndTxn for this id with NOT_COORDINATOR (16).`,
     why: 'The state of a transaction is in this partition. Two coordinators could commit and abort the same transaction.',
-    profile: 'protocol',
+    profile: 'apache',
     harm: 'data',
     applies: always,
     seenBy: ['wire'],

@@ -123,10 +123,10 @@ class Stripes {
     for (let step = 0; replicas.length < replicationFactor; step++) {
       if (step === leaderStep) continue; // TOP-042
       const { fenced, unfenced } = rackAt(step);
-      const next = unfenced.next(round) ?? fenced.next(round);
+      const next = unfenced.next(round) ?? fenced.next(round); // GUA-005
       if (next !== undefined) replicas.push(next);
     }
-    this.#round += 1;
+    this.#round += 1; // GUA-006
     this.#firstRack = (this.#firstRack + 1) % length;
     return replicas;
   }

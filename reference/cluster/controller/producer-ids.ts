@@ -20,7 +20,7 @@ export interface ProducerIdsDecision {
 
 /** The next block, and the record after whose commit it may be used. @requirement TOP-024 */
 export function decideProducerIds(image: MetadataImage, brokerId: number): ProducerIdsDecision {
-  const firstId = image.nextProducerId;
+  const firstId = image.nextProducerId; // GUA-011
   const nextProducerId = firstId + BLOCK_LENGTH;
   assert(Number.isSafeInteger(nextProducerId), 'producer ids are safe integers');
   const brokerEpoch = image.brokers.get(brokerId)?.epoch ?? -1;

@@ -44,7 +44,7 @@ export function decideRegistration(
 ): Decision<Registered> {
   const { brokerId, incarnationId } = request;
   const known = view.image.brokers.get(brokerId);
-  const isSame = known?.incarnationId === incarnationId;
+  const isSame = known?.incarnationId === incarnationId; // GUA-012
   const errorCode = faultOf(request, view.image, context, isSame);
   if (errorCode !== errorCodes.NONE) return { result: { errorCode, brokerEpoch: -1 }, records: [] };
   const cleanUp = known === undefined || isSame ? [] : endOfLastLife(request, view, known.epoch);

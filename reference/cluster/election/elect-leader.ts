@@ -36,11 +36,11 @@ const NO_LEADER = -1;
 
 export function electLeader(partition: Candidates, kind: ElectionKind, isFit: IsFit): Elected {
   const { leader, replicas, isr, eligibleLeaders } = partition;
-  const holdsAll = isr.length > 0 ? isr : eligibleLeaders; // ELE-001
+  const holdsAll = isr.length > 0 ? isr : eligibleLeaders; // ELE-001, GUA-014, GUA-018
   const canLead = (broker: number): boolean => holdsAll.includes(broker) && isFit(broker);
   const [preferred = NO_LEADER] = replicas;
   const order = kind === 'preferred' ? [preferred, leader, ...replicas] : [leader, ...replicas]; // ELE-003
-  const clean = order.find(canLead);
+  const clean = order.find(canLead); // GUA-013
   if (clean !== undefined) return { leader: clean, isUnclean: false };
   const any = kind === 'unclean' ? replicas.find(isFit) : lastLeader(partition, isFit); // ELE-002
   return any === undefined ? { leader: NO_LEADER, isUnclean: false } : { leader: any, isUnclean: true };

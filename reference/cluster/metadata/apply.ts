@@ -154,7 +154,7 @@ function changePartition(image: MutableImage, change: PartitionChange, delta: Me
     recoveryState: recoveryStateAfter(change.leaderRecoveryState, old.recoveryState),
     directories: change.directories ?? old.directories,
     leader: elected ? change.leader : old.leader,
-    leaderEpoch: leaderEpoch(old.leaderEpoch + (elected ? 1 : 0)),
+    leaderEpoch: leaderEpoch(old.leaderEpoch + (elected ? 1 : 0)), // GUA-023
     partitionEpoch: partitionEpoch(old.partitionEpoch + 1),
   };
   topic.partitions.set(change.partitionId, next);

@@ -141,7 +141,7 @@ export class GroupShard implements CoordinatorState, GroupPartition {
     // Keys of later versions belong to consumer groups, or to groups that this broker does not coordinate.
     else if (version > GROUP_KEY_VERSION) {
       const stored = decodeRecord(key, value);
-      if (stored !== undefined) this.consumer.replay(stored);
+      if (stored !== undefined) this.consumer.replay(stored); // GUA-033
     }
     if (version >= GROUP_KEY_VERSION) return;
     const { group: id, topic, partition } = readOffsetKey(key);
@@ -151,21 +151,21 @@ export class GroupShard implements CoordinatorState, GroupPartition {
     }
     const stored = readOffsetValue(value, offset);
     if (stored === undefined) return;
-    const { offsets } = this.groupOrNew(id);
+    const { offsets } = this.groupOrNew(id); // GUA-030
     const { committed, topicId } = stored;
     const current = this.image().topics.get(topic)?.id;
     // The topic was deleted while nobody coordinated the group.
     if (current === undefined || (topicId !== ZERO_UUID && topicId !== current))
       offsets.delete(topic, partition); // GOF-009
     else if (transaction === undefined) offsets.set(topic, partition, committed);
-    else offsets.setPending(transaction, topic, partition, committed);
+    else offsets.setPending(transaction, topic, partition, committed); // GUA-037
   }
 
   #replayGroup(id: string, value: Uint8Array | null): void {
     const known = this.groups.get(id);
     if (value === null && known instanceof ConsumerGroup) return;
     const group = new Group(id, known?.offsets);
-    if (value !== null) restoreGroup(group, value);
+    if (value !== null) restoreGroup(group, value); // GUA-032
     if (value === null && group.offsets.isEmpty) this.groups.delete(id);
     else this.groups.set(id, group);
   }

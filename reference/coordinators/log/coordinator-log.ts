@@ -70,7 +70,7 @@ export class CoordinatorLog<State extends CoordinatorState> {
   /** The state that holds the key, or why it cannot be had. */
   find(key: string): State | number {
     const led = this.#partitions > 0 ? this.#led.get(partitionOfKey(key, this.#partitions)) : undefined;
-    if (led === undefined) return errorCodes.NOT_COORDINATOR; // GRP-002
+    if (led === undefined) return errorCodes.NOT_COORDINATOR; // GRP-002, GUA-027, GUA-028
     if (led.phase === 'loading') return errorCodes.COORDINATOR_LOAD_IN_PROGRESS; // GRP-002
     led.writer.readMarkers(led.state);
     return led.state;
@@ -107,7 +107,7 @@ export class CoordinatorLog<State extends CoordinatorState> {
     const led = this.#led.get(number);
     if (led !== undefined && led.partition === partition && led.leaderEpoch === partition.leaderEpoch) return;
     if (led !== undefined) this.#resign(number, now);
-    if (partition !== undefined) this.#lead(number, partition, now);
+    if (partition !== undefined) this.#lead(number, partition, now); // GUA-029
   }
 
   #lead(number: number, partition: Partition, now: Now): void {

@@ -120,7 +120,7 @@ export class PartitionWriter {
       deadline: later(now.monotonicMs, config().number('offsets.commit.timeout.ms')),
       canComplete: () => partition.replicated(end) !== undefined,
       complete: (then: Now) => {
-        const result = partition.replicated(end) ?? errorCodes.REQUEST_TIMED_OUT;
+        const result = partition.replicated(end) ?? errorCodes.REQUEST_TIMED_OUT; // GUA-031
         done(responseError(result), then);
       },
     };

@@ -85,7 +85,7 @@ export class TransactionShard implements CoordinatorState {
     if (transactionalId === undefined) return;
     const transaction = value === null ? undefined : readTransactionValue(value);
     if (value === null) this.entries.delete(transactionalId);
-    else if (transaction !== undefined) this.entryOrNew(transactionalId).transaction = transaction;
+    else if (transaction !== undefined) this.entryOrNew(transactionalId).transaction = transaction; // GUA-035, GUA-036
   }
 
   transactionEnded(): void {
@@ -95,7 +95,7 @@ export class TransactionShard implements CoordinatorState {
   /** The coordinator before has decided about these transactions, and may not have written all markers. @requirement TXN-011 */
   loaded(now: Now): void {
     for (const entry of this.entries.values())
-      if (entry.transaction !== undefined && isEnding(entry.transaction)) this.#options.ending(entry, now);
+      if (entry.transaction !== undefined && isEnding(entry.transaction)) this.#options.ending(entry, now); // GUA-034
   }
 
   unloaded(): void {

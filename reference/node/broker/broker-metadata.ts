@@ -57,7 +57,7 @@ export class BrokerMetadata implements Actor {
 
   /** The next batch is committed. */
   committed(batch: MetadataBatch): void {
-    this.#changed(this.#loader.apply(batch, this.#delta));
+    this.#changed(this.#loader.apply(batch, this.#delta)); // GUA-010
   }
 
   /** The snapshot replaces everything that was committed before. */

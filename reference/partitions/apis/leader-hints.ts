@@ -30,7 +30,7 @@ export class LeaderHints {
     const replica = this.#replicas.find(topic, partition);
     const known =
       replica instanceof Partition ? replica : this.#image.topics.get(topic)?.partitions.get(partition);
-    const leaderId = known?.leader ?? -1;
+    const leaderId = known?.leader ?? -1; // GUA-026
     this.#named.add(leaderId);
     return { leaderId, leaderEpoch: known?.leaderEpoch ?? -1 };
   }

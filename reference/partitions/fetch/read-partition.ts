@@ -141,7 +141,7 @@ export function readPartition(
 /** Up to where this client may see. @requirement MARK-003 */
 export function boundOf(partition: Partition, params: FetchParams): Offset {
   if (isFollower(params)) return partition.log.logEndOffset; // REP-008
-  return params.isolation === 'read_committed' ? partition.lastStableOffset : partition.highWatermark; // MARK-004
+  return params.isolation === 'read_committed' ? partition.lastStableOffset : partition.highWatermark; // MARK-004, GUA-015
 }
 
 /**

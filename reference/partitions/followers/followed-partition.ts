@@ -99,7 +99,7 @@ export class FollowedPartition {
     if (this.#log.logEndOffset !== askedFrom) return 'retry'; // Something else has changed the log meanwhile.
     if (data.errorCode !== errorCodes.NONE) return this.#failed(data.errorCode);
     const { epoch, endOffset } = data.divergingEpoch;
-    if (epoch >= 0 && isOffset(endOffset)) return this.#truncate(this.#commonEnd(epoch, endOffset), now); // REP-010
+    if (epoch >= 0 && isOffset(endOffset)) return this.#truncate(this.#commonEnd(epoch, endOffset), now); // REP-010, GUA-019
     const { records, highWatermark, logStartOffset } = data;
     if (records !== null && records.length > 0) {
       const refused = this.#log.appendFetched(records, this.epoch, now);

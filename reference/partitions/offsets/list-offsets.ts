@@ -76,7 +76,7 @@ export function listOffset(replicas: ReplicaManager, query: OffsetQuery): Offset
   if (refused !== errorCodes.NONE) return offsetError(refused);
   switch (query.timestamp) {
     case LATEST_TIMESTAMP:
-      if (isUncertain(partition, query)) return notAvailable(query);
+      if (isUncertain(partition, query)) return notAvailable(query); // GUA-022
       // LOF-001, LOF-009
       return { ...NOTHING, offset: boundOf(partition, query), leaderEpoch: partition.leaderEpoch };
     case EARLIEST_TIMESTAMP:

@@ -43,6 +43,6 @@ export function offsetForLeaderEpoch(replicas: ReplicaManager, query: EpochQuery
     partition: query.partition,
     // OLE-002: the epoch that is answered for, which need not be the one asked for.
     leaderEpoch: end.leaderEpoch,
-    endOffset: end.endOffset,
+    endOffset: end.endOffset, // GUA-025
   };
 }

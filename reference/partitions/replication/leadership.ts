@@ -97,7 +97,7 @@ export class Leadership {
     const { fetchOffset } = position;
     const isInSync = fetchOffset >= log.highWatermark && fetchOffset >= this.startOffset; // ISR-003
     const mayJoin = !this.isr.includes(replicaId) && isInSync && this.#isEligible(replicaId, follower);
-    if (mayJoin) this.#propose([...this.isr, replicaId], log, now);
+    if (mayJoin) this.#propose([...this.isr, replicaId], log, now); // GUA-009
   }
 
   /** A follower that has everything and has said so before: true if its Fetch changes nothing but the time. */

@@ -127,8 +127,8 @@ export class Partition {
   checkLeader(currentLeaderEpoch: number): number {
     if (this.log.offline) return errorCodes.KAFKA_STORAGE_ERROR; // DIR-005
     const verdict = fenced('currentLeaderEpoch', currentLeaderEpoch, this.#leaderEpoch);
-    if (verdict !== 'NONE') return errorCodes[verdict]; // FET-010, LOF-011, OLE-006
-    return this.isLeader ? errorCodes.NONE : errorCodes.NOT_LEADER_OR_FOLLOWER;
+    if (verdict !== 'NONE') return errorCodes[verdict]; // FET-010, LOF-011, OLE-006, GUA-024
+    return this.isLeader ? errorCodes.NONE : errorCodes.NOT_LEADER_OR_FOLLOWER; // GUA-004
   }
 
   /** Whether the broker may fetch from this leader as a replica: 0, or the error code. */
@@ -225,8 +225,8 @@ export class Partition {
   replicated(requiredOffset: Offset): number | undefined {
     if (this.log.offline) return errorCodes.KAFKA_STORAGE_ERROR;
     const leadership = this.#leadership;
-    if (leadership === undefined) return errorCodes.NOT_LEADER_OR_FOLLOWER;
-    if (this.highWatermark < requiredOffset) return undefined; // ISR-020
+    if (leadership === undefined) return errorCodes.NOT_LEADER_OR_FOLLOWER; // GUA-017
+    if (this.highWatermark < requiredOffset) return undefined; // ISR-020, GUA-016
     // It is on all replicas that are left, and they are fewer than was promised.
     const isEnough = leadership.maximalIsr.length >= leadership.minIsr(this.log);
     return isEnough ? errorCodes.NONE : errorCodes.NOT_ENOUGH_REPLICAS_AFTER_APPEND;

@@ -44,7 +44,7 @@ function appendBatch(state: LogState, bytes: Uint8Array, now: Now): LogError | u
     maxTimestampMs: maxTimestamp(bytes, 0),
   };
   const refused = prepare(state, batch, leaderEpoch(partitionLeaderEpoch(bytes, 0)), now);
-  if (refused === undefined) write(state, batch, now);
+  if (refused === undefined) write(state, batch, now); // GUA-020, GUA-021
   return refused;
 }
 

@@ -47,7 +47,7 @@ export function metadataHandler(context: BrokerContext): ApiHandler<'Metadata'> 
     const { topics, missing } = requestedTopics(body, apiVersion, image);
     if (body.allowAutoTopicCreation && config().autoCreateTopicsEnable) creation.create(missing, request); // META-006, META-015
     respond.answer({
-      brokers: Array.from(liveBrokers(image), clientAddress),
+      brokers: Array.from(liveBrokers(image), clientAddress), // GUA-001, GUA-007, GUA-008
       clusterId, // META-014
       controllerId: controllerForClients(context),
       topics: topics.map((topic) => ({ ...topic, topicAuthorizedOperations: operations })),
@@ -77,7 +77,7 @@ function requestedTopics(body: Body, apiVersion: number, image: MetadataImage): 
 function byName(names: readonly string[], image: MetadataImage): RequestedTopics {
   const missing: string[] = [];
   const topics = names.map((name): TopicAnswer => {
-    const topic = image.topics.get(name);
+    const topic = image.topics.get(name); // GUA-002
     if (topic !== undefined) return topicAnswer(topic, image);
     const bad = topicNameFault(name) !== undefined; // META-012
     if (!bad) missing.push(name);
@@ -131,7 +131,7 @@ export function partitionAnswer(
   return {
     errorCode: hasLeader ? 0 : errorCodes.LEADER_NOT_AVAILABLE,
     partitionIndex: partition.partition,
-    leaderId: hasLeader ? partition.leader : -1,
+    leaderId: hasLeader ? partition.leader : -1, // GUA-003
     leaderEpoch: partition.leaderEpoch, // META-008
     replicaNodes: partition.replicas,
     isrNodes: partition.isr,
