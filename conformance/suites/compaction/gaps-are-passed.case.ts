@@ -26,8 +26,9 @@ export default defineCase({
     await table.close();
     const batches = await table.cleaned('CMP-009');
     const connection = await client.connect(await client.leaderOf(table.topic));
+    const start = (await client.listOffset(table.topic, 0, -2n)).offset;
     const end = BigInt(table.sent.length);
-    for (let from = 0n; from < end; from++) {
+    for (let from = start; from < end; from++) {
       const next = batches.find((one) => lastOffset(one) >= from);
       const answer = await client.fetch(table.topic, 0, from, { version, connection });
       expect('CMP-009', answer.errorCode, `error code of a fetch at ${from}`).equals(0);
@@ -36,7 +37,7 @@ export default defineCase({
       if (next !== undefined && next.baseOffset > from) evidence('gaps');
       evidence('offsets');
     }
-    let reached = 0n;
+    let reached = start;
     for (let step = 0; step < table.sent.length && reached < end; step++) {
       const { batches: read } = await client.fetch(table.topic, 0, reached, { version, connection });
       if (read.length > 0) reached = lastOffset(read.at(-1)!) + 1n;

@@ -19,15 +19,21 @@ export default defineCase({
       ]);
       await table.send([[`gone${round}`, null]]);
       await table.close();
-      const before = await client.fetch(table.topic, 0, 0n);
+      const end = BigInt(table.sent.length);
       const batches = await table.cleaned('CMP-019', `remaining offsets after round ${round}`);
       table.expectWhole(batches, `after round ${round}`);
-      const after = await client.fetch(table.topic, 0, 0n);
-      for (const field of ['highWatermark', 'lastStableOffset', 'logStartOffset'] as const) {
-        expect('CMP-002', after[field], `${field} after round ${round}`).equals(before[field]);
-      }
-      const end = (await client.listOffset(table.topic, 0, -1n)).offset;
-      expect('CMP-002', end, `log end offset after round ${round}`).equals(BigInt(table.sent.length));
+      const after = await client.fetch(table.topic, 0, end, { maxWaitMs: 0 });
+      for (const field of ['highWatermark', 'lastStableOffset'] as const)
+        expect('CMP-002', after[field], `${field} after round ${round}`).equals(end);
+      const ends = [
+        await client.listOffset(table.topic, 0, -2n),
+        await client.listOffset(table.topic, 0, -1n),
+      ];
+      expect(
+        'CMP-002',
+        ends.map(({ offset }) => offset),
+        `log start and log end offset after round ${round}`,
+      ).equals([0n, end]);
       evidence('rounds');
     }
     evidence('removed', table.sent.length - table.survivors.length);

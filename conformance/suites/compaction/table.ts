@@ -9,8 +9,10 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
+import { CaseEnded } from '../../driver/endings.ts';
 import type { BatchSpec, ParsedBatch, RecordSpec } from '../../wire/batch.ts';
 import { batch, type Content, contents } from '../support/batches.ts';
+import { special } from '../support/offsets.ts';
 import { patienceFor } from '../support/patience.ts';
 import { wallClock } from '../support/refusal.ts';
 import { createInSeveralSegments } from '../support/segments.ts';
@@ -129,8 +131,24 @@ export class Table {
     );
   }
 
+  /** Reads from the log start offset, so that a broker whose cleaning moves it fails only CMP-002. */
   async read(): Promise<ParsedBatch[]> {
-    return await this.#context.client.fetchAll(this.topic, 0);
+    const { client } = this.#context;
+    const start = async (): Promise<bigint> =>
+      (await client.listOffset(this.topic, 0, special.earliest)).offset;
+    for (let from = 0n; ; ) {
+      try {
+        return await client.fetchAll(this.topic, 0, from);
+      } catch (error) {
+        const isRefused =
+          error instanceof CaseEnded &&
+          error.ending.kind === 'unexpected' &&
+          error.ending.diagnosis === 'fetch-error';
+        const later = isRefused ? await start() : from;
+        if (later <= from || later > BigInt(this.sent.length)) throw error;
+        from = later;
+      }
+    }
   }
 
   /** Reads the log until `enough` returns true or the time is up; returns the last batches. */
