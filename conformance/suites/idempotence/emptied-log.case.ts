@@ -46,7 +46,9 @@ export default defineCase({
     await expectAppended(context, 'IDM-009', old, bytes, { what: 'a record of two days ago' });
     await deleteRecords(client, emptied, -1n);
     await deleteRecords(client, kept, 1n);
-    await cluster.restart(cluster.nodes[0]!, 'clean');
+    const leaders = new Set<number>();
+    for (const topic of [emptied, kept, old]) leaders.add(await client.leaderOf(topic));
+    for (const leader of leaders) await cluster.restart(leader, 'clean');
     for (const topic of [emptied, kept, old]) await untilServed(client, topic);
 
     const known = await producersOf(context, kept);

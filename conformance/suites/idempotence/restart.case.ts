@@ -26,7 +26,7 @@ export default defineCase({
       });
       last = sent.baseOffset;
     }
-    await cluster.restart(cluster.nodes[0]!, axis.how === 'kill' ? 'kill' : 'clean');
+    await cluster.restart(await client.leaderOf(topic), axis.how === 'kill' ? 'kill' : 'clean');
     await untilServed(client, topic);
 
     const end = await endOffset(client, topic);

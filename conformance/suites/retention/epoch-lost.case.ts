@@ -19,7 +19,7 @@ export default defineCase({
     await client.createTopic(topic);
     await client.store(topic, 0, batch(records(3, await wallClock(client))));
     const old = await leaderEpochOf(client, topic);
-    await cluster.restart(cluster.nodes[0]!, 'clean');
+    await cluster.restart(await client.leaderOf(topic), 'clean');
     await untilServed(client, topic);
     const young = await leaderEpochOf(client, topic);
     if (young === old) untestable('the restart did not increase the leader epoch');

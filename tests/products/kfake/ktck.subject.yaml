@@ -17,7 +17,6 @@ config:
   group.max.size: group.max.size
   group.min.session.timeout.ms: group.min.session.timeout.ms
   max.incremental.fetch.session.cache.slots: max.incremental.fetch.session.cache.slots
-  message.max.bytes: message.max.bytes
   num.partitions: num.partitions
   offsets.retention.check.interval.ms: offsets.retention.check.interval.ms
   offsets.retention.minutes: offsets.retention.minutes
