@@ -170,4 +170,28 @@ export const electionMutants: readonly Mutant[] = [
     to: 'return last;',
     killedBy: 'election/eligible-leaders',
   },
+  {
+    id: 'ELE-017-a',
+    requirement: 'ELE-017',
+    file: 'reference/cluster/controller/alter-configs.ts',
+    from: '...clearElrRecords(records, image)',
+    to: '',
+    killedBy: 'election/lower-minimum',
+  },
+  {
+    id: 'ELE-018-a',
+    requirement: 'ELE-018',
+    file: 'reference/cluster/controller/alter-configs.ts',
+    from: 'minIsrFault(records, image) ?? ',
+    to: '',
+    killedBy: 'election/one-minimum',
+  },
+  {
+    id: 'ELE-024-a',
+    requirement: 'ELE-024',
+    file: 'reference/node/server/topic-configs.ts',
+    from: 'storedValue(overrides, name, broker()) ??',
+    to: "(overrides.get(name) === 'TRUE' ? false : storedValue(overrides, name, broker())) ??",
+    killedBy: 'election/unclean-in-capitals',
+  },
 ];

@@ -18,8 +18,8 @@ const onTheWay: readonly Omit<Mutant, 'mode' | 'release'>[] = [
     id: 'MIG-003-a',
     requirement: 'MIG-003',
     file: driver,
-    from: 'return brokers.length > 0 && isReady ?',
-    to: 'return brokers.length > 0 ?',
+    from: 'if (brokers.length === 0 || !isReady)',
+    to: 'if (brokers.length === 0)',
     killedBy: 'migration/take-over',
   },
   {
@@ -109,6 +109,14 @@ const onTheWay: readonly Omit<Mutant, 'mode' | 'release'>[] = [
     from: 'data: encodeControllerEpoch(epoch),',
     to: 'data: encodeControllerEpoch(last.epoch),',
     killedBy: 'migration/persistent-controller',
+  },
+  {
+    id: 'MIG-021-a',
+    requirement: 'MIG-021',
+    file: 'reference/partitions/leader-and-isr/metadata-cache.ts',
+    from: 'this.#removeOthers(request.topicStates, delta);',
+    to: 'void delta;',
+    killedBy: 'migration/deleted-while-fenced',
   },
 ];
 

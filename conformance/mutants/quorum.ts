@@ -226,4 +226,12 @@ export const quorumMutants: readonly Mutant[] = [
     to: 'const own = { endOffset: 0,',
     killedBy: 'quorum/described-by-brokers',
   },
+  {
+    id: 'QUO-071-a',
+    requirement: 'QUO-071',
+    file: 'reference/node/server/cluster-broker.ts',
+    from: "link.open('forwarding', options.config.number('request.timeout.ms'))",
+    to: "link.open('forwarding')",
+    killedBy: 'quorum/slow-controller',
+  },
 ];

@@ -326,6 +326,22 @@ const mutants: readonly Omit<Mutant, 'mode' | 'release'>[] = [
     to: 'errorCode: errorCodes.STALE_BROKER_EPOCH',
     killedBy: 'broker-failure/controlled-shutdown',
   },
+  {
+    id: 'STM-016-a',
+    requirement: 'STM-016',
+    file: 'reference/node/zk-server/stored-settings.ts',
+    from: 'for (const entity of read) put(this.#options.image, entity);',
+    to: 'for (const entity of read) put(this.#options.image, ((this.first ??= {})[entity.name] ??= entity));',
+    killedBy: 'state-machines/configurations-of-a-deleted-topic',
+  },
+  {
+    id: 'STM-017-a',
+    requirement: 'STM-017',
+    file: 'reference/node/server/isr-changes.ts',
+    from: 'sent.every(({ topicId }) => topicId !== ZERO_UUID)',
+    to: 'true',
+    killedBy: 'state-machines/isr-without-topic-ids',
+  },
 ];
 
 /** All of them run in ZooKeeper mode, which ended with this release line. */

@@ -145,12 +145,15 @@ import electionEligibleLeaders from './election/eligible-leaders.case.ts';
 import electionImpossibleIsr from './election/impossible-isr.case.ts';
 import electionKilledLeader from './election/killed-leader.case.ts';
 import electionLostPreferredLeader from './election/lost-preferred-leader.case.ts';
+import electionLowerMinimum from './election/lower-minimum.case.ts';
 import electionNoReplicaLeft from './election/no-replica-left.case.ts';
+import electionOneMinimum from './election/one-minimum.case.ts';
 import electionPreferredLeader from './election/preferred-leader.case.ts';
 import electionRegularPreferred from './election/regular-preferred.case.ts';
 import electionReplacedLeader from './election/replaced-leader.case.ts';
 import electionStoppingReplica from './election/stopping-replica.case.ts';
 import electionUncleanAllowedLater from './election/unclean-allowed-later.case.ts';
+import electionUncleanInCapitals from './election/unclean-in-capitals.case.ts';
 import fetchSessionsBusyPartitionLast from './fetch-sessions/busy-partition-last.case.ts';
 import fetchSessionsChangesOnly from './fetch-sessions/changes-only.case.ts';
 import fetchSessionsClosedByEpoch from './fetch-sessions/closed-by-epoch.case.ts';
@@ -395,6 +398,7 @@ import metadataNotCreated from './metadata/not-created.case.ts';
 import metadataPages from './metadata/pages.case.ts';
 import metadataSoftwareName from './metadata/software-name.case.ts';
 import metadataUnsupportedApiversions from './metadata/unsupported-apiversions.case.ts';
+import migrationDeletedWhileFenced from './migration/deleted-while-fenced.case.ts';
 import migrationKraftMode from './migration/kraft-mode.case.ts';
 import migrationNextController from './migration/next-controller.case.ts';
 import migrationPersistentController from './migration/persistent-controller.case.ts';
@@ -488,11 +492,14 @@ import quorumOneVote from './quorum/one-vote.case.ts';
 import quorumRefusedRequests from './quorum/refused-requests.case.ts';
 import quorumRefusedVotes from './quorum/refused-votes.case.ts';
 import quorumSecondLeader from './quorum/second-leader.case.ts';
+import quorumSlowController from './quorum/slow-controller.case.ts';
 import quorumSnapshot from './quorum/snapshot.case.ts';
 import quorumStandbyControllers from './quorum/standby-controllers.case.ts';
 import quorumStaticVoters from './quorum/static-voters.case.ts';
 import reassignmentAddAndRemove from './reassignment/add-and-remove.case.ts';
 import reassignmentImpossibleReplicas from './reassignment/impossible-replicas.case.ts';
+import reassignmentRepeated from './reassignment/repeated.case.ts';
+import reassignmentReplicaThatIsDown from './reassignment/replica-that-is-down.case.ts';
 import reassignmentThrottledInSync from './reassignment/throttled-in-sync.case.ts';
 import reassignmentThrottled from './reassignment/throttled.case.ts';
 import recordsCodecs from './records/codecs.case.ts';
@@ -551,7 +558,9 @@ import retentionStartPersists from './retention/start-persists.case.ts';
 import retentionUncommitted from './retention/uncommitted.case.ts';
 import retentionWithoutThePolicy from './retention/without-the-policy.case.ts';
 import stateMachinesAlteredIsr from './state-machines/altered-isr.case.ts';
+import stateMachinesConfigurationsOfADeletedTopic from './state-machines/configurations-of-a-deleted-topic.case.ts';
 import stateMachinesDeletedTopic from './state-machines/deleted-topic.case.ts';
+import stateMachinesIsrWithoutTopicIds from './state-machines/isr-without-topic-ids.case.ts';
 import stateMachinesOldOrders from './state-machines/old-orders.case.ts';
 import stateMachinesReassignment from './state-machines/reassignment.case.ts';
 import stateMachinesTopicZnodes from './state-machines/topic-znodes.case.ts';
@@ -743,12 +752,15 @@ export const cases: readonly CaseDefinition[] = [
   electionImpossibleIsr,
   electionKilledLeader,
   electionLostPreferredLeader,
+  electionLowerMinimum,
   electionNoReplicaLeft,
+  electionOneMinimum,
   electionPreferredLeader,
   electionRegularPreferred,
   electionReplacedLeader,
   electionStoppingReplica,
   electionUncleanAllowedLater,
+  electionUncleanInCapitals,
   fetchSessionsBusyPartitionLast,
   fetchSessionsChangesOnly,
   fetchSessionsClosedByEpoch,
@@ -993,6 +1005,7 @@ export const cases: readonly CaseDefinition[] = [
   metadataPages,
   metadataSoftwareName,
   metadataUnsupportedApiversions,
+  migrationDeletedWhileFenced,
   migrationKraftMode,
   migrationNextController,
   migrationPersistentController,
@@ -1086,11 +1099,14 @@ export const cases: readonly CaseDefinition[] = [
   quorumRefusedRequests,
   quorumRefusedVotes,
   quorumSecondLeader,
+  quorumSlowController,
   quorumSnapshot,
   quorumStandbyControllers,
   quorumStaticVoters,
   reassignmentAddAndRemove,
   reassignmentImpossibleReplicas,
+  reassignmentRepeated,
+  reassignmentReplicaThatIsDown,
   reassignmentThrottledInSync,
   reassignmentThrottled,
   recordsCodecs,
@@ -1149,7 +1165,9 @@ export const cases: readonly CaseDefinition[] = [
   retentionUncommitted,
   retentionWithoutThePolicy,
   stateMachinesAlteredIsr,
+  stateMachinesConfigurationsOfADeletedTopic,
   stateMachinesDeletedTopic,
+  stateMachinesIsrWithoutTopicIds,
   stateMachinesOldOrders,
   stateMachinesReassignment,
   stateMachinesTopicZnodes,

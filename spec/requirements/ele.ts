@@ -214,4 +214,44 @@ export const ele = area('ELE', {
     seenBy: ['wire', 'lifecycle'],
     source: [`${REPLICATION}#maybeElectUncleanLeaders`, 'KIP-106'],
   }),
+  'ELE-017': must({
+    title: 'A lower min.insync.replicas loses no acknowledged record',
+    text: `When min.insync.replicas is lowered and records are then acknowledged with acks=−1 while a replica is down, these
+      records MUST be there after all replicas have returned, in whatever order they return, unless unclean elections are
+      allowed.`,
+    why: 'A replica that left an ISR below the minimum had all records only as long as this minimum held.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: bothModes,
+    seenBy: ['wire', 'lifecycle'],
+    source: [
+      'kafka 4.3.1: metadata/src/main/java/org/apache/kafka/controller/ConfigurationControlManager.java#createClearElrRecordsAsNeeded',
+      'KIP-966',
+    ],
+  }),
+  'ELE-018': must({
+    title: 'With eligible leader replicas all brokers have one min.insync.replicas',
+    text: `An Apache cluster with eligible leader replicas MUST return INVALID_CONFIG (40) for a request that sets
+      min.insync.replicas for one broker, or removes it from the default of all brokers.`,
+    why: 'A leader with a lower minimum than the controller commits records that an eligible replica does not have.',
+    profile: 'apache',
+    harm: 'data',
+    applies: eligible,
+    seenBy: ['wire'],
+    source: [
+      'kafka 4.3.1: metadata/src/main/java/org/apache/kafka/controller/ConfigurationControlManager.java#validateAlterConfig',
+      'KIP-966',
+    ],
+  }),
+  'ELE-024': must({
+    title: 'unclean.leader.election.enable counts in any letter case',
+    text: `An Apache controller MUST elect a replica outside the ISR for a topic with unclean.leader.election.enable=TRUE, as
+      it does with true.`,
+    why: 'The value is accepted, and the operator relies on it when the last in-sync replica is lost.',
+    profile: 'apache',
+    harm: 'client',
+    applies: bothModes,
+    seenBy: ['wire', 'lifecycle'],
+    source: ['kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/config/ConfigDef.java#parseType'],
+  }),
 });

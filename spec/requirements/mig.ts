@@ -226,4 +226,17 @@ export const mig = area('MIG', {
       'kafka@3.9:docs/ops.html',
     ],
   }),
+  'MIG-021': must({
+    title: 'A broker forgets the topics that were deleted while it was fenced',
+    text: `A broker in ZooKeeper mode that was fenced while a topic was deleted MUST NOT show this topic in Metadata once the
+      next KRaft controller has become active.`,
+    why: 'Clients of this broker would write to a topic that does not exist, and a new topic of this name would be mistaken for it.',
+    ...migrating,
+    harm: 'client',
+    applies: { modes: ['zk', 'kraft'], since: '3.7', until: '4.0' },
+    source: [
+      'kafka@3.9:core/src/main/scala/kafka/server/metadata/ZkMetadataCache.scala#transformKRaftControllerFullMetadataRequest',
+      'KAFKA-16180',
+    ],
+  }),
 });

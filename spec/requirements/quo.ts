@@ -410,4 +410,18 @@ export const quo = area('QUO', {
     source: [`${ADD_VOTER}#handleAddVoterRequest`, `${REMOVE_VOTER}#handleRemoveVoterRequest`, 'KIP-853'],
     observed: ['4.3.1: as stated'],
   }),
+  'QUO-071': must({
+    title: 'A slow controller carries out a request once',
+    text: `A CreateTopics of a new name MUST NOT get TOPIC_ALREADY_EXISTS (36) because the active controller stands still for
+      less than request.timeout.ms of the broker, 30 s by default.`,
+    why: 'A broker that sends the request again makes the client believe that somebody else has created the topic.',
+    profile: 'apache',
+    harm: 'client',
+    applies: kraft,
+    seenBy: ['wire', 'lifecycle'],
+    source: [
+      'kafka@1eb7644:core/src/main/scala/kafka/server/NodeToControllerChannelManager.scala#newRequestThread',
+      'KIP-590',
+    ],
+  }),
 });

@@ -42,8 +42,8 @@ export const ras = area('RAS', {
   }),
   'RAS-003': must({
     title: 'A reassignment ends when all new replicas are in sync',
-    text: `A reassignment MUST end, and the old replicas MUST be removed, when every new replica is in the ISR, and not
-      before.`,
+    text: `A reassignment MUST end, and the old replicas MUST be removed, when all requested replicas are in the ISR. It MUST
+      NOT end before every replica that it adds is in the ISR. RAS-011 has the rule for a replica that stays and is down.`,
     why: 'An earlier end would leave fewer copies of acknowledged records than the topic asks for.',
     profile: 'protocol',
     harm: 'data',
@@ -127,5 +127,31 @@ export const ras = area('RAS', {
     seenBy: ['wire', 'lifecycle'],
     source: [`${REPLICATION}#changePartitionReassignment`, 'KIP-455'],
     status: { withdrawn: 'Apache Kafka 4.3.1 does not end every such reassignment: see AMB-RAS-1.' },
+  }),
+  'RAS-010': must({
+    title: 'A repeated reassignment changes nothing',
+    text: `After an AlterPartitionReassignments with the replicas of the reassignment that is in progress,
+      ListPartitionReassignments MUST still list the partition, and a cancellation MUST restore the replicas from before
+      the first request.`,
+    why: 'Clients repeat a request whose response was lost, and operators run their plan again.',
+    profile: 'protocol',
+    harm: 'other',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [`${REPLICATION}#changePartitionReassignment`, 'KIP-455'],
+  }),
+  'RAS-011': must({
+    title: 'A reassignment does not wait for a replica that stays and is down',
+    text: `An Apache controller MUST end a reassignment that adds at least as many replicas as it removes when the added
+      replicas are in the ISR, also if a replica that stays is not. Earlier releases, and ZooKeeper mode, wait for it.`,
+    why: 'The end does not make the ISR smaller, and a broker that is down would block every move of its partitions.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['kraft'], since: '4.3' },
+    seenBy: ['wire', 'lifecycle'],
+    source: [
+      'kafka 4.3.1: metadata/src/main/java/org/apache/kafka/controller/PartitionReassignmentReplicas.java#maybeCompleteReassignment',
+      'KAFKA-19975',
+    ],
   }),
 });

@@ -156,4 +156,29 @@ export const stm = area('STM', {
     source: [`${CONTROLLER}#processReplicaLeaderElection`, 'KIP-460'],
     observed: ['3.9.2: as stated'],
   }),
+  'STM-016': must({
+    title: 'A topic has none of the configurations of a deleted topic of its name',
+    text: `After a topic was deleted and created again under its name, its partitions MUST follow the configurations of the
+      new topic, and the defaults where it sets none.`,
+    why: 'With the retention time of the old topic, acknowledged records of the new one would be deleted.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire'],
+    source: [`${DELETION}#completeDeleteTopic`],
+  }),
+  'STM-017': must({
+    title: 'The ISR of a topic without an id can change',
+    text: `With inter.broker.protocol.version=2.7, in which topics have no ids, a follower that has caught up MUST join the ISR
+      again.`,
+    why: 'This version has AlterPartition already, but its later versions name topics only by id.',
+    profile: 'apache',
+    harm: 'data',
+    applies: zk,
+    seenBy: ['wire', 'lifecycle'],
+    source: [
+      'kafka@3.9:core/src/main/scala/kafka/server/AlterPartitionManager.scala#buildRequest',
+      'KIP-497',
+    ],
+  }),
 });

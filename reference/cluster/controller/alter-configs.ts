@@ -63,7 +63,7 @@ function decideOne(
   const fault = ofTopic ?? settingsFault(next);
   if (fault !== undefined) return fault; // CFG-003
   const records = recordsOf(resource, current, next);
-  return minIsrFault(records, image) ?? [...records, ...clearElrRecords(records, image)];
+  return minIsrFault(records, image) ?? [...records, ...clearElrRecords(records, image)]; // ELE-017, ELE-018
 }
 
 /** Name, values, existence; the first fault is returned. */

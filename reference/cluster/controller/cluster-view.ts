@@ -144,6 +144,6 @@ export class ClusterView {
   }
 
   allowsUncleanElection(topic: string): boolean {
-    return this.#settings.valueOf(this.image.topicConfig(topic), 'unclean.leader.election.enable') === true; // ELE-002
+    return this.#settings.valueOf(this.image.topicConfig(topic), 'unclean.leader.election.enable') === true; // ELE-002, ELE-024
   }
 }

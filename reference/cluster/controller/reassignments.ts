@@ -66,7 +66,7 @@ function reassigned(
   const removingReplicas = sorted(partition.replicas.filter((id) => !replicas.includes(id)));
   const added = sorted(replicas.filter((id) => !partition.replicas.includes(id)));
   // A request that adds nothing new, a repeated one above all, does not turn the replicas that are being added into old ones.
-  const addingReplicas = added.length > 0 ? added : (partition.addingReplicas ?? []);
+  const addingReplicas = added.length > 0 ? added : (partition.addingReplicas ?? []); // RAS-010
   const all = [...replicas, ...removingReplicas]; // RAS-002
   return partitionChange(view, found, { replicas: all, removingReplicas, addingReplicas });
 }

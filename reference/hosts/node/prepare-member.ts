@@ -6,6 +6,7 @@
  */
 import { resolve } from 'node:path';
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
+import type { Disk } from '../../core/ports/disk.ts';
 import type { BrokerServerOptions, NodePorts } from '../../node/server/node.ts';
 import { nodeCompression } from './compression.ts';
 import { loadZstd } from './compression-zstd.ts';
@@ -27,6 +28,8 @@ export interface MemberPlace {
   readonly clusterId?: string | undefined;
   readonly config?: Readonly<Record<string, string>> | undefined;
   readonly release?: ReleaseName | undefined;
+  /** By default that of the machine. */
+  readonly disk?: Disk | undefined;
   /** Handles requests before the node does; for faults on demand. */
   readonly intercept?: BrokerServerOptions['intercept'] | undefined;
 }
@@ -45,7 +48,7 @@ export async function prepareMember(place: MemberPlace): Promise<PreparedMember>
   const network = new NodeNetwork();
   const port = await bind(network, host, place.port);
   const ports = {
-    disk: nodeDisk('/'),
+    disk: place.disk ?? nodeDisk('/'),
     network,
     random: nodeRandom(),
     compression: nodeCompression(),

@@ -27,6 +27,8 @@ export interface Serving {
   readonly loop: EventLoop;
   /** Others take over what it leads; then it ends. */
   stop(): Promise<void>;
+  /** Ends at once: no other node is told, and no file is written or closed. */
+  kill(): Promise<void>;
 }
 
 export interface ServeOptions {
@@ -91,10 +93,15 @@ export async function serveNode(
     stopped ??= end();
     return stopped;
   };
+  const kill = (): Promise<void> => {
+    loop.stop();
+    stopped ??= shutdown();
+    return stopped;
+  };
   const serves = reached('running');
   loop.run();
   const failure = await Promise.race([serves, failed, aborted(signal)]);
-  if (failure === undefined) return { failed, loop, stop };
+  if (failure === undefined) return { failed, loop, stop, kill };
   // A node that was refused gives its directories back, so that this process can try again.
   if (failure === 'aborted') await stop();
   else if (failure instanceof MetadataFault || failure instanceof NodeUnavailable) node.close(clock.now());

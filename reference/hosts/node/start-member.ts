@@ -12,6 +12,7 @@
 import { resolve } from 'node:path';
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
 import { BOOTSTRAP_SERVERS } from '../../cluster/quorum/bootstrap-servers.ts';
+import type { Disk } from '../../core/ports/disk.ts';
 import { ClusterBroker } from '../../node/server/cluster-broker.ts';
 import { ControllerServer } from '../../node/server/controller-server.ts';
 import { storedClusterId } from '../../node/server/identity.ts';
@@ -49,6 +50,8 @@ export interface MemberOptions {
   /** Handles requests before the node does; for faults on demand. */
   readonly intercept?: BrokerServerOptions['intercept'];
   readonly clock?: HostClock;
+  /** By default that of the machine. */
+  readonly disk?: Disk | undefined;
   /** Gives up a start that waits for other nodes. */
   readonly signal?: AbortSignal | undefined;
 }

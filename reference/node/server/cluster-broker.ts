@@ -186,7 +186,7 @@ function connected(
     channelTo: channelTo({ channels, nodeId, image, config }),
   });
   // A request that is sent again may be carried out twice, so a slow controller gets as much time as in Kafka.
-  const forwarding = link.open('forwarding', options.config.number('request.timeout.ms'));
+  const forwarding = link.open('forwarding', options.config.number('request.timeout.ms')); // QUO-071
   const controller = new RemoteController(forwarding, {
     id: nodeId,
     epoch: () => lifecycle.epoch,

@@ -58,7 +58,7 @@ export class IsrChanges implements Actor, IsrPort {
     const sent = [...this.#proposals.values()];
     const { controller, brokerId, brokerEpoch } = this.#options;
     const hasIds = sent.every(({ topicId }) => topicId !== ZERO_UUID);
-    const version = hasIds ? NEWEST_VERSION : VERSION_BY_NAME;
+    const version = hasIds ? NEWEST_VERSION : VERSION_BY_NAME; // STM-017
     const body = { brokerId, brokerEpoch: brokerEpoch(), topics: hasIds ? sent.map(byId) : sent.map(byName) };
     controller.send('AlterPartition', version, body, (reply, then) => {
       this.#asks = false;

@@ -63,6 +63,7 @@ function newTopics(body: NamedPartitions, control: ControlContext, isNew: IsNew)
   return [...topics];
 }
 
+/** @requirement STM-016 */
 function withSettings({ settings, control }: ZkBrokerApiContext, { name, handler }: ApiDefinition): Handler {
   const isNew = IS_NEW[name];
   if (isNew === undefined) return handler;

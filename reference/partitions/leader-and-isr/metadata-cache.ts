@@ -55,7 +55,7 @@ export class MetadataCache {
   #removeOthers(topics: readonly TopicState[], delta: MetadataDelta): void {
     const named = new Set(topics.map(({ topicId }) => topicId));
     for (const topic of [...this.image.topicsById.values()])
-      if (!named.has(topic.id)) this.#remove(topic, delta); // MIG-016
+      if (!named.has(topic.id)) this.#remove(topic, delta); // MIG-021
   }
 
   #remove(topic: MutableTopic, delta: MetadataDelta): void {

@@ -1,0 +1,54 @@
+import { defineCase } from '../../case.ts';
+import { errorsOf, SET, TOPIC } from '../config/configs.ts';
+import {
+  eventually,
+  listedBrokers,
+  readUpTo,
+  SteadyProducer,
+  untilInSync,
+  untilPartition,
+  valuesOf,
+} from '../support/replicas.ts';
+
+export default defineCase({
+  id: 'election/lower-minimum',
+  why: 'Operators lower min.insync.replicas to go on writing while a broker is down.',
+  checks: ['ELE-017'],
+  nodes: 3,
+  apis: { IncrementalAlterConfigs: 0 },
+  needs: ['crash'],
+  destructive: true,
+
+  async run({ client, cluster, expect, topicName, untestable }) {
+    const [, last, behind] = cluster.nodes as [number, number, number];
+    const topic = topicName();
+    const configs = { 'min.insync.replicas': '2', 'unclean.leader.election.enable': 'false' };
+    await client.createTopic(topic, { replicas: [last, behind], configs });
+    const producer = await SteadyProducer.open(client, topic);
+    await producer.write(1, 'a');
+    await cluster.stop(behind, 'clean');
+    await untilInSync(client, topic, [last]);
+    const [errorCode] = await errorsOf(client, [[TOPIC, topic, [['min.insync.replicas', SET, '1']]]]);
+    if (errorCode !== 0) untestable('min.insync.replicas of a topic cannot be changed');
+    await producer.write(1, 'b');
+
+    await cluster.stop(last, 'clean');
+    await untilPartition(client, topic, ({ leader }) => leader !== last);
+    await cluster.start(behind);
+    await eventually(
+      client,
+      async () => await listedBrokers(client),
+      (ids) => ids.includes(behind),
+    );
+    await cluster.start(last);
+    await untilInSync(client, topic, [last, behind]);
+    // A new producer, because a leader without the records would refuse the sequence of the first one.
+    const later = await SteadyProducer.open(client, topic);
+    const { baseOffset } = await later.write(1, 'c');
+    const read = valuesOf(await readUpTo(client, topic, baseOffset + 1n));
+    expect('ELE-017', read, 'records after both replicas returned').equals([
+      ...producer.acknowledged,
+      ...later.acknowledged,
+    ]);
+  },
+});

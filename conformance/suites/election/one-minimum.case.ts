@@ -1,0 +1,20 @@
+import { defineCase } from '../../case.ts';
+import { BROKER, DELETE, errorsOf, SET } from '../config/configs.ts';
+
+const name = 'min.insync.replicas';
+
+export default defineCase({
+  id: 'election/one-minimum',
+  why: 'The controller and the leaders must agree on when the high watermark stands still.',
+  checks: ['ELE-018'],
+  nodes: 3,
+  apis: { IncrementalAlterConfigs: 0 },
+  destructive: true,
+
+  async run({ client, cluster, expect }) {
+    const [ofOne] = await errorsOf(client, [[BROKER, String(cluster.nodes[0]), [[name, SET, '1']]]]);
+    expect('ELE-018', ofOne, 'error code of a value for one broker').isError('INVALID_CONFIG');
+    const [ofAll] = await errorsOf(client, [[BROKER, '', [[name, DELETE, null]]]]);
+    expect('ELE-018', ofAll, 'error code of the removal of the default').isError('INVALID_CONFIG');
+  },
+});

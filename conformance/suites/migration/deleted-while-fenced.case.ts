@@ -1,0 +1,49 @@
+import { defineCase } from '../../case.ts';
+import { ZooKeeper } from '../../driver/zookeeper.ts';
+import { migrates, restartWith, untilCopied } from '../support/migration.ts';
+import { eventually, listedBrokers, partitionState, untilInSync } from '../support/replicas.ts';
+
+export default defineCase({
+  id: 'migration/deleted-while-fenced',
+  why: 'A KRaft controller deletes a topic without waiting for its brokers.',
+  checks: ['MIG-021'],
+  since: '3.7',
+  until: '4.0',
+  nodes: 2,
+  controllers: 1,
+  needs: ['zookeeper', 'migration', 'pause'],
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const [first, absent] = cluster.nodes as [number, number];
+    const kraft = cluster.controller!;
+    const both = { client, zookeeper: await ZooKeeper.open(context) };
+    const [topic, kept] = [topicName(), topicName('kept')];
+    for (const name of [topic, kept]) await client.createTopic(name, { replicas: [first, absent] });
+    await cluster.start(kraft, migrates);
+    for (const node of cluster.nodes) await restartWith(context, node, migrates);
+    await untilCopied(both);
+    await untilInSync(client, topic, [first, absent]);
+    const untilListed = async (isListed: boolean) =>
+      await eventually(
+        client,
+        async () => await listedBrokers(client),
+        (ids) => ids.includes(absent) === isListed,
+      );
+
+    await cluster.pause(absent);
+    await untilListed(false);
+    await client.deleteTopic(topic);
+    await cluster.resume(absent);
+    await untilListed(true);
+    await cluster.restart(kraft, 'clean');
+    const connection = await client.connect(absent);
+    const { replicas } = await eventually(
+      client,
+      async () => await partitionState(client, topic, { connection }),
+      (state) => state.replicas.length === 0,
+    );
+    expect('MIG-021', replicas, 'replicas of the deleted topic in Metadata of that broker').equals([]);
+  },
+});

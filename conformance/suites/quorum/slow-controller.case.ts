@@ -1,0 +1,30 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+
+/** Longer than the timeouts within the quorum, and shorter than the session of a broker. */
+const pausedMs = 6_500;
+
+export default defineCase({
+  id: 'quorum/slow-controller',
+  why: 'A controller stands still during a long garbage collection or a slow flush.',
+  checks: ['QUO-071'],
+  controllers: 1,
+  apis: { CreateTopics: 2 },
+  needs: ['pause'],
+  destructive: true,
+
+  async run({ client, cluster, expect, topicName }) {
+    await client.createTopic(topicName('first')); // The broker is connected to the controller.
+    const connection = await client.connect(cluster.nodes[0]!);
+    const topic = { name: topicName(), numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
+    await cluster.pause(cluster.controller!);
+    const body = { topics: [topic], timeoutMs: 60_000, validateOnly: false };
+    await connection.send('CreateTopics', client.version('CreateTopics'), body);
+    await client.sleep(pausedMs);
+    await cluster.resume(cluster.controller!);
+    const reply = await connection.receive();
+    const results = reply.kind === 'answer' ? (reply.body.topics as readonly Tree[]) : [];
+    const isRepeated = results.some(({ errorCode }) => errorCode === 36);
+    expect('QUO-071', isRepeated, 'the response has TOPIC_ALREADY_EXISTS').equals(false);
+  },
+});

@@ -1,0 +1,34 @@
+import { defineCase } from '../../case.ts';
+import { SteadyProducer, sorted, untilPartition } from '../support/replicas.ts';
+import { errorOfReassignment, inProgress } from './reassigning.ts';
+
+export default defineCase({
+  id: 'reassignment/repeated',
+  why: 'A client whose response was lost sends the same request again.',
+  checks: ['RAS-010'],
+  nodes: 3,
+  apis: { AlterPartitionReassignments: 0, ListPartitionReassignments: 0 },
+  needs: ['links'],
+  destructive: true,
+
+  async run({ client, cluster, expect, topicName, untestable }) {
+    const [old, , added] = cluster.nodes as [number, number, number];
+    const topic = topicName();
+    await client.createTopic(topic, { replicas: [old] });
+    await (await SteadyProducer.open(client, topic)).write(1, 'a');
+    await cluster.cut(old, added); // The new replica gets no records, so the reassignment cannot end.
+    if ((await errorOfReassignment(client, topic, [old, added])) !== 0)
+      untestable('the reassignment was refused');
+    await untilPartition(client, topic, ({ replicas }) => replicas.length === 2);
+
+    await errorOfReassignment(client, topic, [old, added]);
+    expect('RAS-010', await inProgress(client, topic), 'replicas in ListPartitionReassignments').equals(
+      sorted([old, added]),
+    );
+    expect('RAS-010', await errorOfReassignment(client, topic, null), 'error code of the cancellation')
+      .equals(0)
+      .orStop();
+    const { replicas } = await untilPartition(client, topic, (state) => state.replicas.length === 1);
+    expect('RAS-010', replicas, 'replicas after the cancellation').equals([old]);
+  },
+});

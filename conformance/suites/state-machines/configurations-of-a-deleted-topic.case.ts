@@ -1,0 +1,30 @@
+import { defineCase } from '../../case.ts';
+import { batch, records } from '../support/batches.ts';
+import { wallClock } from '../support/refusal.ts';
+import { eventually, isRetriable } from '../support/replicas.ts';
+
+/** Less than a batch of ten records. */
+const smallLimit = { 'max.message.bytes': '100' };
+
+export default defineCase({
+  id: 'state-machines/configurations-of-a-deleted-topic',
+  why: 'Deleting a topic and creating it again is the usual way to start anew with other configurations.',
+  checks: ['STM-016'],
+  apis: { CreateTopics: 0, DeleteTopics: 0 },
+
+  async run({ client, expect, topicName }) {
+    const topic = topicName();
+    await client.createTopic(topic, { configs: smallLimit });
+    await client.deleteTopic(topic);
+    await client.createTopic(topic);
+    const bytes = batch(records(10, await wallClock(client), 'record-'));
+    const { errorCode } = await eventually(
+      client,
+      async () => await client.produce(topic, 0, bytes),
+      (answer) => !isRetriable(answer.errorCode),
+    );
+    expect('STM-016', errorCode, 'error code of a batch above max.message.bytes of the deleted topic').equals(
+      0,
+    );
+  },
+});
