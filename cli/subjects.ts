@@ -14,8 +14,9 @@ import { unknownRelease } from './releases.ts';
 
 /** The forms of an address, each with what it means. */
 const addressForms: Readonly<Record<string, string>> = {
-  'tcp:<host>:<port>': 'a broker that is running, or that ktck starts (--subject)',
+  'tcp:<host>:<port>': 'a running broker, or a bootstrap list with commas',
   'exec:<command>': 'a broker that ktck starts, for example exec:./my-broker',
+  'file:<path>': 'a broker or cluster that its subject file starts',
   'stdio:<command>': 'a codec, index or log in any language, without a broker',
   'dir:<path>': 'a data directory, without a broker',
   'builtin:reference':

@@ -50,6 +50,9 @@ export interface Connection {
   close(): Promise<void>;
 }
 
+/** A connection, or a client that chooses one for each request. */
+export type Requester = Pick<Connection, 'request'>;
+
 /** A request that a node has sent to the case. */
 export interface NodeRequest {
   readonly connection: number;

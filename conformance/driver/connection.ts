@@ -33,6 +33,8 @@ export class WireConnection implements Connection {
   readonly #handle: number;
   /** The subject has closed it, and the case knows. */
   isClosed = false;
+  /** May end the case instead of sending a request. */
+  beforeSend: ((api: string, body: Tree) => void) | undefined;
   #waiting: Waiting[] = [];
   #correlation = 0;
 
@@ -70,6 +72,7 @@ export class WireConnection implements Connection {
   }
 
   async send(api: string, version: number, body: Tree, options: RequestOptions = {}): Promise<number> {
+    this.beforeSend?.(api, body);
     const correlationId = options.correlationId ?? ++this.#correlation;
     const payload = encodeRequest(api, version, body, {
       correlationId,

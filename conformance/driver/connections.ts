@@ -4,6 +4,7 @@
  * Shape   a shared connection that was closed, or whose node was stopped, is opened again by the next request.
  */
 import { WireConnection } from './connection.ts';
+import { CaseEnded, OperationFailed } from './endings.ts';
 import { runningNodes, type Session } from './session.ts';
 import type { Transcript } from './transcript.ts';
 
@@ -24,7 +25,18 @@ export class Connections {
   }
 
   async open(node: number): Promise<WireConnection> {
-    const connection = await WireConnection.open(this.#session, this.#transcript, node);
+    const connection = await WireConnection.open(this.#session, this.#transcript, node).catch(
+      (error: unknown) => {
+        const { nodes, controllers = [], zookeeper } = this.#session;
+        const isKnown =
+          nodes.some(({ id }) => id === node) || controllers.includes(node) || node === zookeeper;
+        if (isKnown || !(error instanceof OperationFailed)) throw error;
+        throw new CaseEnded({
+          kind: 'inconclusive',
+          reason: `the subject has named broker ${node}, which is not among its brokers`,
+        });
+      },
+    );
     this.#open.add(connection);
     return connection;
   }

@@ -9,7 +9,7 @@
  */
 import { configDefinition } from '../../spec/protocol/configs.ts';
 import type { Tree } from '../wire/tree.ts';
-import type { Connection } from './client.ts';
+import type { Requester } from './client.ts';
 import { deleteTopics } from './delete-topics.ts';
 import { appliesTo } from './releases.ts';
 import type { Session } from './session.ts';
@@ -52,7 +52,7 @@ const invalidConfig = 40;
 const known = new WeakMap<object, Configs>();
 
 /** The configurations to be set on a topic, so that it is as Kafka's defaults have it. */
-export async function defaultsToSay(session: Session, connection: Connection): Promise<Configs> {
+export async function defaultsToSay(session: Session, connection: Requester): Promise<Configs> {
   const { capabilities, clock } = session.subject;
   // A simulated broker has no operator.
   if (clock === 'virtual' && capabilities.has('config')) return {};
@@ -71,7 +71,7 @@ export const rememberDefaults = ({ advertised }: Session, found: Configs): void 
 /** `log.retention.hours`, `.minutes` and `.ms` are one setting in three units. */
 export const settingWithoutUnit = (name: string): string => name.replace(/\.(ms|minutes|hours)$/, '');
 
-async function differing(session: Session, connection: Connection): Promise<Configs> {
+async function differing(session: Session, connection: Requester): Promise<Configs> {
   const range = session.common('CreateTopics');
   if (!range || range.max < configsSince) return {};
   const validated = async (configs: Configs): Promise<Tree | undefined> =>
@@ -103,7 +103,7 @@ async function differing(session: Session, connection: Connection): Promise<Conf
 /** The answer to a CreateTopics that must not create anything. */
 async function validate(
   session: Session,
-  connection: Connection,
+  connection: Requester,
   version: number,
   said: Configs,
 ): Promise<Tree | undefined> {

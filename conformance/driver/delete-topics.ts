@@ -5,7 +5,7 @@
  */
 import { errorName } from '../../spec/protocol/errors.ts';
 import type { Tree } from '../wire/tree.ts';
-import type { Connection } from './client.ts';
+import type { Requester } from './client.ts';
 import { versionUpTo } from './ranges.ts';
 import type { Session } from './session.ts';
 
@@ -14,7 +14,7 @@ const timeoutMs = 30_000;
 /** Sends one DeleteTopics request and returns the names that could not be deleted. Topics that do not exist count as deleted. */
 export async function deleteTopics(
   session: Session,
-  connection: Connection,
+  connection: Requester,
   names: readonly string[],
 ): Promise<string[]> {
   const range = session.common('DeleteTopics');

@@ -39,7 +39,7 @@ import { perform } from './perform.ts';
 import { type VersionRange, versionUpTo } from './ranges.ts';
 import { Router } from './router.ts';
 import { probe, probeAll, runningNodes, type Session } from './session.ts';
-import { createTopic, isOnOneNode, noTopic, topicIdOf } from './topics.ts';
+import { createTopic, isOnOneNode, noTopic, topicIdOf, zeroTopicId } from './topics.ts';
 import type { Transcript } from './transcript.ts';
 
 type FetchOptions = NonNullable<Parameters<Client['fetch']>[3]>;
@@ -70,8 +70,6 @@ export class KafkaClient implements Client {
   readonly #router: Router;
   readonly #listeners: Listener[] = [];
   readonly #created = new Set<string>();
-  /** The leader of the first topic whose replicas the case did not choose. */
-  #usualNode: number | undefined;
 
   constructor(session: Session, transcript: Transcript) {
     this.#session = session;
@@ -81,8 +79,11 @@ export class KafkaClient implements Client {
   }
 
   async connect(node?: number): Promise<Connection> {
-    const usual = runningNodes(this.#session).find(({ id }) => id === this.#usualNode)?.id;
-    return await this.#connections.open(node ?? usual ?? this.#connections.firstRunning);
+    if (node !== undefined) return await this.#connections.open(node);
+    const { usualNode } = this.#router;
+    const connection = await this.#connections.open(usualNode);
+    connection.beforeSend = (api, body) => this.#router.requireOn(usualNode, api, body);
+    return connection;
   }
 
   async leaderOf(topic: string, partition = 0): Promise<number> {
@@ -143,8 +144,7 @@ export class KafkaClient implements Client {
   }
 
   async createTopic(name: string, options: TopicOptions = {}): Promise<{ topicId: string }> {
-    const administrating = async (): Promise<WireConnection> => await this.#administrating();
-    const topicId = await createTopic(this.#session, administrating, name, options);
+    const topicId = await createTopic(this.#session, this, name, options);
     this.#created.add(name);
     this.#router.topicIds.set(name, topicId);
     if (name === this.#session.existingTopic?.name) await requireEmpty(this, name);
@@ -152,13 +152,15 @@ export class KafkaClient implements Client {
     if (isOnOneNode(this.#session, options)) return { topicId };
     await this.#untilServed(name, options.partitions ?? 1);
     await this.#untilKnownEverywhere(name);
-    if (!options.replicas) this.#usualNode ??= await this.leaderOf(name);
-    return { topicId };
+    if (!options.replicas) await this.#router.noteCreated(name, options.partitions ?? 1);
+    // The first broker may not have known the topic when it was asked for the id.
+    if (topicId === zeroTopicId) this.#router.topicIds.delete(name);
+    return { topicId: await this.topicId(name) };
   }
 
   async deleteTopic(name: string): Promise<void> {
     this.version('DeleteTopics');
-    const left = await deleteTopics(this.#session, await this.#administrating(), [name]);
+    const left = await deleteTopics(this.#session, this, [name]);
     this.#router.topicIds.delete(name);
     if (left.length === 0) this.#created.delete(name);
     if (left.length > 0) unexpected('not-deleted', `the topic ${name} could not be deleted`);
@@ -327,10 +329,6 @@ export class KafkaClient implements Client {
 
   async #leading(topic: string, partition: number): Promise<WireConnection> {
     return await this.#connections.shared(await this.#router.leaderOf([{ topic, partition, isId: false }]));
-  }
-
-  async #administrating(): Promise<WireConnection> {
-    return await this.#connections.shared(await this.administrator());
   }
 
   /** A coordinator refuses offsets and transactions for a topic until its own broker has the metadata. */

@@ -5,7 +5,7 @@
  * Errors  `leaderOf` returns `undefined` if the partition has no leader, or one that is not among the nodes of the run.
  */
 import type { Tree } from '../wire/tree.ts';
-import type { Connection } from './client.ts';
+import type { Requester } from './client.ts';
 import { type NamedPartition, rowsOf } from './destinations.ts';
 import { unexpected } from './endings.ts';
 import { perform } from './perform.ts';
@@ -30,7 +30,7 @@ const mostAttempts = 600;
  */
 export async function runningLeadersOf(
   session: Session,
-  connection: Connection,
+  connection: Requester,
   partitions: readonly NamedPartition[],
 ): Promise<(number | undefined)[]> {
   for (let attempt = 0; ; attempt++) {
@@ -50,7 +50,7 @@ export async function runningLeadersOf(
 /** The node that leads the partition, from one Metadata request. */
 export const leaderOf = async (
   session: Session,
-  connection: Connection,
+  connection: Requester,
   topic: string,
   partition: number,
 ): Promise<number | undefined> =>
@@ -59,7 +59,7 @@ export const leaderOf = async (
 /** Topics that are known only by id are looked up in the list of all topics. */
 async function leadersOf(
   session: Session,
-  connection: Connection,
+  connection: Requester,
   partitions: readonly NamedPartition[],
 ): Promise<(number | undefined)[]> {
   const hasIds = partitions.some(({ isId }) => isId);
@@ -75,7 +75,7 @@ async function leadersOf(
 /** The topics in one Metadata response, for these names or for all; creates none from version 4 on. */
 export async function describeTopics(
   session: Session,
-  connection: Connection,
+  connection: Requester,
   names: readonly string[] | null,
 ): Promise<readonly Tree[]> {
   const range = session.common('Metadata');

@@ -2,7 +2,8 @@
  * Sends each request of a case to the broker that serves it (destinations.ts), so that a case holds on any number of brokers.
  *
  * Shape   a request about partitions without a leader goes to the first running broker.
- * Errors  the case is untestable if one request names partitions that the subject has placed on different brokers by its own choice.
+ * Errors  the case is untestable if one request, fetch session or connection needs partitions that the subject has put on
+ *         different brokers by its own choice.
  */
 import type { Tree } from '../wire/tree.ts';
 import type { Reply } from './client.ts';
@@ -12,10 +13,17 @@ import { destinationOf, hasError, type NamedPartition } from './destinations.ts'
 import { untestable } from './endings.ts';
 import { runningLeadersOf } from './leaders.ts';
 import { versionUpTo } from './ranges.ts';
-import type { Session } from './session.ts';
+import { runningNodes, type Session } from './session.ts';
 
 /** NOT_LEADER_OR_FOLLOWER. */
 const notLeader: ReadonlySet<unknown> = new Set([6]);
+
+/** NOT_CONTROLLER. */
+const notController: ReadonlySet<unknown> = new Set([41]);
+const spread = 'the case needs partitions with one leader, and the subject has put them on several brokers';
+
+const isOfSession = ({ sessionId = 0, sessionEpoch = -1 }: Tree): boolean =>
+  sessionId !== 0 || sessionEpoch !== -1;
 
 export class Router {
   readonly coordinators: Coordinators;
@@ -25,6 +33,10 @@ export class Router {
   readonly placedByCase = new Set<string>();
   readonly #session: Session;
   readonly #connections: Connections;
+  /** The leaders of the other topics when they were created, by partition. */
+  readonly #firstLeaders = new Map<string, readonly (number | undefined)[]>();
+  #chosenSessionNode: number | undefined;
+  #wasRefused = false;
 
   constructor(session: Session, connections: Connections) {
     this.#session = session;
@@ -38,9 +50,11 @@ export class Router {
       case 'any':
         return await exchange(undefined, body);
       case 'controller':
-        return await exchange(await this.administrator(), body);
+        return await this.#toController(body, exchange);
       case 'leader':
-        return await this.#toLeader(destination.partitions, body, exchange);
+        return isOfSession(body)
+          ? await exchange(await this.#sessionNode(destination.partitions), body)
+          : await this.#toLeader(destination.partitions, body, exchange);
       case 'coordinator':
         return await this.coordinators.toCoordinator(destination.keyType, destination.key, body, exchange);
       case 'coordinators':
@@ -50,11 +64,14 @@ export class Router {
     }
   }
 
-  /** The only node that serves requests about topics: the controller in ZooKeeper mode. Otherwise all of them do. */
+  /**
+   * The only node that serves requests about topics: the controller in ZooKeeper mode, or after another broker has refused such a request.
+   * Otherwise all of them do, and the controller that Metadata names may be any broker.
+   */
   async administrator(): Promise<number | undefined> {
     const { zookeeper, nodes, common } = this.#session;
     const range = common('Metadata');
-    if (zookeeper === undefined || nodes.length === 1 || !range) return undefined;
+    if ((zookeeper === undefined && !this.#wasRefused) || nodes.length === 1 || !range) return undefined;
     const connection = await this.#connections.shared();
     const { controllerId } = await connection.request('Metadata', versionUpTo(range, 9), { topics: [] });
     return nodes.find(({ id }) => id === controllerId)?.id;
@@ -63,14 +80,58 @@ export class Router {
   /** The running broker that leads those of the partitions that have a leader; `undefined` on one broker. */
   async leaderOf(partitions: readonly NamedPartition[]): Promise<number | undefined> {
     if (this.#session.nodes.length === 1 || partitions.length === 0) return undefined;
-    const names = new Map([...this.topicIds].map(([name, id]) => [id, name]));
-    const named = partitions.map((each) =>
-      each.isId && names.has(each.topic) ? { ...each, isId: false, topic: names.get(each.topic)! } : each,
-    );
+    const named = this.#byName(partitions);
     const found = await runningLeadersOf(this.#session, await this.#connections.shared(), named);
     const [first, ...others] = new Set(found.filter((leader) => leader !== undefined));
     if (others.length === 0 || named.some(({ topic }) => this.placedByCase.has(topic))) return first;
-    return untestable('declined', 'the case needs partitions with one leader; the subject has spread them');
+    return untestable('declined', spread);
+  }
+
+  /** Remembers where the subject has put a topic whose replicas the case did not choose. */
+  async noteCreated(topic: string, partitions: number): Promise<void> {
+    const named = Array.from({ length: partitions }, (_, partition) => ({ topic, partition, isId: false }));
+    const leaders = await runningLeadersOf(this.#session, await this.#connections.shared(), named);
+    this.#firstLeaders.set(topic, leaders);
+  }
+
+  /** The broker of connections for which the case names none: the leader of its first topic, or else the first that runs. */
+  get usualNode(): number {
+    const [[leader] = []] = this.#firstLeaders.values();
+    return runningNodes(this.#session).find(({ id }) => id === leader)?.id ?? this.#connections.firstRunning;
+  }
+
+  /** Ends the case if the request names partitions that the subject has put on another broker than this one. */
+  requireOn(node: number, api: string, body: Tree): void {
+    const destination = destinationOf(api, body);
+    if (destination.kind !== 'leader' || api === 'DescribeConfigs') return;
+    for (const { topic, partition } of this.#byName(destination.partitions))
+      if ((this.#firstLeaders.get(topic)?.[partition] ?? node) !== node) untestable('declined', spread);
+  }
+
+  /** A fetch session exists on one broker, and most of its requests name no partition. */
+  async #sessionNode(partitions: readonly NamedPartition[]): Promise<number> {
+    const leader = await this.leaderOf(partitions);
+    const isChosen = this.#byName(partitions).some(({ topic }) => this.placedByCase.has(topic));
+    if (isChosen && leader !== undefined) this.#chosenSessionNode = leader;
+    const node = this.#chosenSessionNode ?? this.usualNode;
+    return (leader ?? node) === node ? node : untestable('declined', spread);
+  }
+
+  #byName(partitions: readonly NamedPartition[]): NamedPartition[] {
+    const names = new Map([...this.topicIds].map(([name, id]) => [id, name]));
+    return partitions.map((each) =>
+      each.isId && names.has(each.topic) ? { ...each, isId: false, topic: names.get(each.topic)! } : each,
+    );
+  }
+
+  async #toController(body: Tree, exchange: Exchange): Promise<Reply> {
+    const node = await this.administrator();
+    const reply = await exchange(node, body);
+    if (reply.kind !== 'answer' || !hasError(reply.body, notController)) return reply;
+    this.#wasRefused = true;
+    const next = await this.administrator();
+    const isOther = next !== undefined && next !== node && !this.#session.isStopped?.(next);
+    return isOther ? await exchange(next, body) : reply;
   }
 
   /** Sends the request a second time if the leader has changed between Metadata and the request. */

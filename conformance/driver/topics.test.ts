@@ -57,7 +57,7 @@ const created = (...configs: readonly (readonly [string, string])[]): Tree => ({
 
 async function topicsAsked(session: Session, answer: Tree, options: TopicOptions = {}): Promise<Tree[]> {
   const { connection, asked } = fixedConnection(() => answer);
-  await createTopic(session, async () => connection, 'orders', options);
+  await createTopic(session, connection, 'orders', options);
   const creating = asked.filter(({ api, body }) => api === 'CreateTopics' && body.validateOnly !== true);
   return creating.map(({ body }) => (body.topics as readonly Tree[])[0]!);
 }
@@ -93,16 +93,15 @@ test('creates the topic without an assignment if the broker rejects it', async (
     const [topic] = body.topics as readonly Tree[];
     return (topic!.assignments as readonly Tree[]).length > 0 ? refusal : created();
   });
-  await createTopic(sessionWith(2), async () => connection, 'orders', {});
+  await createTopic(sessionWith(2), connection, 'orders', {});
   expect(asked.at(-1)!.body).toMatchObject({ topics: [{ assignments: [], replicationFactor: 1 }] });
 });
 
-test('asks another broker once that is the controller', async () => {
-  const refusal: Tree = { topics: [{ errorCode: 41, configs: [] }] };
-  const [former, next] = [fixedConnection(() => refusal), fixedConnection(() => created())];
-  const administrating = async () => (former.asked.length === 0 ? former : next).connection;
-  await createTopic(sessionWith(2), administrating, 'orders', { configs: {}, subjectDefaults: true });
-  expect([former.asked.length, next.asked.length]).toEqual([1, 1]);
+test('asks again while the controller changes', async () => {
+  const answers: Tree[] = [{ topics: [{ errorCode: 41, configs: [] }] }, created()];
+  const { connection, asked } = fixedConnection(() => answers.shift()!);
+  await createTopic(sessionWith(2), connection, 'orders', { configs: {}, subjectDefaults: true });
+  expect(asked.length).toBe(2);
 });
 
 test('overrides a changed default of the broker, unless the case sets the value', async () => {

@@ -9,7 +9,7 @@
  */
 import { errorName } from '../../spec/protocol/errors.ts';
 import type { Tree } from '../wire/tree.ts';
-import type { Connection, TopicOptions } from './client.ts';
+import type { Requester, TopicOptions } from './client.ts';
 import { defaultsToSay } from './defaults.ts';
 import { CaseEnded, unexpected, untestable } from './endings.ts';
 import { assignedTo } from './leaders.ts';
@@ -26,19 +26,16 @@ const notController = 41;
 const topicAlreadyExists = 36;
 const timeoutMs = 30_000;
 
-/** The connection to the broker that creates topics. In ZooKeeper mode it can be another one each time. */
-type Administrating = () => Promise<Connection>;
-
 /** Creates the topic and returns its id, or the zero id if the subject has no topic ids. A failure makes the case inconclusive. */
 export async function createTopic(
   session: Session,
-  administrating: Administrating,
+  connection: Requester,
   name: string,
   options: TopicOptions,
 ): Promise<string> {
   try {
-    if (name === session.existingTopic?.name) return await topicIdOf(session, await administrating(), name);
-    return await create(session, administrating, name, options);
+    if (name === session.existingTopic?.name) return await topicIdOf(session, connection, name);
+    return await create(session, connection, name, options);
   } catch (error) {
     if (!(error instanceof CaseEnded) || error.ending.kind !== 'unexpected') throw error;
     const isPlain = (options.partitions ?? 1) === 1 && !options.configs && !options.replicas;
@@ -58,27 +55,26 @@ export const isOnOneNode = (session: Session, options: TopicOptions): boolean =>
 
 async function create(
   session: Session,
-  administrating: Administrating,
+  connection: Requester,
   name: string,
   options: TopicOptions,
 ): Promise<string> {
   const range = session.common('CreateTopics');
   const id = range
-    ? await createByRequest(session, administrating, Math.min(range.max, 7), name, options)
-    : await createByMetadata(session, await administrating(), name, options);
-  const connection = await administrating();
+    ? await createByRequest(session, connection, Math.min(range.max, 7), name, options)
+    : await createByMetadata(session, connection, name, options);
   if (isOnOneNode(session, options)) await waitUntilLed(session, connection, name, options.partitions ?? 1);
   return id ?? (await topicIdOf(session, connection, name));
 }
 
 async function createByRequest(
   session: Session,
-  administrating: Administrating,
+  connection: Requester,
   version: number,
   name: string,
   options: TopicOptions,
 ): Promise<string | undefined> {
-  const defaults = options.subjectDefaults ? {} : await defaultsToSay(session, await administrating());
+  const defaults = options.subjectDefaults ? {} : await defaultsToSay(session, connection);
   const said = { ...defaults, ...options.configs };
   const configs = Object.entries(said).map(([key, value]) => ({ name: key, value }));
   const [node, ...others] = session.nodes;
@@ -89,7 +85,6 @@ async function createByRequest(
   for (let attempt = 0; ; attempt++) {
     const where = placed ? assignedTo(brokers!, partitions) : anywhere;
     const topics = [{ name, configs, ...where }];
-    const connection = await administrating();
     const body = await connection.request('CreateTopics', version, { topics, timeoutMs });
     const result = (body.topics as readonly Tree[])[0];
     const code = result?.errorCode;
@@ -107,6 +102,8 @@ async function createByRequest(
       placed = false; // Some brokers reject manual assignments.
       continue;
     }
+    if (options.replicas && named === 'INVALID_REPLICA_ASSIGNMENT')
+      untestable('declined', 'the subject refuses to put a topic on the brokers that the case has chosen');
     if (configs.length > 0 && named === 'INVALID_CONFIG') {
       untestable('declined', `the subject refuses the topic configuration ${JSON.stringify(said)}`);
     }
@@ -116,7 +113,7 @@ async function createByRequest(
 
 async function createByMetadata(
   session: Session,
-  connection: Connection,
+  connection: Requester,
   name: string,
   options: TopicOptions,
 ): Promise<string | undefined> {
@@ -144,7 +141,7 @@ async function createByMetadata(
 /** Repeats ListOffsets until every partition answers without an error. */
 async function waitUntilLed(
   session: Session,
-  connection: Connection,
+  connection: Requester,
   name: string,
   partitions: number,
 ): Promise<void> {
@@ -174,7 +171,7 @@ async function waitUntilLed(
 }
 
 /** The topic's id from Metadata v10 or newer, or the zero id if the subject has no topic ids. */
-export async function topicIdOf(session: Session, connection: Connection, name: string): Promise<string> {
+export async function topicIdOf(session: Session, connection: Requester, name: string): Promise<string> {
   const range = session.common('Metadata');
   if (!range || range.max < 10) return zeroTopicId;
   const version = Math.min(range.max, 12);

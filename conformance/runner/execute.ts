@@ -207,17 +207,17 @@ function topicNames({ definition, axis, prefix, session }: Execution): {
 }
 
 /**
- * Deletes the topics of the case over a new connection, and returns those that are still there. Some of the names are those of groups, or of
+ * Deletes the topics of the case over new connections, and returns those that are still there. Some of the names are those of groups, or of
  * topics that were refused. Where Metadata does not tell, the topics count that the client has created.
  */
 async function tidyUp(session: Session, client: KafkaClient, names: ReadonlySet<string>): Promise<string[]> {
   if (names.size === 0) return [];
   let left = [...names];
   try {
-    const connection = await client.connect(await client.administrator());
-    left = await deleteTopics(session, connection, left);
+    client.forgetConnections();
+    left = await deleteTopics(session, client, left);
     if (left.length === 0) return [];
-    const listed = new Set((await describeTopics(session, connection, null)).map(({ name }) => name));
+    const listed = new Set((await describeTopics(session, client, null)).map(({ name }) => name));
     return left.filter((name) => listed.has(name));
   } catch {
     return left.filter((name) => client.hasCreated(name));

@@ -1,5 +1,5 @@
 /**
- * Wraps a correct cluster so that it refuses manual assignments, as some products do. Topics then get the leaders that the cluster chooses,
+ * Wraps a correct cluster so that it refuses to assign a topic to its first broker alone, as some products refuse all assignments. Topics then get the leaders that the cluster chooses,
  * and not the first broker.
  */
 import type { Subject } from '../driver/operations.ts';
@@ -9,6 +9,7 @@ import { decodeRequest, encodeRequest } from '../wire/request.ts';
 import type { Tree } from '../wire/tree.ts';
 import { WireError } from '../wire/wire-error.ts';
 
+const firstBroker = '1';
 const unknownBroker = 999;
 
 export function withOwnPlacement(inner: Subject): Subject {
@@ -20,12 +21,14 @@ export function withOwnPlacement(inner: Subject): Subject {
   return { ...inner, call };
 }
 
-/** A CreateTopics with assignments, changed so that the controller refuses them; otherwise `undefined`. */
+/** Such a CreateTopics, changed so that the controller refuses them; otherwise `undefined`. */
 function onUnknownBroker(bytes: Uint8Array): Uint8Array | undefined {
   try {
     const { api, version, header, body } = decodeRequest(bytes.subarray(4));
     const asked = api === 'CreateTopics' ? (body.topics as readonly Tree[]) : [];
-    if (!asked.some(({ assignments }) => (assignments as readonly Tree[]).length > 0)) return undefined;
+    const rows = asked.flatMap(({ assignments }) => assignments as readonly Tree[]);
+    if (rows.length === 0 || rows.some(({ brokerIds }) => String(brokerIds) !== firstBroker))
+      return undefined;
     const topics = asked.map((topic) => ({
       ...topic,
       assignments: (topic.assignments as readonly Tree[]).map((row) => ({

@@ -15,6 +15,11 @@ export default defineCase({
     const node = cluster.nodes[0]!;
     const unknown = node + 1_000;
     await client.createTopic(topic, { partitions: 2 });
+    const replicasOf = async (count: number): Promise<unknown[]> =>
+      (((await grown(client, topic, count))?.partitions ?? []) as readonly Tree[]).map(
+        (row) => row.replicaNodes,
+      );
+    const before = await replicasOf(2);
     const refused: Readonly<Record<string, Growth>> = {
       'too few assignments': [topic, 4, [[node]]],
       'too many assignments': [topic, 3, [[node], [node]]],
@@ -35,12 +40,7 @@ export default defineCase({
 
     const fitting = await grow(client, [[topic, 4, [[node], [node]]]], { version });
     expect('TOP-031', fitting.get(topic), 'a valid assignment').equals(0).orStop();
-    const rows = ((await grown(client, topic, 4))?.partitions ?? []) as readonly Tree[];
-    expect(
-      'TOP-031',
-      rows.map((row) => row.replicaNodes),
-      'replicas',
-    ).equals([[node], [node], [node], [node]]);
+    expect('TOP-031', await replicasOf(4), 'replicas').equals([...before, [node], [node]]);
     await client.expectAlive();
   },
 });

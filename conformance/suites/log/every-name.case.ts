@@ -30,7 +30,9 @@ export default defineCase({
       await fill(client, name, { batches: 1, recordsEach: at + 1 });
       before.set(name, await served(context, name));
     }
-    await cluster.restart(cluster.nodes[0]!, 'clean');
+    const leaders = new Set<number>();
+    for (const name of before.keys()) leaders.add(await client.leaderOf(name));
+    for (const leader of leaders) await cluster.restart(leader, 'clean');
     for (const [name, content] of before) {
       await untilServed(client, name);
       await expectUnchanged(context, 'LOG-011', name, content);

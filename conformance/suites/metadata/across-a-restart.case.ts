@@ -22,7 +22,7 @@ export default defineCase({
     const epochOf = (answer: Tree): unknown =>
       ((topicNamed(answer, name)?.partitions ?? []) as readonly Tree[])[0]?.leaderEpoch;
     const before = await metadataUntil(client, version, byName(version, [name]), led);
-    await cluster.restart(cluster.nodes[0]!, axis.how === 'kill' ? 'kill' : 'clean');
+    await cluster.restart(await client.leaderOf(name), axis.how === 'kill' ? 'kill' : 'clean');
     const after = await metadataUntil(client, version, byName(version, [name]), led);
     expect('META-014', after.clusterId, 'cluster id after the restart').equals(before.clusterId);
     expect('META-008', led(after), 'the partition has a leader again').equals(true).orStop();

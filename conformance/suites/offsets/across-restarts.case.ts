@@ -27,10 +27,10 @@ export default defineCase({
     await client.createTopic(topic);
     const now = await wallClock(client);
     const version = client.version('OffsetForLeaderEpoch', 4);
-    const [node] = cluster.nodes;
+    const node = await client.leaderOf(topic);
     await client.store(topic, 0, timed([now - 90n, now - 50n, now - 70n], { codec: 'gzip' }));
     for (const round of [1, 2]) {
-      await cluster.restart(node!, round === 1 ? 'clean' : 'kill');
+      await cluster.restart(node, round === 1 ? 'clean' : 'kill');
       await untilServed(client, topic);
       const epoch = await leaderEpochOf(client, topic);
       const latest = await client.listOffset(topic, 0, special.latest);

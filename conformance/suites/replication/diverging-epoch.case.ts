@@ -34,7 +34,7 @@ export default defineCase({
     const { topicId: id } = await client.createTopic(name);
     await fill(client, name, { batches: 1, recordsEach: 3 });
     const old = await leaderEpochOf(client, name);
-    await cluster.restart(cluster.nodes[0]!, 'clean');
+    await cluster.restart(await client.leaderOf(name), 'clean');
     await untilServed(client, name);
     const current = await leaderEpochOf(client, name);
     if (current === old) context.untestable('a restart of this subject begins no leader epoch');
