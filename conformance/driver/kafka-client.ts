@@ -318,7 +318,7 @@ export class KafkaClient implements Client {
   /** Drops all connections after a node was stopped; the next request opens new ones. */
   forgetConnections(): void {
     this.#connections.forget();
-    this.#router.coordinators.forget();
+    this.#router.forget();
   }
 
   /** Closes all connections of the case. */

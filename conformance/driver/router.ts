@@ -35,7 +35,8 @@ export class Router {
   readonly #connections: Connections;
   /** The leaders of the other topics when they were created, by partition. */
   readonly #firstLeaders = new Map<string, readonly (number | undefined)[]>();
-  #chosenSessionNode: number | undefined;
+  readonly #topicsInSessions = new Set<string>();
+  #nodeOfSessions: number | undefined;
   #wasRefused = false;
 
   constructor(session: Session, connections: Connections) {
@@ -87,11 +88,19 @@ export class Router {
     return untestable('declined', spread);
   }
 
+  /** After a node was stopped or started, coordinators and fetch sessions may be elsewhere. */
+  forget(): void {
+    this.coordinators.forget();
+    this.#nodeOfSessions = undefined;
+  }
+
   /** Remembers where the subject has put a topic whose replicas the case did not choose. */
   async noteCreated(topic: string, partitions: number): Promise<void> {
     const named = Array.from({ length: partitions }, (_, partition) => ({ topic, partition, isId: false }));
     const leaders = await runningLeadersOf(this.#session, await this.#connections.shared(), named);
     this.#firstLeaders.set(topic, leaders);
+    if (this.#topicsInSessions.has(topic) && leaders.some((leader) => leader !== this.#nodeOfSessions))
+      untestable('declined', spread);
   }
 
   /** The broker of connections for which the case names none: the leader of its first topic, or else the first that runs. */
@@ -111,9 +120,11 @@ export class Router {
   /** A fetch session exists on one broker, and most of its requests name no partition. */
   async #sessionNode(partitions: readonly NamedPartition[]): Promise<number> {
     const leader = await this.leaderOf(partitions);
-    const isChosen = this.#byName(partitions).some(({ topic }) => this.placedByCase.has(topic));
-    if (isChosen && leader !== undefined) this.#chosenSessionNode = leader;
-    const node = this.#chosenSessionNode ?? this.usualNode;
+    const named = this.#byName(partitions);
+    if (named.some(({ topic }) => this.placedByCase.has(topic))) this.#nodeOfSessions = leader;
+    const node = this.#nodeOfSessions ?? this.usualNode;
+    this.#nodeOfSessions = node;
+    for (const { topic } of named) this.#topicsInSessions.add(topic);
     return (leader ?? node) === node ? node : untestable('declined', spread);
   }
 

@@ -24,6 +24,11 @@ export const noTopic = 'the topic that the case needs could not be created';
 const notController = 41;
 /** Also the answer while a topic of this name is still being deleted. */
 const topicAlreadyExists = 36;
+const placementRefused: ReadonlySet<unknown> = new Set([
+  'INVALID_REPLICA_ASSIGNMENT',
+  'INVALID_REQUEST',
+  'INVALID_REPLICATION_FACTOR',
+]);
 const timeoutMs = 30_000;
 
 /** Creates the topic and returns its id, or the zero id if the subject has no topic ids. A failure makes the case inconclusive. */
@@ -94,15 +99,11 @@ async function createByRequest(
       continue;
     }
     const named = errorName(Number(code));
-    if (
-      placed &&
-      !options.replicas &&
-      (named === 'INVALID_REPLICA_ASSIGNMENT' || named === 'INVALID_REQUEST')
-    ) {
+    if (placed && !options.replicas && placementRefused.has(named)) {
       placed = false; // Some brokers reject manual assignments.
       continue;
     }
-    if (options.replicas && named === 'INVALID_REPLICA_ASSIGNMENT')
+    if (options.replicas && placementRefused.has(named))
       untestable('declined', 'the subject refuses to put a topic on the brokers that the case has chosen');
     if (configs.length > 0 && named === 'INVALID_CONFIG') {
       untestable('declined', `the subject refuses the topic configuration ${JSON.stringify(said)}`);
