@@ -14,6 +14,7 @@ import { GROUP_TOPIC } from '../coordinators/groups/group-coordinator.ts';
 import { versioned } from '../coordinators/log/record-keys.ts';
 import { assert } from '../core/base/assert.ts';
 import { codec, type Draft, type Messages } from '../core/protocol/codec.ts';
+import { encodeRequest } from '../core/protocol/headers.ts';
 import type { Int64 } from '../core/protocol/int64.ts';
 import { buildBatch } from '../core/records/build-batch.ts';
 import { brokerMaker } from '../hosts/sim/sim-broker.ts';
@@ -119,6 +120,18 @@ export class CoordinatorClient {
   compactOften(topic = GROUP_TOPIC): void {
     const values = { 'segment.ms': '200', 'delete.retention.ms': '200', 'min.cleanable.dirty.ratio': '0' };
     assert(this.configure(2, topic, values) === 0, 'the settings are valid');
+  }
+
+  /** Writes a batch to an internal topic, as a tool may. Its coordinator reads it at the next start. */
+  append(name: string, records: Uint8Array): void {
+    const body = { acks: 1, timeoutMs: 5_000, topicData: [{ name, partitionData: [{ index: 0, records }] }] };
+    const line = this.cluster.open(NODE);
+    this.cluster.send(
+      line,
+      encodeRequest('Produce', 9, { correlationId: 1, clientId: '__admin_client' }, body),
+    );
+    assert('frame' in this.cluster.receive(line, 10_000), 'Produce is answered');
+    this.cluster.close(line);
   }
 
   /** A heartbeat with the consumer protocol; by default it joins with `t`. */

@@ -13,15 +13,16 @@ import type { CoordinatorContext } from './coordinator-context.ts';
 import { errorFor, FENCED_SINCE } from './producer-errors.ts';
 
 export const addOffsetsToTxnHandler =
-  ({ transactions, image, config }: CoordinatorContext): ApiHandler<'AddOffsetsToTxn'> =>
+  ({ transactions, groups, config }: CoordinatorContext): ApiHandler<'AddOffsetsToTxn'> =>
   ({ apiVersion, body }, respond, now) => {
     if (body.transactionalId === '') {
       respond.answer({ errorCode: errorCodes.INVALID_REQUEST });
       return;
     }
-    const partitions =
-      image().topics.get(GROUP_TOPIC)?.partitions.size ?? config().number('offsets.topic.num.partitions');
-    const place = { topic: GROUP_TOPIC, partition: partitionOfKey(body.groupId, partitions) };
+    const partition =
+      groups.partitionOf(body.groupId) ??
+      partitionOfKey(body.groupId, config().number('offsets.topic.num.partitions'));
+    const place = { topic: GROUP_TOPIC, partition };
     transactions.add(body, partitionsOf([place]), now, (errorCode) =>
       respond.answer({ errorCode: errorFor(errorCode, apiVersion, FENCED_SINCE) }),
     );

@@ -3,14 +3,18 @@
  * several transactions at a time, and may only ask whether the partitions are in it.
  *
  * Shape   each partition has a verdict; all of a transaction are added or none.
- * Errors  3 for partitions that do not exist and 55 for the others beside them; those of the coordinator.
+ * Errors  3 for partitions that do not exist, 29 for those of internal topics, and 55 for the others beside them; those of the coordinator.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleAddPartitionsToTxnRequest; KIP-890
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
+import type { MetadataImage } from '../../cluster/metadata/image.ts';
 import type { Now } from '../../core/base/actor.ts';
 import type { Messages } from '../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
+import type { PartitionName } from '../../partitions/produce/transactional.ts';
+import { GROUP_TOPIC } from '../groups/group-coordinator.ts';
 import { nameOf, type Partitions, partitionsOf } from '../transactions/transaction.ts';
+import { TRANSACTION_TOPIC } from '../transactions/transaction-coordinator.ts';
 import type { CoordinatorContext } from './coordinator-context.ts';
 import { errorFor, FENCED_SINCE } from './producer-errors.ts';
 
@@ -20,13 +24,14 @@ type Asked = Body['transactions'][number];
 type Verdict = number | ReadonlyMap<string, number>;
 
 const FROM_BROKERS_SINCE = 4;
+const INTERNAL_TOPICS: ReadonlySet<string> = new Set([GROUP_TOPIC, TRANSACTION_TOPIC, '__share_group_state']);
 
 export const addPartitionsToTxnHandler =
   (context: CoordinatorContext): ApiHandler<'AddPartitionsToTxn'> =>
   ({ apiVersion, body }, respond, now) => {
     if (apiVersion < FROM_BROKERS_SINCE) {
       const asked = ofProducer(body);
-      add(context, asked, now, (verdict) => {
+      add(context, asked, true, now, (verdict) => {
         const known = typeof verdict === 'number' ? errorFor(verdict, apiVersion, FENCED_SINCE) : verdict;
         respond.answer({ resultsByTopicV3AndBelow: resultsOf(asked, known) });
       });
@@ -37,7 +42,7 @@ export const addPartitionsToTxnHandler =
     if (body.transactions.length === 0) answer();
     for (const asked of body.transactions) {
       const { transactionalId } = asked;
-      add(context, asked, now, (verdict) => {
+      add(context, asked, false, now, (verdict) => {
         results.push({ transactionalId, topicResults: resultsOf(asked, verdict) });
         if (results.length === body.transactions.length) answer();
       });
@@ -55,6 +60,7 @@ const ofProducer = (body: Body): Asked => ({
 function add(
   { transactions, image }: CoordinatorContext,
   asked: Asked,
+  isFromProducer: boolean,
   now: Now,
   done: (verdict: Verdict) => void,
 ): void {
@@ -63,24 +69,26 @@ function add(
       numbers.map((partition) => ({ topic, partition })),
     ),
   );
-  const isMissing = (name: string): boolean => {
-    const { topic, partition } = partitions.get(name)!;
-    return image().topics.get(topic)?.partitions.has(partition) !== true;
-  };
-  const names = [...partitions.keys()];
+  const faults = new Map(
+    [...partitions].map(([name, partition]) => [name, faultOf(partition, isFromProducer, image())]),
+  );
   if (asked.transactionalId === '') done(errorCodes.INVALID_REQUEST);
-  // TXN-007
-  else if (names.some(isMissing))
-    done(
-      new Map(
-        names.map((name) => [
-          name,
-          isMissing(name) ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION : errorCodes.OPERATION_NOT_ATTEMPTED,
-        ]),
-      ),
-    );
+  else if ([...faults.values()].some((fault) => fault !== undefined))
+    done(new Map([...faults].map(([name, fault]) => [name, fault ?? errorCodes.OPERATION_NOT_ATTEMPTED]))); // TXN-007
   else if (asked.verifyOnly) done(verified(transactions.missing(asked, partitions), partitions));
   else transactions.add(asked, partitions, now, done);
+}
+
+/** Only brokers write to internal topics in a transaction. */
+function faultOf(
+  { topic, partition }: PartitionName,
+  isFromProducer: boolean,
+  image: MetadataImage,
+): number | undefined {
+  if (isFromProducer && INTERNAL_TOPICS.has(topic)) return errorCodes.TOPIC_AUTHORIZATION_FAILED;
+  return image.topics.get(topic)?.partitions.has(partition)
+    ? undefined
+    : errorCodes.UNKNOWN_TOPIC_OR_PARTITION;
 }
 
 function verified(missing: number | ReadonlySet<string>, partitions: Partitions): Verdict {

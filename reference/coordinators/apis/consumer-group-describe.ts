@@ -1,7 +1,7 @@
 /**
  * ConsumerGroupDescribe: the state, the members and the partitions of consumer groups.
  *
- * Errors  per group: 35 while the cluster has no `group.version`, 69 for an unknown group or one with the classic protocol, 14 and 16.
+ * Errors  per group: 35 while the cluster has no `group.version`, 24 for an empty id, 69 for an unknown group or one with the classic protocol, 14 and 16.
  * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroup#asDescribedGroup; KIP-848
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -25,7 +25,8 @@ export const consumerGroupDescribeHandler =
     const isEnabled = isConsumerProtocolEnabled(config(), image());
     const authorizedOperations = operationsOnGroup(config(), body.includeAuthorizedOperations);
     const described = body.groupIds.map((groupId): Described => {
-      const found = isEnabled ? groups.existing(groupId) : errorCodes.UNSUPPORTED_VERSION;
+      if (!isEnabled) return { groupId, errorCode: errorCodes.UNSUPPORTED_VERSION };
+      const found = groupId === '' ? errorCodes.INVALID_GROUP_ID : groups.existing(groupId);
       if (found === errorCodes.GROUP_ID_NOT_FOUND) return notFound(groupId, `Group ${groupId} not found.`);
       if (typeof found === 'number') return { groupId, errorCode: found };
       const { group } = found;
@@ -60,10 +61,17 @@ const describe = (
   ...{ memberId: member.id, instanceId: member.instanceId, rackId: member.rackId, memberEpoch: member.epoch },
   ...{ clientId: member.clientId, clientHost: member.clientHost },
   ...{ subscribedTopicNames: member.topics, subscribedTopicRegex: member.expression },
-  assignment: { topicPartitions: [...named(member.assigned, image), ...named(member.revoking, image)] },
+  assignment: { topicPartitions: named(allOf(member), image) },
   targetAssignment: { topicPartitions: named(target, image) },
   memberType: member.classic === null ? 1 : 0,
 });
+
+function allOf({ assigned, revoking }: ConsumerMember): Assignment {
+  const all = new Map<string, Set<number>>();
+  for (const { topicId, partitions } of [...listOf(assigned), ...listOf(revoking)])
+    all.set(topicId, new Set([...(all.get(topicId) ?? []), ...partitions]));
+  return all;
+}
 
 const named = (assignment: Assignment | Owned, { topicsById }: MetadataImage) =>
   listOf(assignment).flatMap(({ topicId, partitions }) => {

@@ -17,7 +17,7 @@ export const consumerGroupHeartbeatHandler =
       respond.answer({ errorCode: errorCodes.UNSUPPORTED_VERSION });
       return;
     }
-    const fault = faultOf(body, apiVersion, offeredAssignors(config()), expressions);
+    const fault = faultOf(body, apiVersion, offeredAssignors(config()), expressions, image().topics.keys());
     if (fault !== undefined) {
       respond.answer(fault);
       return;

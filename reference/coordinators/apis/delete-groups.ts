@@ -40,5 +40,5 @@ function deleteGroup(
     done(errorCodes.NON_EMPTY_GROUP); // GRP-021
     return;
   }
-  shard.deleteOffsets(group, group.offsets.partitions(), true, now, done);
+  shard.deleteOffsets(group, group.offsets.partitions(), true, now, done); // GOF-014
 }

@@ -8,7 +8,6 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
 import { GROUP_TOPIC } from '../groups/group-coordinator.ts';
-import { partitionOfKey } from '../log/partition-of-key.ts';
 import { TRANSACTION_TOPIC } from '../transactions/transaction-coordinator.ts';
 import type { CoordinatorContext } from './coordinator-context.ts';
 
@@ -38,8 +37,8 @@ const refused = (errorCode: number, errorMessage: string): Verdict => ({
 });
 
 export function findCoordinatorHandler(context: CoordinatorContext): ApiHandler<'FindCoordinator'> {
-  const ofGroup = coordinatorsIn(GROUP_TOPIC, context);
-  const ofTransaction = coordinatorsIn(TRANSACTION_TOPIC, context);
+  const ofGroup = coordinatorsIn(GROUP_TOPIC, context.groups, context);
+  const ofTransaction = coordinatorsIn(TRANSACTION_TOPIC, context.transactions, context);
   const verdictOn = (key: string, keyType: number, apiVersion: number): Verdict => {
     if (keyType === GROUP) return ofGroup(key);
     if (keyType === TRANSACTION) return ofTransaction(key);
@@ -64,7 +63,11 @@ export function findCoordinatorHandler(context: CoordinatorContext): ApiHandler<
 }
 
 /** The leader of a key's partition; the topic is created when a first key is looked for. @requirement GRP-001 TXN-001 */
-function coordinatorsIn(topic: string, { controller, image, internalTopic }: CoordinatorContext) {
+function coordinatorsIn(
+  topic: string,
+  keys: { partitionOf(key: string): number | undefined },
+  { controller, image, internalTopic }: CoordinatorContext,
+) {
   let requested = false;
   const create = (): void => {
     if (requested) return;
@@ -77,7 +80,7 @@ function coordinatorsIn(topic: string, { controller, image, internalTopic }: Coo
   return (key: string): Verdict => {
     const partitions = image().topics.get(topic)?.partitions;
     if (partitions === undefined) create();
-    const leader = partitions?.get(partitionOfKey(key, partitions.size))?.leader ?? -1;
+    const leader = partitions?.get(keys.partitionOf(key) ?? -1)?.leader ?? -1;
     const broker = image().brokers.get(leader);
     const [endpoint] = broker?.endPoints ?? [];
     if (broker === undefined || broker.fenced || endpoint === undefined)

@@ -21,13 +21,14 @@ export const listGroupsHandler =
       ...{ groupId: group.id, groupState: group.state, protocolType: group.protocolType ?? '' },
       groupType: group instanceof ConsumerGroup ? 'consumer' : 'classic',
     }));
+    const states = new Set(body.statesFilter.map((name) => name.trim().toLowerCase()));
+    const types = new Set(body.typesFilter.map((name) => name.toLowerCase()));
     const wanted = listed.filter(
-      ({ groupState, groupType }) =>
-        isWanted(body.statesFilter, groupState) && isWanted(body.typesFilter, groupType),
+      ({ groupState, groupType }) => isWanted(states, groupState) && isWanted(types, groupType),
     );
     respond.answer({ groups: wanted });
   };
 
 /** Names are compared without regard to case; an empty filter lets everything through. */
-const isWanted = (filter: readonly string[], name: string): boolean =>
-  filter.length === 0 || filter.some((each) => each.toLowerCase() === name.toLowerCase());
+const isWanted = (filter: ReadonlySet<string>, name: string): boolean =>
+  filter.size === 0 || filter.has(name.toLowerCase());

@@ -3,10 +3,11 @@
  *
  * Shape   filters by state, producer id, the time that a transaction is open, and a regular expression for the id.
  * Units   milliseconds.
- * Errors  14 while some are still to come; 128 for an invalid expression. States that do not exist are named in the answer.
+ * Errors  14 while some are still to come; 128 for an expression that is invalid or too costly. States that do not exist are named in the answer.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionStateManager.scala#listTransactionStates; KIP-664, KIP-994, KIP-1152
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
+import type { Expressions } from '../../core/ports/expressions.ts';
 import type { Messages } from '../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
 import { TRANSACTION_STATES, type Transaction } from '../transactions/transaction.ts';
@@ -21,28 +22,39 @@ export const listTransactionsHandler =
   ({ transactions, expressions }: CoordinatorContext): ApiHandler<'ListTransactions'> =>
   ({ body }, respond, now) => {
     const all = transactions.all();
-    const isWanted = expressions.compile(body.transactionalIdPattern || '.*');
-    if (typeof all === 'number' || isWanted === undefined) {
-      respond.answer({ errorCode: typeof all === 'number' ? all : errorCodes.INVALID_REGULAR_EXPRESSION });
+    const found = typeof all === 'number' ? all : selected(all, body, expressions, now.wallMs);
+    if (typeof found === 'number') {
+      respond.answer({ errorCode: found });
       return;
     }
-    const found = [...all].filter(
-      ([id, transaction]) => matches(transaction, body, now.wallMs) && isWanted(id),
-    );
     respond.answer({
       unknownStateFilters: body.stateFilters.filter((name) => !knownStates.has(name)),
-      transactionStates: found.map(([transactionalId, { producerId, state: transactionState }]) => ({
-        ...{ transactionalId, producerId, transactionState },
+      transactionStates: found.map(([transactionalId, { producerId, state }]) => ({
+        transactionalId,
+        producerId,
+        transactionState: state,
       })),
     });
   };
 
-function matches(
-  { state, producerId, startedAtMs }: Transaction,
-  { stateFilters, producerIdFilters, durationFilter }: Filters,
+/** An id without a transaction has the start time −1, so it is older than any duration. */
+function selected(
+  all: ReadonlyMap<string, Transaction>,
+  { stateFilters, producerIdFilters, durationFilter, transactionalIdPattern }: Filters,
+  expressions: Expressions,
   nowMs: number,
-): boolean {
-  if (stateFilters.length > 0 && !stateFilters.includes(state)) return false;
-  if (producerIdFilters.length > 0 && !producerIdFilters.includes(producerId)) return false;
-  return durationFilter < 0 || (startedAtMs >= 0 && nowMs - startedAtMs > durationFilter);
+): (readonly [string, Transaction])[] | number {
+  const [states, producerIds] = [new Set(stateFilters), new Set(producerIdFilters)];
+  const found = [...all].filter(
+    ([, { state, producerId, startedAtMs }]) =>
+      (states.size === 0 || states.has(state)) &&
+      (producerIds.size === 0 || producerIds.has(producerId)) &&
+      (durationFilter < 0 || nowMs - startedAtMs > durationFilter),
+  );
+  if (!transactionalIdPattern) return found;
+  const ids = expressions.matching(
+    transactionalIdPattern,
+    found.map(([id]) => id),
+  );
+  return ids?.map((id) => [id, all.get(id)!] as const) ?? errorCodes.INVALID_REGULAR_EXPRESSION;
 }

@@ -20,7 +20,7 @@ import type { GroupShard } from '../groups/group-shard.ts';
 import { keepAlive } from '../groups/rebalance.ts';
 import { timeOf } from '../log/record-keys.ts';
 import type { CoordinatorContext } from './coordinator-context.ts';
-import { committedAt, type Entry, entriesOf, fittingIn, placesOf, recordsOf } from './offset-entries.ts';
+import { type Entry, entriesOf, fittingIn, placesOf, recordsOf } from './offset-entries.ts';
 
 type Body = Messages['OffsetCommitRequest'];
 
@@ -101,14 +101,5 @@ function store(
     retentionTimeMs === -1 ? -1 : timeOf(Math.max(0, committedAtMs + Number(retentionTimeMs)));
   const times = { committedAtMs, expiresAtMs };
   const records = () => recordsOf(groupId, entries, times, release);
-  shard.writer.write(records, now, (errorCode, _then, firstOffset) => {
-    if (errorCode === errorCodes.NONE) {
-      const { offsets } = shard.groupOrNew(groupId); // GOF-006
-      for (const [i, entry] of entries.entries()) {
-        const { topic, partition } = entry;
-        offsets.set(topic.name, partition.partitionIndex, committedAt(entry, times, firstOffset + i)); // GOF-004
-      }
-    }
-    stored(errorCode);
-  });
+  shard.writer.write(records, now, stored, { state: shard });
 }

@@ -1,17 +1,18 @@
 /**
  * OffsetDelete: an administrator deletes offsets of a group that reads the topic no longer.
  *
- * Errors  69 for an unknown group, 68 for members that are no consumers, 86 for a topic that is read, 3 for an unknown partition.
+ * Errors  24 for an empty group id, 69 for an unknown group, 68 for members that are no consumers, 86 for a topic that is read, 3 for an unknown partition.
  * Source  KIP-496; kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleOffsetDeleteRequest
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
+import { ByPartition } from '../committed-offsets/committed-offsets.ts';
 import type { CoordinatorContext } from './coordinator-context.ts';
 
 export const offsetDeleteHandler =
   ({ groups, image }: CoordinatorContext): ApiHandler<'OffsetDelete'> =>
   ({ body }, respond, now) => {
-    const found = groups.existing(body.groupId);
+    const found = body.groupId === '' ? errorCodes.INVALID_GROUP_ID : groups.existing(body.groupId);
     if (typeof found === 'number') {
       respond.answer({ errorCode: found });
       return;
@@ -22,17 +23,18 @@ export const offsetDeleteHandler =
       return;
     }
     const isSubscribed = group.subscriptions();
-    const deleted: (readonly [string, number])[] = [];
+    const named = new ByPartition<true>();
     const topics = body.topics.map(({ name, partitions }) => ({
       name,
       partitions: partitions.map(({ partitionIndex }) => {
         const exists = image().topics.get(name)?.partitions.has(partitionIndex) === true;
         if (!exists) return { partitionIndex, errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION };
         if (isSubscribed(name)) return { partitionIndex, errorCode: errorCodes.GROUP_SUBSCRIBED_TO_TOPIC }; // GOF-012
-        if (group.offsets.get(name, partitionIndex) !== undefined) deleted.push([name, partitionIndex]);
+        named.set(name, partitionIndex, true);
         return { partitionIndex, errorCode: errorCodes.NONE };
       }),
     }));
+    const deleted = group.offsets.partitions().filter((place) => named.get(...place)); // GOF-014
     shard.deleteOffsets(group, deleted, false, now, (errorCode) =>
       respond.answer(errorCode === errorCodes.NONE ? { errorCode, topics } : { errorCode }),
     );

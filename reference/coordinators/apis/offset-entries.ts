@@ -10,7 +10,6 @@ import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { MetadataImage, TopicImage } from '../../cluster/metadata/image.ts';
 import type { Int64 } from '../../core/protocol/int64.ts';
-import type { CommittedOffset } from '../committed-offsets/committed-offsets.ts';
 import { offsetKey, offsetValue } from '../committed-offsets/offset-records.ts';
 import type { CommittedPartition } from '../consumer-groups/offset-rules.ts';
 import type { CoordinatorRecord } from '../log/partition-writer.ts';
@@ -71,28 +70,28 @@ export const fittingIn = (known: readonly Entry[], longestMetadata: number): Ent
 export const placesOf = (entries: readonly Entry[]): CommittedPartition[] =>
   entries.map(({ topic, partition }) => ({ topicId: topic.id, partition: partition.partitionIndex }));
 
-export interface CommitTimes {
+interface CommitTimes {
   readonly committedAtMs: number;
   readonly expiresAtMs: number;
 }
 
-/** The offsets as the coordinator keeps them, at the place of their record in the log. */
-export const committedAt = (
-  { partition }: Entry,
-  times: CommitTimes,
-  recordOffset: number,
-): CommittedOffset => ({
-  ...{ offset: partition.committedOffset, leaderEpoch: partition.committedLeaderEpoch },
-  ...{ metadata: partition.committedMetadata ?? '', ...times, recordOffset },
-});
-
-export const recordsOf = (
+/** One after the other: with a long group id they may be much larger than the request. */
+export function* recordsOf(
   group: string,
   entries: readonly Entry[],
   times: CommitTimes,
   release: ReleaseName | undefined,
-): CoordinatorRecord[] =>
-  entries.map((entry) => ({
-    key: offsetKey({ group, topic: entry.topic.name, partition: entry.partition.partitionIndex }),
-    value: offsetValue(committedAt(entry, times, 0), entry.topic.id, release),
-  }));
+): Iterable<CoordinatorRecord> {
+  for (const { topic, partition } of entries) {
+    const committed = {
+      offset: partition.committedOffset,
+      leaderEpoch: partition.committedLeaderEpoch,
+      metadata: partition.committedMetadata ?? '',
+      ...times,
+    };
+    yield {
+      key: offsetKey({ group, topic: topic.name, partition: partition.partitionIndex }),
+      value: offsetValue(committed, topic.id, release),
+    };
+  }
+}

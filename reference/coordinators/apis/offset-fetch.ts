@@ -8,9 +8,14 @@
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { MetadataImage } from '../../cluster/metadata/image.ts';
+import type { Now } from '../../core/base/actor.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
-import type { CommittedOffsets } from '../committed-offsets/committed-offsets.ts';
+import type {
+  ByPartition,
+  CommittedOffset,
+  CommittedOffsets,
+} from '../committed-offsets/committed-offsets.ts';
 import { ConsumerGroup } from '../consumer-groups/consumer-group.ts';
 import { mayFetchAsConsumer } from '../consumer-groups/offset-rules.ts';
 import type { CoordinatorContext } from './coordinator-context.ts';
@@ -20,6 +25,7 @@ type AskedTopic = {
   readonly topicId?: string;
   readonly partitionIndexes: readonly number[];
 };
+type Offsets = ByPartition<CommittedOffset> | undefined;
 type GroupAnswer = NonNullable<Draft<Messages['OffsetFetchResponse']>['groups']>[number];
 type TopicAnswer = NonNullable<GroupAnswer['topics']>[number];
 type PartitionAnswer = NonNullable<TopicAnswer['partitions']>[number];
@@ -39,7 +45,7 @@ interface Asked {
 
 export const offsetFetchHandler =
   (context: CoordinatorContext): ApiHandler<'OffsetFetch'> =>
-  ({ apiVersion, body }, respond) => {
+  ({ apiVersion, body }, respond, now) => {
     const asked = { apiVersion, requireStable: body.requireStable, image: context.image() };
     if (apiVersion >= MANY_GROUPS_SINCE) {
       const groups = body.groups.map((group) => {
@@ -49,13 +55,38 @@ export const offsetFetchHandler =
           ? ofGroup(context, groupId, topics, asked) // GOF-002
           : { groupId, errorCode: refused };
       });
-      respond.answer({ groups });
+      whenReplicated(context, groups, asked, now, (answers) => respond.answer({ groups: answers }));
       return;
     }
-    const { topics = [], errorCode = 0 } = ofGroup(context, body.groupId, body.topics, asked);
-    const isPerPartition = errorCode !== 0 && apiVersion < GROUP_ERROR_SINCE;
-    respond.answer({ errorCode, topics: isPerPartition ? failed(body.topics ?? [], errorCode) : topics });
+    whenReplicated(context, [ofGroup(context, body.groupId, body.topics, asked)], asked, now, ([answer]) => {
+      const { topics = [], errorCode = 0 } = answer!;
+      const isPerPartition = errorCode !== 0 && apiVersion < GROUP_ERROR_SINCE;
+      respond.answer({ errorCode, topics: isPerPartition ? failed(body.topics ?? [], errorCode) : topics });
+    });
   };
+
+/** Stable offsets are the latest ones, so their answer waits for the replicas. Clients of all versions try again after 16. */
+function whenReplicated(
+  { groups }: CoordinatorContext,
+  answers: readonly GroupAnswer[],
+  { requireStable }: Asked,
+  now: Now,
+  reply: (answers: readonly GroupAnswer[]) => void,
+): void {
+  const shards = requireStable ? answers.map(({ groupId = '' }) => groups.shard(groupId)) : [];
+  const awaited = new Set(shards.filter((shard) => typeof shard !== 'number'));
+  const checked = [...answers];
+  let left = awaited.size;
+  if (left === 0) reply(checked);
+  for (const shard of awaited)
+    shard.whenCommitted(now, (errorCode) => {
+      for (const [i, { groupId = '' }] of answers.entries())
+        if (errorCode !== errorCodes.NONE && shards[i] === shard)
+          checked[i] = { groupId, topics: [], errorCode: errorCodes.NOT_COORDINATOR };
+      left -= 1;
+      if (left === 0) reply(checked);
+    });
+}
 
 /** Members of a consumer group learn that they have missed a rebalance. */
 function refusal(
@@ -78,20 +109,27 @@ function ofGroup(
   const shard = groups.shard(groupId);
   if (asked.apiVersion < FIRST_IN_THE_LOG) return { groupId, errorCode: errorCodes.UNSUPPORTED_VERSION };
   if (typeof shard === 'number') return { groupId, topics: [], errorCode: shard };
-  const offsets = shard.groups.get(groupId)?.offsets;
+  const stable = asked.requireStable ? shard.groups.get(groupId)?.offsets : undefined;
+  const offsets = asked.requireStable ? stable : shard.replicatedOffsets(groupId);
   const wanted = topics ?? committedTopics(offsets, asked.image); // GOF-002
-  return { groupId, errorCode: 0, topics: wanted.map((topic) => topicAnswer(topic, offsets, asked)) };
+  return { groupId, errorCode: 0, topics: wanted.map((topic) => topicAnswer(topic, offsets, stable, asked)) };
 }
 
 /** Every partition for which the group has an offset. */
-function committedTopics(offsets: CommittedOffsets | undefined, image: MetadataImage): AskedTopic[] {
+function committedTopics(offsets: Offsets, image: MetadataImage): AskedTopic[] {
   return [...(offsets?.topics() ?? [])].flatMap(([name, partitions]) => {
     const topicId = image.topics.get(name)?.id;
     return topicId === undefined ? [] : [{ name, topicId, partitionIndexes: [...partitions.keys()] }];
   });
 }
 
-function topicAnswer(topic: AskedTopic, offsets: CommittedOffsets | undefined, asked: Asked): TopicAnswer {
+/** `stable` knows the open transactions, if the client asks for stable offsets. */
+function topicAnswer(
+  topic: AskedTopic,
+  offsets: Offsets,
+  stable: CommittedOffsets | undefined,
+  asked: Asked,
+): TopicAnswer {
   const { topicId = '', partitionIndexes } = topic;
   const name = asked.apiVersion >= TOPIC_IDS_SINCE ? asked.image.topicsById.get(topicId)?.name : topic.name;
   if (name === undefined) {
@@ -99,7 +137,7 @@ function topicAnswer(topic: AskedTopic, offsets: CommittedOffsets | undefined, a
     return { topicId, partitions };
   }
   const partitions = partitionIndexes.map((partitionIndex): PartitionAnswer => {
-    if (asked.requireStable && offsets?.isPending(name, partitionIndex))
+    if (stable?.isPending(name, partitionIndex))
       return noOffset(partitionIndex, errorCodes.UNSTABLE_OFFSET_COMMIT);
     const committed = offsets?.get(name, partitionIndex);
     if (committed === undefined) return noOffset(partitionIndex); // GOF-002

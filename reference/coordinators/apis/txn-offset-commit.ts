@@ -16,9 +16,8 @@ import { ConsumerGroup } from '../consumer-groups/consumer-group.ts';
 import { mayCommitAsConsumer } from '../consumer-groups/offset-rules.ts';
 import { GROUP_TOPIC } from '../groups/group-coordinator.ts';
 import type { GroupShard } from '../groups/group-shard.ts';
-import { partitionOfKey } from '../log/partition-of-key.ts';
 import type { CoordinatorContext } from './coordinator-context.ts';
-import { committedAt, type Entry, entriesOf, fittingIn, placesOf, recordsOf } from './offset-entries.ts';
+import { type Entry, entriesOf, fittingIn, placesOf, recordsOf } from './offset-entries.ts';
 
 type Body = Messages['TxnOffsetCommitRequest'];
 
@@ -41,6 +40,7 @@ export const txnOffsetCommitHandler =
       respond.answer({ topics });
     };
     if (known.length === 0) answer(errorCodes.NONE);
+    else if (body.groupId === '') answer(errorCodes.INVALID_GROUP_ID);
     else
       admitted(context, apiVersion, body, now, answer, (then) => commit(context, body, known, then, answer));
   };
@@ -49,7 +49,7 @@ type Answer = (errorCode: number, entries?: readonly Entry[]) => void;
 
 /** Goes on once the partition of the group is in the transaction. */
 function admitted(
-  { groups, admission, image }: CoordinatorContext,
+  { groups, admission }: CoordinatorContext,
   apiVersion: number,
   { groupId, transactionalId, producerId, producerEpoch }: Body,
   now: Now,
@@ -65,8 +65,7 @@ function admitted(
     goOn(now);
     return;
   }
-  const partition = partitionOfKey(groupId, image().topics.get(GROUP_TOPIC)?.partitions.size ?? 1);
-  const place = { topic: GROUP_TOPIC, partition };
+  const place = { topic: GROUP_TOPIC, partition: groups.partitionOf(groupId)! };
   const producer = { transactionalId, producerId, producerEpoch };
   admission.admit(
     admissionOf(producer, [place], apiVersion >= ADDED_BY_BROKER_SINCE),
@@ -113,14 +112,7 @@ function commit(
   const records = () => recordsOf(groupId, fitting, times, layers.release);
   shard.writer.write(records, now, (errorCode) => answer(errorCode, fitting), {
     transaction: { producerId, producerEpoch },
-    appended: (firstOffset) => {
-      const { offsets } = shard.groupOrNew(groupId);
-      for (const [i, entry] of fitting.entries()) {
-        const { topic, partition } = entry;
-        const committed = committedAt(entry, times, firstOffset + i);
-        offsets.setPending(producerId, topic.name, partition.partitionIndex, committed); // TXN-012
-      }
-    },
+    state: shard,
   });
 }
 

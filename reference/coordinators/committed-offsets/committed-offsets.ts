@@ -87,7 +87,10 @@ export class CommittedOffsets extends ByPartition<CommittedOffset> {
   /** The partition's offset is deleted, that of open transactions too. */
   override delete(topic: string, partition: number): void {
     super.delete(topic, partition);
-    for (const offsets of this.#open.values()) offsets.delete(topic, partition);
+    for (const [producerId, offsets] of this.#open) {
+      offsets.delete(topic, partition);
+      if (offsets.size === 0) this.#open.delete(producerId);
+    }
   }
 
   /** Of two commits the later one counts, whatever compaction has left between them. */

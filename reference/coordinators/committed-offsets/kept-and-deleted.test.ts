@@ -28,3 +28,81 @@ test('DeleteGroups deletes the offsets of open transactions, also for the next s
   client.restart();
   expect(client.fetch('g')).toBe(-1);
 });
+
+test('OffsetDelete deletes the offset of an open transaction', () => {
+  const client = new CoordinatorClient();
+  const producer = client.init('p');
+  client.commitInTransaction(producer, 'g', 7);
+  const topics = [{ name: 't', partitions: [{ partitionIndex: 0 }] }];
+  expect(client.ask('OffsetDelete', 0, { groupId: 'g', topics }).errorCode).toBe(0);
+  client.end(producer, true);
+  expect(client.fetch('g')).toBe(-1);
+});
+
+test('the offset of an open transaction does not reach the next topic of the same name', () => {
+  const client = new CoordinatorClient();
+  const producer = client.init('p');
+  client.commitInTransaction(producer, 'g', 7);
+  client.ask('DeleteTopics', 5, { topicNames: ['t'], timeoutMs: 1_000 });
+  client.createTopic('t');
+  client.end(producer, true);
+  expect(client.fetch('g')).toBe(-1);
+});
+
+test('an aborted offset stays aborted if the cleaner removes its marker before the next request for the group', () => {
+  const client = new CoordinatorClient({ 'log.cleaner.backoff.ms': '300' });
+  client.compactOften();
+  client.commit('g', 3);
+  let producer = client.init('p');
+  client.commitInTransaction(producer, 'g', 7);
+  producer = client.end(producer, false);
+  const other = client.init('other');
+  for (let round = 0; round < 30; round++) {
+    client.ask('AddOffsetsToTxn', 3, { ...other, groupId: 'g' });
+    client.end(other, true, 4);
+    client.cluster.advance(500);
+  }
+  expect(client.fetch('g')).toBe(3);
+  client.commitInTransaction(producer, 'h', 1);
+  client.end(producer, true);
+  expect(client.fetch('g')).toBe(3);
+});
+
+test('groups and transactional ids keep their partitions when the internal topics get more', () => {
+  const client = new CoordinatorClient();
+  const ids = ['a', 'b', 'c', 'd'];
+  const producers = ids.map((id) => client.init(id));
+  for (const id of ids) client.commit(id, 5);
+  const topics = ['__consumer_offsets', '__transaction_state'].map((name) => ({
+    name,
+    count: 3,
+    assignments: null,
+  }));
+  expect(client.ask('CreatePartitions', 3, { topics, timeoutMs: 1_000 }).results).toMatchObject([
+    { errorCode: 0 },
+    { errorCode: 0 },
+  ]);
+  expect(ids.map((id) => client.fetch(id))).toEqual([5, 5, 5, 5]);
+  for (const producer of producers) {
+    client.commitInTransaction(producer, producer.transactionalId, 6);
+    client.end(producer, true);
+  }
+  expect(ids.map((id) => client.fetch(id))).toEqual([6, 6, 6, 6]);
+});
+
+test('offsets whose records are larger than a batch are refused together', () => {
+  const client = new CoordinatorClient();
+  const partitions = Array.from({ length: 20_000 }, () => ({ partitionIndex: 0, committedOffset: 1 }));
+  const groupId = 'g'.repeat(32_000);
+  expect(client.commit(groupId, 1, { topics: [{ name: 't', partitions }] })).toBe(-1);
+  expect(client.fetch(groupId)).toBe(-1);
+});
+
+test('OffsetDelete, TxnOffsetCommit and ConsumerGroupDescribe refuse an empty group id', () => {
+  const client = new CoordinatorClient();
+  expect([
+    client.ask('OffsetDelete', 0, { groupId: '' }).errorCode,
+    client.commitInTransaction(client.init('p'), '', 1),
+    client.ask('ConsumerGroupDescribe', 0, { groupIds: [''] }).groups[0].errorCode,
+  ]).toEqual([24, 24, 24]);
+});

@@ -120,3 +120,28 @@ test('offsets of a producer whose transaction was aborted in a later epoch are r
   );
   expect([codes, partition.log.logEndOffset]).toEqual([[47], end]);
 });
+
+test('a commit that the replicas do not confirm in time is not shown, and counts when they have it', () => {
+  const rig = rigWithTopic();
+  commitInTransaction(rig, 5, false);
+  rig.restarted();
+  rig.lead(1, 1, [1, 2]);
+  rig.advance(1);
+  const shard = rig.coordinator.shard(group);
+  const committed = { offset: 9, leaderEpoch: -1, metadata: '', committedAtMs: WALL_MS, expiresAtMs: -1 };
+  const record = {
+    key: offsetKey({ group, topic: 't', partition: 0 }),
+    value: offsetValue(committed, TOPIC_ID),
+  };
+  const codes = [];
+  shard.writer.write(
+    () => [record],
+    rig.replicas.now,
+    (code) => codes.push(code),
+    { state: shard },
+  );
+  rig.advance(6_000);
+  expect([codes, shard.replicatedOffsets(group).get('t', 0).offset]).toEqual([[15], 5]);
+  rig.lead(1, 1, [1]);
+  expect(shard.replicatedOffsets(group).get('t', 0).offset).toBe(9);
+});

@@ -72,7 +72,7 @@ const range: Assignor = (readers, topics) => {
 /** A few rounds over all topics; one is enough if all members read the same topics. */
 const MOST_ROUNDS = 16;
 
-/** All members get equally many partitions, as far as their topics allow it, and keep what they have. @requirement CGP-003 */
+/** All members get equally many partitions, as far as their topics allow it, and keep what they have. @requirement CGP-003 ASG-005 */
 const uniform: Assignor = (readers, topics) => {
   const division = new Division(readers);
   const sorted = [...readers].sort(byName);

@@ -23,13 +23,14 @@ export function faultOf(
   apiVersion: number,
   assignors: readonly string[],
   expressions: Expressions,
+  topics: Iterable<string>,
 ): HeartbeatFault | undefined {
   const { memberId, memberEpoch, instanceId, serverAssignor, subscribedTopicRegex } = request;
   const needsId = apiVersion >= OWN_ID_SINCE || memberEpoch > 0 || memberEpoch === -1;
-  if (needsId && memberId === '') return invalid('The member id must not be empty.');
-  if (request.groupId === '') return invalid('The group id must not be empty.');
-  if (instanceId === '') return invalid('The instance id must not be empty.');
-  if (request.rackId === '') return invalid('The rack id must not be empty.');
+  if (needsId && isBlank(memberId)) return invalid('The member id must not be empty.');
+  if (isBlank(request.groupId)) return invalid('The group id must not be empty.');
+  if (isBlank(instanceId)) return invalid('The instance id must not be empty.');
+  if (isBlank(request.rackId)) return invalid('The rack id must not be empty.');
   if (memberEpoch < SMALLEST_EPOCH) return invalid(`There is no member epoch ${memberEpoch}.`);
   if (memberEpoch === SMALLEST_EPOCH && instanceId === null)
     return invalid('Only a member with an instance id can leave with epoch -2.');
@@ -38,12 +39,12 @@ export function faultOf(
   if (serverAssignor !== null && !assignors.includes(serverAssignor))
     return {
       errorCode: errorCodes.UNSUPPORTED_ASSIGNOR,
-      errorMessage: `The assignor ${serverAssignor} is not supported. Use one of: ${assignors.join(', ')}.`,
+      errorMessage: `The assignor ${serverAssignor.slice(0, 100)} is not supported. Use one of: ${assignors.join(', ')}.`,
     };
-  if (subscribedTopicRegex && expressions.compile(subscribedTopicRegex) === undefined)
+  if (subscribedTopicRegex && expressions.matching(subscribedTopicRegex, topics) === undefined)
     return {
       errorCode: errorCodes.INVALID_REGULAR_EXPRESSION, // CGP-011
-      errorMessage: `${subscribedTopicRegex.slice(0, 100)} is no regular expression in the syntax of RE2, or is too long.`,
+      errorMessage: `${subscribedTopicRegex.slice(0, 100)} is no regular expression in the syntax of RE2, or is too long or too costly.`,
     };
   return undefined;
 }
@@ -56,6 +57,9 @@ function faultOfJoin(request: Messages['ConsumerGroupHeartbeatRequest']): string
     return 'A member that joins must send topic names or a regular expression.';
   return undefined;
 }
+
+/** Java takes all characters up to the space for blanks. */
+const isBlank = (text: string | null): boolean => text !== null && !/[!-\uffff]/.test(text);
 
 const invalid = (errorMessage: string): HeartbeatFault => ({
   errorCode: errorCodes.INVALID_REQUEST,

@@ -12,6 +12,7 @@ import type { Int64 } from '../../core/protocol/int64.ts';
 import { CommittedOffsets } from '../committed-offsets/committed-offsets.ts';
 import { timeOf } from '../log/record-keys.ts';
 import { type Assignment, assignmentOf, listOf } from './assignment.ts';
+import { Lookups } from './lookups.ts';
 import {
   type ConsumerMember,
   currentOf,
@@ -35,22 +36,24 @@ export interface Resolved {
   readonly atMs: number;
 }
 
+/** The epoch of a group before its first member. */
+const FIRST_EPOCH = 1;
+const GREATEST_EPOCH = 0x7fff_ffff;
+
 export class ConsumerGroup {
   readonly id: string;
   readonly protocolType = 'consumer';
   readonly offsets: CommittedOffsets;
   readonly timers = new MemberTimers();
-  epoch = 0;
+  epoch = FIRST_EPOCH;
   /** The epoch that the targets belong to. */
-  targetEpoch = 0;
+  targetEpoch = FIRST_EPOCH;
   targetAtMs = 0;
   /** Stands for the partitions of all topics that the members read. */
   metadataHash: Int64 = 0;
   /** These topics may have changed since. */
   isOutdated = true;
-  /** Topics have changed since those of the regular expressions were looked up, which happens only from time to time. */
-  hasNewTopics = true;
-  nextLookupMs = 0;
+  readonly lookups = new Lookups();
   readonly members = new Map<string, ConsumerMember>();
   readonly targets = new Map<string, Assignment>();
   readonly expressions = new Map<string, Resolved>();
@@ -67,10 +70,15 @@ export class ConsumerGroup {
 
   get state(): ConsumerGroupState {
     if (this.members.size === 0) return 'Empty';
-    if (this.epoch > this.targetEpoch) return 'Assigning';
+    if (this.epoch !== this.targetEpoch) return 'Assigning';
     for (const { epoch, progress } of this.members.values())
       if (epoch !== this.targetEpoch || progress !== 'stable') return 'Reconciling';
     return 'Stable';
+  }
+
+  /** OURS: after the greatest epoch the group begins with 1 again, so epochs of a group are compared only for equality. */
+  get nextEpoch(): number {
+    return this.epoch < FIRST_EPOCH || this.epoch === GREATEST_EPOCH ? FIRST_EPOCH : this.epoch + 1;
   }
 
   memberOfInstance(instanceId: string | null): ConsumerMember | undefined {
@@ -112,13 +120,13 @@ export class ConsumerGroup {
   apply(record: GroupRecord): void {
     switch (record.kind) {
       case 'ConsumerGroupMetadata':
-        this.epoch = record.value?.epoch ?? 0;
+        this.epoch = record.value?.epoch ?? FIRST_EPOCH;
         this.metadataHash = record.value?.metadataHash ?? 0;
         return;
       case 'ConsumerGroupPartitionMetadata':
         return; // The hash has taken its place.
       case 'ConsumerGroupTargetAssignmentMetadata':
-        this.targetEpoch = record.value?.assignmentEpoch ?? 0;
+        this.targetEpoch = record.value?.assignmentEpoch ?? FIRST_EPOCH;
         this.targetAtMs = timeOf(record.value?.assignmentTimestamp ?? 0);
         return;
       case 'ConsumerGroupTargetAssignmentMember':
@@ -178,8 +186,10 @@ export class ConsumerGroup {
     expression: string,
     value: { readonly topics: readonly string[]; readonly version: Int64; readonly timestamp: Int64 } | null,
   ): void {
-    if (value === null) this.expressions.delete(expression);
-    else {
+    if (value === null) {
+      this.expressions.delete(expression);
+      this.lookups.forget(expression);
+    } else {
       const { topics, version, timestamp } = value;
       this.expressions.set(expression, { topics, version, atMs: timeOf(timestamp) });
     }

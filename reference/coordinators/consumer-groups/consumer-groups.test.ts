@@ -44,7 +44,7 @@ test('a member alone gets all partitions, and gives half of them to the next one
   expect(b.has()).toEqual([]);
   settle(rig, [a, b]);
   expect([a.has().length, b.has().length]).toEqual([2, 2]);
-  expect(stateOf(rig)).toMatchObject({ state: 'Stable', epoch: 2 });
+  expect(stateOf(rig)).toMatchObject({ state: 'Stable', epoch: 3 });
 });
 
 test('a member that does not give up its partitions keeps them until its rebalance timeout, and is removed then', () => {

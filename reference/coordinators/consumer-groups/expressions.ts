@@ -3,37 +3,38 @@
  *
  * Shape   the result is stored with the group. It is looked up again when topics have changed, but not more often than every 10 seconds.
  * Units   milliseconds.
- * Errors  none: an expression is checked before a member subscribes to it.
+ * Errors  none: an expression is checked before a member subscribes to it. One that becomes too costly later keeps its topics.
  * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.GroupMetadataManager#maybeUpdateRegularExpressions. OURS: the first heartbeat
  *         already has the topics; Apache Kafka looks them up in the background.
  */
 import type { Now } from '../../core/base/actor.ts';
-import { later } from '../../core/base/ids.ts';
 import type { Changes } from './changes.ts';
 import { isSameList } from './member.ts';
 import type { ConsumerGroupTools } from './tools.ts';
 
-const SHORTEST_INTERVAL_MS = 10_000;
-
-/** Returns whether the group reads other topics than before. @requirement CGP-011 */
-export function lookUpTopics(changes: Changes, tools: ConsumerGroupTools, now: Now): boolean {
-  const { group } = changes;
-  let isChanged = dropUnused(changes);
-  const isDue = group.hasNewTopics && now.monotonicMs >= group.nextLookupMs;
-  for (const regularExpression of group.expressionUsers.keys()) {
-    const known = group.expressions.get(regularExpression);
-    if (known !== undefined && !isDue) continue;
-    const topics = matching(regularExpression, tools);
-    if (known !== undefined && isSameList(known.topics, topics)) continue;
-    const value = { topics, version: tools.image().nextOffset, timestamp: now.wallMs };
-    changes.put({ kind: 'ConsumerGroupRegularExpression', regularExpression, value });
-    isChanged = true;
-  }
-  if (isDue) {
-    group.hasNewTopics = false;
-    group.nextLookupMs = later(now.monotonicMs, SHORTEST_INTERVAL_MS);
-  }
-  return isChanged;
+/**
+ * Returns whether the group reads other topics than before. A heartbeat looks up only the expression of its member, so that its time does not
+ * grow with the group.
+ * @requirement CGP-011
+ */
+export function lookUpTopics(
+  changes: Changes,
+  regularExpression: string,
+  { expressions, image }: ConsumerGroupTools,
+  now: Now,
+): boolean {
+  const { lookups, expressions: resolved } = changes.group;
+  const hadUnused = dropUnused(changes);
+  const known = resolved.get(regularExpression);
+  if (regularExpression === '' || (known !== undefined && !lookups.isDue(regularExpression, now)))
+    return hadUnused;
+  lookups.done(regularExpression, now);
+  const topics =
+    expressions.matching(regularExpression, image().topics.keys())?.sort() ?? known?.topics ?? [];
+  if (known !== undefined && isSameList(known.topics, topics)) return hadUnused;
+  const value = { topics, version: image().nextOffset, timestamp: now.wallMs };
+  changes.put({ kind: 'ConsumerGroupRegularExpression', regularExpression, value });
+  return true;
 }
 
 /** Expressions that no member uses any more. Returns whether there were some. */
@@ -43,9 +44,4 @@ export function dropUnused(changes: Changes): boolean {
   for (const regularExpression of unused)
     changes.put({ kind: 'ConsumerGroupRegularExpression', regularExpression, value: null });
   return unused.length > 0;
-}
-
-function matching(expression: string, { expressions, image }: ConsumerGroupTools): string[] {
-  const isWanted = expressions.compile(expression);
-  return isWanted === undefined ? [] : [...image().topics.keys()].filter(isWanted).sort();
 }

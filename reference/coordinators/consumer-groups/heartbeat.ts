@@ -21,6 +21,7 @@ import {
   type Subscription,
 } from './member.ts';
 import { removeMembers } from './remove-members.ts';
+import { settingOf } from './settings.ts';
 import type { ConsumerGroupTools } from './tools.ts';
 import { updateMember } from './update-member.ts';
 
@@ -60,12 +61,12 @@ export function heartbeat(
   const isTold = memberEpoch === JOINS || saysAll || !isSame(former.assigned, member.assigned);
   return {
     ...{ errorCode: errorCodes.NONE, memberId, memberEpoch: member.epoch },
-    heartbeatIntervalMs: tools.config().number('group.consumer.heartbeat.interval.ms'),
+    heartbeatIntervalMs: settingOf(group.id, 'consumer.heartbeat.interval.ms', tools.config(), tools.image()),
     assignment: isTold ? { topicPartitions: listOf(member.assigned) } : null,
   };
 }
 
-/** A field that is absent stands for what the member has said before. */
+/** A field that is absent stands for what the member has said before. @requirement CGP-021 */
 const subscriptionOf = (former: ConsumerMember, command: HeartbeatCommand): Subscription => ({
   ...{ instanceId: command.instanceId ?? former.instanceId, rackId: command.rackId ?? former.rackId },
   ...{ clientId: command.clientId, clientHost: command.clientHost },

@@ -3,7 +3,7 @@
  *
  * Shape   pure functions of the request and the group.
  * Units   epochs of the group; −1 is that of clients outside of it.
- * Errors  25, 35, 82 and 113; 22 instead of 113 for members with the classic protocol.
+ * Errors  25, 35, 82 and 113; 22 instead of 113 for members with the classic protocol, and inside a transaction.
  * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroup#validateOffsetCommit, #validateOffsetFetch
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -28,7 +28,7 @@ export function mayCommitAsConsumer(
   apiVersion: number | undefined,
 ): number {
   if (generation < 0 && group.members.size === 0) return errorCodes.NONE;
-  const namesNobody = generation < 0 && memberId === '' && instanceId === null;
+  const namesNobody = generation === -1 && memberId === '' && instanceId === null;
   if (apiVersion === undefined && namesNobody) return errorCodes.NONE;
   const member = group.members.get(memberId);
   if (member === undefined) return errorCodes.UNKNOWN_MEMBER_ID;
@@ -41,7 +41,8 @@ export function mayCommitAsConsumer(
       member.assigned.get(topicId)?.get(partition) ?? member.revoking.get(topicId)?.get(partition);
     return since !== undefined && generation >= since;
   });
-  return generation < member.epoch && isItsOwn ? errorCodes.NONE : staleFor(member);
+  if (generation < member.epoch && isItsOwn) return errorCodes.NONE;
+  return apiVersion === undefined ? errorCodes.ILLEGAL_GENERATION : staleFor(member); // TXN-013
 }
 
 /** @requirement CGP-010 */

@@ -17,6 +17,7 @@ export function removeMembers(
 ): void {
   if (members.length === 0) return;
   for (const { id } of members) changes.put(...tombstonesOf(id));
+  changes.departure = 'removed';
   dropUnused(changes);
   refreshEpoch(changes, true, tools);
 }

@@ -11,6 +11,7 @@ import type { ConsumerGroup } from './consumer-group.ts';
 import type { ConsumerMember } from './member.ts';
 import type { TimerKind } from './member-timers.ts';
 import { removeMembers } from './remove-members.ts';
+import { settingOf } from './settings.ts';
 import type { ConsumerGroupTools } from './tools.ts';
 
 const RETRY_MS = 500;
@@ -22,7 +23,9 @@ export function keepSession(
   tools: ConsumerGroupTools,
   now: Now,
 ): void {
-  const timeoutMs = classic?.sessionTimeoutMs ?? tools.config().number('group.consumer.session.timeout.ms');
+  const timeoutMs =
+    classic?.sessionTimeoutMs ??
+    settingOf(group.id, 'consumer.session.timeout.ms', tools.config(), tools.image());
   limitTime(group, id, 'session', timeoutMs, tools, now);
 }
 

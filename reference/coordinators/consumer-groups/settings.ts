@@ -2,6 +2,7 @@
 import type { MetadataImage } from '../../cluster/metadata/image.ts';
 import { GROUP_VERSION } from '../../cluster/metadata/metadata-version.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
+import { GROUP_RESOURCE, groupNumber } from '../../core/config/group-config.ts';
 import { ASSIGNORS } from './assignors.ts';
 
 const CLASS_NAME = /^org\.apache\.kafka\.coordinator\.group\.assignor\.(\w+)Assignor$/;
@@ -33,3 +34,16 @@ export function allowsMigration(config: BrokerConfig, to: 'consumer' | 'classic'
   const policy = config.text('group.consumer.migration.policy')?.toLowerCase();
   return policy === 'bidirectional' || policy === (to === 'consumer' ? 'upgrade' : 'downgrade');
 }
+
+type GroupSetting = `consumer.${'session.timeout' | 'heartbeat.interval' | 'assignment.interval'}.ms`;
+
+/** The setting of the group, or else that of the broker. Apache Kafka 3.9 has no assignment interval. @requirement CGP-020 */
+export const settingOf = (
+  groupId: string,
+  name: GroupSetting,
+  config: BrokerConfig,
+  image: MetadataImage,
+): number =>
+  config.definition(`group.${name}`) === undefined
+    ? 0
+    : groupNumber(name, image.configOf(GROUP_RESOURCE, groupId), config);

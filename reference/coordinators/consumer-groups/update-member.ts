@@ -7,6 +7,7 @@
  * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.GroupMetadataManager#consumerGroupHeartbeat
  */
 import type { Now } from '../../core/base/actor.ts';
+import { assert } from '../../core/base/assert.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import { isSame, listOf, NOTHING, type TopicPartitions } from './assignment.ts';
 import { ASSIGNORS, type Reader } from './assignors.ts';
@@ -23,7 +24,7 @@ import {
   type Subscription,
 } from './member.ts';
 import { reconcile } from './reconcile.ts';
-import { offeredAssignors } from './settings.ts';
+import { offeredAssignors, settingOf } from './settings.ts';
 import type { ConsumerGroupTools } from './tools.ts';
 
 export interface Report {
@@ -45,9 +46,10 @@ export function updateMember(
     changes.put({ kind: 'ConsumerGroupMemberMetadata', memberId, value: metadataOf(subscription) });
   const { topics, expression } = former ?? newMember(memberId);
   const readsOther = !isSameList(topics, subscription.topics) || expression !== subscription.expression;
-  const foundOther = lookUpTopics(changes, tools, now);
+  const foundOther = lookUpTopics(changes, subscription.expression, tools, now);
   // A member without topics is a change, too: the group has one more.
-  refreshEpoch(changes, former === undefined || readsOther || foundOther, tools);
+  // A classic group that has not completed its first rebalance brings epoch 0, which means "joins" to a member.
+  refreshEpoch(changes, former === undefined || readsOther || foundOther || group.epoch <= 0, tools);
   assign(changes, tools, now);
   takeStep(changes, memberId, readsOther || foundOther, owned, tools);
 }
@@ -63,16 +65,16 @@ export function refreshEpoch(
   const metadataHash = hashes.ofAll(group.topics(), image());
   group.isOutdated = false;
   if (!isChanged && metadataHash === group.metadataHash) return;
-  changes.put({ kind: 'ConsumerGroupMetadata', value: { epoch: group.epoch + 1, metadataHash } });
+  changes.put({ kind: 'ConsumerGroupMetadata', value: { epoch: group.nextEpoch, metadataHash } });
 }
 
 /** Gives every member a target for this epoch. */
 function assign(changes: Changes, { config, image }: ConsumerGroupTools, now: Now): void {
   const { group } = changes;
-  const intervalMs = config().definition(INTERVAL) === undefined ? 0 : config().number(INTERVAL);
+  const intervalMs = settingOf(group.id, 'consumer.assignment.interval.ms', config(), image());
   // OURS: a time that is still to come was written before the clock was put back. Apache Kafka waits for it.
   const isSoon = now.wallMs >= group.targetAtMs && now.wallMs < group.targetAtMs + intervalMs;
-  if (group.targetEpoch >= group.epoch || isSoon) return;
+  if (group.targetEpoch === group.epoch || isSoon) return;
   const topics = new Map<string, number>();
   const readers = [...group.members.values()].map((member): Reader => {
     const topicIds = new Set<string>();
@@ -90,7 +92,9 @@ function assign(changes: Changes, { config, image }: ConsumerGroupTools, now: No
     };
   });
   const divide = ASSIGNORS.get(assignorOf(group, config()))!;
-  for (const [memberId, target] of divide(readers, topics)) {
+  const targets = divide(readers, topics);
+  assert(targets.size === group.members.size, 'each member has a target');
+  for (const [memberId, target] of targets) {
     const known = group.targets.get(memberId);
     if (known !== undefined && isSame(known, target)) continue;
     changes.put({
@@ -102,9 +106,6 @@ function assign(changes: Changes, { config, image }: ConsumerGroupTools, now: No
   const value = { assignmentEpoch: group.epoch, assignmentTimestamp: now.wallMs };
   changes.put({ kind: 'ConsumerGroupTargetAssignmentMetadata', value });
 }
-
-/** Apache Kafka 3.9 has no such setting. */
-const INTERVAL = 'group.consumer.assignment.interval.ms';
 
 /** The assignor that most members ask for; the first of the broker if nobody does. */
 export function assignorOf({ members }: ConsumerGroup, config: BrokerConfig): string {
@@ -125,11 +126,17 @@ function takeStep(
   const { group } = changes;
   const member = group.members.get(memberId)!;
   const topicIds = new Set([...group.topicsOf(member)].map((name) => image().topics.get(name)?.id ?? ''));
+  const isFree = (topicId: string, partition: number): boolean =>
+    (group.ownerOf(topicId, partition) ?? memberId) === memberId;
   const next = reconcile(member, {
     ...{ target: group.targets.get(memberId) ?? NOTHING, targetEpoch: group.targetEpoch },
     ...{ topicIds, hasNewSubscription, owned },
-    isFree: (topicId, partition) => (group.ownerOf(topicId, partition) ?? memberId) === memberId,
+    isFree,
   });
+  assert(
+    next.progress === 'revoking' || next.revoking.size === 0 || next.revoking === member.revoking,
+    'a member is told to give up partitions only in the state for it',
+  );
   if (!isSameCurrent(next, member))
     changes.put({ kind: 'ConsumerGroupCurrentMemberAssignment', memberId, value: currentValueOf(next) });
 }

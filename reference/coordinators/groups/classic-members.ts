@@ -12,7 +12,7 @@ import { includes, listOf } from '../consumer-groups/assignment.ts';
 import { Changes } from '../consumer-groups/changes.ts';
 import type { ConsumerGroup } from '../consumer-groups/consumer-group.ts';
 import { replaceStatic } from '../consumer-groups/heartbeat.ts';
-import { type ConsumerMember, newMember } from '../consumer-groups/member.ts';
+import { type ConsumerMember, newMember, type Subscription } from '../consumer-groups/member.ts';
 import { removeMembers } from '../consumer-groups/remove-members.ts';
 import { keepSession, limitTime } from '../consumer-groups/sessions.ts';
 import { allowsMigration } from '../consumer-groups/settings.ts';
@@ -34,25 +34,27 @@ export function joinConsumerGroup(
 ): void {
   const { instanceId, protocols, idFirst } = command;
   const memberId = command.memberId || newId;
-  const refuse = (errorCode: number): void => reply(joinError(errorCode, memberId));
+  const refuse = (errorCode: number): void => reply(joinError(errorCode, ''));
   const refused = refusalOf(group, command, tools);
+  if (refused === errorCodes.NONE && command.memberId === '' && instanceId === null && idFirst) {
+    reply(joinError(errorCodes.MEMBER_ID_REQUIRED, memberId));
+    return;
+  }
   const asked = readSubscription(protocols[0]?.metadata);
   if (refused !== errorCodes.NONE || asked === undefined) {
     refuse(refused || errorCodes.INCONSISTENT_GROUP_PROTOCOL);
     return;
   }
-  if (command.memberId === '' && instanceId === null && idFirst) {
-    refuse(errorCodes.MEMBER_ID_REQUIRED);
-    return;
-  }
   const changes = new Changes(group);
+  if (group.memberOfInstance(instanceId)?.classic === null) changes.departure = 'replaced';
   const former = joining(changes, command, memberId);
   if (typeof former === 'number') {
     refuse(former);
     return;
   }
+  const subscription = completed(subscriptionOf(command, asked), former);
   const owned = partitionsIn(asked.ownedPartitions, tools.image());
-  updateMember(changes, { memberId, subscription: subscriptionOf(command, asked), owned }, tools, now);
+  updateMember(changes, { memberId, subscription, owned }, tools, now);
   const { epoch: generationId } = group.members.get(memberId)!;
   tools.write(changes, now, (errorCode, then) => {
     if (errorCode !== errorCodes.NONE) {
@@ -66,6 +68,15 @@ export function joinConsumerGroup(
     });
   });
 }
+
+/** What JoinGroup leaves out stays as it was. */
+const completed = (said: Subscription, former: ConsumerMember): Subscription => ({
+  ...said,
+  instanceId: said.instanceId ?? former.instanceId,
+  rackId: said.rackId || former.rackId,
+  rebalanceTimeoutMs: said.rebalanceTimeoutMs === -1 ? former.rebalanceTimeoutMs : said.rebalanceTimeoutMs,
+  assignor: former.assignor,
+});
 
 /** A member that has joined has its rebalance timeout to ask for its partitions. */
 function awaitSync(group: ConsumerGroup, memberId: string, tools: ConsumerGroupTools, now: Now): void {
@@ -81,13 +92,12 @@ function refusalOf(group: ConsumerGroup, command: JoinCommand, { config }: Consu
   if (!mayMigrate) return errorCodes.INCONSISTENT_GROUP_PROTOCOL;
   const isFull = group.members.size >= config().number('group.consumer.max.size');
   if (isFull && !group.members.has(command.memberId)) return errorCodes.GROUP_MAX_SIZE_REACHED;
-  const others = [...group.members.values()].flatMap(({ id, classic }) =>
-    classic === null || id === command.memberId ? [] : [classic.supportedProtocols],
-  );
-  const isShared = command.protocols.some(({ name }) =>
-    others.every((protocols) => protocols.some((protocol) => protocol.name === name)),
-  );
-  return command.protocolType === group.protocolType && isShared
+  // The member itself counts, with the protocols that it had so far.
+  let shared = new Set(command.protocols.map(({ name }) => name));
+  for (const { classic } of group.members.values())
+    if (classic !== null)
+      shared = new Set(classic.supportedProtocols.map(({ name }) => name).filter((name) => shared.has(name)));
+  return command.protocolType === group.protocolType && shared.size > 0
     ? errorCodes.NONE
     : errorCodes.INCONSISTENT_GROUP_PROTOCOL;
 }
@@ -116,7 +126,7 @@ export function syncConsumerGroup(
   const { protocolType = group.protocolType, protocolName = protocol!.name } = command;
   if (protocolType !== group.protocolType || protocolName !== protocol!.name)
     reply(syncError(errorCodes.INCONSISTENT_GROUP_PROTOCOL));
-  else if (group.targetEpoch > member.epoch && member.progress !== 'revoking') {
+  else if (group.targetEpoch !== member.epoch && member.progress !== 'revoking') {
     awaitJoin(group, member, tools, now);
     reply(syncError(errorCodes.REBALANCE_IN_PROGRESS));
   } else {
@@ -144,7 +154,7 @@ export function heartbeatConsumerGroup(
   if (typeof member === 'number') return member;
   keepSession(group, member, tools, now);
   const mustJoin =
-    member.epoch < group.targetEpoch ||
+    member.epoch !== group.targetEpoch ||
     member.progress === 'revoking' ||
     (member.progress === 'waiting' && !isWaiting(group, member));
   if (mustJoin) awaitJoin(group, member, tools, now);

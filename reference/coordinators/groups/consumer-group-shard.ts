@@ -9,6 +9,7 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { MetadataImage } from '../../cluster/metadata/image.ts';
 import type { Now } from '../../core/base/actor.ts';
+import { assert } from '../../core/base/assert.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import type { Expressions } from '../../core/ports/expressions.ts';
 import { Changes } from '../consumer-groups/changes.ts';
@@ -20,7 +21,7 @@ import { allowsMigration } from '../consumer-groups/settings.ts';
 import type { ConsumerGroupTools } from '../consumer-groups/tools.ts';
 import type { TopicHashes } from '../consumer-groups/topic-hashes.ts';
 import { refreshEpoch } from '../consumer-groups/update-member.ts';
-import type { PartitionWriter, Written } from '../log/partition-writer.ts';
+import type { CoordinatorRecord, PartitionWriter, Written } from '../log/partition-writer.ts';
 import type { Timers } from '../log/timers.ts';
 import type { AnyGroup } from './any-group.ts';
 import { Group } from './group.ts';
@@ -92,16 +93,21 @@ export class ConsumerGroupShard implements ConsumerGroupTools {
     return this.#partition.groups.get(group.id) === group;
   }
 
-  write({ group, records, undo }: Changes, now: Now, written: (errorCode: number, now: Now) => void): void {
+  write(changes: Changes, now: Now, written: (errorCode: number, now: Now) => void): void {
+    const { group, records, undo, departure } = changes;
     const { writer, groups, end } = this.#partition;
     if (records.length === 0) {
       writer.whenCommitted(now, written);
       return;
     }
     const former = groups.get(group.id);
+    assert(
+      !(former instanceof ConsumerGroup) || former === group,
+      'a group that was replaced is not changed',
+    );
     const replaced = former instanceof Group ? [{ key: groupKey(group.id), value: null }] : [];
     let isAppended = false;
-    const make = () => [...replaced, ...records.map((record) => encodeRecord(group.id, record))];
+    const make = () => encoded(group.id, records, replaced);
     const done: Written = (errorCode, then) => {
       if (!isAppended) undo();
       written(errorCode, then);
@@ -109,11 +115,15 @@ export class ConsumerGroupShard implements ConsumerGroupTools {
     const appended = (): void => {
       isAppended = true;
       groups.set(group.id, group);
-      if (former instanceof Group) end(former, errorCodes.REBALANCE_IN_PROGRESS);
+      if (former instanceof Group) {
+        end(former, errorCodes.REBALANCE_IN_PROGRESS);
+        this.loaded(group, now);
+      }
       this.#followMembers(group, records, now);
     };
     writer.write(make, now, done, { appended });
-    if (isAppended && hasOnlyClassicMembers(group)) this.#becomeClassic(group, now);
+    if (isAppended && departure !== undefined && hasOnlyClassicMembers(group))
+      this.#becomeClassic(changes, now);
   }
 
   /** Timers of members that have gone end; who has to give up partitions has a limited time for it. */
@@ -126,11 +136,12 @@ export class ConsumerGroupShard implements ConsumerGroupTools {
     }
   }
 
-  /** The last member with the consumer protocol has gone. */
-  #becomeClassic(former: ConsumerGroup, now: Now): void {
-    if (!allowsMigration(this.config(), 'classic')) return;
+  /** The last member with the consumer protocol has gone. The others keep their generation, so that they can commit before they join. */
+  #becomeClassic({ group: former, departure, before }: Changes, now: Now): void {
+    const fits = former.members.size <= this.config().number('group.max.size');
+    if (!fits || !allowsMigration(this.config(), 'classic')) return;
     const { writer, groups, end } = this.#partition;
-    const group = toClassicGroup(former, this, now);
+    const group = toClassicGroup(former, departure === 'removed' ? before.epoch : former.epoch, this, now); // CGP-023
     const assignments = new Map([...group.members].map(([id, { assignment }]) => [id, assignment]));
     const make = () => [
       ...[...former.tombstones()].map((record) => encodeRecord(former.id, record)),
@@ -140,7 +151,7 @@ export class ConsumerGroupShard implements ConsumerGroupTools {
       end(former, errorCodes.NONE);
       groups.set(group.id, group);
       for (const member of group.members.values()) keepAlive(group, member, this.#partition, now);
-      membersChanged(group, this.#partition, now); // CGP-016
+      if (former.epoch !== before.targetEpoch) membersChanged(group, this.#partition, now); // CGP-016
     };
     writer.write(make, now, () => undefined, { appended });
   }
@@ -172,4 +183,14 @@ export class ConsumerGroupShard implements ConsumerGroupTools {
     refreshEpoch(changes, true, this);
     this.write(changes, now, () => undefined);
   }
+}
+
+/** One after the other: each has the group id, so they may be much larger than the request. */
+function* encoded(
+  groupId: string,
+  records: readonly GroupRecord[],
+  first: readonly CoordinatorRecord[],
+): Iterable<CoordinatorRecord> {
+  yield* first;
+  for (const record of records) yield encodeRecord(groupId, record);
 }

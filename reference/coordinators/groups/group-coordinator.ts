@@ -67,7 +67,9 @@ export class GroupCoordinator implements Actor {
   publish(delta: MetadataDelta, image: MetadataImage, now: Now): void {
     this.#log.publish(delta, image, now);
     const deleted = new Set(delta.deletedTopics.map(({ name }) => name));
-    if (deleted.size > 0) for (const shard of this.#log.states()) shard.forgetTopics(deleted, now);
+    if (deleted.size > 0)
+      for (const shard of [...this.#log.states(), ...this.#log.loadingStates()])
+        shard.forgetTopics(deleted, now);
     this.#hashes.forget([...delta.changedPartitions.keys(), ...delta.deletedTopics.map(({ id }) => id)]);
     if (deleted.size > 0 || delta.changedPartitions.size > 0)
       for (const shard of this.#log.states()) shard.topicsChanged();
@@ -88,6 +90,11 @@ export class GroupCoordinator implements Actor {
     if (now.monotonicMs < this.#nextExpiry) return;
     this.#nextExpiry = this.#expiryAfter(now);
     for (const shard of this.#log.states()) shard.expire(now);
+  }
+
+  /** The partition of `__consumer_offsets` that holds a group; `undefined` while the topic does not exist. */
+  partitionOf(groupId: string): number | undefined {
+    return this.#log.partitionOf(groupId);
   }
 
   /** The shard of a group, or why there is none. */

@@ -9,13 +9,21 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { MetadataImage } from '../../cluster/metadata/image.ts';
 import type { Now } from '../../core/base/actor.ts';
+import { assert } from '../../core/base/assert.ts';
 import { ZERO_UUID } from '../../core/base/ids.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import type { Expressions } from '../../core/ports/expressions.ts';
 import type { Random } from '../../core/ports/random.ts';
 import type { Int64 } from '../../core/protocol/int64.ts';
+import type { ByPartition, CommittedOffset } from '../committed-offsets/committed-offsets.ts';
 import { expiredOffsets } from '../committed-offsets/expiry.ts';
-import { offsetKey, readOffsetKey, readOffsetValue } from '../committed-offsets/offset-records.ts';
+import {
+  type OffsetKey,
+  offsetKey,
+  readOffsetKey,
+  readOffsetValue,
+} from '../committed-offsets/offset-records.ts';
+import { UnreplicatedOffsets } from '../committed-offsets/unreplicated-offsets.ts';
 import { ConsumerGroup } from '../consumer-groups/consumer-group.ts';
 import { decodeRecord } from '../consumer-groups/records.ts';
 import type { TopicHashes } from '../consumer-groups/topic-hashes.ts';
@@ -31,7 +39,7 @@ import { Group } from './group.ts';
 import { GROUP_KEY_VERSION, groupKey, groupValue, readGroupKey, restoreGroup } from './group-records.ts';
 import { type JoinCommand, joinGroup, newMemberId } from './join.ts';
 import { type JoinAnswer, joinError, syncError } from './member.ts';
-import { keepAlive } from './rebalance.ts';
+import { beginRebalance, keepAlive } from './rebalance.ts';
 
 export interface ShardTools {
   readonly timers: Timers;
@@ -56,6 +64,10 @@ export class GroupShard implements CoordinatorState, GroupPartition {
   readonly image: () => MetadataImage;
   /** What concerns only groups with the consumer protocol. */
   readonly consumer: ConsumerGroupShard;
+  readonly #unreplicated = new UnreplicatedOffsets();
+  /** The ids of the groups for which the open transaction of a producer has offsets. */
+  readonly #inTransaction = new Map<Int64, Set<string>>();
+  #isLoaded = false;
 
   constructor(writer: PartitionWriter, tools: ShardTools) {
     this.writer = writer;
@@ -89,7 +101,7 @@ export class GroupShard implements CoordinatorState, GroupPartition {
     for (const group of this.groups.values()) {
       if (!(group instanceof ConsumerGroup)) continue;
       group.isOutdated = true;
-      group.hasNewTopics = true;
+      group.lookups.topicsChanged();
     }
   }
 
@@ -101,10 +113,6 @@ export class GroupShard implements CoordinatorState, GroupPartition {
     former?: ConsumerGroup,
   ): void {
     const group = new Group(command.groupId, former?.offsets);
-    if (!group.supports(command.protocolType, command.protocols)) {
-      reply(joinError(errorCodes.INCONSISTENT_GROUP_PROTOCOL, '')); // GRP-008
-      return;
-    }
     group.stateSinceMs = now.wallMs;
     const records = () => [
       ...(former === undefined ? [] : keysOf(former).map((key) => ({ key, value: null }))),
@@ -125,6 +133,7 @@ export class GroupShard implements CoordinatorState, GroupPartition {
   }
 
   store(group: Group, assignments: ReadonlyMap<string, Uint8Array>, now: Now, written: Written): void {
+    assert(this.groups.get(group.id) === group, 'a group that was replaced or deleted is not stored again');
     const records = () => [{ key: groupKey(group.id), value: groupValue(group, assignments) }];
     this.writer.write(records, now, written);
   }
@@ -134,31 +143,51 @@ export class GroupShard implements CoordinatorState, GroupPartition {
   }
 
   /** @requirement GOF-001 */
-  record({ key, value, offset, transaction }: ReplayedRecord): void {
+  record(record: ReplayedRecord): void {
+    const { key, value } = record;
     const version = versionOf(key);
     if (version === undefined) return;
-    if (version === GROUP_KEY_VERSION) this.#replayGroup(readGroupKey(key), value);
-    // Keys of later versions belong to consumer groups, or to groups that this broker does not coordinate.
-    else if (version > GROUP_KEY_VERSION) {
+    if (version < GROUP_KEY_VERSION) this.#replayOffset(readOffsetKey(key), record);
+    else if (version === GROUP_KEY_VERSION) this.#replayGroup(readGroupKey(key), value);
+    else {
+      // Keys of later versions belong to consumer groups, or to groups that this broker does not coordinate.
       const stored = decodeRecord(key, value);
       if (stored !== undefined) this.consumer.replay(stored); // GUA-033
     }
-    if (version >= GROUP_KEY_VERSION) return;
-    const { group: id, topic, partition } = readOffsetKey(key);
+  }
+
+  #replayOffset(key: OffsetKey, { value, offset: recordOffset, transaction }: ReplayedRecord): void {
+    const { group: id, topic, partition } = key;
+    if (this.#isLoaded && transaction === undefined) {
+      const replaced = this.groups.get(id)?.offsets.get(topic, partition);
+      this.#unreplicated.add({ key, recordOffset, replaced }, this.writer.highWatermark);
+    }
     if (value === null) {
       this.groups.get(id)?.offsets.delete(topic, partition); // GOF-013
       return;
     }
-    const stored = readOffsetValue(value, offset);
+    const stored = readOffsetValue(value, recordOffset);
     if (stored === undefined) return;
-    const { offsets } = this.groupOrNew(id); // GUA-030
+    const { offsets } = this.groupOrNew(id); // GOF-006, GUA-030
     const { committed, topicId } = stored;
     const current = this.image().topics.get(topic)?.id;
-    // The topic was deleted while nobody coordinated the group.
+    // The topic was deleted while nobody coordinated the group, or while the request waited.
     if (current === undefined || (topicId !== ZERO_UUID && topicId !== current))
       offsets.delete(topic, partition); // GOF-009
-    else if (transaction === undefined) offsets.set(topic, partition, committed);
-    else offsets.setPending(transaction, topic, partition, committed); // GUA-037
+    else if (transaction === undefined)
+      offsets.set(topic, partition, committed); // GOF-004
+    else {
+      offsets.setPending(transaction, topic, partition, committed); // TXN-012, GUA-037
+      this.#inTransaction.set(
+        transaction,
+        (this.#inTransaction.get(transaction) ?? new Set<string>()).add(id),
+      );
+    }
+  }
+
+  /** The offsets of a group that are on all in-sync replicas. */
+  replicatedOffsets(groupId: string): ByPartition<CommittedOffset> | undefined {
+    return this.#unreplicated.before(this.writer.highWatermark, groupId, this.groups.get(groupId)?.offsets);
   }
 
   #replayGroup(id: string, value: Uint8Array | null): void {
@@ -171,14 +200,23 @@ export class GroupShard implements CoordinatorState, GroupPartition {
   }
 
   transactionEnded(producerId: Int64, committed: boolean): void {
-    for (const { offsets } of this.groups.values()) offsets.endTransaction(producerId, committed);
+    for (const id of this.#inTransaction.get(producerId) ?? [])
+      this.groups.get(id)?.offsets.endTransaction(producerId, committed);
+    this.#inTransaction.delete(producerId);
   }
 
   /** Members have their whole session to find the coordinator again. */
   loaded(now: Now): void {
-    for (const group of this.groups.values())
-      if (group instanceof ConsumerGroup) this.consumer.loaded(group, now);
-      else for (const member of group.members.values()) keepAlive(group, member, this, now); // GRP-017
+    this.#isLoaded = true;
+    for (const group of this.groups.values()) {
+      if (group instanceof ConsumerGroup) {
+        this.consumer.loaded(group, now);
+        continue;
+      }
+      for (const member of group.members.values()) keepAlive(group, member, this, now); // GRP-017
+      // The limit was lowered: the members that join last are refused.
+      if (group.members.size > this.config().number('group.max.size')) beginRebalance(group, this, now);
+    }
   }
 
   unloaded(): void {
@@ -196,8 +234,11 @@ export class GroupShard implements CoordinatorState, GroupPartition {
       this.timers.cancel(timer);
     for (const member of group.members.values()) {
       this.timers.cancel(member.session);
-      member.join?.(joinError(errorCode, member.id));
-      member.sync?.(syncError(errorCode));
+      const { join, sync } = member;
+      group.setJoin(member, undefined);
+      member.sync = undefined;
+      join?.(joinError(errorCode, member.id));
+      sync?.(syncError(errorCode));
     }
     group.generation = NO_GENERATION; // Assignments that are still written are given to nobody.
   };
@@ -210,25 +251,20 @@ export class GroupShard implements CoordinatorState, GroupPartition {
     now: Now,
     written: Written,
   ): void {
+    assert(!whole || group.members.size === 0, 'a group is deleted only without members');
     const keys = partitions.map(([topic, partition]) => offsetKey({ group: group.id, topic, partition }));
-    if (whole) keys.push(...keysOf(group));
-    this.writer.delete(keys, now, (errorCode, then) => {
-      if (errorCode === errorCodes.NONE) {
-        for (const [topic, partition] of partitions) group.offsets.delete(topic, partition);
-        const isUnused = group.state === 'Empty'; // GRP-021
-        if (whole && isUnused && this.groups.get(group.id) === group) this.groups.delete(group.id);
-      }
-      written(errorCode, then, -1);
-    });
+    if (whole) keys.push(...keysOf(group)); // GRP-021
+    this.writer.delete(keys, this, now, written);
+    if (this.groups.get(group.id) !== group) this.end(group, errorCodes.UNKNOWN_MEMBER_ID);
   }
 
   /** Offsets of a topic that is gone mean nothing to a later topic of the same name. */
   forgetTopics(topics: ReadonlySet<string>, now: Now): void {
     for (const group of this.groups.values()) {
-      const gone: (readonly [string, number])[] = [];
-      for (const [topic, partition] of group.offsets.entries())
-        if (topics.has(topic)) gone.push([topic, partition]); // GOF-009
-      if (gone.length > 0) this.deleteOffsets(group, gone, false, now, () => undefined);
+      const gone = group.offsets.partitions().filter(([topic]) => topics.has(topic)); // GOF-009
+      if (this.#isLoaded) this.deleteOffsets(group, gone, false, now, () => undefined);
+      // A replay leaves them out also where no tombstone could be written.
+      for (const [topic, partition] of gone) group.offsets.delete(topic, partition);
     }
   }
 

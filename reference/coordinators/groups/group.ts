@@ -59,6 +59,7 @@ export class Group {
   }
 
   add(member: Member): void {
+    assert(!this.members.has(member.id), 'a member is added once');
     this.members.set(member.id, member);
     if (member.instanceId !== null) this.#instances.set(member.instanceId, member.id);
     this.#count(member.protocols, 1);
@@ -67,6 +68,7 @@ export class Group {
   }
 
   remove(member: Member): void {
+    assert(this.members.get(member.id) === member, 'only a member of the group is removed');
     this.members.delete(member.id);
     this.pendingSync.delete(member.id);
     if (member.instanceId !== null) this.#instances.delete(member.instanceId);
@@ -95,6 +97,7 @@ export class Group {
   setJoin(member: Member, join: Member['join']): void {
     const former = member.join;
     this.#waitingForJoin += Number(join !== undefined) - Number(former !== undefined);
+    assert(this.#waitingForJoin >= 0, 'the members that wait for JoinGroup are counted');
     member.join = join;
     if (join !== undefined) former?.(joinError(errorCodes.REBALANCE_IN_PROGRESS, member.id));
   }

@@ -10,6 +10,7 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { randomUuid } from '../../cluster/metadata/random-uuid.ts';
 import type { Now } from '../../core/base/actor.ts';
+import { NOT_APPENDED } from '../log/partition-writer.ts';
 import type { Group } from './group.ts';
 import {
   type JoinAnswer,
@@ -184,10 +185,13 @@ function replaceMember(
   reply: Reply,
 ): void {
   const { leaderId } = group;
-  const member = { ...memberOf(id, command, reply), assignment: former.assignment, isNew: false };
+  const { clientId, clientHost, assignment } = former;
+  const member = { ...memberOf(id, command, reply), clientId, clientHost, assignment, isNew: false };
   const { join, sync } = former;
   tools.timers.cancel(former.session);
   group.replace(former, member);
+  former.join = undefined;
+  former.sync = undefined;
   join?.(joinError(errorCodes.FENCED_INSTANCE_ID, former.id)); // GRP-012
   sync?.({
     errorCode: errorCodes.FENCED_INSTANCE_ID,
@@ -200,12 +204,13 @@ function replaceMember(
     beginRebalance(group, tools, now); // The leader may have assigned to the former id.
   else if (group.state !== 'Stable' || group.chosenProtocol() !== group.protocolName)
     membersChanged(group, tools, now);
-  else storeReplacement(group, member, leaderId, command, tools, now);
+  else storeReplacement(group, former, member, leaderId, command, tools, now);
 }
 
 /** Nothing changes for the others, but the new id must outlive a restart. @requirement GRP-013 */
 function storeReplacement(
   group: Group,
+  former: Member,
   member: Member,
   formerLeader: string | null,
   { canSkipAssignment }: JoinCommand,
@@ -213,11 +218,16 @@ function storeReplacement(
   now: Now,
 ): void {
   const assignments = new Map([...group.members].map(([each, { assignment }]) => [each, assignment]));
-  tools.store(group, assignments, now, (errorCode) => {
+  tools.store(group, assignments, now, (errorCode, then, firstOffset) => {
     if (errorCode !== errorCodes.NONE) {
-      // The client joins again without an id, and takes the place once more.
+      // The client joins again without an id. Until then the place belongs to the member that the log names.
       const { join } = member;
       group.setJoin(member, undefined);
+      if (firstOffset === NOT_APPENDED) {
+        tools.timers.cancel(member.session);
+        group.replace(member, former);
+        keepAlive(group, former, tools, then);
+      }
       join?.(joinError(errorCode, ''));
       return;
     }

@@ -22,10 +22,11 @@ import {
   subscriptionOf,
 } from './consumer-protocol.ts';
 import { Group } from './group.ts';
-import { metadataFor } from './member.ts';
+import { metadataFor, NO_ASSIGNMENT } from './member.ts';
 
 /** @requirement CGP-016 */
-export function toConsumerGroup(from: Group, { image }: ConsumerGroupTools): Changes | undefined {
+export function toConsumerGroup(from: Group, { image, hashes }: ConsumerGroupTools): Changes | undefined {
+  if (from.protocolType !== 'consumer') return undefined; // CGP-022
   const { generation: epoch } = from;
   const changes = new Changes(new ConsumerGroup(from.id, from.offsets));
   for (const member of from.members.values()) {
@@ -50,7 +51,10 @@ export function toConsumerGroup(from: Group, { image }: ConsumerGroupTools): Cha
     );
   }
   changes.put(
-    { kind: 'ConsumerGroupMetadata', value: { epoch, metadataHash: 0 } },
+    {
+      kind: 'ConsumerGroupMetadata',
+      value: { epoch, metadataHash: hashes.ofAll(changes.group.topics(), image()) },
+    },
     {
       kind: 'ConsumerGroupTargetAssignmentMetadata',
       value: { assignmentEpoch: epoch, assignmentTimestamp: 0 },
@@ -60,20 +64,28 @@ export function toConsumerGroup(from: Group, { image }: ConsumerGroupTools): Cha
 }
 
 /** Of a group whose members all use the classic protocol. */
-export function toClassicGroup(from: ConsumerGroup, { image }: ConsumerGroupTools, now: Now): Group {
+export function toClassicGroup(
+  from: ConsumerGroup,
+  generation: number,
+  { image }: ConsumerGroupTools,
+  now: Now,
+): Group {
   const group = new Group(from.id, from.offsets);
   for (const member of from.members.values()) {
     const { id, instanceId, clientId, clientHost, rebalanceTimeoutMs, classic } = member;
     const { sessionTimeoutMs, supportedProtocols: protocols } = classic!;
-    const assignment = assignmentBytes(from.targets.get(id) ?? NOTHING, protocols[0]!.metadata, image());
     group.add({
       ...{ id, instanceId, clientId, clientHost, rebalanceTimeoutMs, sessionTimeoutMs, protocols },
-      ...{ assignment, isNew: false, join: undefined, sync: undefined, session: undefined },
+      ...{ assignment: NO_ASSIGNMENT, isNew: false, join: undefined, sync: undefined, session: undefined },
     });
   }
-  group.generation = from.epoch;
+  group.generation = generation;
   group.protocolType = from.protocolType;
   group.protocolName = group.chosenProtocol();
+  for (const member of group.members.values()) {
+    const target = from.targets.get(member.id) ?? NOTHING;
+    member.assignment = assignmentBytes(target, metadataFor(member, group.protocolName), image());
+  }
   group.state = 'Stable';
   group.stateSinceMs = now.wallMs;
   group.readTopics();

@@ -6,7 +6,8 @@
  *     const shard = log.find('my-group');    // the state of the partition, or an error code
  *
  * Shape   one state object for each partition that this node leads. It is loaded piece by piece, in turns of the node's own; until then its
- *         keys answer 14. `PartitionWriter` appends records and calls back when they are on all in-sync replicas.
+ *         keys answer 14. `PartitionWriter` appends records and calls back when they are on all in-sync replicas. The state follows each
+ *         record and marker in the order of the log, so that it is always what a replay would give.
  * Units   offsets count records; timeouts are milliseconds.
  * Errors  14 while a partition is loaded, 16 when this node does not lead it; what a failed write answers is in `WRITE_ERRORS`.
  * Source  kafka@1eb7644:coordinator-common/src/main/java/org/apache/kafka/coordinator/common/runtime/CoordinatorRuntime.java
@@ -15,7 +16,7 @@ import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { MetadataDelta } from '../../cluster/metadata/delta.ts';
 import type { MetadataImage } from '../../cluster/metadata/image.ts';
 import type { Now } from '../../core/base/actor.ts';
-import type { LeaderEpoch } from '../../core/base/ids.ts';
+import { type LeaderEpoch, offset } from '../../core/base/ids.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import type { BatchPorts } from '../../core/records/build-batch.ts';
 import { Partition } from '../../partitions/replication/partition.ts';
@@ -51,6 +52,7 @@ interface Led<State> {
 export class CoordinatorLog<State extends CoordinatorState> {
   readonly #options: CoordinatorLogOptions<State>;
   readonly #led = new Map<number, Led<State>>();
+  /** The number that the topic had when this node first saw it: keys stay where they are if partitions are added. */
   #partitions = 0;
   #loading: Led<State>[] = [];
 
@@ -67,12 +69,21 @@ export class CoordinatorLog<State extends CoordinatorState> {
     for (const { phase, state } of this.#led.values()) if (phase === 'active') yield state;
   }
 
+  /** The states of partitions that are loaded in part. */
+  loadingStates(): State[] {
+    return this.#loading.map(({ state }) => state);
+  }
+
+  /** The partition of a key; `undefined` while the topic does not exist. */
+  partitionOf(key: string): number | undefined {
+    return this.#partitions > 0 ? partitionOfKey(key, this.#partitions) : undefined;
+  }
+
   /** The state that holds the key, or why it cannot be had. */
   find(key: string): State | number {
-    const led = this.#partitions > 0 ? this.#led.get(partitionOfKey(key, this.#partitions)) : undefined;
+    const led = this.#led.get(this.partitionOf(key) ?? -1);
     if (led === undefined) return errorCodes.NOT_COORDINATOR; // GRP-002, GUA-027, GUA-028
     if (led.phase === 'loading') return errorCodes.COORDINATOR_LOAD_IN_PROGRESS; // GRP-002
-    led.writer.readMarkers(led.state);
     return led.state;
   }
 
@@ -82,8 +93,14 @@ export class CoordinatorLog<State extends CoordinatorState> {
     if (delta.deletedTopics.some((topic) => topic.name === name))
       for (const number of [...this.#led.keys()]) this.#resign(number, now);
     const topic = image.topics.get(name);
-    this.#partitions = topic?.partitions.size ?? 0;
-    if (topic === undefined) return;
+    if (topic === undefined) {
+      this.#partitions = 0;
+      return;
+    }
+    // A controller in ZooKeeper mode may name only some partitions at first.
+    const { partitions } = topic;
+    if (this.#partitions === 0 && [...partitions.keys()].every((number) => number < partitions.size))
+      this.#partitions = partitions.size;
     for (const number of delta.changedPartitions.get(topic.id) ?? []) this.#update(number, now);
   }
 
@@ -122,12 +139,17 @@ export class CoordinatorLog<State extends CoordinatorState> {
 
   #activate(led: Led<State>, now: Now): void {
     led.phase = 'active';
+    led.partition.markerAppended = ({ producerId, committed }, endOffset) => {
+      led.writer.end = offset(endOffset);
+      led.state.transactionEnded(producerId, committed);
+    };
     led.state.loaded(now);
   }
 
   #resign(number: number, now: Now): void {
     const led = this.#led.get(number)!;
     this.#led.delete(number);
+    led.partition.markerAppended = undefined;
     this.#loading = this.#loading.filter((each) => each !== led);
     if (led.phase === 'active') led.state.unloaded(now);
   }

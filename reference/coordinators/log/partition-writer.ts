@@ -10,6 +10,7 @@
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
+import { assert } from '../../core/base/assert.ts';
 import { type LeaderEpoch, later, type Offset, offset } from '../../core/base/ids.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import type { Int64 } from '../../core/protocol/int64.ts';
@@ -18,7 +19,7 @@ import { type BatchPorts, buildBatch } from '../../core/records/build-batch.ts';
 import type { Partition } from '../../partitions/replication/partition.ts';
 import type { ReplicaManager } from '../../partitions/replication/replica-manager.ts';
 import { isLogError } from '../../storage/log/log-results.ts';
-import { type Replay, replayFrom } from './stored-batches.ts';
+import type { Replay } from './stored-batches.ts';
 
 export interface CoordinatorRecord {
   readonly key: Uint8Array;
@@ -28,13 +29,16 @@ export interface CoordinatorRecord {
 /** Called with 0 and the offset of the first record when all in-sync replicas have them, or with the code for the client. */
 export type Written = (errorCode: number, now: Now, firstOffset: number) => void;
 
-const NO_OFFSET = -1;
+/** In place of the first offset: the log is as before. After other errors the records are in the log, and may still be committed. */
+export const NOT_APPENDED = -1;
 
 export interface WriteOptions {
   /** The records count when the transaction of this producer is committed. */
   readonly transaction?: { readonly producerId: Int64; readonly producerEpoch: number };
-  /** Called at once when they are in the log: later requests, and the end of a transaction, do not wait for the replicas. */
-  readonly appended?: (firstOffset: number) => void;
+  /** Replays the records as soon as they are in the log: later requests do not wait for the replicas. */
+  readonly state?: Replay;
+  /** Called at the same moment, for a caller that changes its state by itself. */
+  readonly appended?: () => void;
 }
 
 export interface WriterOptions {
@@ -73,6 +77,11 @@ export class PartitionWriter {
     return this.#options.partition.leaderEpoch;
   }
 
+  /** Records below it are on all in-sync replicas. */
+  get highWatermark(): Offset {
+    return this.#options.partition.highWatermark;
+  }
+
   /** Whether the producer has a transaction open in this partition, in this epoch. */
   hasOpenTransaction(producerId: Int64, epoch: number): boolean {
     return this.#options.partition.log.hasOpenTransaction(producerId, epoch);
@@ -80,30 +89,34 @@ export class PartitionWriter {
 
   /** Writes the records as one batch. They are made here, because a text of a client may be too long for a record. */
   write(
-    make: () => readonly CoordinatorRecord[],
+    make: () => Iterable<CoordinatorRecord>,
     now: Now,
     written: Written,
-    { transaction, appended }: WriteOptions = {},
+    { transaction, state, appended }: WriteOptions = {},
   ): void {
     const { partition, replicas } = this.#options;
     // The transaction may have been aborted since its coordinator was asked.
     if (transaction && partition.log.isFenced(transaction.producerId, transaction.producerEpoch)) {
-      written(errorCodes.INVALID_PRODUCER_EPOCH, now, NO_OFFSET);
+      written(errorCodes.INVALID_PRODUCER_EPOCH, now, NOT_APPENDED);
       return;
     }
-    const batch = this.#batch(make, now, transaction);
-    if (batch === undefined) {
-      written(errorCodes.UNKNOWN_SERVER_ERROR, now, NO_OFFSET);
+    const records = this.#records(make);
+    const batch = records && this.#batch(records, now, transaction);
+    if (records === undefined || batch === undefined) {
+      written(errorCodes.UNKNOWN_SERVER_ERROR, now, NOT_APPENDED);
       return;
     }
     const info = partition.appendRecords(batch, now);
     if (isLogError(info)) {
-      written(responseError(info.error), now, NO_OFFSET);
+      written(responseError(info.error), now, NOT_APPENDED);
       return;
     }
     const end = offset(info.lastOffset + 1);
-    if (this.end === info.firstOffset) this.end = end; // Else a marker stands between, and is still to be read.
-    appended?.(info.firstOffset);
+    assert(end === info.firstOffset + records.length, 'each record of a coordinator gets one offset');
+    this.end = end;
+    for (const [i, { key, value }] of records.entries())
+      state?.record({ key, value, offset: info.firstOffset + i, transaction: transaction?.producerId });
+    appended?.();
     this.#awaitReplicas(end, now, (errorCode, then) => written(errorCode, then, info.firstOffset));
     replicas.wake(partition.key, now);
   }
@@ -127,52 +140,47 @@ export class PartitionWriter {
     replicas.produces.tryCompleteElseWatch(operation, [partition.key], now);
   }
 
-  /** Deletes what the keys name, in as many batches as that takes. */
-  delete(keys: readonly Uint8Array[], now: Now, written: Written): void {
+  /** Deletes what the keys name, in as many batches as that takes. `state` follows each batch that is appended. */
+  delete(keys: readonly Uint8Array[], state: Replay, now: Now, written: Written): void {
     const chunks = this.#chunks(keys);
     let left = chunks.length;
     let firstError = 0;
-    if (left === 0) written(errorCodes.NONE, now, NO_OFFSET);
+    if (left === 0) written(errorCodes.NONE, now, NOT_APPENDED);
     for (const chunk of chunks) {
       const records = chunk.map((key) => ({ key, value: null }));
-      this.write(
-        () => records,
-        now,
-        (errorCode, then) => {
-          firstError ||= errorCode;
-          left -= 1;
-          if (left === 0) written(firstError, then, NO_OFFSET);
-        },
-      );
-    }
-  }
-
-  /** Transaction markers are appended by another API: whatever was written since is read before a request is served. */
-  readMarkers(replay: Replay): void {
-    const { partition, ports } = this.#options;
-    const onlyMarkers: Replay = {
-      record: () => undefined,
-      transactionEnded: (producerId, committed) => replay.transactionEnded(producerId, committed),
-    };
-    while (this.end < partition.log.logEndOffset) {
-      const next = replayFrom(partition.log, this.end, ports.compression, onlyMarkers);
-      if (next === undefined) return;
-      this.end = next;
+      const oneWritten: Written = (errorCode, then) => {
+        firstError ||= errorCode;
+        left -= 1;
+        if (left === 0) written(firstError, then, NOT_APPENDED);
+      };
+      this.write(() => records, now, oneWritten, { state });
     }
   }
 
   /** `undefined` when there can be no such batch. */
   #batch(
-    make: () => readonly CoordinatorRecord[],
+    records: readonly CoordinatorRecord[],
     now: Now,
     transaction: WriteOptions['transaction'],
   ): Uint8Array | undefined {
     const { partition, ports } = this.#options;
+    const draft = transaction && { ...transaction, baseSequence: 0, transactional: true };
+    const timed = records.map((record) => ({ ...record, timestamp: now.wallMs }));
+    const batch = buildBatch({ records: timed, ...draft }, ports);
+    return batch.length > partition.log.config.maxMessageBytes ? undefined : batch;
+  }
+
+  /** `undefined` if a text of a client is too long for its record, or all are too long for a batch. The rest is then not made. */
+  #records(make: () => Iterable<CoordinatorRecord>): CoordinatorRecord[] | undefined {
+    const records: CoordinatorRecord[] = [];
+    let roomBytes = this.#options.partition.log.config.maxMessageBytes;
     try {
-      const records = make().map((record) => ({ ...record, timestamp: now.wallMs }));
-      const draft = transaction && { ...transaction, baseSequence: 0, transactional: true };
-      const batch = buildBatch({ records, ...draft }, ports);
-      return batch.length > partition.log.config.maxMessageBytes ? undefined : batch;
+      for (const record of make()) {
+        roomBytes -= record.key.length + (record.value?.length ?? 0);
+        if (roomBytes < 0) return undefined;
+        records.push(record);
+      }
+      return records;
     } catch (error) {
       if (error instanceof TextTooLong) return undefined;
       throw error;

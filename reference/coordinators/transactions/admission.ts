@@ -6,13 +6,14 @@
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/AddPartitionsToTxnManager.scala; ReplicaManager.scala#handleProduceAppend; KIP-890
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import type { MetadataImage } from '../../cluster/metadata/image.ts';
+import type { Now } from '../../core/base/actor.ts';
+import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import type { Messages } from '../../core/protocol/codec.ts';
 import type { Admission, Refusals, TransactionGate } from '../../partitions/produce/transactional.ts';
-import { partitionOfKey } from '../log/partition-of-key.ts';
+import type { Timers } from '../log/timers.ts';
 import type { BrokerLink } from './broker-link.ts';
+import { FirstBatches } from './first-batches.ts';
 import { byTopic, nameOf } from './transaction.ts';
-import { TRANSACTION_TOPIC } from './transaction-coordinator.ts';
 
 const VERSION_FOR_BROKERS = 4;
 
@@ -24,17 +25,59 @@ const passing: ReadonlySet<number> = new Set([
   errorCodes.NOT_COORDINATOR,
 ]);
 
-export const transactionGate = (link: BrokerLink, image: () => MetadataImage): TransactionGate => ({
-  admit(asked, now, answered) {
-    const partitions = image().topics.get(TRANSACTION_TOPIC)?.partitions;
-    const leader = partitions?.get(partitionOfKey(asked.transactionalId, partitions.size))?.leader ?? -1;
-    if (leader < 0) answered(allRefused(asked, errorCodes.COORDINATOR_NOT_AVAILABLE), now);
-    else
-      link.ask(leader, 'AddPartitionsToTxn', VERSION_FOR_BROKERS, requestFor(asked), (answer, then) =>
-        answered(refusalsIn(asked, answer), then),
-      );
-  },
-});
+/** Apache Kafka 3.9 has no such settings, and no requests that add partitions in this way. */
+const RETRY_BACKOFF = 'add.partitions.to.txn.retry.backoff.ms';
+const RETRY_TIME = 'add.partitions.to.txn.retry.backoff.max.ms';
+
+interface GateOptions {
+  readonly link: BrokerLink;
+  readonly timers: Timers;
+  readonly config: () => BrokerConfig;
+  /** The id of the broker; −1 while there is none. */
+  readonly coordinatorOf: (transactionalId: string) => number;
+}
+
+type Answered = (refusals: Refusals, now: Now) => void;
+
+export class AdmissionGate implements TransactionGate {
+  readonly #options: GateOptions;
+  readonly #firstBatches = new FirstBatches();
+
+  constructor(options: GateOptions) {
+    this.#options = options;
+  }
+
+  admit(asked: Admission, now: Now, answered: Answered): void {
+    this.#firstBatches.offered(asked);
+    this.#ask(asked, now, now, (refusals, then) =>
+      answered(this.#firstBatches.inOrder(asked, refusals), then),
+    );
+  }
+
+  /** A producer begins its next transaction while the markers of the last one are written, so the coordinator is asked again for a while. */
+  #ask(asked: Admission, began: Now, now: Now, answered: Answered): void {
+    const { link, timers, config, coordinatorOf } = this.#options;
+    const coordinator = coordinatorOf(asked.transactionalId);
+    if (coordinator < 0) {
+      answered(allRefused(asked, errorCodes.COORDINATOR_NOT_AVAILABLE), now);
+      return;
+    }
+    link.ask(coordinator, 'AddPartitionsToTxn', VERSION_FOR_BROKERS, requestFor(asked), (answer, then) => {
+      const refusals = refusalsIn(asked, answer);
+      const isBusy = [...refusals.values()].includes(errorCodes.CONCURRENT_TRANSACTIONS);
+      if (isBusy && then.monotonicMs - began.monotonicMs < retryTimeMs(config()))
+        timers.start(then, config().number(RETRY_BACKOFF), (later) =>
+          this.#ask(asked, began, later, answered),
+        );
+      else answered(refusals, then);
+    });
+  }
+}
+
+const retryTimeMs = (config: BrokerConfig): number =>
+  config.definition(RETRY_TIME) === undefined
+    ? 0
+    : Math.min(config.number(RETRY_TIME), config.number('request.timeout.ms'));
 
 function requestFor({ partitions, adds, ...producer }: Admission) {
   const topics = [...byTopic(partitions)].map(([name, numbers]) => ({ name, partitions: numbers }));

@@ -3,11 +3,12 @@
  *
  * Shape   a pure function: yes, that it is done already, or an error code.
  * Errors  48 for a transaction that is not open or has the other result, 49, 51 and 90 as in `transaction-coordinator.ts`.
+ *         OURS: while markers are written, the next epoch is answered with 51 or 48; Apache Kafka 4.3.1 takes it for a fenced one.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala#endTransaction; KIP-890, KAFKA-18401
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Int64 } from '../../core/protocol/int64.ts';
-import { isExhausted, type Transaction } from './transaction.ts';
+import { isEnding, isExhausted, isNextId, type Transaction } from './transaction.ts';
 
 export interface EndCommand {
   readonly transactionalId: string;
@@ -26,9 +27,11 @@ export function endRule(
   command: EndCommand,
 ): EndVerdict {
   if (before === undefined) return errorCodes.INVALID_PRODUCER_ID_MAPPING; // TXN-008
-  const { producerId, committed, raisesEpoch } = command;
-  const repeats = isRepeated(before, command);
-  if (before.producerId !== producerId && !repeats) return errorCodes.INVALID_PRODUCER_ID_MAPPING; // TXN-008
+  const { committed, raisesEpoch } = command;
+  if (raisesEpoch && (isChanging || isNextId(before, command.producerId)))
+    return errorCodes.CONCURRENT_TRANSACTIONS;
+  const repeats = raisesEpoch && namesEndedEpoch(before, command);
+  if (before.producerId !== command.producerId && !repeats) return errorCodes.INVALID_PRODUCER_ID_MAPPING; // TXN-008
   if (before.producerEpoch !== command.producerEpoch && !repeats) return errorCodes.PRODUCER_FENCED; // TXN-003
   if (isChanging) return errorCodes.CONCURRENT_TRANSACTIONS;
   if (before.state === 'Ongoing') return 'end';
@@ -37,13 +40,13 @@ export function endRule(
     return errorCodes.CONCURRENT_TRANSACTIONS;
   if (isSame && (repeats || !raisesEpoch)) return 'already';
   // TXN-015: a producer that has written nothing may abort, and gets a new epoch for it.
-  const isEmpty = before.state !== 'PrepareCommit' && before.state !== 'PrepareAbort' && !repeats;
+  const isEmpty = !isEnding(before) && !repeats;
   return raisesEpoch && !committed && isEmpty ? 'end' : errorCodes.INVALID_TXN_STATE;
 }
 
-/** The epoch that the request names was over with the same request before. */
-function isRepeated(before: Transaction, { producerId, producerEpoch, raisesEpoch }: EndCommand): boolean {
-  if (!raisesEpoch || !before.isRaised) return false;
-  if (before.producerId === producerId) return before.producerEpoch === producerEpoch + 1;
+/** The epoch of the request was over with the last transaction: by the same request before, or by an abort of the coordinator. */
+function namesEndedEpoch(before: Transaction, { producerId, producerEpoch }: EndCommand): boolean {
+  if (before.state === 'Empty' || before.state === 'Ongoing') return false;
+  if (before.producerId === producerId) return before.producerEpoch === producerEpoch + 1; // TXN-021
   return before.previousProducerId === producerId && isExhausted(producerEpoch) && before.producerEpoch === 0;
 }

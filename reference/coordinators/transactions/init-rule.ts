@@ -7,7 +7,7 @@
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Int64 } from '../../core/protocol/int64.ts';
-import { isEnding, isExhausted, renewed, type Transaction } from './transaction.ts';
+import { isEnding, isExhausted, isNextId, renewed, repeated, type Transaction } from './transaction.ts';
 
 export interface InitCommand {
   readonly transactionalId: string;
@@ -25,15 +25,14 @@ export function initRule(before: Transaction | undefined, command: InitCommand, 
   const { recovers, producerId, producerEpoch } = command;
   const isOwn =
     producerId === before.producerId ||
+    isNextId(before, producerId) ||
     (producerId === before.previousProducerId && isExhausted(producerEpoch));
   if (recovers && !isOwn) return errorCodes.PRODUCER_FENCED;
   if (isEnding(before)) return errorCodes.CONCURRENT_TRANSACTIONS; // TXN-004
   if (before.state === 'Ongoing') return 'abort first'; // TXN-004
   const isCurrent = !recovers || producerEpoch === before.producerEpoch;
   if (isCurrent) return isExhausted(before.producerEpoch) ? 'needs an id' : renewed(before, command, nowMs);
-  // TXN-014: the response to the same request was lost.
+  // TXN-014, TXN-021: the response to the same request was lost, or the coordinator has raised the epoch.
   const isRepeated = producerEpoch === before.lastProducerEpoch;
-  return isRepeated
-    ? { ...before, timeoutMs: command.timeoutMs, updatedAtMs: nowMs }
-    : errorCodes.PRODUCER_FENCED;
+  return isRepeated ? repeated(before, command.timeoutMs, nowMs) : errorCodes.PRODUCER_FENCED;
 }

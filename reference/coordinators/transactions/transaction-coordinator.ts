@@ -18,9 +18,11 @@ import type { MonotonicMs } from '../../core/base/ids.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import type { Int64 } from '../../core/protocol/int64.ts';
 import type { BatchPorts } from '../../core/records/build-batch.ts';
+import type { TransactionGate } from '../../partitions/produce/transactional.ts';
 import type { ReplicaManager } from '../../partitions/replication/replica-manager.ts';
 import { CoordinatorLog } from '../log/coordinator-log.ts';
 import { Timers } from '../log/timers.ts';
+import { AdmissionGate } from './admission.ts';
 import type { BrokerLink } from './broker-link.ts';
 import { type EndCommand, endRule } from './end-rule.ts';
 import { type InitCommand, initRule } from './init-rule.ts';
@@ -35,6 +37,7 @@ import {
   firstOf,
   isEnding,
   isExhausted,
+  isNextId,
   moved,
   type Partitions,
   type Transaction,
@@ -42,6 +45,9 @@ import {
 import { type TransactionEntry, TransactionShard } from './transaction-shard.ts';
 
 export const TRANSACTION_TOPIC = '__transaction_state';
+
+/** The level of `transaction.version` from which each transaction has an epoch of its own. */
+const RAISES_EPOCH_SINCE = 2;
 
 export interface TransactionCoordinatorOptions {
   readonly replicas: ReplicaManager;
@@ -72,6 +78,8 @@ export interface ProducerName {
 export class TransactionCoordinator implements Actor {
   readonly name = 'transaction-coordinator';
   readonly producerIds: ProducerIdManager;
+  /** For the partitions and the groups of this node. */
+  readonly gate: TransactionGate;
   readonly #options: TransactionCoordinatorOptions;
   readonly #log: CoordinatorLog<TransactionShard>;
   readonly #timers: Timers;
@@ -83,6 +91,11 @@ export class TransactionCoordinator implements Actor {
     this.#options = options;
     this.producerIds = new ProducerIdManager(controller);
     this.#timers = new Timers(now.monotonicMs);
+    const coordinatorOf = (transactionalId: string): number =>
+      image()
+        .topics.get(TRANSACTION_TOPIC)
+        ?.partitions.get(this.partitionOf(transactionalId) ?? -1)?.leader ?? -1;
+    this.gate = new AdmissionGate({ link: options.link, timers: this.#timers, config, coordinatorOf });
     const shardOptions = {
       valueVersion: () => Math.min(1, image().features.get(TRANSACTION_VERSION) ?? 0),
       ending: (entry: TransactionEntry, then: Now) => this.#complete(entry, then),
@@ -117,6 +130,11 @@ export class TransactionCoordinator implements Actor {
     this.#log.load(now);
     for (const goOn of this.#mail.splice(0)) goOn(now);
     this.#timers.fire(now);
+  }
+
+  /** The partition of `__transaction_state` that holds an id; `undefined` while the topic does not exist. */
+  partitionOf(transactionalId: string): number | undefined {
+    return this.#log.partitionOf(transactionalId);
   }
 
   /** What is known of an id; `undefined` if nothing is. */
@@ -185,12 +203,10 @@ export class TransactionCoordinator implements Actor {
     });
   }
 
+  /** Stores the next state, and tells the producer with which id and epoch it goes on. */
   #introduce(entry: TransactionEntry, next: Transaction, now: Now, reply: (answer: Identity) => void): void {
-    const { producerId, producerEpoch } = next;
     entry.shard.change(entry, next, now, (errorCode) =>
-      reply(
-        errorCode === errorCodes.NONE ? { errorCode, producerId, producerEpoch } : refusedWith(errorCode),
-      ),
+      reply(errorCode === errorCodes.NONE ? { errorCode, ...nextIdentity(next) } : refusedWith(errorCode)),
     );
   }
 
@@ -200,8 +216,9 @@ export class TransactionCoordinator implements Actor {
     if (typeof shard === 'number') return shard;
     const entry = shard.entries.get(transactionalId);
     const transaction = entry?.transaction;
-    if (entry === undefined || transaction === undefined || transaction.producerId !== producerId)
-      return errorCodes.INVALID_PRODUCER_ID_MAPPING; // TXN-008
+    if (entry === undefined || transaction === undefined) return errorCodes.INVALID_PRODUCER_ID_MAPPING; // TXN-008
+    if (isNextId(transaction, producerId)) return errorCodes.CONCURRENT_TRANSACTIONS;
+    if (transaction.producerId !== producerId) return errorCodes.INVALID_PRODUCER_ID_MAPPING; // TXN-008
     return transaction.producerEpoch === producerEpoch ? entry : errorCodes.PRODUCER_FENCED;
   }
 
@@ -241,30 +258,31 @@ export class TransactionCoordinator implements Actor {
     const verdict = endRule(before, entry?.isChanging === true, command);
     if (typeof verdict === 'number') reply(refusedWith(verdict));
     else if (verdict === 'already') reply({ errorCode: errorCodes.NONE, ...nextIdentity(before!) });
-    else if (!command.raisesEpoch)
-      this.#end(entry!, ending(before!, command.committed, now.wallMs), now, reply);
-    else if (!isExhausted(before!.producerEpoch))
-      this.#end(entry!, endingWithEpoch(before!, command.committed, -1, now.wallMs), now, reply);
-    else
-      this.#withNewId(entry!, reply, (id, then) =>
-        this.#end(entry!, endingWithEpoch(before!, command.committed, id, then.wallMs), then, reply),
-      );
+    else if (command.raisesEpoch) this.#endWithEpoch(entry!, command.committed, now, reply);
+    else this.#introduce(entry!, ending(before!, command.committed, now.wallMs), now, reply);
   }
 
-  #end(entry: TransactionEntry, next: Transaction, now: Now, reply: (answer: Identity) => void): void {
-    entry.shard.change(entry, next, now, (errorCode, then) => {
-      if (errorCode !== errorCodes.NONE) {
-        reply(refusedWith(errorCode));
-        return;
-      }
-      reply({ errorCode, ...nextIdentity(next) });
-      this.#complete(entry, then);
-    });
+  /** Ends the transaction and its epoch. After the last epoch the producer gets another id. */
+  #endWithEpoch(
+    entry: TransactionEntry,
+    committed: boolean,
+    now: Now,
+    reply: (answer: Identity) => void,
+  ): void {
+    const before = entry.transaction!;
+    const end = (nextProducerId: Int64, then: Now): void =>
+      this.#introduce(entry, endingWithEpoch(before, committed, nextProducerId, then.wallMs), then, reply);
+    if (isExhausted(before.producerEpoch)) this.#withNewId(entry, reply, end);
+    else end(-1, now);
   }
 
-  /** Aborts the open transaction, after which its producer can do nothing. @requirement TXN-004 */
+  /** Aborts the open transaction, after which nothing can be written in its epoch. @requirement TXN-004 */
   #fence(entry: TransactionEntry, now: Now, done: (errorCode: number) => void = () => undefined): void {
-    this.#end(entry, fenced(entry.transaction!, now.wallMs), now, ({ errorCode }) => done(errorCode));
+    const reply = ({ errorCode }: Identity): void => done(errorCode);
+    const version = this.#options.image().features.get(TRANSACTION_VERSION) ?? 0;
+    if (version >= RAISES_EPOCH_SINCE)
+      this.#endWithEpoch(entry, false, now, reply); // TXN-021
+    else this.#introduce(entry, fenced(entry.transaction!, now.wallMs), now, reply);
   }
 
   /** Writes the markers, and then that they are written. */
@@ -278,7 +296,8 @@ export class TransactionCoordinator implements Actor {
       done: (then: Now): void => {
         if (task.isOver()) return;
         shard.change(entry, completed(transaction!, then.wallMs), then, (errorCode, later) => {
-          if (errorCode !== errorCodes.NONE && !shard.isOver) this.#timers.start(later, RETRY_MS, task.done);
+          const isRefused = errorCode !== errorCodes.NONE && !entry.isChanging;
+          if (isRefused) this.#timers.start(later, RETRY_MS, task.done);
         });
       },
     };

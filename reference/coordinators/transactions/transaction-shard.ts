@@ -8,10 +8,11 @@
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
+import { assert } from '../../core/base/assert.ts';
 import type { CoordinatorState } from '../log/coordinator-log.ts';
-import type { PartitionWriter } from '../log/partition-writer.ts';
+import { NOT_APPENDED, type PartitionWriter } from '../log/partition-writer.ts';
 import type { ReplayedRecord } from '../log/stored-batches.ts';
-import { isEnding, type Transaction } from './transaction.ts';
+import { isEnding, TRANSACTION_TRANSITIONS, type Transaction } from './transaction.ts';
 import {
   readTransactionKey,
   readTransactionValue,
@@ -55,24 +56,39 @@ export class TransactionShard implements CoordinatorState {
     return entry;
   }
 
-  /** Writes the next state of an id, and calls back with 0 once it holds. */
+  /** Writes the next state of an id, and calls back with 0 once it holds. Then the markers of a transaction that it ends are written. */
   change(
     entry: TransactionEntry,
     next: Transaction,
     now: Now,
     done: (errorCode: number, now: Now) => void,
   ): void {
+    const state = entry.transaction?.state ?? 'Empty';
+    assert(!entry.isChanging, 'a transactional id has one change at a time');
+    assert(TRANSACTION_TRANSITIONS[state].includes(next.state), `${next.state} can follow ${state}`);
     entry.isChanging = true;
     const version = this.#options.valueVersion();
     const records = () => [
       { key: transactionKey(entry.transactionalId), value: transactionValue(next, version) },
     ];
-    this.writer.write(records, now, (errorCode, then) => {
-      entry.isChanging = false;
-      if (errorCode === errorCodes.NONE) entry.transaction = next;
-      else this.forgetNew(entry);
+    this.writer.write(records, now, (errorCode, then, firstOffset) => {
+      if (firstOffset === NOT_APPENDED) {
+        entry.isChanging = false;
+        this.forgetNew(entry);
+      } else this.#follow(entry, next, errorCode, then);
       done(this.isOver ? errorCodes.NOT_COORDINATOR : errorCode, then);
     });
+  }
+
+  /** A record that is in the log holds once the replicas have it, also if its client has got an error before. */
+  #follow(entry: TransactionEntry, next: Transaction, errorCode: number, now: Now): void {
+    if (this.isOver) return;
+    if (errorCode === errorCodes.COORDINATOR_NOT_AVAILABLE)
+      this.writer.whenCommitted(now, (code, then) => this.#follow(entry, next, code, then));
+    if (errorCode !== errorCodes.NONE) return;
+    entry.isChanging = false;
+    entry.transaction = next;
+    if (isEnding(next)) this.#options.ending(entry, now);
   }
 
   /** Nothing was stored of an id that is only now known. */
@@ -113,13 +129,7 @@ export class TransactionShard implements CoordinatorState {
         !isEnding(transaction) &&
         transaction.updatedAtMs <= now.wallMs - expirationMs,
     );
-    for (const entry of unused) entry.isChanging = true;
     const keys = unused.map(({ transactionalId }) => transactionKey(transactionalId));
-    this.writer.delete(keys, now, (errorCode) => {
-      for (const entry of unused) {
-        entry.isChanging = false;
-        if (errorCode === errorCodes.NONE) this.entries.delete(entry.transactionalId);
-      }
-    });
+    this.writer.delete(keys, this, now, () => undefined);
   }
 }

@@ -21,6 +21,16 @@ export const TRANSACTION_STATES = [
 ] as const;
 export type TransactionState = (typeof TRANSACTION_STATES)[number];
 
+/** The states that can follow each state. */
+export const TRANSACTION_TRANSITIONS: Readonly<Record<TransactionState, readonly TransactionState[]>> = {
+  Empty: ['Empty', 'Ongoing', 'PrepareAbort'],
+  Ongoing: ['Ongoing', 'PrepareCommit', 'PrepareAbort'],
+  PrepareCommit: ['CompleteCommit'],
+  PrepareAbort: ['CompleteAbort'],
+  CompleteCommit: ['Empty', 'Ongoing', 'PrepareAbort'],
+  CompleteAbort: ['Empty', 'Ongoing', 'PrepareAbort'],
+};
+
 /** Partitions by `topic-partition`. */
 export type Partitions = ReadonlyMap<string, PartitionName>;
 
@@ -45,7 +55,7 @@ export interface Transaction {
   readonly producerEpoch: number;
   /** The epoch that a repeated InitProducerId names. */
   readonly lastProducerEpoch: number;
-  /** The producer id before, if its epochs were used up. */
+  /** The producer id before the last step: another one if its epochs were used up. */
   readonly previousProducerId: Int64;
   /** The producer id after this transaction, if the epochs of this one are used up. */
   readonly nextProducerId: Int64;
@@ -95,9 +105,18 @@ export const moved = (
   previousProducerId: before.producerId,
 });
 
+/** A producer names the epoch before: the response was lost, or the coordinator has aborted its transaction. It gets the current one. */
+export const repeated = (before: Transaction, timeoutMs: number, nowMs: number): Transaction => ({
+  ...firstOf(before.producerId, timeoutMs, nowMs),
+  producerEpoch: before.producerEpoch,
+  lastProducerEpoch: before.lastProducerEpoch,
+  previousProducerId: before.producerId,
+});
+
 export const added = (before: Transaction, partitions: Partitions, nowMs: number): Transaction => ({
   ...before,
   state: 'Ongoing',
+  previousProducerId: before.producerId,
   partitions: new Map([...before.partitions, ...partitions]),
   startedAtMs: before.state === 'Ongoing' ? before.startedAtMs : nowMs,
   updatedAtMs: nowMs,
@@ -108,12 +127,16 @@ export const added = (before: Transaction, partitions: Partitions, nowMs: number
 export const ending = (before: Transaction, committed: boolean, nowMs: number): Transaction => ({
   ...before,
   state: committed ? 'PrepareCommit' : 'PrepareAbort',
-  startedAtMs: before.startedAtMs === NONE ? nowMs : before.startedAtMs,
+  previousProducerId: before.producerId,
+  startedAtMs: before.state === 'Ongoing' ? before.startedAtMs : nowMs,
   updatedAtMs: nowMs,
   isRaised: false,
 });
 
-/** The same, and the epoch of the transaction is over. @requirement TXN-015 */
+/** No producer is given the greatest epoch, but a client can read it from DescribeTransactions and begin a transaction with it. */
+const epochAfter = ({ producerEpoch }: Transaction): number => Math.min(producerEpoch + 1, GREATEST_EPOCH);
+
+/** The same, and the epoch of the transaction is over. Its producer can go on with the next. @requirement TXN-015 */
 export const endingWithEpoch = (
   before: Transaction,
   committed: boolean,
@@ -121,16 +144,16 @@ export const endingWithEpoch = (
   nowMs: number,
 ): Transaction => ({
   ...ending(before, committed, nowMs),
-  producerEpoch: before.producerEpoch + 1,
-  lastProducerEpoch: before.producerEpoch,
+  producerEpoch: epochAfter(before),
+  lastProducerEpoch: before.producerEpoch, // TXN-021
   nextProducerId,
   isRaised: true,
 });
 
-/** The producer has been silent for too long, or another one takes its place: its epoch is over. */
+/** Before transaction version 2: the producer has been silent for too long, or another one takes its place, and it cannot go on. */
 export const fenced = (before: Transaction, nowMs: number): Transaction => ({
   ...ending(before, false, nowMs),
-  producerEpoch: before.producerEpoch + 1,
+  producerEpoch: epochAfter(before),
   lastProducerEpoch: NONE,
 });
 
@@ -139,6 +162,7 @@ export function completed(before: Transaction, nowMs: number): Transaction {
   const done = {
     ...before,
     state: before.state === 'PrepareCommit' ? ('CompleteCommit' as const) : ('CompleteAbort' as const),
+    previousProducerId: before.producerId,
     partitions: noPartitions,
     updatedAtMs: nowMs,
   };
@@ -147,10 +171,13 @@ export function completed(before: Transaction, nowMs: number): Transaction {
     ...done,
     producerId: before.nextProducerId,
     producerEpoch: 0,
-    previousProducerId: before.producerId,
     nextProducerId: NONE,
   };
 }
 
 export const isEnding = ({ state }: Transaction): boolean =>
   state === 'PrepareCommit' || state === 'PrepareAbort';
+
+/** EndTxn has returned this id, and the state gets it when the markers are written (KAFKA-18660). */
+export const isNextId = (transaction: Transaction, producerId: Int64): boolean =>
+  isEnding(transaction) && producerId !== NONE && producerId === transaction.nextProducerId;

@@ -5,7 +5,7 @@
 import { beforeEach, expect, test } from 'vitest';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { TransactionRig } from '../../testing/transaction-rig.ts';
-import { firstOf } from './transaction.ts';
+import { added, firstOf, partitionsOf } from './transaction.ts';
 
 let rig: TransactionRig;
 beforeEach(() => {
@@ -104,4 +104,43 @@ test('the same if the end of a transaction raises the last epoch', () => {
   rig.asked[0]!.answer();
   expect(rig.end('t', producer, true, true)).toEqual([next]);
   expect(rig.add('t', next!, 1)).toEqual([NONE]);
+});
+
+/** The partition of the coordinator has a follower that does not fetch; it is in sync or not. */
+function withFollower(isr: readonly number[]) {
+  rig.replicas.topic('__transaction_state', 'd0'.repeat(16), { replicas: [1, 2], isr, leaderEpoch: 1 });
+  rig.changed();
+  rig.turn();
+}
+
+test('a commit whose client got an error is completed when its record reaches the replicas', () => {
+  const producer = begun(0);
+  withFollower([1, 2]);
+  const answers = rig.end('t', producer, true);
+  rig.advance(12_000);
+  expect(answers).toMatchObject([{ errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE }]);
+  expect(rig.end('t', producer, false)).toMatchObject([{ errorCode: CONCURRENT_TRANSACTIONS }]);
+  withFollower([1]);
+  rig.asked[0]!.answer();
+  expect(rig.state('t')).toBe('CompleteCommit');
+});
+
+test('a producer that has just got another id waits for the markers of its last transaction', () => {
+  rig.store('t', { ...firstOf(7, 60_000, 0), producerEpoch: lastEpoch });
+  rig.restarted();
+  const producer = { errorCode: 0, producerId: 7, producerEpoch: lastEpoch };
+  rig.add('t', producer, 0);
+  const [next] = rig.end('t', producer, true, true);
+  expect(rig.add('t', next!, 1)).toEqual([CONCURRENT_TRANSACTIONS]);
+  expect(rig.end('t', next!, false, true)).toMatchObject([{ errorCode: CONCURRENT_TRANSACTIONS }]);
+});
+
+test('a transaction that was stored with the greatest epoch is aborted after its timeout', () => {
+  const stored = { ...firstOf(7, 1_000, 0), producerEpoch: lastEpoch + 1 };
+  rig.store('t', added(stored, partitionsOf([{ topic: 'orders', partition: 0 }]), 0));
+  rig.restarted();
+  rig.advance(10_001);
+  expect(rig.asked[0]!.marker).toMatchObject({ producerEpoch: lastEpoch + 1, transactionResult: false });
+  rig.asked[0]!.answer();
+  expect(rig.init('t')[0]!.producerId).not.toBe(7);
 });

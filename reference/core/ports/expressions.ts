@@ -1,9 +1,9 @@
 /**
  * Regular expressions that clients send, for example to subscribe to topics.
  *
- * Shape   `compile` gives a test for whole texts. Its time grows with the length of the text, whatever the expression is.
- * Errors  `undefined` for an expression that is not valid or too long.
+ * Shape   `matching` gives the texts that match as a whole.
+ * Errors  `undefined` for an expression that is not valid, too long, or too costly for these texts.
  */
 export interface Expressions {
-  compile(expression: string): ((text: string) => boolean) | undefined;
+  matching(expression: string, texts: Iterable<string>): string[] | undefined;
 }

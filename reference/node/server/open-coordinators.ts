@@ -6,7 +6,6 @@
 import type { BrokerToController } from '../../cluster/metadata/admin.ts';
 import type { MetadataImage } from '../../cluster/metadata/image.ts';
 import { GroupCoordinator } from '../../coordinators/groups/group-coordinator.ts';
-import { transactionGate } from '../../coordinators/transactions/admission.ts';
 import { TransactionCoordinator } from '../../coordinators/transactions/transaction-coordinator.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
@@ -40,12 +39,15 @@ export interface Coordinators {
 }
 
 export function openCoordinators(parts: CoordinatorParts, now: Now): Coordinators {
-  const { nodeId, image, channelTo } = parts;
+  const { nodeId, channelTo } = parts;
   const links = new BrokerLinks(nodeId, channelTo);
   const groups = new GroupCoordinator(parts, now);
   const transactions = new TransactionCoordinator({ ...parts, link: links }, now);
   return {
-    ...{ groups, transactions, links, admission: transactionGate(links, image) },
+    groups,
+    transactions,
+    links,
+    admission: transactions.gate,
     publisher: inOrder(groups, transactions),
     actors: [groups, transactions, links],
   };

@@ -11,7 +11,13 @@ import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
 import type { TopicProduceData } from '../../core/protocol/generated/ProduceRequest.ts';
 import type { Int64 } from '../../core/protocol/int64.ts';
-import { exactProducerId, isTransactional, magic, producerEpoch } from '../../core/records/batch-header.ts';
+import {
+  baseSequence,
+  exactProducerId,
+  isTransactional,
+  magic,
+  producerEpoch,
+} from '../../core/records/batch-header.ts';
 import { Partition } from '../replication/partition.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import { checkEntry, lastWins } from './entries.ts';
@@ -33,9 +39,14 @@ interface ProducerName {
   readonly producerEpoch: number;
 }
 
+interface AskedPartition extends PartitionName {
+  /** The sequence of the batch, if the partition has none of this producer yet. */
+  readonly firstSequence?: number;
+}
+
 /** The question to the coordinator of a transaction. */
 export interface Admission extends ProducerName {
-  readonly partitions: readonly PartitionName[];
+  readonly partitions: readonly AskedPartition[];
   /** Whether the partitions are to be added; otherwise they must have been. */
   readonly adds: boolean;
 }
@@ -50,7 +61,7 @@ export interface TransactionGate {
 
 export const admissionOf = (
   { transactionalId, producerId, producerEpoch: epoch }: ProducerName,
-  partitions: readonly PartitionName[],
+  partitions: readonly AskedPartition[],
   adds: boolean,
 ): Admission => ({ transactionalId, producerId, producerEpoch: epoch, partitions, adds });
 
@@ -69,15 +80,15 @@ export function admissionFor(replicas: ReplicaManager, command: Asked): Admissio
   const adds = version >= ADDED_BY_BROKER_SINCE_VERSION;
   if (transactionalId === null || (!verifyTransactions && !adds)) return undefined; // MARK-024
   if (firstLook(topics, transactionalId) !== undefined) return undefined;
-  const partitions: PartitionName[] = [];
+  const partitions: AskedPartition[] = [];
   const batches: Uint8Array[] = [];
   for (const { name, topicId, partitionData } of lastWins(topics)) {
     const topic = name === '' ? replicas.topicName(topicId) : name;
     for (const entry of topic === undefined ? [] : partitionData) {
       if (checkEntry(entry, version) !== undefined) continue;
       batches.push(entry.records!);
-      if (isToBeAsked(replicas, topic!, entry.index, entry.records!))
-        partitions.push({ topic: topic!, partition: entry.index });
+      const asked = toBeAsked(replicas, { topic: topic!, partition: entry.index }, entry.records!);
+      if (asked !== undefined) partitions.push(asked);
     }
   }
   const [first] = batches;
@@ -90,11 +101,19 @@ export function admissionFor(replicas: ReplicaManager, command: Asked): Admissio
 const isInTransaction = (records: Uint8Array): boolean =>
   records.length > 0 && magic(records, 0) === 2 && isTransactional(records, 0);
 
-function isToBeAsked(replicas: ReplicaManager, topic: string, index: number, records: Uint8Array): boolean {
-  if (!isInTransaction(records)) return false;
-  const partition = replicas.find(topic, index);
-  if (!(partition instanceof Partition)) return false;
-  return !partition.log.hasOpenTransaction(exactProducerId(records, 0), producerEpoch(records, 0));
+function toBeAsked(
+  replicas: ReplicaManager,
+  name: PartitionName,
+  records: Uint8Array,
+): AskedPartition | undefined {
+  if (!isInTransaction(records)) return undefined;
+  const partition = replicas.find(name.topic, name.partition);
+  if (!(partition instanceof Partition)) return undefined;
+  const producerId = exactProducerId(records, 0);
+  if (partition.log.hasOpenTransaction(producerId, producerEpoch(records, 0))) return undefined;
+  return partition.log.knowsProducer(producerId)
+    ? name
+    : { ...name, firstSequence: baseSequence(records, 0) };
 }
 
 /** The code for a partition that is not in the transaction, as the version knows it. @requirement TXN-009 */
