@@ -12,11 +12,13 @@ import brokerFailureStoppingBroker from './broker-failure/stopping-broker.case.t
 import brokerFailureWithoutSession from './broker-failure/without-session.case.ts';
 import committedOffsetsAfterAKill from './committed-offsets/after-a-kill.case.ts';
 import committedOffsetsAfterCleaning from './committed-offsets/after-cleaning.case.ts';
+import committedOffsetsDeletedInATransaction from './committed-offsets/deleted-in-a-transaction.case.ts';
 import committedOffsetsDeleted from './committed-offsets/deleted.case.ts';
 import committedOffsetsExpiry from './committed-offsets/expiry.case.ts';
 import committedOffsetsLastCommit from './committed-offsets/last-commit.case.ts';
 import committedOffsetsRefusedCommits from './committed-offsets/refused-commits.case.ts';
 import committedOffsetsStoredRecords from './committed-offsets/stored-records.case.ts';
+import committedOffsetsTransactionAndKill from './committed-offsets/transaction-and-kill.case.ts';
 import committedOffsetsWhatIsFetched from './committed-offsets/what-is-fetched.case.ts';
 import compactionCheckpointMoves from './compaction/checkpoint-moves.case.ts';
 import compactionCheckpoint from './compaction/checkpoint.case.ts';
@@ -76,20 +78,27 @@ import consumerGroupsAdministration from './consumer-groups/administration.case.
 import consumerGroupsAfterAKill from './consumer-groups/after-a-kill.case.ts';
 import consumerGroupsAssignment from './consumer-groups/assignment.case.ts';
 import consumerGroupsAssignors from './consumer-groups/assignors.case.ts';
+import consumerGroupsBackToClassic from './consumer-groups/back-to-classic.case.ts';
 import consumerGroupsBothProtocols from './consumer-groups/both-protocols.case.ts';
 import consumerGroupsEmptyGroup from './consumer-groups/empty-group.case.ts';
 import consumerGroupsEpochs from './consumer-groups/epochs.case.ts';
 import consumerGroupsExpressions from './consumer-groups/expressions.case.ts';
+import consumerGroupsFewMoves from './consumer-groups/few-moves.case.ts';
+import consumerGroupsGroupSettings from './consumer-groups/group-settings.case.ts';
 import consumerGroupsGroupVersion from './consumer-groups/group-version.case.ts';
 import consumerGroupsInvalidHeartbeats from './consumer-groups/invalid-heartbeats.case.ts';
 import consumerGroupsKeptPartitions from './consumer-groups/kept-partitions.case.ts';
 import consumerGroupsLeaving from './consumer-groups/leaving.case.ts';
 import consumerGroupsNewPartitions from './consumer-groups/new-partitions.case.ts';
 import consumerGroupsOffsets from './consumer-groups/offsets.case.ts';
+import consumerGroupsOtherProtocolType from './consumer-groups/other-protocol-type.case.ts';
+import consumerGroupsSharedExpression from './consumer-groups/shared-expression.case.ts';
+import consumerGroupsShortHeartbeats from './consumer-groups/short-heartbeats.case.ts';
 import consumerGroupsSilentMember from './consumer-groups/silent-member.case.ts';
 import consumerGroupsStaticMembers from './consumer-groups/static-members.case.ts';
 import consumerGroupsStoredRecords from './consumer-groups/stored-records.case.ts';
 import consumerGroupsSubscriptions from './consumer-groups/subscriptions.case.ts';
+import consumerGroupsTransactionalOffsets from './consumer-groups/transactional-offsets.case.ts';
 import controllerElectionDeletedController from './controller-election/deleted-controller.case.ts';
 import controllerElectionMalformedController from './controller-election/malformed-controller.case.ts';
 import controllerElectionPausedController from './controller-election/paused-controller.case.ts';
@@ -568,9 +577,11 @@ import stateMachinesWaitingPartition from './state-machines/waiting-partition.ca
 import transactionsAbandoned from './transactions/abandoned.case.ts';
 import transactionsAdministration from './transactions/administration.case.ts';
 import transactionsAfterAKill from './transactions/after-a-kill.case.ts';
+import transactionsAfterATimeout from './transactions/after-a-timeout.case.ts';
 import transactionsAllOrNone from './transactions/all-or-none.case.ts';
 import transactionsAtomic from './transactions/atomic.case.ts';
 import transactionsCoordinator from './transactions/coordinator.case.ts';
+import transactionsEarlyBatch from './transactions/early-batch.case.ts';
 import transactionsEpochs from './transactions/epochs.case.ts';
 import transactionsExpiry from './transactions/expiry.case.ts';
 import transactionsLostLeader from './transactions/lost-leader.case.ts';
@@ -619,11 +630,13 @@ export const cases: readonly CaseDefinition[] = [
   brokerFailureWithoutSession,
   committedOffsetsAfterAKill,
   committedOffsetsAfterCleaning,
+  committedOffsetsDeletedInATransaction,
   committedOffsetsDeleted,
   committedOffsetsExpiry,
   committedOffsetsLastCommit,
   committedOffsetsRefusedCommits,
   committedOffsetsStoredRecords,
+  committedOffsetsTransactionAndKill,
   committedOffsetsWhatIsFetched,
   compactionCheckpointMoves,
   compactionCheckpoint,
@@ -683,20 +696,27 @@ export const cases: readonly CaseDefinition[] = [
   consumerGroupsAfterAKill,
   consumerGroupsAssignment,
   consumerGroupsAssignors,
+  consumerGroupsBackToClassic,
   consumerGroupsBothProtocols,
   consumerGroupsEmptyGroup,
   consumerGroupsEpochs,
   consumerGroupsExpressions,
+  consumerGroupsFewMoves,
+  consumerGroupsGroupSettings,
   consumerGroupsGroupVersion,
   consumerGroupsInvalidHeartbeats,
   consumerGroupsKeptPartitions,
   consumerGroupsLeaving,
   consumerGroupsNewPartitions,
   consumerGroupsOffsets,
+  consumerGroupsOtherProtocolType,
+  consumerGroupsSharedExpression,
+  consumerGroupsShortHeartbeats,
   consumerGroupsSilentMember,
   consumerGroupsStaticMembers,
   consumerGroupsStoredRecords,
   consumerGroupsSubscriptions,
+  consumerGroupsTransactionalOffsets,
   controllerElectionDeletedController,
   controllerElectionMalformedController,
   controllerElectionPausedController,
@@ -1175,9 +1195,11 @@ export const cases: readonly CaseDefinition[] = [
   transactionsAbandoned,
   transactionsAdministration,
   transactionsAfterAKill,
+  transactionsAfterATimeout,
   transactionsAllOrNone,
   transactionsAtomic,
   transactionsCoordinator,
+  transactionsEarlyBatch,
   transactionsEpochs,
   transactionsExpiry,
   transactionsLostLeader,

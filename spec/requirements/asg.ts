@@ -68,7 +68,7 @@ export const asg = area('ASG', {
     profile: 'protocol',
     harm: 'client',
     applies: { modes: ['kraft'], since: '4.0' },
-    seenBy: ['mechanism'],
+    seenBy: ['mechanism', 'wire'],
     source: [
       'KIP-848',
       'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/assignor/UniformAssignor.java',

@@ -226,4 +226,49 @@ export const cgp = area('CGP', {
     seenBy: ['wire'],
     source: [`${GROUP}/GroupCoordinatorRecordHelpers.java`],
   }),
+  'CGP-020': must({
+    title: 'A group can have settings of its own',
+    text: `IncrementalAlterConfigs and AlterConfigs for resource type 32 MUST set consumer.heartbeat.interval.ms for one group, which need not
+      exist. Responses to heartbeats of this group MUST then have this interval, and DescribeConfigs MUST return it with source 8. An
+      unknown setting, and a value outside of the bounds of the broker, MUST be refused with INVALID_CONFIG (40).`,
+    why: 'Members with the consumer protocol do not choose their timeouts, so operators set them for each application.',
+    profile: 'apache',
+    harm: 'other',
+    applies,
+    seenBy: ['wire'],
+    source: [`${GROUP}/GroupConfig.java`, 'KIP-848'],
+  }),
+  'CGP-021': must({
+    title: 'A field that a heartbeat leaves out keeps its value',
+    text: `A heartbeat in which the topic names, the regular expression or the partitions are null MUST NOT change what the member subscribes
+      to or has. The member MUST keep the partitions that it is to have, and MUST get new ones.`,
+    why: 'Clients send these fields only when they have changed.',
+    profile: 'protocol',
+    harm: 'client',
+    applies,
+    seenBy: ['wire'],
+    source: [`${MANAGER}#consumerGroupHeartbeat`, 'KIP-848'],
+  }),
+  'CGP-022': must({
+    title: 'A consumer cannot take over a group of another protocol type',
+    text: `A ConsumerGroupHeartbeat that joins a classic group with members whose protocol type is not "consumer" MUST be refused, and the
+      members MUST stay in their generation.`,
+    why: 'A consumer with the group id of a Kafka Connect cluster would otherwise stop its workers.',
+    profile: 'protocol',
+    harm: 'client',
+    applies,
+    seenBy: ['wire'],
+    source: [`${MANAGER}#validateOnlineUpgrade`],
+  }),
+  'CGP-023': must({
+    title: 'Members keep their generation when their group becomes a classic one',
+    text: `When the last member with the consumer protocol has left, a member with the classic protocol that had the latest generation MUST get
+      REBALANCE_IN_PROGRESS (27) for a Heartbeat with it, and MUST be able to commit offsets with it before it joins again.`,
+    why: 'A consumer commits before it gives up its partitions. Otherwise its last records are processed twice.',
+    profile: 'apache',
+    harm: 'data',
+    applies,
+    seenBy: ['wire'],
+    source: [`${MANAGER}#convertToClassicGroup`],
+  }),
 });

@@ -181,4 +181,26 @@ export const gof = area('GOF', {
     source: [`${OFFSETS}#replay`],
     observed,
   }),
+  'GOF-014': must({
+    title: 'Deleting offsets includes those of open transactions',
+    text: `After OffsetDelete for a partition, or DeleteGroups, OffsetFetch MUST return −1 also if a transaction that had sent an offset
+      before is committed afterwards.`,
+    why: 'An offset that an operator has deleted does not come back.',
+    profile: 'apache',
+    harm: 'data',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${OFFSETS}#deleteOffsets`, `${OFFSETS}#deleteAllOffsets`],
+  }),
+  'GOF-015': must({
+    title: 'A crash does not change the offsets of a committed transaction',
+    text: `After a transaction with offsets was committed, and the coordinator of the group was killed and started again, OffsetFetch MUST
+      return the same as before. This MUST hold also if the group changed its protocol or was deleted while the transaction was open.`,
+    why: 'A consumer that gets another offset after the crash of a broker processes records twice, or skips them.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire', 'lifecycle'],
+    source: [`${OFFSETS}#replay`, `${OFFSETS}#replayEndTransactionMarker`],
+  }),
 });

@@ -42,7 +42,8 @@ export const txn = area('TXN', {
     title: 'A producer with an older epoch can do nothing',
     text: `After a later InitProducerId, AddPartitionsToTxn, AddOffsetsToTxn and EndTxn with an older epoch MUST be answered with
       PRODUCER_FENCED (90), and up to version 1 with INVALID_PRODUCER_EPOCH (47). A Produce with it MUST be answered with
-      INVALID_PRODUCER_EPOCH (47), and its records MUST NOT be appended.`,
+      INVALID_PRODUCER_EPOCH (47), and its records MUST NOT be appended. From version 5 on, EndTxn with the epoch just before the
+      current one may instead be answered as a repeated request (TXN-015, TXN-021).`,
     why: 'Two instances of one application would otherwise both process the same input.',
     profile: 'protocol',
     harm: 'data',
@@ -125,7 +126,7 @@ export const txn = area('TXN', {
   'TXN-010': must({
     title: 'A transaction that lasts longer than its timeout is aborted',
     text: `A transaction that was not ended within the timeout of its InitProducerId MUST be aborted. Requests of its producer MUST then be
-      answered as in TXN-003.`,
+      answered as in TXN-003, except for those with which it goes on under transaction version 2 (TXN-021).`,
     why: 'READ_COMMITTED consumers cannot pass an open transaction, and its producer may never come back.',
     profile: 'protocol',
     harm: 'client',
@@ -159,7 +160,8 @@ export const txn = area('TXN', {
   'TXN-013': must({
     title: 'TxnOffsetCommit of a former member is refused',
     text: `For a group with members, TxnOffsetCommit from version 3 on MUST return UNKNOWN_MEMBER_ID (25) for an unknown member id and
-      ILLEGAL_GENERATION (22) for another generation, and the offsets MUST NOT be stored.`,
+      ILLEGAL_GENERATION (22) for another generation or member epoch, and the offsets MUST NOT be stored. An older member epoch may be
+      accepted for partitions that the member has had since then (CGP-010).`,
     why: 'A consumer that lost its partitions would otherwise commit over the one that has them now.',
     profile: 'protocol',
     harm: 'data',
@@ -171,7 +173,7 @@ export const txn = area('TXN', {
     title: 'A producer can go on with a new epoch',
     text: `From version 3 on, InitProducerId with the current producer id and epoch MUST return the same producer id with the next epoch, and
       the same epoch again if that request is repeated. With an older epoch it MUST return PRODUCER_FENCED (90), in version 3
-      INVALID_PRODUCER_EPOCH (47).`,
+      INVALID_PRODUCER_EPOCH (47), unless the end of the last transaction has raised that epoch (TXN-015, TXN-021).`,
     why: 'A producer recovers from a lost batch in this way, unless another one has taken its place.',
     profile: 'protocol',
     harm: 'client',
@@ -249,5 +251,28 @@ export const txn = area('TXN', {
     source: [`${KAFKA}/coordinator/transaction/TransactionMarkerChannelManager.scala`, 'KAFKA-20734'],
     observed: ['3.9.2: as stated', '4.3.1, 4.4.0: the marker is never written (KAFKA-20734)'],
     ambiguity: 'AMB-TXN-1',
+  }),
+  'TXN-021': must({
+    title: 'With transaction version 2 a producer goes on after a timeout',
+    text: `While the feature transaction.version has level 2, a producer whose transaction was aborted after its timeout MUST be able to go
+      on. With the epoch of that transaction, EndTxn from version 5 on MUST return INVALID_TXN_STATE (48) for a commit; for an abort it
+      MUST return error 0 and the next epoch, and so MUST InitProducerId.`,
+    why: 'The Java producer aborts and begins the next transaction. After PRODUCER_FENCED the application has to end.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire', 'time'],
+    source: [`${COORDINATOR}#abortTimedOutTransactions`, 'KIP-890'],
+  }),
+  'TXN-022': must({
+    title: 'A batch is not stored before an earlier one that came too early',
+    text: `If the first batch of a producer for a partition was refused as in TXN-009, a batch with a higher sequence MUST be refused with
+      OUT_OF_ORDER_SEQUENCE_NUMBER (45) after the partition was added, and the first batch MUST then be accepted.`,
+    why: 'A partition accepts any sequence from a new producer. After the second batch it would refuse the first for ever.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['zk', 'kraft'], since: '3.6' },
+    seenBy: ['wire'],
+    source: ['KIP-890', 'KAFKA-14920'],
   }),
 });

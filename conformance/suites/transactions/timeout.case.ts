@@ -6,9 +6,8 @@ export default defineCase({
   id: 'transactions/timeout',
   why: 'A producer that crashed in a transaction would hold back every READ_COMMITTED consumer.',
   checks: ['TXN-010'],
-  needs: ['config'],
   apis: transactionApis,
-  config: { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500' },
+  optionalConfig: { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500' },
 
   async run(context) {
     const { client, expect, topicName } = context;
@@ -23,7 +22,7 @@ export default defineCase({
     await other.finish(true);
     const values = await committedValues(client, topic, 1);
     expect('TXN-010', values, 'committed records after the timeout').equals(['in time 0']);
-    const ended = await slow.tryEnd(true);
+    const ended = await slow.tryEnd(true); // Up to version 4, so TXN-021 does not apply.
     expect('TXN-010', ended.errorCode, 'error code of a late EndTxn').isError('PRODUCER_FENCED');
     const written = await slow.tryWrite(topic, 'later still ');
     expect('TXN-010', written.errorCode, 'error code of a late Produce').isError('INVALID_PRODUCER_EPOCH');

@@ -1,0 +1,36 @@
+import { defineCase } from '../../case.ts';
+import { findGroup } from '../groups/members.ts';
+import { commitOffset, groupOffsetApis, stableOffset } from '../transactions/group-offsets.ts';
+import { openProducer, transactionApis } from '../transactions/producers.ts';
+import { offsetApis } from './offsets.ts';
+
+export default defineCase({
+  id: 'committed-offsets/deleted-in-a-transaction',
+  why: 'An operator resets an application while its last transaction is still open.',
+  checks: ['GOF-014'],
+  since: '4.0',
+  apis: { ...offsetApis, ...transactionApis, ...groupOffsetApis, OffsetDelete: 0, DeleteGroups: 0 },
+  axes: { api: ['OffsetDelete', 'DeleteGroups'] },
+
+  async run(context) {
+    const { client, axis, expect, topicName } = context;
+    const topic = topicName();
+    await client.createTopic(topic);
+    const { id: groupId } = await findGroup(context);
+    const producer = await openProducer(context);
+    await commitOffset(client, producer, { groupId, topic, offset: 7n });
+    const api = String(axis.api);
+    const topics = [{ name: topic, partitions: [{ partitionIndex: 0 }] }];
+    await client.request(
+      api,
+      client.version(api),
+      api === 'OffsetDelete' ? { groupId, topics } : { groupsNames: [groupId] },
+    );
+    await producer.finish(true);
+    expect(
+      'GOF-014',
+      await stableOffset(client, groupId, topic),
+      `offset after ${api} and the commit`,
+    ).equals(-1n);
+  },
+});

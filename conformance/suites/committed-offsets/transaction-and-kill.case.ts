@@ -1,0 +1,39 @@
+import { defineCase } from '../../case.ts';
+import { consumerApis, consumersSince, openOnTopic } from '../consumer-groups/consumers.ts';
+import { findGroup } from '../groups/members.ts';
+import { commitOffset, groupOffsetApis, stableOffset } from '../transactions/group-offsets.ts';
+import { openProducer, transactionApis } from '../transactions/producers.ts';
+
+export default defineCase({
+  id: 'committed-offsets/transaction-and-kill',
+  why: 'A coordinator that starts again reads the offset, the change of the group and the marker one after the other.',
+  checks: ['GOF-015'],
+  since: consumersSince,
+  apis: { ...consumerApis, ...transactionApis, ...groupOffsetApis, DeleteGroups: 0 },
+  needs: ['lifecycle', 'crash'],
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect } = context;
+    const [topic, member] = await openOnTopic(context, 1, 1);
+    const groups = { joined: member!.groupId, deleted: (await findGroup(context, 'deleted')).id };
+    const producer = await openProducer(context);
+    for (const groupId of Object.values(groups))
+      await commitOffset(client, producer, { groupId, topic, offset: 7n });
+    await member!.beat();
+    await client.request('DeleteGroups', client.version('DeleteGroups'), { groupsNames: [groups.deleted] });
+    await producer.finish(true);
+
+    const before = new Map<string, unknown>();
+    const coordinators = new Set<number>();
+    for (const groupId of Object.values(groups)) {
+      before.set(groupId, await stableOffset(client, groupId, topic));
+      coordinators.add(await client.coordinatorOf('group', groupId));
+    }
+    for (const node of coordinators) await cluster.restart(node, 'kill');
+    for (const [change, groupId] of Object.entries(groups)) {
+      const after = await stableOffset(client, groupId, topic);
+      expect('GOF-015', after, `offset of the group that was ${change}`).equals(before.get(groupId));
+    }
+  },
+});

@@ -1,0 +1,36 @@
+import { defineCase } from '../../case.ts';
+import { findGroup, groupApis, subscription } from '../groups/members.ts';
+import { eventually } from '../support/replicas.ts';
+import { consumerApis, consumersSince, openOnTopic } from './consumers.ts';
+
+export default defineCase({
+  id: 'consumer-groups/back-to-classic',
+  why: 'An application takes back its change of the protocol with a rolling restart.',
+  checks: ['CGP-023'],
+  apis: { ...groupApis, ...consumerApis, OffsetCommit: 2 },
+  since: consumersSince,
+
+  async run(context) {
+    const { client, expect, untestable } = context;
+    const [topic, consumer] = await openOnTopic(context, 1, 2);
+    const group = await findGroup(context);
+    const classic = await group.member({ protocols: [{ name: 'range', metadata: subscription(topic) }] });
+    await group.gather([classic]);
+    await classic.sync({ [classic.id]: new Uint8Array(0) });
+    if ((await consumer!.beat()).errorCode !== 0) untestable('the protocols cannot share a group (CGP-016)');
+    const follow = async (): Promise<boolean> => {
+      await consumer!.beat();
+      await classic.join();
+      await classic.sync();
+      return classic.generation === consumer!.epoch && (await classic.heartbeat()) === 0;
+    };
+    if (!(await eventually(client, follow, (isLatest) => isLatest)))
+      untestable('the members do not come to the same epoch (CGP-016)');
+
+    await consumer!.leave();
+    expect('CGP-023', await classic.heartbeat(), 'Heartbeat after the other member has left').isError(
+      'REBALANCE_IN_PROGRESS',
+    );
+    expect('CGP-023', await classic.commit(topic, 1n), 'OffsetCommit before the next JoinGroup').equals(0);
+  },
+});

@@ -1,0 +1,37 @@
+import { defineCase } from '../../case.ts';
+import { consumerApis, consumersSince, openOnTopic, settle } from './consumers.ts';
+
+const unsupportedAssignor = 112;
+
+export default defineCase({
+  id: 'consumer-groups/few-moves',
+  why: 'A partition that moves loses the state that its consumer has built up.',
+  checks: ['ASG-005'],
+  apis: consumerApis,
+  since: consumersSince,
+
+  async run(context) {
+    const { expect, untestable } = context;
+    const [, ...members] = await openOnTopic(context, 3, 6, { assignor: 'uniform' });
+    const present = members.slice(0, 2);
+    if ((await present[0]!.beat()).errorCode === unsupportedAssignor)
+      untestable('the broker has no assignor uniform');
+    await settle(context, present, 6);
+    const before = present.map((member) => member.has());
+    expect(
+      'ASG-005',
+      before.map(({ length }) => length),
+      'numbers of partitions of two members',
+    )
+      .equals([3, 3])
+      .orStop();
+    await settle(context, members, 6);
+    expect(
+      'ASG-005',
+      members.map((member) => member.has().length),
+      'numbers of partitions of three',
+    ).equals([2, 2, 2]);
+    const kept = present.map((member, i) => member.has().filter((each) => before[i]!.includes(each)).length);
+    expect('ASG-005', kept, 'numbers of partitions that stay with the first two').equals([2, 2]);
+  },
+});

@@ -1,0 +1,24 @@
+import { defineCase } from '../../case.ts';
+import { findGroup, groupApis, subscription } from '../groups/members.ts';
+import { consumerApis, consumersSince, openOnTopic } from './consumers.ts';
+
+export default defineCase({
+  id: 'consumer-groups/other-protocol-type',
+  why: 'The bytes of another protocol type may happen to look like a subscription.',
+  checks: ['CGP-022'],
+  apis: { ...groupApis, ...consumerApis },
+  since: consumersSince,
+
+  async run(context) {
+    const { expect } = context;
+    const [topic, consumer] = await openOnTopic(context, 1, 1);
+    const group = await findGroup(context);
+    const protocols = [{ name: 'default', metadata: subscription(topic) }];
+    const worker = await group.member({ protocolType: 'connect', protocols });
+    await group.gather([worker]);
+    await worker.sync({ [worker.id]: new Uint8Array(0) });
+    const { errorCode } = await consumer!.beat();
+    expect('CGP-022', errorCode, 'error code for the consumer').holds((code) => code !== 0, 'an error');
+    expect('CGP-022', await worker.heartbeat(), 'Heartbeat of the member').equals(0);
+  },
+});

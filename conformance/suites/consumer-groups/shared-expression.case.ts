@@ -1,0 +1,35 @@
+import { defineCase } from '../../case.ts';
+import {
+  consumerApis,
+  consumersSince,
+  openConsumers,
+  partitionsOf,
+  settle,
+  untilAssigned,
+} from './consumers.ts';
+
+export default defineCase({
+  id: 'consumer-groups/shared-expression',
+  why: 'The group reads the same topics as before when one of two members drops their expression, but that member does not.',
+  checks: ['CGP-003'],
+  apis: { ...consumerApis, ConsumerGroupHeartbeat: 1 },
+  since: consumersSince,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const topic = topicName();
+    await client.createTopic(topic, { partitions: 4 });
+    const members = await openConsumers(context, 2, {
+      named: [topic],
+      expression: topic.replaceAll('.', '[.]'),
+    });
+    await untilAssigned(context, members, 4);
+    const [a, b] = members;
+    b!.options = {};
+    await settle(context, members, 4);
+    expect('CGP-003', [a!.has(), b!.has()], 'partitions of both members').equals([
+      partitionsOf(topic, 4),
+      [],
+    ]);
+  },
+});

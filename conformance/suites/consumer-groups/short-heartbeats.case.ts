@@ -1,0 +1,66 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import {
+  type Consumer,
+  consumerApis,
+  consumersSince,
+  openConsumers,
+  partitionsOf,
+  untilAssigned,
+} from './consumers.ts';
+
+const beatMs = 250;
+const mostBeats = 160;
+/** Longer than the broker waits between two assignments by default. */
+const calmBeats = 6;
+
+export default defineCase({
+  id: 'consumer-groups/short-heartbeats',
+  why: 'Nearly all heartbeats of a real client have only the member id and the epoch.',
+  checks: ['CGP-021'],
+  apis: consumerApis,
+  since: consumersSince,
+  axes: { subscription: ['names', 'expression'] },
+
+  async run(context) {
+    const { client, axis, expect, topicName, untestable } = context;
+    const hasExpressions = client.version('ConsumerGroupHeartbeat') >= 1;
+    if (axis.subscription === 'expression' && !hasExpressions) untestable('version 0 has no expressions');
+    const topic = topicName();
+    await client.createTopic(topic, { partitions: 4 });
+    const subscription =
+      axis.subscription === 'names' ? { topics: [topic] } : { expression: topic.replaceAll('.', '[.]') };
+    const members = await openConsumers(context, 2, { named: [topic], ...subscription });
+    await untilAssigned(context, members, 4);
+    const [a, b] = members as [Consumer, Consumer];
+    const short: Tree = {
+      rebalanceTimeoutMs: -1,
+      subscribedTopicNames: null,
+      topicPartitions: null,
+      ...(hasExpressions ? { subscribedTopicRegex: null } : {}),
+    };
+
+    const before = members.map((member) => member.has());
+    for (let beat = 0; beat < calmBeats; beat++) {
+      for (const member of members)
+        expect('CGP-021', (await member.beat(short)).errorCode, 'error code of a short heartbeat')
+          .equals(0)
+          .orStop();
+      await client.sleep(beatMs);
+    }
+    expect(
+      'CGP-021',
+      members.map((member) => member.has()),
+      'partitions after short heartbeats',
+    )
+      .equals(before)
+      .orStop();
+
+    await b.leave();
+    for (let beat = 0; beat < mostBeats && a.has().length < 4; beat++) {
+      await a.beat(short);
+      await client.sleep(beatMs);
+    }
+    expect('CGP-021', a.has(), 'partitions after the other member has left').equals(partitionsOf(topic, 4));
+  },
+});

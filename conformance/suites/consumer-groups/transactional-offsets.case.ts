@@ -1,0 +1,42 @@
+import { defineCase } from '../../case.ts';
+import { groupOffsetApis, stableOffset, tryCommitOffset } from '../transactions/group-offsets.ts';
+import { openProducer, transactionApis } from '../transactions/producers.ts';
+import { consumerApis, consumersSince, openOnTopic, untilAssigned } from './consumers.ts';
+
+export default defineCase({
+  id: 'consumer-groups/transactional-offsets',
+  why: 'Producers know only the errors of the classic protocol, and take others for fatal.',
+  checks: ['TXN-013'],
+  apis: { ...consumerApis, ...transactionApis, ...groupOffsetApis },
+  since: consumersSince,
+
+  async run(context) {
+    const { client, expect } = context;
+    const [topic, a] = await openOnTopic(context, 1, 1);
+    await untilAssigned(context, [a!], 1);
+    const { groupId, id, epoch } = a!;
+    const producer = await openProducer(context);
+    const commit = async (memberId: string, generationId: number, offset: bigint): Promise<number> =>
+      (
+        await tryCommitOffset(client, producer, {
+          groupId,
+          topic,
+          offset,
+          member: { memberId, generationId },
+        })
+      ).errorCode;
+    expect('TXN-013', await commit(id, epoch, 1n), 'error code for the member').equals(0);
+    expect('TXN-013', await commit('nobody', epoch, 2n), 'error code for an unknown member').isError(
+      'UNKNOWN_MEMBER_ID',
+    );
+    // The member had no partition in epoch 0.
+    for (const other of [epoch + 1, 0])
+      expect(
+        'TXN-013',
+        await commit(id, other, 3n),
+        `error code for epoch ${other} instead of ${epoch}`,
+      ).isError('ILLEGAL_GENERATION');
+    await producer.finish(true);
+    expect('TXN-013', await stableOffset(client, groupId, topic), 'offset after the commit').equals(1n);
+  },
+});

@@ -1,0 +1,64 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { committedValues } from '../support/committed.ts';
+import { eventually } from '../support/replicas.ts';
+import { type Initialized, openProducer, transactionApis, untilDone } from './producers.ts';
+
+const endVersion = 5;
+const produceVersion = 12;
+
+export default defineCase({
+  id: 'transactions/after-a-timeout',
+  why: 'An application that was slow once loses its transaction, and must not have to end.',
+  checks: ['TXN-021'],
+  since: '4.0',
+  apis: {
+    ...transactionApis,
+    ApiVersions: 3,
+    InitProducerId: 3,
+    EndTxn: endVersion,
+    Produce: produceVersion,
+  },
+  optionalConfig: { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500' },
+  axes: { goesOnWith: ['EndTxn', 'InitProducerId'] },
+
+  async run(context) {
+    const { client, axis, expect, topicName, untestable } = context;
+    const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
+    const { finalizedFeatures } = await client.request('ApiVersions', 3, software);
+    const feature = ((finalizedFeatures ?? []) as readonly Tree[]).find(
+      ({ name }) => name === 'transaction.version',
+    );
+    if (Number(feature?.maxVersionLevel ?? 0) < 2)
+      untestable('the feature transaction.version is below level 2');
+    const topic = topicName();
+    await client.createTopic(topic);
+    const slow = await openProducer(context, { timeoutMs: 1_000 });
+    await slow.write(topic, 'too late ', { version: produceVersion });
+    // The record of another producer can be read when the first transaction is aborted.
+    const other = await openProducer(context, { name: 'other' });
+    await other.write(topic, 'in time ', { version: produceVersion });
+    await untilDone(client, 'EndTxn', async () => await other.tryEnd(true, endVersion));
+    if ((await committedValues(client, topic, 1)).length === 0)
+      untestable('the transaction is not aborted (TXN-010)');
+
+    const settled = async (ask: () => Promise<Initialized>): Promise<Initialized> =>
+      await eventually(client, ask, ({ errorCode }) => errorCode !== 51);
+    const committed = await settled(async () => await slow.tryEnd(true, endVersion));
+    expect('TXN-021', committed.errorCode, 'error code of the late commit').isError('INVALID_TXN_STATE');
+    const next = await settled(async () =>
+      axis.goesOnWith === 'EndTxn'
+        ? await slow.tryEnd(false, endVersion)
+        : await slow.tryInit(undefined, slow),
+    );
+    const wanted = { errorCode: 0, producerId: slow.producerId, producerEpoch: slow.producerEpoch + 1 };
+    expect('TXN-021', next, `response to ${axis.goesOnWith}`).equals(wanted).orStop();
+    slow.take(next);
+    const written = await eventually(
+      client,
+      async () => await slow.tryWrite(topic, 'again ', { version: produceVersion }),
+      ({ errorCode }) => errorCode !== 51,
+    );
+    expect('TXN-021', written.errorCode, 'error code of Produce in the next transaction').equals(0);
+  },
+});
