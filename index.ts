@@ -9,8 +9,15 @@
  * await cluster.stop();
  * ```
  */
+export { Links } from './adapters/common/links.ts';
 export { type SocketOperations, socketOperations } from './adapters/common/sockets.ts';
-export { type Handlers, Refused, type SubjectFacts, subjectOf } from './adapters/common/subject.ts';
+export {
+  type Handlers,
+  Refused,
+  type SubjectFacts,
+  subjectOf,
+  Unsupported,
+} from './adapters/common/subject.ts';
 export { type CaseContext, type CaseDefinition, defineCase } from './conformance/case.ts';
 export type {
   LibraryAnswer,
@@ -29,6 +36,7 @@ export {
   type Operations,
   type Subject,
   SubjectUnavailable,
+  type Waits,
 } from './conformance/driver/operations.ts';
 export {
   adapterVersion,

@@ -41,6 +41,18 @@ test.each([
     'launch:\n  argv: []\n',
     'f:6: launch.argv must NOT have fewer than 1 items',
   ],
+  ['a control without an operation', 'control: [clock]\n', 'delete "clock" from control'],
+  ['features', 'claims:\n  profiles: [disk]\n  features: [x]\n', 'f:7: ktck takes the features'],
+  ['a revision that is no release', 'claims:\n  profiles: [disk]\n  revision: abc\n', 'as claims.release'],
+  ['two ways to start', 'launch: {argv: [a]}\ncommands: {start: a, kill: b}\n', 'f:6: launch and commands'],
+  ['commands that end no node', 'commands: {start: a}\n', 'add commands.stop or commands.kill'],
+  ['a pause without its end', 'commands: {start: a, kill: b, pause: c}\n', 'must have property resume'],
+  ['a control without its command', 'commands: {start: a, kill: b}\ncontrol: [wipe]\n', 'add commands.wipe'],
+  [
+    'fewer addresses than nodes',
+    'commands: {start: a, kill: b, addresses: ["127.0.0.1:1"]}\ntopology: {nodes: [3]}\n',
+    'name one address for each',
+  ],
 ])('refuses %s', (_, text, message) => {
   expect(() => parseSubjectFile('f', head + text)).toThrow(message);
 });
@@ -58,4 +70,11 @@ test('a launch command runs in the folder of its file', () => {
     control: [],
   });
   expect(launchOf(path, parseSubjectFile(path, head))).toBeUndefined();
+});
+
+test.each(['3.9', '4.0', '0.10', '4.3.1'])('reads the release %s as it is written', (release) => {
+  for (const key of ['release', 'revision']) {
+    const { claims } = parseSubjectFile('f', `${head}claims: {profiles: [protocol], ${key}: ${release}}\n`);
+    expect(claims?.release).toBe(release);
+  }
 });

@@ -4,7 +4,7 @@
  * Errors  `CommandError` 65 with file, line and reason.
  * Source  spec/schemas/subject.schema.json
  */
-import { Ajv2020 } from 'ajv/dist/2020.js';
+import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
 import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from 'yaml';
 import type { Limits } from '../adapters/common/limits.ts';
 import type { ConfigNames, LaunchCommand, NodeCommands } from '../adapters/launch/launch-options.ts';
@@ -42,6 +42,8 @@ type InAnyFolder<Settings> = Omit<Settings, 'cwd'> & { readonly cwd?: string };
 export const readSubjectFile = (path: string): SubjectFile =>
   parseSubjectFile(path, readText(path, 'The subject file'));
 
+let validate: ValidateFunction<SubjectFile> | undefined;
+
 /** The same as `readSubjectFile`, from text. */
 export function parseSubjectFile(path: string, text: string): SubjectFile {
   const lines = new LineCounter();
@@ -55,7 +57,7 @@ export function parseSubjectFile(path: string, text: string): SubjectFile {
   }
   keepAsWritten(document);
   const content = contentOf(path, document);
-  const validate = new Ajv2020({ strict: true, strictRequired: false }).compile<SubjectFile>(schema);
+  validate ??= new Ajv2020({ strict: true, strictRequired: false }).compile<SubjectFile>(schema);
   if (!validate(content)) throw schemaRefusal(path, document, lines, validate.errors![0]!);
   const fault = settingFault(content);
   if (fault !== undefined) throw refusal(path, lineOf(document, fault.place, lines), fault.reason);

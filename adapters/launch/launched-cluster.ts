@@ -230,8 +230,8 @@ export class LaunchedCluster {
     const resettable = this.#resettable;
     await allEnded(
       members.map(async (member) => {
-        await member.resume();
-        await member.isolate(false);
+        // A node that cannot be resumed or cannot rejoin must still end.
+        await Promise.allSettled([member.resume(), member.isolate(false)]);
         if (resettable.length > 0) return;
         await member.stop(members.length > 1 && 'commands' in this.request.options ? 'kill' : how, graceMs);
         await member.wipe();

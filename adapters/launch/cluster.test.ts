@@ -1,0 +1,191 @@
+/**
+ * Tests clusters that the runner starts, by `launch` and by `commands`. A node is a small script that answers ApiVersions and Metadata,
+ * and passes what it gets on its port `own` to a file.
+ */
+import fs, { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { connect } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import type { Subject } from '../../conformance/driver/operations.ts';
+import { perform } from '../../conformance/driver/perform.ts';
+import { isListening } from '../tcp/discover.ts';
+import { tcpAdapter } from '../tcp/tcp-adapter.ts';
+import { launchAdapter } from './launch-adapter.ts';
+import type { LaunchOptions } from './launch-options.ts';
+
+const program = `
+const { createServer } = require('node:net');
+const { appendFileSync, writeFileSync } = require('node:fs');
+const { env } = process;
+writeFileSync('node-' + env.KTCK_NODE_ID, JSON.stringify({ ...env, pid: process.pid }));
+appendFileSync(env.KTCK_DATA_DIR + '/starts', 'x');
+console.log('{"level":"info","msg":"ready"}');
+const int = (value) => value.toString(16).padStart(8, '0');
+const own = Number(env.KTCK_PORT_CLIENT);
+const ports = env.ALL ? [own, Number(env.KTCK_PORT_OWN)] : env.KTCK_NODES_CLIENT.split(',').map((each) => Number(each.split(':')[1]));
+// The ids of its brokers count from 0.
+const brokers = ports.map((port, id) => int(id) + '0009' + Buffer.from('127.0.0.1').toString('hex') + int(port));
+const answers = { 18: '0000' + int(1) + '000300000000', 3: int(ports.length) + brokers.join('') + int(0) };
+const serve = (handle, port) => createServer((socket) => socket.on('error', () => {}).on('data', (bytes) => handle(bytes, socket))).listen(port, '127.0.0.1');
+serve((request, socket) => {
+  const answer = int(1) + answers[request.readInt16BE(4)];
+  socket.write(Buffer.from(int(answer.length / 2) + answer, 'hex'));
+}, own);
+if (env.KTCK_PORT_OWN) serve((bytes) => appendFileSync('heard', bytes), Number(env.KTCK_PORT_OWN));
+`;
+
+const cwd = mkdtempSync(join(tmpdir(), 'ktck-cluster-'));
+writeFileSync(join(cwd, 'node.cjs'), program);
+afterAll(() => rmSync(cwd, { recursive: true, force: true }));
+afterEach(() => vi.unstubAllEnvs());
+
+const argv = [process.execPath, 'node.cjs'];
+const notes: string[] = [];
+const adapterOptions = {
+  seed: 1,
+  allowRemote: [],
+  workDirectory: cwd,
+  progress: (line: string) => void notes.push(line),
+};
+const read = (path: string): string => readFileSync(path.startsWith('/') ? path : join(cwd, path), 'utf8');
+const envOf = (nodeId: number) => JSON.parse(read(`node-${nodeId}`));
+const startsOf = (nodeId: number): number => read(`${envOf(nodeId).KTCK_DATA_DIR}/starts`).length;
+const listens = async (nodeId: number): Promise<boolean> =>
+  await isListening({ host: '127.0.0.1', port: Number(envOf(nodeId).KTCK_PORT_CLIENT) });
+
+async function open(options: LaunchOptions): Promise<Subject> {
+  const subject = await launchAdapter(options).open('file:ktck.subject.yaml', adapterOptions);
+  onTestFinished(async () => await subject.stop());
+  return subject;
+}
+
+test('starts one process for each node, disturbs one, and keeps a cluster that can be healed', async () => {
+  const control = ['kill', 'pause', 'wipe', 'partition'] as const;
+  const subject = await open({ launch: { argv, cwd, ports: ['own'] }, control, sizes: [3], reuse: true });
+  expect([...subject.capabilities]).toEqual(expect.arrayContaining(['crash', 'pause', 'wipe', 'links']));
+  const { nodes } = await perform(subject, 'cluster.start', { config: {} });
+  expect(nodes.map(({ id }) => id)).toEqual([0, 1, 2]);
+  expect(JSON.parse(envOf(2).KTCK_PEERS)).toMatchObject([{ nodeId: 1 }, { nodeId: 3 }]);
+  expect(new Set([1, 2, 3].map((nodeId) => envOf(nodeId).KTCK_CLUSTER_ID)).size).toBe(1);
+  expect(await subject.call('link.set', { from: 0, to: 1 })).toMatchObject({
+    unsupported: { feature: 'links' },
+  });
+
+  // Node 1 sends bytes that are no Kafka frames to node 2.
+  const socket = connect(JSON.parse(envOf(1).KTCK_PEERS)[0].ports.own, '127.0.0.1').on(
+    'error',
+    () => undefined,
+  );
+  socket.write(Buffer.from('ffffffff', 'hex'));
+  await expect.poll(() => existsSync(join(cwd, 'heard')), { timeout: 30_000 }).toBe(true);
+  await perform(subject, 'link.set', { from: 0, to: 1, isCut: true });
+  socket.write('held');
+  await perform(subject, 'node.pause', { node: 2 });
+  await perform(subject, 'node.stop', { node: 0, how: 'kill' });
+  expect([await listens(1), await listens(2), read('heard').includes('held')]).toEqual([false, true, false]);
+  await perform(subject, 'node.wipe', { node: 0 });
+
+  const { pid } = envOf(3);
+  expect(await perform(subject, 'cluster.start', { config: {}, nodes: 2 })).toEqual({ nodes });
+  expect([envOf(3).pid, startsOf(1)]).toEqual([pid, 1]);
+  await expect.poll(() => read('heard'), { timeout: 30_000 }).toContain('held');
+
+  const list = `tcp:127.0.0.1:${envOf(1).KTCK_PORT_CLIENT},127.0.0.1:${envOf(2).KTCK_PORT_CLIENT}`;
+  const attached = await tcpAdapter.open(list, adapterOptions);
+  expect(await perform(attached, 'cluster.start', { config: {} })).toEqual({ nodes });
+  await subject.stop();
+  expect([await listens(1), await listens(2), await listens(3)]).toEqual([false, false, false]);
+});
+
+test('commands start, pause, cut off, kill and wipe one node', async () => {
+  const signal = (name: string): string => `kill -${name} $(cat pid-$KTCK_NODE_ID)`;
+  const note = (word: string): string => `echo ${word} $KTCK_NODE_ID >> done`;
+  const commands = {
+    cwd,
+    start: `"${argv[0]}" node.cjs & echo $! > pid-$KTCK_NODE_ID`,
+    kill: signal('KILL'),
+    pause: signal('STOP'),
+    resume: signal('CONT'),
+    wipe: note('wipe'),
+    isolate: note('isolate'),
+    rejoin: 'echo no such network; exit 3',
+  };
+  const subject = await open({ commands, control: ['kill', 'pause', 'wipe'], sizes: [2] });
+  await perform(subject, 'cluster.start', { config: {} });
+  await perform(subject, 'node.pause', { node: 0 });
+  await perform(subject, 'node.resume', { node: 0 });
+  expect(await subject.call('node.stop', { node: 1, how: 'clean' })).toHaveProperty('unsupported');
+  expect(await perform(subject, 'node.stop', { node: 1, how: 'kill' })).toEqual({ bySignal: true });
+  expect(await perform(subject, 'node.alive', { node: 1 })).toMatchObject({ alive: false });
+  await perform(subject, 'node.wipe', { node: 1 });
+  await perform(subject, 'node.start', { node: 1 });
+  await perform(subject, 'node.isolate', { node: 0, isCut: true });
+  expect(read('done')).toBe('wipe 2\nisolate 1\n');
+  await expect(perform(subject, 'node.isolate', { node: 0, isCut: false })).rejects.toThrow(
+    /rejoin command .* for node 1 ended with code 3\. Its last output:.*no such network/s,
+  );
+  await subject.stop();
+  await expect
+    .poll(async () => [await listens(1), await listens(2)], { timeout: 30_000 })
+    .toEqual([false, false]);
+});
+
+test('a kill that reaches only a wrapper does not count', async () => {
+  const wrapper = `require('node:child_process').spawn(process.execPath, ['node.cjs'], { detached: true, stdio: 'ignore' })`;
+  const options = { launch: { argv: [process.execPath, '-e', wrapper], cwd }, control: ['kill'] } as const;
+  const subject = await launchAdapter(options).open('file:x', { ...adapterOptions, timeoutScale: 0.05 });
+  onTestFinished(async () => {
+    process.kill(envOf(1).pid, 'SIGKILL');
+    await subject.stop();
+  });
+  await perform(subject, 'cluster.start', { config: {} });
+  expect(await subject.call('node.stop', { node: 0, how: 'kill' })).toMatchObject({
+    error: { code: 'STILL_ANSWERS' },
+  });
+});
+
+test('a command that starts all brokers of the topology itself runs once', async () => {
+  const launch = { argv, cwd, ports: ['own'], env: { ALL: 'yes' } };
+  const subject = await open({ launch, control: ['kill'], sizes: [2] });
+  expect((await perform(subject, 'cluster.start', { config: {}, nodes: 2 })).nodes).toHaveLength(2);
+  expect(subject.capabilities.has('crash')).toBe(false);
+  expect(notes.at(-1)).toContain('starts all 2 brokers itself');
+});
+
+test('a node gets a configuration under its own name, and no other', async () => {
+  const configNames = { 'log.retention.ms': 'keep', 'log.roll.ms': { unsupported: 'it rolls by size' } };
+  const subject = await open({ launch: { argv, cwd }, control: [], configNames });
+  await perform(subject, 'cluster.start', { config: { 'log.retention.ms': '5' } });
+  expect(envOf(1).KTCK_CONFIG).toBe('{"keep":"5"}');
+  expect(['log.retention.ms', 'log.roll.ms', 'num.partitions'].map(subject.configFault!)).toEqual([
+    undefined,
+    'the subject has no log.roll.ms: it rolls by size',
+    'the subject file does not name num.partitions under "config"',
+  ]);
+});
+
+test('a node behind a shell is paused, stopped and killed without /proc and without ps', async () => {
+  for (const name of ['readdirSync', 'readFileSync', 'readlinkSync', 'statSync', 'openSync'] as const) {
+    const real = fs[name] as (...args: unknown[]) => never;
+    const spy = vi.spyOn(fs, name).mockImplementation((...args: unknown[]) => {
+      if (String(args[0]).startsWith('/proc')) throw new Error('there is no /proc');
+      return real(...args);
+    });
+    onTestFinished(() => {
+      spy.mockRestore();
+      syncBuiltinESMExports();
+    });
+  }
+  syncBuiltinESMExports();
+  vi.stubEnv('PATH', cwd);
+  const launch = { argv: ['/bin/sh', '-c', `"${argv[0]}" node.cjs; exit $?`], cwd };
+  const subject = await open({ launch, control: ['restart', 'kill', 'pause'] });
+  await perform(subject, 'cluster.start', { config: {} });
+  await perform(subject, 'node.pause', { node: 0 });
+  expect(await perform(subject, 'node.stop', { node: 0, how: 'clean' })).toEqual({ bySignal: false });
+  await perform(subject, 'node.start', { node: 0 });
+  expect(await perform(subject, 'node.stop', { node: 0, how: 'kill' })).toEqual({ bySignal: true });
+  expect([startsOf(1), await listens(1)]).toEqual([2, false]);
+});

@@ -1,0 +1,38 @@
+/** Tests how a command line finds the subject file, and what it says about settings without effect. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { chosenAdapter } from './chosen-adapter.ts';
+import { choiceOf } from './subject-flags.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'ktck-flags-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const [path, program] = [join(folder, 'ktck.subject.yaml'), join(folder, 'my-broker')];
+writeFileSync(program, '');
+writeFileSync(
+  path,
+  'schemaVersion: 1\nname: x\nversion: 1\nkind: broker\ncontrol: []\nwaits: {failoverMs: 7}\n',
+);
+
+test.each([`exec:${program} --listen x`, `exec:python3 "${program}"`, `file:${path}`])(
+  'finds the subject file of %s',
+  (address) => expect(choiceOf(address, {}).described?.path).toBe(path),
+);
+
+test('takes no subject file from the folder of an argument', () =>
+  expect(choiceOf(`exec:broker --config ${program}`, {}).described).toBeUndefined());
+
+test('a file that does not start its broker needs an address', async () =>
+  await expect(chosenAdapter(choiceOf(undefined, { subject: path }))).rejects.toThrow(
+    'add "launch" or "commands"',
+  ));
+
+test('any subject gets the waits of the file, and a note names what is not used', async () => {
+  const { address, adapter } = await chosenAdapter(choiceOf('builtin:reference', { subject: path }));
+  const notes: string[] = [];
+  const progress = (line: string): void => void notes.push(line);
+  const subject = await adapter.open(address, { seed: 1, allowRemote: [], workDirectory: folder, progress });
+  expect(subject).toMatchObject({ waits: { failoverMs: 7 } });
+  expect(notes).toEqual([`Not used from ${path} for the subject builtin:reference: control.`]);
+});
