@@ -9,8 +9,9 @@ import { launchAdapter } from '../adapters/launch/launch-adapter.ts';
 import { loadAdapter } from '../adapters/plug-in/load-adapter.ts';
 import type { Adapter } from '../conformance/driver/operations.ts';
 import { CommandError, exitCodes } from './exit.ts';
+import { fileScheme, startingAdapter } from './file-adapter.ts';
 import { withStatedFacts } from './stated-facts.ts';
-import { readSubjectFile, type SubjectFile } from './subject-file.ts';
+import type { SubjectFile } from './subject-file.ts';
 import { execOptionsOf, launchOf } from './subject-settings.ts';
 import { type AnySubject, anyAdapterFor } from './subjects.ts';
 
@@ -35,9 +36,6 @@ interface Chosen {
   readonly adapter: Adapter<AnySubject>;
 }
 
-/** The address of a subject that its file starts. */
-export const fileScheme = 'file:';
-
 /** The adapter with the address that it opens. A plug-in needs none, nor does a subject file that starts the broker. */
 export async function chosenAdapter(choice: Choice): Promise<Chosen> {
   const { described } = choice;
@@ -59,13 +57,6 @@ export async function chosenAdapter(choice: Choice): Promise<Chosen> {
   return { address, adapter: { scheme, open: noting } };
 }
 
-/** The adapter of `file:<path>`. */
-export async function adapterOfFile(address: string): Promise<Adapter> {
-  const path = address.slice(fileScheme.length);
-  const { adapter } = await chosenAdapter({ address, described: { path, file: readSubjectFile(path) } });
-  return adapter as Adapter; // Only a broker has a command that starts it.
-}
-
 /** The settings that have an effect only where the runner starts the nodes by the file. */
 const ofStartedNodes = ['launch', 'commands', 'control', 'config'] as const;
 
@@ -80,12 +71,9 @@ async function plainAdapter(choice: Choice): Promise<Chosen & { unused: readonly
     const next = 'name an address, a subject file with --subject, or an adapter with --adapter';
     throw new CommandError(exitCodes.usage, `The subject is missing: ${next}.`);
   }
+  if (described && address.startsWith(fileScheme))
+    return { address, adapter: startingAdapter(described.path, described.file), unused: [] };
   const launch = described && launchOf(described.path, described.file);
-  if (described && address.startsWith(fileScheme)) {
-    if (launch) return { address, adapter: launchAdapter(launch), unused: [] };
-    const next = 'add "launch" or "commands" to it, or name an address such as tcp:127.0.0.1:9092';
-    throw new CommandError(exitCodes.usage, `${described.path} does not say how the broker starts: ${next}.`);
-  }
   const adapter = await anyAdapterFor(address);
   if (described && address.startsWith('exec:'))
     return { address, adapter: execAdapter(execOptionsOf(described.file)), unused: ['commands'] };

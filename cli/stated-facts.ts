@@ -1,15 +1,18 @@
 /** Adds what a subject file states about a broker to the subject, whichever adapter opens it: waiting times, limits and cluster sizes. */
 import { withLimits } from '../adapters/common/limits.ts';
 import { sizeFor } from '../adapters/launch/launch-options.ts';
+import type { LibrarySubject } from '../conformance/driver/library/subject.ts';
 import type { Adapter, Subject } from '../conformance/driver/operations.ts';
 import type { SubjectFile } from './subject-file.ts';
-import type { AnySubject } from './subjects.ts';
 
-export const withStatedFacts = (adapter: Adapter<AnySubject>, file: SubjectFile): Adapter<AnySubject> => ({
+export const withStatedFacts = <Opened extends Subject | LibrarySubject>(
+  adapter: Adapter<Opened>,
+  file: SubjectFile,
+): Adapter<Opened | Subject> => ({
   scheme: adapter.scheme,
   open: async (address, options) => {
     const subject = await adapter.open(address, options);
-    return 'operations' in subject ? subject : described(subject, file);
+    return 'operations' in subject ? subject : described(subject as Subject, file);
   },
 });
 

@@ -5,15 +5,16 @@
  * Source  spec/schemas/subject.schema.json
  */
 import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
-import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from 'yaml';
+import { type Document, isMap, isNode, isScalar, isSeq, type LineCounter } from 'yaml';
 import type { Limits } from '../adapters/common/limits.ts';
 import type { ConfigNames, LaunchCommand, NodeCommands } from '../adapters/launch/launch-options.ts';
 import type { Waits } from '../conformance/driver/operations.ts';
 import type { Profile } from '../spec/requirements/define.ts';
 import schema from '../spec/schemas/subject.schema.json' with { type: 'json' };
-import { CommandError, exitCodes } from './exit.ts';
+import type { CommandError } from './exit.ts';
 import { settingFault } from './subject-settings.ts';
 import { readText } from './text-input.ts';
+import { parseYaml, refusalAt } from './yaml-file.ts';
 
 /** The part of the file that decides a run. */
 export interface SubjectFile {
@@ -46,21 +47,13 @@ let validate: ValidateFunction<SubjectFile> | undefined;
 
 /** The same as `readSubjectFile`, from text. */
 export function parseSubjectFile(path: string, text: string): SubjectFile {
-  const lines = new LineCounter();
-  const unix = text.replace(/\r\n?/g, '\n');
-  if (unix.trim() === '') throw refusal(path, 1, 'the file is empty');
-  const document = parseDocument(unix, { lineCounter: lines, prettyErrors: false });
-  const broken = document.errors[0];
-  if (broken) {
-    const { line } = lines.linePos(broken.pos[0]);
-    throw refusal(path, line, pasted(unix.split('\n')[line - 1] ?? '') ?? broken.message);
-  }
+  const { document, lines } = parseYaml(path, text);
   keepAsWritten(document);
   const content = contentOf(path, document);
   validate ??= new Ajv2020({ strict: true, strictRequired: false }).compile<SubjectFile>(schema);
   if (!validate(content)) throw schemaRefusal(path, document, lines, validate.errors![0]!);
   const fault = settingFault(content);
-  if (fault !== undefined) throw refusal(path, lineOf(document, fault.place, lines), fault.reason);
+  if (fault !== undefined) throw refusalAt(path, lineOf(document, fault.place, lines), fault.reason);
   const { claims } = content;
   return claims?.revision === undefined
     ? content
@@ -77,12 +70,6 @@ function keepAsWritten(document: Document): void {
     const nodes = isMap(found) ? found.items.map(({ value }) => value) : isSeq(found) ? found.items : [found];
     for (const node of nodes) if (isScalar(node) && node.value !== null) node.value = node.source;
   }
-}
-
-/** What text copied from a page may bring along, which YAML does not name. */
-function pasted(line: string): string | undefined {
-  if (line.startsWith('```')) return 'this line is a Markdown fence: delete it';
-  return line.includes('\u00a0') ? 'the line has a no-break space: replace it by a blank' : undefined;
 }
 
 /** The parts of a schema error that are shown. */
@@ -109,7 +96,7 @@ function schemaRefusal(
   const line = lineOf(document, extra === undefined ? where : [...where, extra], lines);
   const key = [...where, ...(extra === undefined ? [] : [extra])].join('.') || 'the file';
   const reason = allowed === undefined ? message : `must be ${allowed.join(' or ')}`;
-  return refusal(path, line, `${key} ${extra === undefined ? reason : 'is not a known key'}`);
+  return refusalAt(path, line, `${key} ${extra === undefined ? reason : 'is not a known key'}`);
 }
 
 /** An alias may name nothing, or so much that it is refused. */
@@ -117,7 +104,7 @@ function contentOf(path: string, document: Document): unknown {
   try {
     return document.toJS();
   } catch (error) {
-    throw refusal(path, 1, (error as Error).message);
+    throw refusalAt(path, 1, (error as Error).message);
   }
 }
 
@@ -133,6 +120,3 @@ function lineOf(document: Document, path: readonly string[], lines: LineCounter)
   }
   return 1;
 }
-
-const refusal = (path: string, line: number, reason: string): CommandError =>
-  new CommandError(exitCodes.badData, `${path}:${line}: ${reason}.`);

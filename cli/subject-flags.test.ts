@@ -29,10 +29,17 @@ test('a file that does not start its broker needs an address', async () =>
   ));
 
 test('any subject gets the waits of the file, and a note names what is not used', async () => {
-  const { address, adapter } = await chosenAdapter(choiceOf('builtin:reference', { subject: path }));
+  const plugIn = join(folder, 'adapter.mjs');
+  const subject =
+    "{ name: 'x', version: '1', capabilities: new Set(), call() {}, diagnostics() {}, stop() {} }";
+  writeFileSync(
+    plugIn,
+    `export default { adapterVersion: 1, scheme: 'mine', open: async () => (${subject}) };`,
+  );
+  const { address, adapter } = await chosenAdapter(choiceOf(undefined, { subject: path, adapter: plugIn }));
   const notes: string[] = [];
   const progress = (line: string): void => void notes.push(line);
-  const subject = await adapter.open(address, { seed: 1, allowRemote: [], workDirectory: folder, progress });
-  expect(subject).toMatchObject({ waits: { failoverMs: 7 } });
-  expect(notes).toEqual([`Not used from ${path} for the subject builtin:reference: control.`]);
+  const opened = await adapter.open(address, { seed: 1, allowRemote: [], workDirectory: folder, progress });
+  expect(opened).toMatchObject({ waits: { failoverMs: 7 } });
+  expect(notes).toEqual([`Not used from ${path} for the subject mine: control.`]);
 });

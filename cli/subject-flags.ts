@@ -1,9 +1,10 @@
 /** The argument and flags with which `ktck doctor`, `ktck smoke` and `ktck soak` name a subject, as `ktck run` does. */
 import { statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import type { Command } from 'commander';
-import { type Choice, fileScheme } from './chosen-adapter.ts';
+import type { Choice } from './chosen-adapter.ts';
 import { CommandError, exitCodes } from './exit.ts';
+import { fileScheme } from './file-adapter.ts';
 import { readSubjectFile } from './subject-file.ts';
 
 export interface SubjectFlags {
@@ -32,11 +33,8 @@ export function choiceOf(
   { adapter, subject }: Pick<SubjectFlags, 'adapter' | 'subject'>,
 ): Choice {
   const inAddress = address?.startsWith(fileScheme) ? address.slice(fileScheme.length) : undefined;
-  if (inAddress !== undefined && subject !== undefined)
-    throw new CommandError(
-      exitCodes.usage,
-      `${address} names the subject file already: leave out --subject.`,
-    );
+  if (inAddress !== undefined && subject !== undefined && resolve(subject) !== resolve(inAddress))
+    throw new CommandError(exitCodes.usage, `${address} names another subject file: leave out --subject.`);
   const named = subject ?? inAddress;
   const path = named ?? (adapter === undefined ? usualPlaces(address).find(isFile) : undefined);
   if (path === undefined) return { address, adapter };

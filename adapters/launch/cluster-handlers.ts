@@ -10,14 +10,14 @@ import { exitOf } from './own-node.ts';
 const hasIsolateCommand = (options: LaunchOptions): boolean =>
   'commands' in options && options.commands.isolate !== undefined;
 
-/** `isOneCommand`: one command runs several brokers, so that none can be disturbed alone. */
+/** `isOneCommand`: one command runs several brokers, which can only be stopped and started together. */
 export function capabilitiesOf(options: LaunchOptions, isOneCommand: boolean): Capability[] {
   const has = (control: Control): boolean => !isOneCommand && options.control.includes(control);
   const hasLinks = has('partition') && (options.sizes ?? []).some((size) => size > 1);
   const offered: Partial<Record<Capability, boolean>> = {
     config: takesConfig(options),
     disk: options.control.includes('dataDir'),
-    crash: has('kill'),
+    crash: options.control.includes('kill'),
     pause: has('pause'),
     wipe: has('wipe'),
     links: hasLinks,
@@ -39,7 +39,7 @@ export function nodeHandlers(options: LaunchOptions, current: () => LaunchedClus
   /** The cluster, if the subject file allows this to be done to one of its nodes. */
   const allowing = (control: Control): LaunchedCluster => {
     const cluster = current();
-    if (cluster.isOneCommand)
+    if (cluster.isOneCommand && control !== 'kill' && control !== 'restart')
       throw new Unsupported(control, 'one command runs all brokers; see "topology" in the subject file');
     if (options.control.includes(control)) return cluster;
     const lacking =

@@ -21,6 +21,8 @@ type Ports = Readonly<Record<string, number>>;
 /** Another node, as one node reaches it. */
 interface Peer {
   readonly nodeId: number;
+  /** Where clients reach it. */
+  readonly listen: string;
   readonly host: string;
   readonly ports: Ports;
 }
@@ -57,7 +59,12 @@ export async function planCluster(request: PlanRequest): Promise<NodePlan[]> {
     const [free, ...others] = await freePorts(1 + portNames.length);
     const { host, port } = addresses[at] ?? { host: loopback, port: free! };
     const named = Object.fromEntries(portNames.map((name, index) => [name, others[index]!]));
-    nodes.push({ nodeId: at + 1, host, ports: { client: port, ...named } });
+    nodes.push({
+      nodeId: at + 1,
+      listen: hostAndPort({ host, port }),
+      host,
+      ports: { client: port, ...named },
+    });
   }
   const planned = nodes.map(async (node): Promise<NodePlan> => {
     const { nodeId, host, ports } = node;

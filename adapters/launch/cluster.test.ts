@@ -24,7 +24,8 @@ appendFileSync(env.KTCK_DATA_DIR + '/starts', 'x');
 console.log('{"level":"info","msg":"ready"}');
 const int = (value) => value.toString(16).padStart(8, '0');
 const own = Number(env.KTCK_PORT_CLIENT);
-const ports = env.ALL ? [own, Number(env.KTCK_PORT_OWN)] : env.KTCK_NODES_CLIENT.split(',').map((each) => Number(each.split(':')[1]));
+const others = JSON.parse(env.KTCK_PEERS).map(({ listen }) => Number(listen.split(':')[1]));
+const ports = env.ALL ? [own, Number(env.KTCK_PORT_OWN)] : others.toSpliced(env.KTCK_NODE_ID - 1, 0, own);
 // The ids of its brokers count from 0.
 const brokers = ports.map((port, id) => int(id) + '0009' + Buffer.from('127.0.0.1').toString('hex') + int(port));
 const answers = { 18: '0000' + int(1) + '000300000000', 3: int(ports.length) + brokers.join('') + int(0) };
@@ -148,9 +149,12 @@ test('a kill that reaches only a wrapper does not count', async () => {
 
 test('a command that starts all brokers of the topology itself runs once', async () => {
   const launch = { argv, cwd, ports: ['own'], env: { ALL: 'yes' } };
-  const subject = await open({ launch, control: ['kill'], sizes: [2] });
+  const subject = await open({ launch, control: ['kill', 'pause'], sizes: [2] });
   expect((await perform(subject, 'cluster.start', { config: {}, nodes: 2 })).nodes).toHaveLength(2);
-  expect(subject.capabilities.has('crash')).toBe(false);
+  expect([subject.stopsAllNodes, subject.capabilities.has('pause')]).toEqual([true, false]);
+  await perform(subject, 'node.stop', { node: 1, how: 'kill' });
+  expect(await listens(1)).toBe(false);
+  expect(await perform(subject, 'node.start', { node: 1 })).toMatchObject({ node: { id: 1 } });
   expect(notes.at(-1)).toContain('starts all 2 brokers itself');
 });
 

@@ -111,7 +111,7 @@ export class LaunchedCluster {
       const fault = faults.find((each) => each !== undefined);
       if (fault !== undefined) throw new SubjectUnavailable(fault);
     }
-    return member.address;
+    return this.#brokers.find((broker) => broker.id === id) ?? member.address;
   }
 
   /**
@@ -207,8 +207,10 @@ export class LaunchedCluster {
   async #untilBack(member: ClusterMember, timeoutMs: number): Promise<string | undefined> {
     const { node, plan, address } = member;
     const isAlone = this.members.length === 1;
-    const lack = (brokers: readonly NodeAddress[]): string | undefined =>
-      brokers.some(({ id }) => isAlone || id === address.id) ? undefined : `lacks broker ${address.id}`;
+    const lack = (brokers: readonly NodeAddress[]): string | undefined => {
+      if (isAlone) return brokers.length < this.#brokers.length ? 'lacks some of its brokers' : undefined;
+      return brokers.some(({ id }) => id === address.id) ? undefined : `lacks broker ${address.id}`;
+    };
     const brokers = await untilReady({ node, listen: plan.listen, timeoutMs, lack });
     if (typeof brokers === 'string') return brokers;
     // A broker that chooses its port may have chosen another one.

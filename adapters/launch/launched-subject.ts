@@ -48,6 +48,7 @@ export async function openLaunched(launch: Launch, adapterOptions: AdapterOption
     capabilities: capabilitiesOf(options, first.isOneCommand),
     clock: 'real',
     keepsTopics: options.reuse === true || !options.control.includes('dataDir'),
+    stopsAllNodes: first.isOneCommand,
     reusesClusters: options.reuse === true,
     configFault: (configuration) => configFault(options, configuration),
     handlers: {
@@ -101,7 +102,7 @@ class Clusters {
     });
     if (cluster.isOneCommand && this.#sizes.some((each) => each > 1)) {
       this.#adapterOptions.progress(
-        `The command starts all ${cluster.brokers.length} brokers itself: it runs once, and no single node is stopped.`,
+        `The command starts all ${cluster.brokers.length} brokers itself: it runs once, and its brokers are only stopped together.`,
       );
     }
     if (cluster.isOneCommand) this.#sizes = [1];

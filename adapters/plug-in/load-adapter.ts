@@ -112,6 +112,7 @@ function watchedBroker(file: string, subject: Subject, { timeoutScale = 1 }: Ada
     ...(subject.keepsTopics === undefined ? {} : { keepsTopics: subject.keepsTopics }),
     ...(subject.reusesClusters && { reusesClusters: true }),
     ...(subject.configFault && { configFault: (name: string) => subject.configFault!(name) }),
+    ...(subject.stopsAllNodes && { stopsAllNodes: true }),
     ...(subject.waits && { waits: subject.waits }),
     call,
     diagnostics: () => subject.diagnostics(),

@@ -7,7 +7,7 @@
 import { globSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import type { Adapter } from '../../conformance/driver/operations.ts';
-import { adapterOfFile, fileScheme } from '../chosen-adapter.ts';
+import { adapterOfFile, fileScheme } from '../file-adapter.ts';
 import type { RunRequest } from '../run-subject.ts';
 import { readSubjectFile } from '../subject-file.ts';
 import { adapterFor } from '../subjects.ts';
@@ -65,7 +65,7 @@ function productIn(path: string): ExternalSubject {
       const address = `${fileScheme}${relative(process.cwd(), path)}`;
       return {
         address,
-        adapter: await adapterOfFile(address),
+        adapter: adapterOfFile(address),
         name: file.name,
         version: file.version,
         ...(isApacheKafka ? {} : { jobs: 1 }),

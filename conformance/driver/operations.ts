@@ -166,6 +166,8 @@ export interface Subject {
   readonly waits?: Waits;
   /** `cluster.start` keeps a running cluster if it is healthy, so the runner stops only one that a case has harmed. */
   readonly reusesClusters?: boolean;
+  /** `node.stop` and `node.start` act on all nodes at once, because one process runs them. */
+  readonly stopsAllNodes?: boolean;
   /** With the capability `config`: why the subject cannot be given this broker configuration, or `undefined`. */
   readonly configFault?: (name: string) => string | undefined;
   call<Name extends OperationName>(operation: Name, args: Operations[Name]['args']): Promise<Answer<Name>>;

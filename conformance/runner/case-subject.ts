@@ -36,6 +36,7 @@ export class CaseSubject {
       capabilities: subject.capabilities,
       clock: subject.clock,
       ...(subject.keepsTopics === undefined ? {} : { keepsTopics: subject.keepsTopics }),
+      ...(subject.stopsAllNodes && { stopsAllNodes: true }),
       ...(subject.waits && { waits: subject.waits }),
       call,
       diagnostics: () => subject.diagnostics(),

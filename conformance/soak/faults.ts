@@ -15,7 +15,7 @@ import type { Fault, Victim } from './fault-plan.ts';
 import type { History } from './history.ts';
 import { moveLeader } from './leader-move.ts';
 import { loseUnflushed } from './log-files.ts';
-import { fewestForFailover } from './soak-topics.ts';
+import { canFailOver } from './soak-topics.ts';
 
 /** Shorter than any session, so that the paused brokers stay in the cluster. */
 const aloneMs = 1_000;
@@ -156,8 +156,8 @@ export class Faults {
 
   /** Waits until other leaders have acknowledged records of these partitions, if there are enough brokers for that. */
   async #untilReplaced(partitions: readonly Tree[], mostLooks: number): Promise<void> {
-    const { cluster, history } = this.#parts;
-    if (cluster.nodes.length < fewestForFailover) return;
+    const { session, history } = this.#parts;
+    if (!canFailOver(session)) return;
     const before = [...history.acknowledged];
     const hasGrown = (partition: number): boolean => history.acknowledged[partition]! > before[partition]!;
     let looks = 0;

@@ -7,12 +7,17 @@
  */
 import { errorName, errorRow } from '../../spec/protocol/errors.ts';
 import { SubjectUnavailable } from '../driver/operations.ts';
+import type { Session } from '../driver/session.ts';
 import type { Tree } from '../wire/tree.ts';
 import type { EnduringClient } from './enduring-client.ts';
 
 const timeoutMs = 30_000;
 /** Three replicas, of which two must acknowledge, survive the loss of one. */
 export const fewestForFailover = 3;
+
+/** Whether another broker can take over from one that is lost. */
+export const canFailOver = ({ nodes, subject }: Session): boolean =>
+  nodes.length >= fewestForFailover && !subject.stopsAllNodes;
 
 /** The forms of the topic, the preferred one first. */
 function formsOf(name: string, ids: readonly number[]): Tree[] {

@@ -26,7 +26,7 @@ import { storedBatches } from './log-files.ts';
 import { offeredFaults } from './offered-faults.ts';
 import { logProblems } from './replica-logs.ts';
 import { performScript, type ScriptedFault } from './scripted-faults.ts';
-import { createTopic, deleteTopics, fewestForFailover } from './soak-topics.ts';
+import { canFailOver, createTopic, deleteTopics } from './soak-topics.ts';
 
 /** One load on a cluster that runs. */
 export interface LoadOptions {
@@ -293,7 +293,7 @@ class Soak {
     const plan = offeredFaults(planFaults(kills, random, moves, this.#hasStandbyControllers, killsBefore), {
       capabilities: this.#session.subject.capabilities,
       hasKafkaFiles: this.#hasKafkaFiles,
-      canFailOver: this.#session.nodes.length >= fewestForFailover,
+      canFailOver: canFailOver(this.#session),
     });
     await this.#faults.started();
     if (script !== undefined) {
