@@ -47,12 +47,6 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
   'ASG-002': consumersOwn,
   'ASG-003': consumersOwn,
   'ASG-004': consumersOwn,
-  'ASG-005': {
-    missing: ['code', 'mutant'],
-    reason: 'pending',
-    why: 'The reference does not have the consumer protocol. Libraries are tested with the answers of Apache Kafka.',
-    until: 'the release with the consumer protocol (KIP-848)',
-  },
   'PRD-032': {
     missing: ['code', 'mutant'],
     reason: 'not-observable',

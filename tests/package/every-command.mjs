@@ -12,7 +12,7 @@ const tried = new Set();
 
 /** Runs the words of `line`, and returns the standard output. */
 function run(line, expected = [0]) {
-  const words = line.split(' ');
+  const words = Array.isArray(line) ? line : line.split(' ');
   tried.add(words[0]);
   return new Promise((resolve, reject) => {
     execFile(process.execPath, [ktck, ...words], (error, stdout, stderr) => {
@@ -46,6 +46,7 @@ async function withAdapter() {
   await run(`doctor --adapter ./${existsSync('adapter.mjs') ? 'adapter.mjs' : 'adapter.ts'}`);
 }
 
+const oneNode = `exec:node ${ktck} reference --port $KTCK_PORT_CLIENT --data $KTCK_DATA_DIR`;
 const one = 'run builtin:reference --select records/codecs --select records/deltas';
 const results = await Promise.allSettled([
   inOrder('--version', 'list', 'explain PRD-002', 'repro leader-and-isr/stale-epochs'),
@@ -54,10 +55,10 @@ const results = await Promise.allSettled([
     inOrder('diff c c', 'recheck a', 'baseline update c'),
   ),
   inOrder('decode request 00120000000000010000', 'encode MetadataRequest 1 {"value":{"topics":null}}'),
-  inOrder('model kip-320 --epochs 1', 'exchange --writers reference --readers reference --stop clean --only whole'),
-  run('sim --time 5s --seed 1', [0, 2]),
-  inOrder('soak builtin:reference --kills 1 --records 100 --seed 1 --history h.ndjson', 'history check h.ndjson'),
-  run('record builtin:reference killed-leader'),
+  inOrder('model kip-320 --epochs 1', 'exchange --writers reference --readers reference --stop clean --only partitions'),
+  run('sim --time 2s --seed 1', [0, 2]),
+  inOrder(['soak', oneNode, ...'--kills 1 --records 100 --seed 1 --history h.ndjson'.split(' ')], 'history check h.ndjson'),
+  run('record reference-process killed-leader'),
   withReference(),
   withAdapter(),
 ]);

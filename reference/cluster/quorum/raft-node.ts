@@ -99,6 +99,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
       draw,
       others: () => this.#otherAddresses(),
       replicaEpoch: options.replicaEpoch ?? (() => -1),
+      foreignCluster: options.foreignCluster,
       highWatermark: () => this.#committedOffset,
       fetchVersion: isBefore4 ? 17 : 18,
       changed: (from, now) => this.#readVoters(from, now),
