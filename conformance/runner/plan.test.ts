@@ -150,3 +150,14 @@ test('a case without a requirement of a claimed profile is inapplicable, whateve
   expect(verdictOf(['RCV-007'])).toBe('inapplicable');
   expect(verdictOf(['RCV-007', 'RCV-001'])).toBe('untestable');
 });
+
+test('a subject that stops all brokers at once gets only the destructive cases for one broker', () => {
+  const subject = {
+    capabilities: new Set(['lifecycle', 'nodes']),
+    stopsAllNodes: true,
+  } as unknown as Subject;
+  const verdictWith = (nodes: number) =>
+    refusalOf(make('a/kill', { destructive: true, nodes }), subject, { release: '4.3.1', allowCrash: true })
+      ?.verdict;
+  expect([verdictWith(1), verdictWith(3)]).toEqual([undefined, 'untestable']);
+});

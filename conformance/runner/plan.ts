@@ -165,6 +165,11 @@ export function refusalOf(
     const reason = `the case needs ${nodes} brokers, and ktck can start only one of this subject`;
     return { verdict: 'untestable', cause: 'capability', reason };
   }
+  if (nodes > 1 && definition.destructive && subject.stopsAllNodes) {
+    const reason =
+      'the case disturbs one of several brokers, and one command runs all brokers of this subject';
+    return { verdict: 'untestable', cause: 'capability', reason };
+  }
   const migrates = definition.needs?.includes('migration') ?? false;
   if (definition.controllers !== undefined && !migrates && !subject.capabilities.has('controllers')) {
     const nodesNeeded =

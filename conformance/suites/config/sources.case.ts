@@ -35,8 +35,9 @@ export default defineCase({
     const firstValue = fromFile ?? String(atFirst?.value);
     const firstSource = fromFile === undefined && atFirst?.configSource !== 4 ? 5 : 4;
     const others = await defaultsOfAll(client);
-    if (others.some(([setting]) => setting === broker))
-      untestable(`the cluster has a default for ${broker} already`);
+    const hasDefault = others.some(([setting]) => setting === broker);
+    if (hasDefault && fromFile === undefined) untestable(`the cluster has a default for ${broker} already`);
+    expect('CFG-022', hasDefault, 'the setting of the file is among those of all brokers').equals(false);
     const change = async (type: number, resource: string, line: Change): Promise<void> => {
       const codes = await errorsOf(client, [[type, resource, [line]]]);
       expect('CFG-017', codes, `error codes of ${line.join(' ')}`)
