@@ -78,10 +78,10 @@ export class Brokers {
     return answer;
   }
 
-  /** One request, to another running broker each time. */
+  /** One request to a running broker. As with clients it stays the same one, until a look has been in vain. */
   async askAny(api: string, version: number, body: Tree): Promise<Tree | undefined> {
     const { running } = this;
-    return await this.ask(running[this.#turn++ % running.length]!, api, version, body);
+    return await this.ask(running[this.#turn % running.length]!, api, version, body);
   }
 
   /** A connection of the caller's own. */
@@ -122,6 +122,7 @@ export class Brokers {
       if (value !== undefined || this.#waitedMs >= endMs) return value;
       await this.client.sleep(betweenLooksMs);
       this.#waitedMs += betweenLooksMs;
+      this.#turn += 1;
     }
   }
 

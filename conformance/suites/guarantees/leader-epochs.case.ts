@@ -1,3 +1,4 @@
+import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
 import { isRetriable } from '../support/replicas.ts';
 import { Brokers } from './brokers.ts';
@@ -31,8 +32,7 @@ export default defineCase({
     const last = await traffic.write();
     const before = await brokers.needed('a broker that names itself as leader', ownView);
     if (before.leaderEpoch === -1) untestable('Metadata has no leader epochs');
-    const killed = await traffic.killLeader();
-    if (killed !== before.leader) return; // Another election came first; the evidence is missing then.
+    await traffic.killLeader();
     const first = await traffic.write();
     const after = await brokers.needed('a new leader that names itself', ownView);
     evidence('elections');
@@ -49,10 +49,10 @@ export default defineCase({
         await partition.endOfEpoch(leader, before.leaderEpoch, before.leaderEpoch),
     };
     for (const [api, ask] of Object.entries(requests)) {
-      const { errorCode } = await brokers.needed(
-        `an answer to ${api}`,
-        async () => await partition.atLeader(ask),
-      );
+      const { errorCode } = await brokers.needed(`an answer of the leader to ${api}`, async () => {
+        const row = await partition.atLeader(ask);
+        return row?.errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER ? undefined : row;
+      });
       expect('GUA-024', errorCode, `error code of ${api} with the former epoch`).isError(
         'FENCED_LEADER_EPOCH',
       );
