@@ -5,7 +5,9 @@ import { simRun } from '../../adapters/reference/sim-run.ts';
 import { cases } from '../../conformance/suites/index.ts';
 import { onSharedStorage } from './shared-storage.ts';
 
-test('a correct cluster on shared storage violates no MUST of the guarantees', { timeout: 300_000 }, async () => {
+test('a correct cluster on shared storage violates no MUST of the guarantees', {
+  timeout: 300_000,
+}, async () => {
   const subject = onSharedStorage(await openSimulated({ release: '4.3.1' }));
   const guarantees = cases.filter(({ id }) => id.startsWith('guarantees/'));
   const results = await simRun(subject, guarantees, {
@@ -22,7 +24,11 @@ test('a correct cluster on shared storage violates no MUST of the guarantees', {
   expect(others).toEqual([
     // Each broker shows all partitions on itself.
     ['guarantees/placement', 'warn', 'GUA-006'],
-    ['guarantees/leader-epochs', 'untestable', 'every broker serves the partition, and the leader epoch stays the same'],
+    [
+      'guarantees/leader-epochs',
+      'untestable',
+      'every broker serves the partition, and the leader epoch stays the same',
+    ],
     ['guarantees/leader-hints', 'untestable', 'a broker that does not lead the partition gives no hint'],
   ]);
 });
