@@ -1,6 +1,6 @@
 /** A plug-in for the example cluster that turns acks=−1 into acks=1, so that records are acknowledged before they are replicated. */
 import { join } from 'node:path';
-import { adapterOfFile } from '../../../cli/chosen-adapter.ts';
+import { adapterOfFile } from '../../../cli/file-adapter.ts';
 import type { Subject } from '../../../conformance/driver/operations.ts';
 import { fromBase64, toBase64 } from '../../../conformance/driver/perform.ts';
 import { defineAdapter } from '../../../conformance/driver/plug-in.ts';
@@ -20,7 +20,7 @@ function withAcksOne(bytes: string): string {
 export default defineAdapter({
   scheme: 'acks-one',
   open: async (_, options) => {
-    const subject = await (await adapterOfFile(address)).open(address, options);
+    const subject = await adapterOfFile(address).open(address, options);
     const call: Subject['call'] = async (operation, args) =>
       await subject.call(operation, 'bytes' in args ? { ...args, bytes: withAcksOne(args.bytes) } : args);
     return { ...subject, call };
