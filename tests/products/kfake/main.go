@@ -1,17 +1,21 @@
 // kfake as a process that ktck starts: three brokers, the first on KTCK_LISTEN, with their data in KTCK_DATA_DIR and the broker
 // configurations of KTCK_CONFIG.
+//
+//go:debug randseednop=0
 package main
 
 import (
 	"encoding/json"
 	"io"
 	"log"
+	"math/rand"
 	"os"
 	"os/signal"
 	"strconv"
 	"syscall"
 
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 func number(text string) int {
@@ -44,6 +48,14 @@ func main() {
 		log.Fatal(err)
 	}
 	defer cluster.Close()
+	// kfake ignores assignments and draws each leader at random. With the same draws for each request, verdicts are the same in each run.
+	// This seed puts the first four partitions on one broker, as cases need that name several partitions in one request.
+	for _, key := range []kmsg.Key{kmsg.CreateTopics, kmsg.CreatePartitions} {
+		cluster.ControlKey(key.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
+			rand.Seed(34)
+			return nil, nil, false
+		})
+	}
 	stop := make(chan os.Signal, 1)
 	signal.Notify(stop, syscall.SIGTERM)
 	go func() {
