@@ -65,7 +65,8 @@ function admitted(
     goOn(now);
     return;
   }
-  const place = { topic: GROUP_TOPIC, partition: groups.partitionOf(groupId)! };
+  const hasEnded = shard.writer.watchForMarker(producerId, producerEpoch);
+  const place = { topic: GROUP_TOPIC, partition: groups.partitionOf(groupId)!, hasEnded };
   const producer = { transactionalId, producerId, producerEpoch };
   admission.admit(
     admissionOf(producer, [place], apiVersion >= ADDED_BY_BROKER_SINCE),

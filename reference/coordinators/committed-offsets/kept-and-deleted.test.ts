@@ -3,7 +3,11 @@
  * Method  requests to a simulated broker, which is killed and started again.
  */
 import { expect, test } from 'vitest';
+import { buildBatch } from '../../core/records/build-batch.ts';
 import { CoordinatorClient } from '../../testing/coordinator-client.ts';
+import { compression, digest } from '../../testing/disk-log.ts';
+import { Group } from '../groups/group.ts';
+import { groupKey, groupValue } from '../groups/group-records.ts';
 
 test('an offset of an open transaction survives a restart after its group has changed the protocol', () => {
   const client = new CoordinatorClient();
@@ -105,4 +109,16 @@ test('OffsetDelete, TxnOffsetCommit and ConsumerGroupDescribe refuse an empty gr
     client.commitInTransaction(client.init('p'), '', 1),
     client.ask('ConsumerGroupDescribe', 0, { groupIds: [''] }).groups[0].errorCode,
   ]).toEqual([24, 24, 24]);
+});
+
+test('a stored group whose id cannot be written again is not loaded, and does not end the broker when it expires', () => {
+  const client = new CoordinatorClient({ 'offsets.retention.check.interval.ms': '1000' });
+  const key = groupKey('g'.repeat(20_000)).fill(0xff, 4);
+  const records = [
+    { timestamp: client.cluster.now().wallMs, key, value: groupValue(new Group('g'), new Map()) },
+  ];
+  client.append('__consumer_offsets', buildBatch({ records }, { compression, digest }));
+  client.restart();
+  client.cluster.advance(2_000);
+  expect(client.ask('ListGroups', 4, {}).groups).toEqual([]);
 });

@@ -9,7 +9,7 @@
  */
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
 import { codec } from '../../core/protocol/codec.ts';
-import { BODY_AT, timeOf, versioned, versionOf } from '../log/record-keys.ts';
+import { BODY_AT, storable, timeOf, versioned, versionOf } from '../log/record-keys.ts';
 import type { CommittedOffset } from './committed-offsets.ts';
 
 export interface OffsetKey {
@@ -25,8 +25,10 @@ const VERSION_WITH_EXPIRY = 1;
 export const offsetKey = (key: OffsetKey): Uint8Array =>
   versioned(KEY_VERSION, codec('OffsetCommitKey', KEY_VERSION).encode(key));
 
-export const readOffsetKey = (key: Uint8Array): OffsetKey =>
-  codec('OffsetCommitKey', KEY_VERSION).decode(key, BODY_AT).value;
+export function readOffsetKey(key: Uint8Array): OffsetKey {
+  const { group, topic, partition } = codec('OffsetCommitKey', KEY_VERSION).decode(key, BODY_AT).value;
+  return { group: storable(group), topic, partition };
+}
 
 export function offsetValue(
   committed: Omit<CommittedOffset, 'recordOffset'>,

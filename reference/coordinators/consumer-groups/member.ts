@@ -85,7 +85,9 @@ export const subscriptionOf = (value: MetadataValue): Subscription => ({
   expression: value.subscribedTopicRegex ?? '',
   rebalanceTimeoutMs: value.rebalanceTimeoutMs,
   assignor: value.serverAssignor,
-  classic: value.classicMemberMetadata && lasting(value.classicMemberMetadata),
+  classic: value.classicMemberMetadata?.supportedProtocols.length
+    ? lasting(value.classicMemberMetadata)
+    : null,
 });
 
 /** The bytes of a record are valid only while it is read. */

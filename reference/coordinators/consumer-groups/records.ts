@@ -8,7 +8,7 @@
  */
 import { type Messages, messageCodec } from '../../core/protocol/codec.ts';
 import type { CoordinatorRecord } from '../log/partition-writer.ts';
-import { BODY_AT, versioned, versionOf } from '../log/record-keys.ts';
+import { BODY_AT, storable, versioned, versionOf } from '../log/record-keys.ts';
 
 /** The version of a key tells what its record is about. */
 const KEY_VERSIONS = {
@@ -62,6 +62,7 @@ export function decodeRecord(key: Uint8Array, bytes: Uint8Array | null): StoredR
   const kind = version === undefined ? undefined : kinds.get(version);
   if (kind === undefined || (bytes !== null && versionOf(bytes) !== 0)) return undefined;
   const named = messageCodec(`${kind}Key`, 0)!.decode(key, BODY_AT).value;
+  for (const text of Object.values(named as object)) if (typeof text === 'string') storable(text);
   const { groupId, ...about } = named as { readonly groupId: string };
   const value = bytes && messageCodec(`${kind}Value`, 0)!.decode(bytes, BODY_AT).value;
   return { groupId, record: { kind, value, ...about } as GroupRecord };

@@ -22,6 +22,7 @@ import { assignmentBytes, partitionsIn, readSubscription, subscriptionOf } from 
 import type { JoinCommand } from './join.ts';
 import type { MemberName } from './leave.ts';
 import { type JoinAnswer, joinError, type SyncAnswer, syncError } from './member.ts';
+import { sharedProtocols } from './protocol-change.ts';
 import type { SyncCommand } from './sync.ts';
 
 export function joinConsumerGroup(
@@ -93,10 +94,7 @@ function refusalOf(group: ConsumerGroup, command: JoinCommand, { config }: Consu
   const isFull = group.members.size >= config().number('group.consumer.max.size');
   if (isFull && !group.members.has(command.memberId)) return errorCodes.GROUP_MAX_SIZE_REACHED;
   // The member itself counts, with the protocols that it had so far.
-  let shared = new Set(command.protocols.map(({ name }) => name));
-  for (const { classic } of group.members.values())
-    if (classic !== null)
-      shared = new Set(classic.supportedProtocols.map(({ name }) => name).filter((name) => shared.has(name)));
+  const shared = sharedProtocols(group, command.protocols);
   return command.protocolType === group.protocolType && shared.size > 0
     ? errorCodes.NONE
     : errorCodes.INCONSISTENT_GROUP_PROTOCOL;

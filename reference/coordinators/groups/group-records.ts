@@ -8,7 +8,7 @@
  */
 import { codec } from '../../core/protocol/codec.ts';
 import type { MemberMetadata } from '../../core/protocol/generated/GroupMetadataValue.ts';
-import { BODY_AT, timeOf, versioned, versionOf } from '../log/record-keys.ts';
+import { BODY_AT, storable, timeOf, versioned, versionOf } from '../log/record-keys.ts';
 import type { Group } from './group.ts';
 import { type Member, metadataFor, NO_ASSIGNMENT } from './member.ts';
 
@@ -19,7 +19,7 @@ export const groupKey = (group: string): Uint8Array =>
   versioned(GROUP_KEY_VERSION, codec('GroupMetadataKey', GROUP_KEY_VERSION).encode({ group }));
 
 export const readGroupKey = (key: Uint8Array): string =>
-  codec('GroupMetadataKey', GROUP_KEY_VERSION).decode(key, BODY_AT).value.group;
+  storable(codec('GroupMetadataKey', GROUP_KEY_VERSION).decode(key, BODY_AT).value.group);
 
 /** @requirement GOF-003 */
 export function groupValue(group: Group, assignments: ReadonlyMap<string, Uint8Array>): Uint8Array {

@@ -22,7 +22,7 @@ import {
   subscriptionOf,
 } from './consumer-protocol.ts';
 import { Group } from './group.ts';
-import { metadataFor, NO_ASSIGNMENT } from './member.ts';
+import { metadataFor, NO_ASSIGNMENT, type Protocol } from './member.ts';
 
 /** @requirement CGP-016 */
 export function toConsumerGroup(from: Group, { image, hashes }: ConsumerGroupTools): Changes | undefined {
@@ -92,6 +92,21 @@ export function toClassicGroup(
   return group;
 }
 
+/** Those of these protocols that all members with the classic protocol support. */
+export function sharedProtocols(
+  { members }: ConsumerGroup,
+  protocols: readonly Protocol[],
+): ReadonlySet<string> {
+  let shared = new Set(protocols.map(({ name }) => name));
+  for (const { classic } of members.values())
+    if (classic !== null)
+      shared = new Set(classic.supportedProtocols.map(({ name }) => name).filter((name) => shared.has(name)));
+  return shared;
+}
+
 /** Whether every member can go on with the classic protocol alone. */
-export const hasOnlyClassicMembers = ({ members }: ConsumerGroup): boolean =>
-  members.size > 0 && [...members.values()].every(({ classic }) => classic !== null);
+export function hasOnlyClassicMembers(group: ConsumerGroup): boolean {
+  const members = [...group.members.values()];
+  const protocols = members[0]?.classic?.supportedProtocols ?? [];
+  return members.every(({ classic }) => classic !== null) && sharedProtocols(group, protocols).size > 0;
+}

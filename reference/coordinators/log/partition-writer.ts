@@ -16,6 +16,7 @@ import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import type { Int64 } from '../../core/protocol/int64.ts';
 import { TextTooLong } from '../../core/protocol/text-too-long.ts';
 import { type BatchPorts, buildBatch } from '../../core/records/build-batch.ts';
+import { watchForMarker } from '../../partitions/produce/transactional.ts';
 import type { Partition } from '../../partitions/replication/partition.ts';
 import type { ReplicaManager } from '../../partitions/replication/replica-manager.ts';
 import { isLogError } from '../../storage/log/log-results.ts';
@@ -85,6 +86,11 @@ export class PartitionWriter {
   /** Whether the producer has a transaction open in this partition, in this epoch. */
   hasOpenTransaction(producerId: Int64, epoch: number): boolean {
     return this.#options.partition.log.hasOpenTransaction(producerId, epoch);
+  }
+
+  /** Tells later whether the transaction of the producer has got its marker meanwhile. */
+  watchForMarker(producerId: Int64, epoch: number): () => boolean {
+    return watchForMarker(this.#options.partition.log, producerId, epoch);
   }
 
   /** Writes the records as one batch. They are made here, because a text of a client may be too long for a record. */

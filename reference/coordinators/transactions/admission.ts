@@ -50,7 +50,7 @@ export class AdmissionGate implements TransactionGate {
   admit(asked: Admission, now: Now, answered: Answered): void {
     this.#firstBatches.offered(asked);
     this.#ask(asked, now, now, (refusals, then) =>
-      answered(this.#firstBatches.inOrder(asked, refusals), then),
+      answered(this.#firstBatches.inOrder(asked, withEnded(asked, refusals)), then),
     );
   }
 
@@ -72,6 +72,15 @@ export class AdmissionGate implements TransactionGate {
       else answered(refusals, then);
     });
   }
+}
+
+/**
+ * A marker can overtake the answer of the coordinator. A batch after it would begin a transaction that nobody ends. Where the broker adds the
+ * partitions, the marker has a higher epoch, and the log refuses the batch.
+ */
+function withEnded({ partitions, adds }: Admission, refusals: Refusals): Refusals {
+  const ended = adds ? [] : partitions.filter(({ hasEnded }) => hasEnded?.()); // TXN-009
+  return new Map([...ended.map((one) => [nameOf(one), errorCodes.INVALID_TXN_STATE] as const), ...refusals]);
 }
 
 const retryTimeMs = (config: BrokerConfig): number =>

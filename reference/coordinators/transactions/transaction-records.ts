@@ -6,7 +6,7 @@
  * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionLog.scala
  */
 import { codec } from '../../core/protocol/codec.ts';
-import { BODY_AT, timeOf, versioned, versionOf } from '../log/record-keys.ts';
+import { BODY_AT, storable, timeOf, versioned, versionOf } from '../log/record-keys.ts';
 import { byTopic, partitionsOf, TRANSACTION_STATES, type Transaction } from './transaction.ts';
 
 const KEY_VERSION = 0;
@@ -20,7 +20,7 @@ export const transactionKey = (transactionalId: string): Uint8Array =>
 /** `undefined` for a key of another kind. */
 export const readTransactionKey = (key: Uint8Array): string | undefined =>
   versionOf(key) === KEY_VERSION
-    ? codec('TransactionLogKey', KEY_VERSION).decode(key, BODY_AT).value.transactionalId
+    ? storable(codec('TransactionLogKey', KEY_VERSION).decode(key, BODY_AT).value.transactionalId)
     : undefined;
 
 /** @requirement TXN-018 */

@@ -18,6 +18,7 @@ import {
   magic,
   producerEpoch,
 } from '../../core/records/batch-header.ts';
+import type { PartitionLog } from '../../storage/log/partition-log.ts';
 import { Partition } from '../replication/partition.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import { checkEntry, lastWins } from './entries.ts';
@@ -41,7 +42,9 @@ interface ProducerName {
 
 interface AskedPartition extends PartitionName {
   /** The sequence of the batch, if the partition has none of this producer yet. */
-  readonly firstSequence?: number;
+  readonly firstSequence?: number | undefined;
+  /** Whether the partition has got a marker of this producer since the question was asked. */
+  readonly hasEnded?: () => boolean;
 }
 
 /** The question to the coordinator of a transaction. */
@@ -111,9 +114,23 @@ function toBeAsked(
   if (!(partition instanceof Partition)) return undefined;
   const producerId = exactProducerId(records, 0);
   if (partition.log.hasOpenTransaction(producerId, producerEpoch(records, 0))) return undefined;
-  return partition.log.knowsProducer(producerId)
-    ? name
-    : { ...name, firstSequence: baseSequence(records, 0) };
+  const firstSequence = partition.log.knowsProducer(producerId) ? undefined : baseSequence(records, 0);
+  return {
+    ...name,
+    firstSequence,
+    hasEnded: watchForMarker(partition.log, producerId, producerEpoch(records, 0)),
+  };
+}
+
+/** Tells later whether the last thing that the producer has here is a marker that it did not have now. */
+export function watchForMarker(log: PartitionLog, producerId: Int64, epoch: number): () => boolean {
+  const { coordinatorEpoch, lastTimestampMs } = log.producers.entry(producerId) ?? {};
+  return () => {
+    const entry = log.producers.entry(producerId);
+    if (entry === undefined || entry.currentTxnFirstOffset !== undefined) return false;
+    if (entry.producerEpoch > epoch) return false; // The log refuses the batch, and says that it is fenced.
+    return entry.coordinatorEpoch !== coordinatorEpoch || entry.lastTimestampMs !== lastTimestampMs;
+  };
 }
 
 /** The code for a partition that is not in the transaction, as the version knows it. @requirement TXN-009 */
