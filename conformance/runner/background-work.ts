@@ -22,6 +22,8 @@ const kinds: Readonly<Record<BackgroundWork, { readonly wait: keyof Waits; reado
 
 /** No case waits more often than this for one kind of work. */
 const mostWaits = 12;
+/** The same for failovers, in a case that disturbs one of several brokers. */
+const mostFailovers = 6;
 
 const takes = (subject: Offers, name: string): boolean =>
   subject.capabilities.has('config') && subject.configFault?.(name) === undefined;
@@ -44,5 +46,8 @@ const unstated = ({ waitsFor = [] }: CaseDefinition, { waits = {} }: Offers): Ba
   waitsFor.filter((work) => waits[kinds[work].wait] === undefined);
 
 /** By how much the stated times extend the time limit of the case. */
-export const waitingMsOf = ({ waitsFor = [] }: CaseDefinition, { waits = {} }: Offers): number =>
-  waitsFor.reduce((sum, work) => sum + mostWaits * (waits[kinds[work].wait] ?? 0), 0);
+export function waitingMsOf(definition: CaseDefinition, { waits = {} }: Offers): number {
+  const { waitsFor = [], destructive = false, nodes = 1 } = definition;
+  const failoversMs = destructive && nodes > 1 ? mostFailovers * (waits.failoverMs ?? 0) : 0;
+  return waitsFor.reduce((sum, work) => sum + mostWaits * (waits[kinds[work].wait] ?? 0), failoversMs);
+}
