@@ -18,6 +18,8 @@ import { wallClock } from '../support/refusal.ts';
 import { createInSeveralSegments } from '../support/segments.ts';
 
 export const segmentBytes = 4_096;
+/** One small batch is enough, also beside a clean segment of 1 MiB. */
+const leastDirtyRatio = '0.00001';
 /** The key of records that only fill a segment. */
 const fillerKey = '~';
 
@@ -53,7 +55,7 @@ export class Table {
     ofBytes = segmentBytes,
   ): Promise<Table> {
     const size = await createInSeveralSegments(context, topic, ofBytes, {
-      configs: { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01', ...configs },
+      configs: { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': leastDirtyRatio, ...configs },
     });
     return new Table(context, topic, size);
   }
