@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { clientNames } from '../reference/simulation/client-node.ts';
 import { faultKinds } from '../reference/simulation/planned-fault.ts';
 import { planRun } from '../reference/simulation/run-plan.ts';
-import { simulateMigrations } from './migration-simulations.ts';
 import { readSimulation } from './saved-simulation.ts';
 import { runAll } from './simulations.ts';
 
@@ -31,12 +31,6 @@ test('threads run the same simulations', async () => {
   expect(await hashes(2)).toEqual(here);
 });
 
-test('a simulated migration says which node fails and when', () => {
-  const lines: string[] = [];
-  expect(simulateMigrations({ seed: 3, runs: 1 }, (line) => void lines.push(line))).toBe(0);
-  expect(lines[0]).toBe('Seed 3: a controller loses its power in ZK_MIGRATION');
-});
-
 test('a saved simulation is checked before it runs', () => {
   const path = join(folder, 'saved.json');
   const saved = { schemaVersion: 1, violation: 'lost', trace: '0123456789abcdef', plan: planOf(1) };
@@ -48,13 +42,16 @@ test('a saved simulation is checked before it runs', () => {
   expect(() => readSimulation(path)).toThrow('is no simulation that ktck sim has saved');
 });
 
-test.each([{ mode: 'kraft', controllers: 3 }, { mode: 'zk' }] as const)(
-  'saved simulations may have all clients and faults: %o',
-  (size) => {
-    const path = join(folder, `${size.mode}.json`);
-    const plan = planRun({ brokers: 3, ...size, seed: 1, durationMs: 600_000, kinds: faultKinds });
-    const saved = { schemaVersion: 1, violation: 'lost', trace: '0123456789abcdef', plan };
-    writeFileSync(path, JSON.stringify(saved));
-    expect(readSimulation(path)).toEqual(saved);
-  },
-);
+test.each([
+  { mode: 'kraft', controllers: 3 },
+  { mode: 'zk' },
+  { mode: 'quorum', brokers: 0, controllers: 3 },
+  { mode: 'migration', controllers: 3 },
+] as const)('saved simulations may have all clients and faults: %o', (size) => {
+  const path = join(folder, `${size.mode}.json`);
+  const drawn = planRun({ brokers: 3, ...size, seed: 1, durationMs: 600_000, kinds: faultKinds });
+  const plan = { ...drawn, clients: clientNames };
+  const saved = { schemaVersion: 1, violation: 'lost', trace: '0123456789abcdef', plan };
+  writeFileSync(path, JSON.stringify(saved));
+  expect(readSimulation(path)).toEqual(saved);
+});

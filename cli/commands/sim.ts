@@ -1,42 +1,59 @@
 /** `ktck sim`: runs the reference brokers in virtual time under faults, and checks replication all the time. */
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { asTyped } from '../../conformance/reports/command-line.ts';
-import { type FaultKind, faultKinds, type PlannedFault } from '../../reference/simulation/planned-fault.ts';
-import { planRun, type RunPlan } from '../../reference/simulation/run-plan.ts';
+import { type Counts, noCounts } from '../../reference/simulation/counts.ts';
+import { type Mode, modes, type Size } from '../../reference/simulation/layout.ts';
+import {
+  type FaultKind,
+  faultKinds,
+  kindsIn,
+  type PlannedFault,
+} from '../../reference/simulation/planned-fault.ts';
+import { planRun, type RunOptions, type RunPlan } from '../../reference/simulation/run-plan.ts';
 import { shrink } from '../../reference/simulation/shrink.ts';
-import { type Counts, type SimulationResult, simulate } from '../../reference/simulation/simulation.ts';
+import { type SimulationResult, simulate } from '../../reference/simulation/simulation.ts';
 import { duration } from '../duration.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
-import { simulateMigrations } from '../migration-simulations.ts';
-import { simulateQuorums } from '../quorum-simulations.ts';
 import { notOverTcp, replayOverTcp } from '../replay-over-tcp.ts';
 import { readSimulation, saveSimulation } from '../saved-simulation.ts';
-import { countsText, coverageText, missingIn, sumOf, verdictText } from '../simulation-text.ts';
+import {
+  countsText,
+  coverageText,
+  missingIn,
+  planText,
+  powerLossText,
+  sumOf,
+  verdictText,
+} from '../simulation-text.ts';
 import { runAll } from '../simulations.ts';
 import { positiveInteger } from './run.ts';
 
 interface SimFlags {
   brokers?: number;
   controllers?: number;
-  time: number;
-  faults: readonly FaultKind[];
+  time?: number;
+  faults?: readonly FaultKind[];
   seed?: number;
   runs: number;
-  mode: 'kraft' | 'zk' | 'migration';
+  mode: Mode;
   jobs: number;
-  trials: number;
+  trials?: number;
   out: string;
   replay?: string;
   over?: 'tcp';
 }
 
-/** After this time the search for fewer faults ends. */
-const shrinkMs = 60_000;
+const defaultMs = 600_000;
+/** Without other faults a migration is over by then. */
+const migrationMs = 30_000;
+/** Without `--trials` the search for fewer faults ends after so many simulations, or after this time. */
+const defaultTrials = 200;
+const shrinkMs = 120_000;
 
 const examples = `
 The code of the reference brokers and of their controller runs on simulated clocks, disks and links, so that an hour passes in minutes and
-a seed always gives the same run. Producers, readers and an administrator work while faults come and go:
+a seed always gives the same run. Producers, consumers and administrators work, in each seed other ones, while faults come and go:
   crash  a node is stopped or killed; some lose what they had not flushed, one at a time
   pause  a process stands still
   cut    links between nodes carry nothing, in one or both directions
@@ -44,9 +61,9 @@ a seed always gives the same run. Producers, readers and an administrator work w
   late   requests and responses of one API take up to four seconds, so that others overtake them: a broker learns late who leads
   disk   a disk answers errors
 After each 10 virtual milliseconds the logs, leaders and in-sync replicas are checked, and at the end all replicas must have equal logs with
-every acknowledged record.
+every acknowledged record. Committed offsets, the partitions of consumers and the settings in force are checked, too.
 
-When a rule is broken, the faults and clients that it does not need are left out, and the rest is saved in a file with a diagram of the
+When a rule is broken, in any mode, the time, faults and clients that it does not need are left out, and the rest is saved in a file with a diagram of the
 messages between the nodes. The file gives the same run on every machine. --over tcp repeats its faults at the same times on brokers as
 processes, with the clients of ktck soak. Errors of disks, late APIs, the loss of unflushed bytes and faults at the clients exist only in
 the simulation.
@@ -55,10 +72,10 @@ With --mode zk ZooKeeper is the node behind the brokers, and the broker that it 
 controller that was replaced must not have written any. An operator deletes /controller now and then, so that another broker is elected. Only ZooKeeper itself loses what it had not flushed, because a controller of this mode
 does not learn that a broker has lost records.
 
-With --mode migration three brokers go from ZooKeeper to KRaft, step by step, while a client writes. In each run one node loses its power: the
-seed says which one and when, and --runs 21 has a controller, a broker and ZooKeeper fail at every step. --time and --faults do not apply.
+With --mode migration three brokers go from ZooKeeper to KRaft, step by step, while the clients work. In each run one node loses its power: the
+seed says which one and when, and --runs 21 has a controller, a broker and ZooKeeper fail at every step. --faults adds other faults.
 
-With --brokers and --controllers the brokers have several controllers, which replace each other. With --controllers alone there are no brokers:
+With --brokers and --controllers the brokers have several controllers, which replace each other. With --mode quorum, or --controllers alone, there are no brokers:
 the controllers elect leaders, which write records of their own. An epoch must have one leader, and what is committed must stay and be the same
 on all nodes.
 
@@ -69,9 +86,10 @@ Examples:
   ktck sim --brokers 3 --controllers 3
   ktck sim --mode zk
   ktck sim --mode migration --runs 21
-  ktck sim --controllers 3 --runs 20
+  ktck sim --mode quorum --runs 20
   ktck sim --time 10s --runs 1000 --jobs 4
   ktck sim --replay .ktck/sim/kraft-7.json
+  ktck sim --replay .ktck/sim/kraft-7.json --trials 500
   ktck sim --replay .ktck/sim/kraft-7.json --over tcp
 
 Exit codes:
@@ -87,21 +105,25 @@ export function simCommand(): Command {
     .description('run the reference brokers in virtual time under faults, and check that no record is lost')
     .option('--brokers <n>', 'number of brokers, 3 to 9 (default: 3)', brokerCount)
     .option('--controllers <n>', 'number of controllers, 3 to 9 (default: 1)', controllerCount)
-    .addOption(
-      new Option('--time <time>', 'virtual time with faults, for example 90s, 10m or 1h')
-        .argParser(duration)
-        .default(600_000, '10m'),
+    .option(
+      '--time <time>',
+      'virtual time with faults, for example 90s or 1h (default: 10m; of a migration 30s)',
+      duration,
     )
-    .option('--faults <list>', `all, or some of ${faultKinds.join(',')}`, kindsOf, faultKinds)
-    .addOption(
-      new Option('--mode <mode>', 'kraft, zk or migration')
-        .choices(['kraft', 'zk', 'migration'])
-        .default('kraft'),
+    .option(
+      '--faults <list>',
+      `all, none, or some of ${faultKinds.join(',')} (default: all; in a migration none)`,
+      kindsOf,
     )
+    .addOption(new Option('--mode <mode>', 'what runs').choices(modes).default('kraft'))
     .option('--seed <n>', 'random seed (default: a new one)', positiveInteger)
     .option('--runs <n>', 'number of runs, each with the next seed', positiveInteger, 1)
     .option('--jobs <n>', 'number of threads for --runs', positiveInteger, 1)
-    .option('--trials <n>', 'most simulations that look for the needed faults', positiveInteger, 100)
+    .option(
+      '--trials <n>',
+      `most simulations that look for the needed faults (default: ${defaultTrials}, for at most two minutes)`,
+      positiveInteger,
+    )
     .option('--out <folder>', 'where a broken rule is saved', '.ktck/sim')
     .option('--replay <file>', 'run a saved simulation again')
     .addOption(
@@ -128,8 +150,8 @@ function controllerCount(text: string): number {
 
 function kindsOf(text: string): readonly FaultKind[] {
   const asked = text.split(',');
-  const unknown = asked.find((kind) => kind !== 'all' && !faultKinds.some((known) => known === kind));
-  if (unknown !== undefined) throw new InvalidArgumentError(`There are all, ${faultKinds.join(', ')}.`);
+  const unknown = asked.find((kind) => !['all', 'none', ...faultKinds].includes(kind));
+  if (unknown !== undefined) throw new InvalidArgumentError(`There are all, none, ${faultKinds.join(', ')}.`);
   return faultKinds.filter((kind) => asked.includes(kind) || asked.includes('all'));
 }
 
@@ -137,34 +159,15 @@ const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
 async function simAction(flags: SimFlags): Promise<void> {
   if (flags.replay !== undefined) {
-    await replay(flags.replay, flags.over);
+    await replay(flags.replay, flags);
     return;
   }
   if (flags.over !== undefined) throw new CommandError(exitCodes.usage, '--over needs --replay.');
-  const { controllers, time, faults, seed = Date.now() % 1_000_000, runs, mode, jobs } = flags;
-  if (mode === 'migration') {
-    if (controllers !== undefined || flags.brokers !== undefined)
-      throw new CommandError(
-        exitCodes.usage,
-        'A migration has 3 brokers and 3 controllers: leave out --brokers and --controllers.',
-      );
-    process.exitCode = simulateMigrations({ seed, runs }, say);
-    return;
-  }
-  if (controllers !== undefined && mode === 'zk')
-    throw new CommandError(
-      exitCodes.usage,
-      'In ZooKeeper mode the brokers elect their controller: leave out --controllers.',
-    );
-  if (controllers !== undefined && flags.brokers === undefined) {
-    simulateQuorums({ controllers, time, faults, seed, runs });
-    return;
-  }
-  const size = { brokers: flags.brokers ?? 3, ...(controllers === undefined ? {} : { controllers }) };
-  const plans = Array.from({ length: runs }, (_, at) =>
-    planRun({ ...size, seed: seed + at, durationMs: time, kinds: faults, mode }),
-  );
-  let counts: Counts | undefined;
+  const { seed = Date.now() % 1_000_000, runs, jobs } = flags;
+  const options = optionsOf(flags);
+  const { mode, kinds, durationMs } = options;
+  const plans = Array.from({ length: runs }, (_, at) => planRun({ ...options, seed: seed + at }));
+  let counts = noCounts();
   let last: { plan: RunPlan; result: SimulationResult } | undefined;
   const progress = (nowMs: number, soFar: Counts): void =>
     say(`${Math.round(nowMs / 60_000)} min: ${countsText(soFar)}`);
@@ -172,44 +175,80 @@ async function simAction(flags: SimFlags): Promise<void> {
     if (last?.result.violation !== undefined) return false;
     last = { plan, result };
     counts = sumOf(counts, result.counts);
-    if (runs > 1) say(`Seed ${plan.seed}: ${result.violation?.message ?? 'no rule was broken'}`);
+    if (plan.powerLoss !== undefined) say(`Seed ${plan.seed}: ${powerLossText(plan.powerLoss)}`);
+    else if (runs > 1) say(`Seed ${plan.seed}: ${result.violation?.message ?? 'no rule was broken'}`);
     return result.violation === undefined;
   };
   const coverage = await runAll(plans, { jobs, progress, ended });
   const { plan, result } = last!;
-  const missing = result.violation === undefined ? missingIn(counts!, faults, time * runs) : [];
-  say(`\n${countsText(counts!)}\n${coverageText(coverage)}\n${verdictText(result.violation, missing)}`);
+  const missing = result.violation === undefined ? missingIn(counts, mode, kinds, durationMs * runs) : [];
+  say(`\n${countsText(counts)}\n${coverageText(coverage)}\n${verdictText(mode, result.violation, missing)}`);
   process.exitCode = result.violation !== undefined ? 1 : missing.length > 0 ? 2 : 0;
   if (result.violation !== undefined) explain(plan, result, flags);
-  const inMode = mode === 'zk' ? '--mode zk ' : '';
-  const nodes = Object.entries(size).map(([what, count]) => `--${what} ${count}`);
-  const command = `ktck sim ${inMode}${nodes.join(' ')} --time ${time / 1_000}s --faults ${faults.join(',')} --seed ${plan.seed}`;
-  say(`${process.exitCode === 0 ? 'Seed' : 'Repeat it'}: ${asTyped(command)}`);
+  say(`${process.exitCode === 0 ? 'Seed' : 'Repeat it'}: ${asTyped(commandOf(options, plan.seed))}`);
   say(`Trace: ${result.hash}`);
 }
 
-/** Looks for the faults that the violation needs, and saves what is left. */
-function explain(plan: RunPlan, found: SimulationResult, { out, trials }: SimFlags): void {
-  const untilMs = performance.now() + shrinkMs;
-  const mayTry = (tried: number): boolean => tried < trials && performance.now() < untilMs;
-  say(`\nLooking for the faults and clients that it needs …`);
-  const { plan: least, result, trials: tried } = shrink(plan, found, simulate, mayTry);
-  const needed = `${least.faults.length} of ${found.violation!.faults.length} faults and ${least.clients.join(', ')}`;
-  say(`After ${tried} simulations: ${needed}\n${verdictText(result.violation, [])}\n`);
-  const [file, diagram] = saveSimulation(out, least, result);
-  say(`Diagram: ${diagram}\nSaved: ${asTyped(`ktck sim --replay ${file}`)}`);
+type Options = Omit<RunOptions, 'seed'> & Size;
+
+function optionsOf({ mode: named, brokers, controllers, time, faults }: SimFlags): Options {
+  const isQuorum = named === 'kraft' && controllers !== undefined && brokers === undefined;
+  const mode = isQuorum ? 'quorum' : named;
+  const refuse = (why: string): never => {
+    throw new CommandError(exitCodes.usage, why);
+  };
+  if (mode === 'migration') {
+    if (controllers !== undefined || brokers !== undefined)
+      refuse('A migration has 3 brokers and 3 controllers: leave out --brokers and --controllers.');
+    return { mode, brokers: 3, controllers: 3, durationMs: time ?? migrationMs, kinds: faults ?? [] };
+  }
+  if (mode === 'zk' && controllers !== undefined)
+    refuse('In ZooKeeper mode the brokers elect their controller: leave out --controllers.');
+  if (mode === 'quorum' && brokers !== undefined)
+    refuse('A quorum has only controllers: leave out --brokers.');
+  const run = { mode, durationMs: time ?? defaultMs, kinds: kindsIn(mode, faults ?? faultKinds) };
+  if (mode === 'quorum') return { ...run, brokers: 0, controllers: controllers ?? 3 };
+  return { ...run, brokers: brokers ?? 3, ...(controllers === undefined ? {} : { controllers }) };
 }
 
-async function replay(path: string, over: SimFlags['over']): Promise<void> {
+function commandOf({ mode, brokers, controllers, durationMs, kinds }: Options, seed: number): string {
+  const flags = mode === 'kraft' ? [] : [`--mode ${mode}`];
+  if (mode === 'kraft' || mode === 'zk') flags.push(`--brokers ${brokers}`);
+  if (mode !== 'migration' && controllers !== undefined) flags.push(`--controllers ${controllers}`);
+  flags.push(`--time ${durationMs / 1_000}s`, `--faults ${kinds.join(',') || 'none'}`, `--seed ${seed}`);
+  return `ktck sim ${flags.join(' ')}`;
+}
+
+/** Looks for the time, the faults and the clients that the violation needs, and saves what is left. */
+function explain(plan: RunPlan, found: SimulationResult, { out, trials }: SimFlags): void {
+  const untilMs = performance.now() + (trials === undefined ? shrinkMs : Number.POSITIVE_INFINITY);
+  say(`\nLooking for the faults and clients that it needs, of ${planText(plan)} …`);
+  const shrunk = shrink(plan, found, {
+    run: simulate,
+    mayTry: (tried) => tried < (trials ?? defaultTrials) && performance.now() < untilMs,
+    progress: (smaller) => say(`  ${planText(smaller)}`),
+  });
+  say(`After ${shrunk.trials} simulations: ${planText(shrunk.plan)}`);
+  say(`${verdictText(plan.mode, shrunk.result.violation)}\n`);
+  const [file, diagram] = saveSimulation(out, shrunk.plan, shrunk.result);
+  const command = asTyped(`ktck sim --replay ${file}`);
+  say(`Diagram: ${diagram}\nSaved: ${command}`);
+  if (!shrunk.isComplete) say(`It may need less. Look further: ${command} --trials ${defaultTrials}`);
+}
+
+async function replay(path: string, flags: SimFlags): Promise<void> {
   const { plan, violation, trace } = readSimulation(path);
+  if (flags.over !== undefined && plan.mode !== 'kraft' && plan.mode !== 'zk')
+    throw new CommandError(exitCodes.usage, `A ${plan.mode} exists only in the simulator: leave out --over.`);
   say(`Saved violation: ${violation}`);
   const result = simulate(plan);
-  say(`${countsText(result.counts)}\n${verdictText(result.violation, [])}`);
+  say(`${countsText(result.counts)}\n${verdictText(plan.mode, result.violation)}`);
   if (result.hash !== trace)
     say('Another version of the reference has saved it: now the same plan gives another run.');
+  if (result.violation !== undefined && flags.trials !== undefined) explain(plan, result, flags);
   say(`Trace: ${result.hash}`);
   process.exitCode = result.violation === undefined ? 0 : 1;
-  if (over !== undefined) await replayInProcesses(plan, result.violation?.faults ?? plan.faults);
+  if (flags.over !== undefined) await replayInProcesses(plan, result.violation?.faults ?? plan.faults);
 }
 
 async function replayInProcesses(plan: RunPlan, faults: readonly PlannedFault[]): Promise<void> {

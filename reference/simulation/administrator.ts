@@ -1,14 +1,15 @@
 /**
  * Creates and deletes topics, deletes records, and moves replicas between brokers.
  *
- * Shape   one topic stays for ever; the others are deleted, and their names are given to new topics.
+ * Shape   one topic stays for ever; the others are deleted, and their names are given to new topics with other settings.
  * Errors  none: what a broker refuses is tried again in another form.
  */
 import type { Now } from '../core/base/actor.ts';
-import { Client, LASTING_TOPIC } from './client.ts';
+import { Client, LASTING_TOPIC, SHORT_LIVED_TOPICS } from './client.ts';
+import { logSettings } from './log-settings.ts';
 
-const SHORT_LIVED = ['invoices', 'payments', 'returns'];
 const REPLICAS = 3;
+const PAUSES_MS = [250, 1_000];
 const TIMEOUT_MS = 1_500;
 /** Segments are small, so that logs roll; release 4.0 and later have another name for sizes like this. */
 const configsOf = (isZk: boolean) => [
@@ -17,7 +18,9 @@ const configsOf = (isZk: boolean) => [
 ];
 
 export class Administrator extends Client {
-  readonly #pauseMs = 1_000;
+  readonly #pauseMs = this.pick('pace', PAUSES_MS)!;
+  /** Some seeds use one name again and again. */
+  readonly #names = SHORT_LIVED_TOPICS.slice(this.draw('names', SHORT_LIVED_TOPICS.length));
   #hasLearned = false;
 
   act(now: Now): void {
@@ -39,7 +42,7 @@ export class Administrator extends Client {
   };
 
   #createOrDelete(topics: ReadonlySet<string>): void {
-    const name = this.pick('topic', SHORT_LIVED)!;
+    const name = this.pick('topic', this.#names)!;
     if (topics.has(name)) {
       const body = { topics: [{ name }], timeoutMs: TIMEOUT_MS };
       this.ask(this.anyAdministrator(), 'DeleteTopics', 6, body, this.#done);
@@ -47,10 +50,10 @@ export class Administrator extends Client {
   }
 
   #create(name: string, partitions: number): void {
-    const configs = configsOf(this.context.isZk);
+    const configs = [...configsOf(this.context.isZk), ...this.#drawSettings()];
     const assignments = Array.from({ length: partitions }, (_, partitionIndex) => ({
       partitionIndex,
-      brokerIds: this.#someBrokers(),
+      brokerIds: this.someBrokers(REPLICAS),
     }));
     const topic = { name, numPartitions: -1, replicationFactor: -1, assignments, configs };
     this.ask(
@@ -84,7 +87,7 @@ export class Administrator extends Client {
       this.#done(undefined, now);
       return;
     }
-    const partitions = [{ partitionIndex: found.partition, replicas: this.#someBrokers() }];
+    const partitions = [{ partitionIndex: found.partition, replicas: this.someBrokers(REPLICAS) }];
     const body = { timeoutMs: TIMEOUT_MS, topics: [{ name: found.topic, partitions }] };
     this.ask(this.anyAdministrator(), 'AlterPartitionReassignments', 0, body, this.#done);
   }
@@ -95,8 +98,10 @@ export class Administrator extends Client {
     this.ask(this.anyAdministrator(), 'ElectLeaders', 2, body, this.#done);
   }
 
-  #someBrokers(): number[] {
-    const left = Array.from({ length: this.context.brokers }, (_, at) => at + 1);
-    return Array.from({ length: REPLICAS }, () => left.splice(this.draw('replica', left.length), 1)[0]!);
+  /** The next topic of a name has other settings than the last one. */
+  #drawSettings(): { readonly name: string; readonly value: string }[] {
+    return logSettings
+      .filter(() => this.draw('has setting', 2) === 0)
+      .map(({ ofTopic, least }) => ({ name: ofTopic, value: String(least + this.draw('value', least)) }));
   }
 }

@@ -5,20 +5,25 @@
  * Units   virtual milliseconds.
  * Errors  a request without an answer is `undefined`.
  */
+
+import type { MetadataImage } from '../cluster/metadata/image.ts';
 import type { Now } from '../core/base/actor.ts';
-import type { Random } from '../core/ports/random.ts';
 import type { Draft, Messages } from '../core/protocol/codec.ts';
-import { SIM_HOST, simPort } from '../hosts/sim/sim-node.ts';
+import { type NodePorts, SIM_HOST, simPort } from '../hosts/sim/sim-node.ts';
 import type { Channel, PeerApi } from '../network/channels/channel.ts';
 import type { Channels } from '../network/channels/channels.ts';
 import { isDisconnected } from '../network/channels/disconnected.ts';
+import type { Counts } from './counts.ts';
 import type { Histories } from './histories.ts';
 
 export interface ClientContext {
   readonly channels: Channels;
-  readonly random: Random;
+  readonly ports: NodePorts;
   readonly brokers: number;
   readonly histories: Histories;
+  readonly counts: Counts;
+  /** The metadata as they really are: only for checks. */
+  readonly image: () => MetadataImage;
   /** Produce has no topic ids before release 4.0, so that a new topic could get the records of a deleted one. */
   readonly isZk: boolean;
 }
@@ -29,10 +34,12 @@ export interface KnownPartition {
   readonly partition: number;
   readonly leader: number;
   readonly leaderEpoch: number;
+  readonly isr: readonly number[];
 }
 
 /** Requests that name a topic and not its id are only sent for this one: other names are given again. */
 export const LASTING_TOPIC = 'orders';
+export const SHORT_LIVED_TOPICS = ['invoices', 'payments', 'returns'];
 
 const REQUEST_TIMEOUT_MS = 2_000;
 const BACKOFF_MS = { first: 20, most: 200 };
@@ -40,7 +47,7 @@ const METADATA_VERSION = 12;
 
 export abstract class Client {
   readonly name: string;
-  protected readonly context: ClientContext;
+  readonly context: ClientContext;
   readonly #channels = new Map<number, Channel>();
   #partitions = new Map<string, KnownPartition>();
   #controllerId = -1;
@@ -57,6 +64,11 @@ export abstract class Client {
   /** Sends the next request. */
   abstract act(now: Now): void;
 
+  /** After `isFinishing`: what has not become true yet. */
+  get unfinished(): string | undefined {
+    return undefined;
+  }
+
   get partitions(): readonly KnownPartition[] {
     return [...this.#partitions.values()];
   }
@@ -67,7 +79,7 @@ export abstract class Client {
   }
 
   protected draw(what: string, bound: number): number {
-    return this.context.random.draw(`${this.name} ${what}`, bound);
+    return this.context.ports.random.draw(`${this.name} ${what}`, bound);
   }
 
   protected pick<T>(what: string, among: readonly T[]): T | undefined {
@@ -91,6 +103,11 @@ export abstract class Client {
     return 1 + this.draw('broker', this.context.brokers);
   }
 
+  protected someBrokers(length: number): number[] {
+    const left = Array.from({ length: this.context.brokers }, (_, at) => at + 1);
+    return Array.from({ length }, () => left.splice(this.draw('replica', left.length), 1)[0]!);
+  }
+
   /** In ZooKeeper mode only the controller changes topics. */
   protected anyAdministrator(): number {
     return this.context.isZk && this.#controllerId > 0 ? this.#controllerId : this.anyBroker();
@@ -109,11 +126,11 @@ export abstract class Client {
     const partitions = new Map<string, KnownPartition>();
     for (const { name, topicId, isInternal, partitions: shown } of topics) {
       if (isInternal) continue;
-      for (const { partitionIndex: partition, leaderId: leader, leaderEpoch } of shown) {
+      for (const { partitionIndex: partition, leaderId: leader, leaderEpoch, isrNodes: isr } of shown) {
         const key = `${topicId}-${partition}`;
         const known = this.#partitions.get(key);
         const isOlder = known !== undefined && known.leaderEpoch > leaderEpoch;
-        partitions.set(key, isOlder ? known : { topicId, topic: name!, partition, leader, leaderEpoch });
+        partitions.set(key, isOlder ? known : { topicId, topic: name!, partition, leader, leaderEpoch, isr });
       }
     }
     this.#partitions = partitions;

@@ -29,7 +29,6 @@ export class Committer extends Client {
   #isRepeated = false;
   #coordinator: number | undefined;
   #wrongSinceMs: number | undefined;
-  commits = 0;
 
   act(): void {
     if (this.#coordinator === undefined) this.#findCoordinator();
@@ -55,7 +54,7 @@ export class Committer extends Client {
         this.#retry(now);
         return;
       }
-      this.commits++;
+      this.context.counts.offsetCommits++;
       this.#committed.set(groupId, offset);
       this.#work = { kind: 'read', group: groupId, offset };
       this.wakeAtMs = now.monotonicMs + 1;

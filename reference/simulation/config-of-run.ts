@@ -6,6 +6,7 @@
  * Units   those of Kafka's settings.
  */
 import type { Random } from '../core/ports/random.ts';
+import type { Mode } from './layout.ts';
 
 /** Sessions end soon and followers are soon behind, so that much happens in little time. */
 const FIXED = {
@@ -20,6 +21,15 @@ const FIXED = {
   'replica.socket.timeout.ms': '1000',
   'log.retention.check.interval.ms': '5000',
   'log.segment.delete.delay.ms': '1000',
+  'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500',
+  'initial.broker.registration.timeout.ms': '3600000',
+};
+
+const IN_KRAFT_MODE = {
+  'group.consumer.min.session.timeout.ms': '3000',
+  'group.consumer.session.timeout.ms': '3000',
+  'group.consumer.min.heartbeat.interval.ms': '250',
+  'group.consumer.heartbeat.interval.ms': '250',
 };
 
 /** Requests are given up soon, since a link can be cut for seconds. */
@@ -31,6 +41,12 @@ const IN_ZK_MODE = {
   'controlled.shutdown.retry.backoff.ms': '300',
 };
 
+/** A broker loses its power, and a controller of ZooKeeper mode would not learn that it has lost records (KIP-966). */
+const IN_MIGRATION = { ...IN_ZK_MODE, 'log.flush.interval.messages': '1' };
+const OF_MODE = { kraft: IN_KRAFT_MODE, zk: IN_ZK_MODE, migration: IN_MIGRATION };
+
+const FETCH_TIMEOUT_MS = 2_000;
+
 const DRAWN = {
   'replica.lag.time.max.ms': ['400', '1000'],
   'replica.fetch.max.bytes': ['400', '2000', '1048576'],
@@ -38,10 +54,16 @@ const DRAWN = {
   'log.roll.ms': ['2000', '20000'],
 };
 
-export function configOfRun(random: Random, isZk: boolean): Readonly<Record<string, string>> {
+/** `scale` shortens the timeouts of a quorum. */
+export function configOfRun(random: Random, mode: Mode, scale: number): Readonly<Record<string, string>> {
+  if (mode === 'quorum')
+    return {
+      'controller.quorum.fetch.timeout.ms': String(FETCH_TIMEOUT_MS * scale),
+      'controller.quorum.election.timeout.ms': String((FETCH_TIMEOUT_MS * scale) / 2),
+    };
   const drawn = Object.entries(DRAWN).map(([name, values]) => [
     name,
     values[random.draw(name, values.length)]!,
   ]);
-  return { ...FIXED, ...(isZk ? IN_ZK_MODE : {}), ...Object.fromEntries(drawn) };
+  return { ...FIXED, ...Object.fromEntries(drawn), ...OF_MODE[mode] };
 }

@@ -5,12 +5,12 @@
  * Units   virtual milliseconds; pixels.
  */
 import type { JournalEntry } from './journal.ts';
+import { layoutOf, type Size } from './layout.ts';
 import type { SentMessage } from './message-log.ts';
 import type { PlannedFault } from './planned-fault.ts';
-import { clientsOf, type RunPlan } from './run-plan.ts';
 
 export interface Scene {
-  readonly plan: Pick<RunPlan, 'brokers' | 'controllers' | 'mode'>;
+  readonly plan: Size;
   readonly title: string;
   readonly fromMs: number;
   readonly untilMs: number;
@@ -71,7 +71,7 @@ class Drawing {
 
   svg(): string {
     const { plan, title, untilMs } = this.#scene;
-    const nodes = clientsOf(plan);
+    const nodes = layoutOf(plan).nodes.length;
     const notes = this.#notes();
     const height = Math.max(this.#y(untilMs), notes.endY) + 20;
     const width = xOf(nodes) + 60 + NOTES;
@@ -134,7 +134,7 @@ ${[...lanes, ...this.#times(), ...this.#bars(), ...this.#arrows(), ...notes.line
   /** What the journal says, beside its time; lines that would cover each other move down. */
   #notes(): { readonly lines: string[]; readonly endY: number } {
     const { plan, entries } = this.#scene;
-    const x = xOf(clientsOf(plan)) + 50;
+    const x = xOf(layoutOf(plan).nodes.length) + 50;
     let endY = TOP - LINE;
     const lines = entries.map(({ atMs, event }) => {
       const y = this.#y(atMs);
@@ -150,8 +150,9 @@ const xOf = (node: number): number => LEFT + (node - 1) * LANE;
 
 function nameOf(node: number, plan: Scene['plan']): string {
   if (node <= plan.brokers) return `broker ${node}`;
-  if (node === clientsOf(plan)) return 'clients';
-  return plan.mode === 'zk' ? 'ZooKeeper' : 'controller';
+  const { clients, zookeeper } = layoutOf(plan);
+  if (node === clients) return 'clients';
+  return node === zookeeper ? 'ZooKeeper' : 'controller';
 }
 
 const escaped = (text: string): string =>

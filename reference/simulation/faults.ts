@@ -2,7 +2,8 @@
  * Carries out the planned faults: processes end and start again, stand still, lose links, get slow ones or late messages, and get errors from
  * their disks.
  *
- *     const faults = new Faults(cluster, plan, { survivors, journal });
+ *     const faults = new Faults({ cluster, plan, survivors, journal, counts });
+ *     faults.start(1);    // every node is started here
  *     faults.turn();      // regularly: begins and ends faults that are due
  *     faults.repair();    // everything works again
  *
@@ -14,16 +15,14 @@
 import { apiKeys } from '../../spec/protocol/api-keys.ts';
 import type { LinkName } from '../hosts/sim/faults.ts';
 import type { SimCluster } from '../hosts/sim/sim-cluster.ts';
-import type { Journal } from './journal.ts';
+import type { CountName } from './counts.ts';
 import type { FaultKind, PlannedFault } from './planned-fault.ts';
-import { clientsOf, type RunPlan } from './run-plan.ts';
-import type { Survivors } from './survivors.ts';
+import type { RunPlan } from './run-plan.ts';
+import type { ScenarioContext } from './scenario.ts';
 import { Violation } from './violation.ts';
 
-export interface FaultContext {
-  readonly survivors: Survivors;
-  readonly journal: Journal;
-}
+type FaultContext = Omit<ScenarioContext, 'faults'>;
+type Settings = Readonly<Record<string, string>>;
 
 interface Active {
   readonly untilMs: number;
@@ -38,25 +37,55 @@ type LinkFault = Of<'cut'> | Of<'slow'> | Of<'late'>;
 /** A process that has failed to start is started again so soon. */
 const SOON_MS = 200;
 
+export const countOfFault: Readonly<Record<FaultKind, CountName>> = {
+  crash: 'crashes',
+  pause: 'pauses',
+  cut: 'cuts',
+  slow: 'slowLinks',
+  late: 'lateApis',
+  disk: 'diskErrors',
+};
+
 export class Faults {
-  readonly counts: Record<FaultKind | 'powerFailures', number> = {
-    ...{ crash: 0, pause: 0, cut: 0, slow: 0, late: 0, disk: 0 },
-    powerFailures: 0,
-  };
   /** Those that have happened, with the time of their real beginning. */
   readonly begun: PlannedFault[] = [];
   readonly #cluster: SimCluster;
   readonly #plan: RunPlan;
   readonly #context: FaultContext;
+  /** Of each node that has been started: the settings of its next process. */
+  readonly #settings = new Map<number, Settings>();
   #waiting: readonly PlannedFault[];
   #active: Active[] = [];
   #links: LinkFault[] = [];
 
-  constructor(cluster: SimCluster, plan: RunPlan, context: FaultContext) {
+  constructor(context: FaultContext) {
+    const { cluster, plan } = context;
     this.#cluster = cluster;
     this.#plan = plan;
     this.#context = context;
     this.#waiting = plan.faults;
+  }
+
+  /** Starts a node for the first time, with these settings beside those of the plan. */
+  start(node: number, settings: Settings = {}): void {
+    this.#settings.set(node, { ...this.#plan.config, ...settings });
+    this.#start(node);
+  }
+
+  /** Stops a node in good order and starts it with other settings. False if that does not fit at this moment. */
+  restart(node: number, settings: Settings): boolean {
+    if (this.#isAffected(node) || !this.#context.survivors.mayEnd(node, false)) return false;
+    this.#settings.set(node, { ...this.#plan.config, ...settings });
+    this.#stop(node, 'clean', this.#nowMs);
+    return true;
+  }
+
+  /** For a node that flushes all that it promises. False if it has another fault at this moment. */
+  losePower(node: number, forMs: number): boolean {
+    if (this.#isAffected(node) || !this.#cluster.node(node).alive) return false;
+    this.#context.counts.crashes++;
+    this.#stop(node, 'crash', this.#nowMs + forMs);
+    return true;
   }
 
   turn(): void {
@@ -68,7 +97,7 @@ export class Faults {
       if (fault.fromMs > nowMs) return true;
       if (fault.untilMs <= nowMs) return false;
       if (!this.#begin(fault)) return true;
-      this.counts[fault.kind]++;
+      this.#context.counts[countOfFault[fault.kind]]++;
       this.begun.push({ ...fault, fromMs: nowMs });
       return false;
     });
@@ -97,9 +126,13 @@ export class Faults {
   /** False if it does not fit at this moment. */
   #begin(fault: PlannedFault): boolean {
     if ('links' in fault) return this.#beginLinks(fault);
-    if (this.#active.some(({ node }) => node === fault.node)) return false;
+    if (this.#isAffected(fault.node)) return false;
     if (fault.kind === 'pause') return this.#pause(fault);
-    return fault.kind === 'crash' ? this.#stop(fault) : this.#failDisk(fault);
+    return fault.kind === 'crash' ? this.#crash(fault) : this.#failDisk(fault);
+  }
+
+  #isAffected(node: number): boolean {
+    return this.#active.some((fault) => fault.node === node);
   }
 
   #pause({ node, untilMs }: Of<'pause'>): boolean {
@@ -114,28 +147,37 @@ export class Faults {
     return true;
   }
 
-  /** In good order, with all bytes that the process wrote, or without those that it had not flushed. */
-  #stop({ node, untilMs, how: wanted }: Of<'crash'>): boolean {
-    const { survivors } = this.#context;
+  #crash({ node, untilMs, how: wanted }: Of<'crash'>): boolean {
     const how = wanted === 'crash' && !this.#mayLoseBytes(node) ? 'kill' : wanted;
-    if (!survivors.mayEnd(node, how === 'crash')) return false;
-    this.#note(`node ${node} ends: ${how}`);
-    this.#cluster.stopNode(node, how);
-    survivors.ended(node, how === 'crash');
-    if (how === 'crash') this.counts.powerFailures++;
-    this.#active.push({ node, untilMs, end: () => this.#start(node) });
+    if (!this.#context.survivors.mayEnd(node, how === 'crash')) return false;
+    this.#stop(node, how, untilMs);
     return true;
+  }
+
+  /** In good order, with all bytes that the process wrote, or without those that it had not flushed. */
+  #stop(node: number, how: Of<'crash'>['how'], untilMs: number): void {
+    const { survivors, counts } = this.#context;
+    this.#note(`node ${node} ends: ${how}`);
+    this.#active.push({ node, untilMs, end: () => this.#startAgain(node) });
+    this.#cluster.stopNode(node, how);
+    this.#checkExit(node);
+    survivors.ended(node, how === 'crash');
+    if (how === 'crash') counts.powerFailures++;
   }
 
   /** A controller of ZooKeeper mode does not learn that a broker has lost records, and may make it the leader (KIP-966). */
   #mayLoseBytes(node: number): boolean {
     const { mode, brokers } = this.#plan;
-    return mode === 'zk' ? node > brokers : this.#context.survivors.mayEnd(node, true);
+    return node > brokers || (mode === 'kraft' && this.#context.survivors.mayEnd(node, true));
   }
 
   #start(node: number): void {
-    const refused = this.#cluster.startNode(node, this.#plan.config);
-    if (refused !== undefined) throw new Violation(`node ${node} does not start again: ${refused}`);
+    const refused = this.#cluster.startNode(node, this.#settings.get(node)!);
+    if (refused !== undefined) throw new Violation(`node ${node} does not start: ${refused}`);
+  }
+
+  #startAgain(node: number): void {
+    this.#start(node);
     this.#context.survivors.started(node);
     this.#note(`node ${node} starts`);
   }
@@ -155,7 +197,7 @@ export class Faults {
       this.#note(`the disk of node ${node} is whole again; ${exit ?? 'the node runs'}`);
       if (alive) this.#cluster.stopNode(node, 'kill');
       survivors.ended(node, false);
-      this.#start(node);
+      this.#startAgain(node);
     };
     survivors.endangered(node);
     this.#active.push({ node, untilMs, end });
@@ -194,23 +236,22 @@ export class Faults {
     }
   }
 
-  /** ZooKeeper did not answer, or the session of the last process has not ended. */
-  #startSoon(node: number): void {
-    this.#active.push({ node, untilMs: this.#nowMs + SOON_MS, end: () => this.#start(node) });
+  #checkAlive(): void {
+    for (const node of this.#settings.keys()) {
+      if (this.#cluster.node(node).alive || this.#isAffected(node)) continue;
+      this.#checkExit(node);
+      this.#active.push({ node, untilMs: this.#nowMs + SOON_MS, end: () => this.#startAgain(node) });
+    }
   }
 
-  #checkAlive(): void {
-    for (let node = 1; node <= clientsOf(this.#plan); node++) {
-      const { alive, exit } = this.#cluster.alive(node);
-      if (alive || this.#active.some((fault) => fault.node === node)) continue;
-      if (this.#plan.mode === 'zk' && exit?.startsWith('NodeUnavailable: ')) {
-        this.#startSoon(node);
-        continue;
-      }
-      throw new Violation(
-        exit?.startsWith('Violation: ') ? exit.slice(11) : `node ${node} has ended by itself: ${exit}`,
-      );
-    }
+  /** A broker may end if ZooKeeper does not answer, or if the session of its last process has not ended. */
+  #checkExit(node: number): void {
+    const { exit } = this.#cluster.node(node);
+    const hasZooKeeper = this.#plan.mode === 'zk' || this.#plan.mode === 'migration';
+    if (exit === undefined || (hasZooKeeper && exit.startsWith('NodeUnavailable: '))) return;
+    throw new Violation(
+      exit.startsWith('Violation: ') ? exit.slice(11) : `node ${node} has ended by itself: ${exit}`,
+    );
   }
 }
 

@@ -1,58 +1,116 @@
 /**
- * The brokers and controllers of a simulated cluster, as the simulation looks into them.
+ * The brokers, the controllers and ZooKeeper of a simulated cluster, as the simulation looks into them.
  *
- * Shape   the brokers are `1…brokers`, and the controllers follow; zk-members.ts has ZooKeeper there.
+ * Shape   the metadata are what ZooKeeper has, until they have been migrated; otherwise what the controllers have committed. Brokers of
+ *         ZooKeeper mode open their logs some time after their start.
  */
 import type { MetadataImage } from '../cluster/metadata/image.ts';
+import { migrationStateOf, migrationStates } from '../cluster/metadata/migration-state.ts';
 import { memberMaker } from '../hosts/sim/sim-brokers.ts';
+import { migrationMaker } from '../hosts/sim/sim-migration.ts';
 import type { AnyNodeMaker } from '../hosts/sim/sim-node.ts';
+import { zkMemberMaker } from '../hosts/sim/sim-zk-brokers.ts';
+import { zooKeeperMakerWith } from '../hosts/sim/sim-zookeeper.ts';
 import { ClusterBroker } from '../node/server/cluster-broker.ts';
 import { ControllerServer } from '../node/server/controller-server.ts';
+import { ZkBroker } from '../node/zk-server/zk-broker.ts';
 import type { ReplicaManager } from '../partitions/replication/replica-manager.ts';
-
-export interface Members {
-  readonly make: AnyNodeMaker;
-  /** Those of the latest process of each broker that has opened its logs. */
-  readonly replicas: ReadonlyMap<number, ReplicaManager>;
-  /** Looks at the nodes after each step. Returns the metadata if they have changed. */
-  changed(isAlive: (node: number) => boolean): MetadataImage | undefined;
-}
+import { ZooKeeperServer } from '../zookeeper/server/zookeeper-server.ts';
+import type { ZkDatabase } from '../zookeeper/tree/zk-database.ts';
+import type { Size } from './layout.ts';
+import { ZnodeImage } from './znode-image.ts';
 
 export interface MembersOptions {
-  readonly brokers: number;
-  readonly controllers: number;
+  readonly size: Size;
+  readonly isAlive: (node: number) => boolean;
   /** A process of a broker has opened its logs. */
   readonly opened: (node: number, replicas: ReplicaManager) => void;
 }
 
-export class KraftMembers implements Members {
+/** Sessions of ZooKeeper last two ticks or longer. */
+const TICK_MS = 500;
+
+function makerOf({ mode, brokers, controllers = 1 }: Size): AnyNodeMaker {
+  if (mode === 'zk') return zkMemberMaker(brokers, zooKeeperMakerWith({ tickMs: TICK_MS }));
+  return mode === 'migration' ? migrationMaker(brokers, controllers) : memberMaker(brokers, controllers);
+}
+
+export class Members {
   readonly make: AnyNodeMaker;
-  readonly replicas = new Map<number, ReplicaManager>();
+  readonly #options: MembersOptions;
+  readonly #brokers = new Map<number, ClusterBroker | ZkBroker>();
+  /** Those of the latest process of each broker that has opened its logs. */
+  readonly #replicas = new Map<number, ReplicaManager>();
   readonly #controllers = new Map<number, ControllerServer>();
-  #image: MetadataImage | undefined;
+  readonly #znodeImage = new ZnodeImage();
+  #zookeeper: ZooKeeperServer | undefined;
+  #isInZooKeeper: boolean;
   #nextOffset = 0;
 
-  constructor({ brokers, controllers, opened }: MembersOptions) {
-    const make = memberMaker(brokers, controllers);
+  constructor(options: MembersOptions) {
+    const make = makerOf(options.size);
+    this.#options = options;
+    this.#isInZooKeeper = options.size.mode !== 'kraft';
     this.make = (node, ...rest) => {
       const core = make(node, ...rest);
+      this.#replicas.delete(node);
       if (core instanceof ControllerServer) this.#controllers.set(node, core);
-      if (core instanceof ClusterBroker) {
-        this.replicas.set(node, core.replicas);
-        opened(node, core.replicas);
-      }
+      else if (core instanceof ClusterBroker || core instanceof ZkBroker) this.#brokers.set(node, core);
+      else if ('listener' in core && core.listener instanceof ZooKeeperServer)
+        this.#zookeeper = core.listener;
+      this.#noteOpened();
       return core;
     };
   }
 
+  get isInZooKeeper(): boolean {
+    return this.#isInZooKeeper;
+  }
+
+  get znodes(): ZkDatabase | undefined {
+    return this.#zookeeper?.database;
+  }
+
+  get activeController(): { readonly node: number; readonly server: ControllerServer } | undefined {
+    for (const [node, server] of this.#controllers)
+      if (server.isActive && this.#options.isAlive(node)) return { node, server };
+    return undefined;
+  }
+
+  /** Of the brokers that run and have opened their logs. */
+  get replicas(): ReadonlyMap<number, ReplicaManager> {
+    return new Map([...this.#replicas].filter(([node]) => this.#options.isAlive(node)));
+  }
+
+  /** Looks at the nodes after each step. Returns the metadata if they have changed. */
+  changed(): MetadataImage | undefined {
+    const { size, isAlive } = this.#options;
+    this.#noteOpened();
+    const committed = this.#newlyCommitted();
+    if (committed !== undefined && migrationStateOf(committed) === migrationStates.migration)
+      this.#isInZooKeeper = false;
+    if (!this.#isInZooKeeper) return committed;
+    // A server that could not write a change to its disk has ended, and nobody has seen the change.
+    if (this.#zookeeper === undefined || !isAlive(size.brokers + 1)) return undefined;
+    return this.#znodeImage.changed(this.#zookeeper.database);
+  }
+
+  #noteOpened(): void {
+    for (const [node, { replicas }] of this.#brokers) {
+      if (replicas === undefined || replicas === this.#replicas.get(node)) continue;
+      this.#replicas.set(node, replicas);
+      this.#options.opened(node, replicas);
+    }
+  }
+
   /** A controller that was elected, or has started again, has other objects with the same contents. */
-  changed(isAlive: (node: number) => boolean): MetadataImage | undefined {
-    let image = this.#image;
-    for (const [node, controller] of this.#controllers)
-      if (controller.image.nextOffset > (image?.nextOffset ?? 0) && isAlive(node)) image = controller.image;
-    if (image === undefined || image.nextOffset === this.#nextOffset) return undefined;
-    this.#image = image;
-    this.#nextOffset = image.nextOffset;
-    return image;
+  #newlyCommitted(): MetadataImage | undefined {
+    let newest: MetadataImage | undefined;
+    for (const [node, { image }] of this.#controllers) {
+      if (image.nextOffset <= this.#nextOffset || !this.#options.isAlive(node)) continue;
+      this.#nextOffset = image.nextOffset;
+      newest = image;
+    }
+    return newest;
   }
 }

@@ -10,19 +10,21 @@ import { Violation } from './violation.ts';
 
 export class MetadataChecks {
   readonly #journal: Journal;
-  readonly #isZk: boolean;
+  #isZk = false;
   /** Each partition as it was at the last check. */
   readonly #seen = new Map<string, PartitionImage>();
   elections = 0;
   isrShrinks = 0;
   isrExpands = 0;
 
-  constructor(journal: Journal, isZk = false) {
+  constructor(journal: Journal) {
     this.#journal = journal;
-    this.#isZk = isZk;
   }
 
-  check({ topics, brokers }: MetadataImage): void {
+  /** `isZk`: they are read from ZooKeeper, whose partition epochs cannot be compared with those of a metadata log. */
+  check({ topics, brokers }: MetadataImage, isZk = false): void {
+    if (isZk !== this.#isZk) this.#seen.clear();
+    this.#isZk = isZk;
     for (const topic of topics.values())
       for (const partition of topic.partitions.values()) this.#checkOne(topic, partition, brokers);
   }
@@ -35,7 +37,10 @@ export class MetadataChecks {
     this.#journal.note(`${topic.name}-${partition.partition}: ${stateOf(partition)}`);
     const fault =
       faultOf(partition, this.#isZk) ??
-      (before && (stepFaultOf(before, partition) ?? joinFaultOf(before, partition, brokers)));
+      (before &&
+        (stepFaultOf(before, partition) ??
+          joinFaultOf(before, partition, brokers) ??
+          (this.#isZk ? undefined : reassignmentFaultOf(before, partition))));
     if (fault !== undefined) throw new Violation(`${topic.name}-${partition.partition}: ${fault}`);
     if (before === undefined) return;
     if (partition.leader !== before.leader && partition.leader >= 0) this.elections++;
@@ -82,4 +87,14 @@ function joinFaultOf(
 ): string | undefined {
   const fenced = isr.find((id) => !before.isr.includes(id) && brokers.get(id)?.fenced);
   return fenced === undefined ? undefined : `broker ${fenced} comes in sync while it is fenced`;
+}
+
+/** A reassignment ends when its new replicas are in sync, or is cancelled, which removes them. */
+function reassignmentFaultOf(
+  before: PartitionImage,
+  { replicas, isr, addingReplicas = [], partitionEpoch }: PartitionImage,
+): string | undefined {
+  if (addingReplicas.length > 0 || partitionEpoch !== before.partitionEpoch + 1) return undefined;
+  const behind = before.addingReplicas?.find((id) => replicas.includes(id) && !isr.includes(id));
+  return behind === undefined ? undefined : `the reassignment ends before broker ${behind} is in sync`;
 }

@@ -3,7 +3,7 @@ import { SimRandom } from '../hosts/sim/sim-random.ts';
 import { faultKinds, planFaults } from './planned-fault.ts';
 
 const plan = (kinds: Parameters<typeof planFaults>[0]['kinds'], seed = 3) =>
-  planFaults({ kinds, mode: 'kraft', brokers: 3, members: 4, durationMs: 120_000 }, new SimRandom(seed));
+  planFaults({ kinds, mode: 'kraft', brokers: 3, durationMs: 120_000 }, new SimRandom(seed));
 
 test('plans faults of each kind in the order of their beginning', () => {
   const faults = plan(faultKinds);

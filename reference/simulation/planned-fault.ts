@@ -7,6 +7,7 @@
 import type { ApiName } from '../../spec/protocol/api-keys.ts';
 import type { Random } from '../core/ports/random.ts';
 import type { LinkName } from '../hosts/sim/faults.ts';
+import { type Layout, layoutOf, type Mode, type Size } from './layout.ts';
 
 export const faultKinds = ['crash', 'pause', 'cut', 'slow', 'late', 'disk'] as const;
 export type FaultKind = (typeof faultKinds)[number];
@@ -65,44 +66,57 @@ const MOST_DELAY_MS = 300;
 const MOST_LATE_MS = 4_000;
 const LEAST_LATE_MS = 500;
 const DISK_CALLS = ['write', 'sync', 'rename', 'open', 'remove', 'syncDirectory', 'truncate'];
+/** Some runs begin no fault in the first part of each cycle: clients need a cluster that works to get into new states. */
+const CYCLE_MS = 20_000;
+const CALM_MS = [0, 5_000, 10_000];
 
-export interface FaultWishes {
+export interface FaultOptions extends Size {
   readonly kinds: readonly FaultKind[];
-  readonly mode: 'kraft' | 'zk';
-  readonly brokers: number;
-  /** Brokers and controllers, or ZooKeeper, are `1…members`, and the clients follow. */
-  readonly members: number;
   readonly durationMs: number;
+  /** Below 1 the faults are shorter, and come as much more often. */
+  readonly scale?: number;
+  /** Whether the crash of a broker may lose what it has not flushed; by default yes. */
+  readonly brokersLoseBytes?: boolean;
 }
 
 /** The faults in the order in which they begin. */
-export function planFaults(wishes: FaultWishes, random: Random): PlannedFault[] {
-  const { kinds, durationMs } = wishes;
-  const faults = kinds.flatMap((kind) => {
+export function planFaults(options: FaultOptions, random: Random): PlannedFault[] {
+  const { kinds, durationMs, mode, scale = 1 } = options;
+  const calmMs = mode === 'quorum' ? 0 : CALM_MS[random.draw('calm', CALM_MS.length)]!;
+  const faults = kindsIn(mode, kinds).flatMap((kind) => {
     const draw = (what: string, bound: number): number => random.draw(`${kind} ${what}`, bound);
-    const pauseMs = PAUSE_MS[kind] * PACES[draw('pace', PACES.length)]!;
+    const pauseMs = scale * PAUSE_MS[kind] * PACES[draw('pace', PACES.length)]!;
     const found: PlannedFault[] = [];
     for (let at = draw('pause', 2 * pauseMs); at < durationMs; at += 1 + draw('pause', 2 * pauseMs)) {
-      const span = { fromMs: at, untilMs: at + LEAST_MS + draw('time', MOST_MS[kind]) };
-      found.push({ ...span, ...planOne(kind, wishes, draw) } as PlannedFault);
+      const span = { fromMs: at, untilMs: at + LEAST_MS + draw('time', scale * MOST_MS[kind]) };
+      found.push({ ...span, ...planOne(kind, options, draw) } as PlannedFault);
     }
     return found;
   });
-  return faults.sort((one, other) => one.fromMs - other.fromMs);
+  return faults
+    .filter(({ fromMs }) => fromMs % CYCLE_MS >= calmMs)
+    .sort((one, other) => one.fromMs - other.fromMs);
 }
+
+/** The late APIs are those of brokers. */
+export const kindsIn = (mode: Mode, kinds: readonly FaultKind[]): readonly FaultKind[] =>
+  kinds.filter((kind) => mode !== 'quorum' || kind !== 'late');
 
 type Draw = (what: string, bound: number) => number;
 
-function planOne(kind: FaultKind, wishes: FaultWishes, draw: Draw): object {
-  const { members } = wishes;
-  const nodes = Array.from({ length: members + 1 }, (_, at) => at + 1);
-  if (kind === 'cut') return { kind, links: planLinks(nodes, draw) };
+function planOne(kind: FaultKind, options: FaultOptions, draw: Draw): object {
+  const { brokers, brokersLoseBytes = true } = options;
+  const layout = layoutOf(options);
+  if (kind === 'cut') return { kind, links: planLinks(layout.nodes, draw) };
   if (kind === 'slow')
-    return { kind, links: planLinks(nodes, draw), delayMs: 1 + draw('delay', MOST_DELAY_MS) };
-  if (kind === 'late') return planLate(wishes, draw);
-  const node = 1 + draw('node', members);
+    return { kind, links: planLinks(layout.nodes, draw), delayMs: 1 + draw('delay', MOST_DELAY_MS) };
+  if (kind === 'late') return planLate(layout, draw);
+  const node = 1 + draw('node', layout.servers.length);
   if (kind === 'pause') return { kind, node };
-  if (kind === 'crash') return { kind, node, how: ['clean', 'kill', 'crash', 'crash'][draw('how', 4)] };
+  if (kind === 'crash') {
+    const worst = node > brokers || brokersLoseBytes ? 'crash' : 'kill';
+    return { kind, node, how: ['clean', 'kill', worst, worst][draw('how', 4)] };
+  }
   const code = draw('code', 3) === 0 ? 'ENOSPC' : 'EIO';
   const call = DISK_CALLS[draw('call', DISK_CALLS.length)]!;
   return { kind, node, code, call, after: draw('after', 5), times: 1 + draw('times', 3) };
@@ -110,25 +124,21 @@ function planOne(kind: FaultKind, wishes: FaultWishes, draw: Draw): object {
 
 /**
  * One broker gets its messages in time, so that it is ahead of the others. Half of the faults delay the news about leaders: LeaderAndIsr of
- * whichever broker is the controller in ZooKeeper mode, and otherwise what brokers fetch from controllers.
+ * whichever node is the controller in ZooKeeper mode, and otherwise what brokers fetch from controllers.
  */
-function planLate({ mode, brokers, members }: FaultWishes, draw: Draw): object {
-  const all = Array.from({ length: members + 1 }, (_, at) => at + 1);
-  const isZk = mode === 'zk';
-  const one = [1 + draw('from', brokers)];
+function planLate({ brokers, controllers, zookeeper, nodes }: Layout, draw: Draw): object {
+  const all = nodes.filter((node) => node !== zookeeper); // ZooKeeper has requests of its own.
+  const ofControllers = ['Fetch', controllers] as const;
   const senders: readonly (readonly [ApiName, readonly number[]])[] = [
-    isZk ? ['LeaderAndIsr', all] : ['Fetch', all.slice(brokers, members)],
-    isZk ? ['LeaderAndIsr', all] : ['Fetch', all.slice(brokers, members)],
-    ['Fetch', one],
+    zookeeper === undefined ? ofControllers : ['LeaderAndIsr', all],
+    controllers.length > 0 ? ofControllers : ['LeaderAndIsr', all],
+    ['Fetch', [1 + draw('from', brokers.length)]],
     ['AlterPartition', all],
   ];
   const [api, from] = senders[draw('api', senders.length)]!;
-  const inTime = 1 + draw('in time', brokers);
-  const isSpeaking = (node: number): boolean => !isZk || node !== members; // ZooKeeper has requests of its own.
+  const inTime = 1 + draw('in time', brokers.length);
   const links = from.flatMap((sender) =>
-    all
-      .filter((to) => to !== sender && to !== inTime && isSpeaking(sender) && isSpeaking(to))
-      .map((to): LinkName => `${sender}→${to}`),
+    all.filter((to) => to !== sender && to !== inTime).map((to): LinkName => `${sender}→${to}`),
   );
   return { kind: 'late', links, api, delayMs: LEAST_LATE_MS + draw('delay', MOST_LATE_MS - LEAST_LATE_MS) };
 }

@@ -9,15 +9,13 @@ import { errorCodes } from '../../spec/protocol/errors.ts';
 import type { Now } from '../core/base/actor.ts';
 import type { Int64 } from '../core/protocol/int64.ts';
 import { storedCrc } from '../core/records/batch-header.ts';
-import { type BatchPorts, buildBatch } from '../core/records/build-batch.ts';
+import { buildBatch } from '../core/records/build-batch.ts';
 import { Client, type ClientContext, type KnownPartition, LASTING_TOPIC } from './client.ts';
 import { Violation } from './violation.ts';
 
 export interface ProducerOptions {
-  readonly ports: BatchPorts;
   readonly acks: -1 | 1;
   readonly isIdempotent: boolean;
-  readonly pauseMs: number;
 }
 
 interface Sending {
@@ -32,28 +30,24 @@ const PRODUCE_VERSION = 13;
 const PRODUCE_VERSION_IN_ZK_MODE = 11;
 const PRODUCE_TIMEOUT_MS = 1_500;
 const MOST_RECORDS = 3;
+const PAUSE_MS = 100;
 const RETRY_MS = 20;
 const FORMER_LEADER_MS = 20_000;
 
 export class Producer extends Client {
-  readonly #ports: BatchPorts;
   readonly #acks: number;
   readonly #isIdempotent: boolean;
-  readonly #pauseMs: number;
   #id: { readonly producerId: Int64; readonly producerEpoch: number } | undefined;
   #sending: Sending | undefined;
   #refusedSinceMs: number | undefined;
   #number = 0;
   /** The next sequence of each partition; `lost` after a batch was given up, since the next one would leave a gap. */
   readonly #sequences = new Map<string, number | 'lost'>();
-  acknowledged = 0;
 
   constructor(name: string, context: ClientContext, options: ProducerOptions) {
     super(name, context);
-    this.#ports = options.ports;
     this.#acks = options.acks;
     this.#isIdempotent = options.isIdempotent;
-    this.#pauseMs = options.pauseMs;
   }
 
   act(now: Now): void {
@@ -89,7 +83,7 @@ export class Producer extends Client {
     }));
     const baseSequence = this.#sequences.get(keyOf(to)) ?? 0;
     const sequence = this.#id === undefined ? {} : { ...this.#id, baseSequence: Number(baseSequence) };
-    return { to, bytes: buildBatch({ records, ...sequence }, this.#ports), count: records.length };
+    return { to, bytes: buildBatch({ records, ...sequence }, this.context.ports), count: records.length };
   }
 
   #isMeant({ topic }: KnownPartition): boolean {
@@ -113,11 +107,11 @@ export class Producer extends Client {
     const { to, bytes, count } = this.#sending!;
     if (this.#acks === ALL) {
       this.context.histories.of(to.topicId, to.partition, to.topic).acknowledged(offset, storedCrc(bytes, 0));
-      this.acknowledged += count;
+      this.context.counts.acknowledged += count;
     }
     this.#sequences.set(keyOf(to), Number(this.#sequences.get(keyOf(to)) ?? 0) + count);
     this.#sending = undefined;
-    this.wakeAtMs = now.monotonicMs + this.draw('pause', 2 * this.#pauseMs + 1);
+    this.wakeAtMs = now.monotonicMs + this.draw('pause', 2 * PAUSE_MS + 1);
   }
 
   #failed(errorCode: number | undefined, now: Now): void {

@@ -29,6 +29,11 @@ export class QuorumHistory implements QuorumWatch {
     return { committed: this.#committedEndOffset, leaders: this.#leaders.size };
   }
 
+  get latestElection(): string {
+    const [epoch, leader] = [...this.#leaders].at(-1) ?? [];
+    return `node ${leader} leads in epoch ${epoch}`;
+  }
+
   /** The running process of a node. */
   node(id: number): RaftNode | undefined {
     return this.#nodes.get(id);
@@ -53,7 +58,9 @@ export class QuorumHistory implements QuorumWatch {
     const known = this.#committed.get(baseOffset);
     if (known === undefined) this.#committed.set(baseOffset, text);
     else if (known !== text)
-      this.violations.push(`at ${baseOffset} ${known} was committed, and node ${node} has ${text}`);
+      this.violations.push(
+        `node ${node} commits another batch at offset ${baseOffset} (${text}, not ${known})`,
+      );
     this.#committedEndOffset = Math.max(this.#committedEndOffset, nextOffset);
   }
 

@@ -30,7 +30,6 @@ export class Reader extends Client {
   /** The highest end that a leader has shown, and the high watermark that the current one showed last. */
   #latest = 0;
   #shown = { leaderEpoch: -1, highWatermark: 0 };
-  batches = 0;
 
   act(): void {
     const from = this.#from && this.current(this.#from);
@@ -86,7 +85,7 @@ export class Reader extends Client {
       history.written(bytes, at, `a reader of ${history.name}`);
       history.promised(batch, 'was read');
       this.#position = batch.endOffset;
-      this.batches++;
+      this.context.counts.batchesRead++;
     }
     this.wakeAtMs = now.monotonicMs + 1;
   }

@@ -2,19 +2,20 @@
  * A simulation as data: the same plan always gives the same run, on every machine.
  *
  * Shape   everything that is drawn during a run depends on the seed and on who draws it, so that a plan without one fault or client is
- *         still nearly the same run.
+ *         still nearly the same run. Each seed has its own choice of clients, settings and paces of faults: a feature that is always
+ *         there hides the bugs that need its absence.
  * Units   virtual milliseconds.
+ * Source  Groce et al., Swarm Testing, 2012.
  */
+import type { Random } from '../core/ports/random.ts';
 import { ownedBy, SimRandom } from '../hosts/sim/sim-random.ts';
-import { type ClientName, clientNames, ZOOKEEPER_SHELL } from './client-node.ts';
+import { type ClientName, clientKinds, clientNames } from './client-node.ts';
 import { configOfRun } from './config-of-run.ts';
+import type { Mode, Size } from './layout.ts';
+import { type PowerLoss, powerLossOf } from './migration.ts';
 import { type FaultKind, type PlannedFault, planFaults } from './planned-fault.ts';
 
-export interface RunPlan {
-  readonly brokers: number;
-  /** Nodes that are only controllers, by default 1. */
-  readonly controllers?: number;
-  readonly mode: 'kraft' | 'zk';
+export interface RunPlan extends Size {
   readonly seed: number;
   readonly durationMs: number;
   /** The settings of all nodes. */
@@ -22,30 +23,40 @@ export interface RunPlan {
   readonly clients: readonly ClientName[];
   /** In the order in which they begin. */
   readonly faults: readonly PlannedFault[];
+  /** The fault of a migration that comes at a step, and not at a time. */
+  readonly powerLoss?: PowerLoss | undefined;
 }
 
-/** The number of the node that runs the clients. Brokers, controllers and ZooKeeper stand before it. */
-export const clientsOf = ({ brokers, controllers = 1 }: Pick<RunPlan, 'brokers' | 'controllers'>): number =>
-  brokers + controllers + 1;
-
-export interface RunWishes {
-  readonly brokers: number;
-  readonly controllers?: number;
+export interface RunOptions extends Omit<Size, 'mode'> {
+  /** By default `kraft`. */
+  readonly mode?: Mode;
   readonly seed: number;
   readonly durationMs: number;
   readonly kinds: readonly FaultKind[];
-  /** `zk`: ZooKeeper takes the place of the controller. */
-  readonly mode?: 'kraft' | 'zk';
 }
 
+/** With short timeouts, and faults that come as quickly, the elections of a quorum meet nodes that are still behind. */
+const QUORUM_TIME_SCALES = [1, 0.2, 0.05];
+
 /** Draws a plan. */
-export function planRun({ seed, durationMs, kinds, mode = 'kraft', ...size }: RunWishes): RunPlan {
+export function planRun({ seed, durationMs, kinds, mode = 'kraft', ...nodes }: RunOptions): RunPlan {
   const random = ownedBy(new SimRandom(seed), 'faults');
-  const config = configOfRun(random, mode === 'zk');
+  const size = { ...nodes, mode };
+  const scale = mode === 'quorum' ? QUORUM_TIME_SCALES[random.draw('scale', QUORUM_TIME_SCALES.length)]! : 1;
+  const config = configOfRun(random, mode, scale);
+  const clients = clientsOfRun(random, mode);
+  const brokersLoseBytes = !clients.some((name) => clientKinds[name].leavesOneCopy);
   const faults = planFaults(
-    { kinds, mode, brokers: size.brokers, members: clientsOf(size) - 1, durationMs },
+    { ...size, kinds, durationMs, scale: Math.sqrt(scale), brokersLoseBytes },
     random,
   );
-  const clients = clientNames.filter((name) => mode === 'zk' || name !== ZOOKEEPER_SHELL);
-  return { ...size, mode, seed, durationMs, config, clients, faults };
+  const plan = { ...size, seed, durationMs, config, clients, faults };
+  return mode === 'migration' ? { ...plan, powerLoss: powerLossOf(seed) } : plan;
+}
+
+function clientsOfRun(random: Random, mode: Mode): ClientName[] {
+  return clientNames.filter((name) => {
+    const { percent = 100, onlyIn = mode } = clientKinds[name];
+    return mode !== 'quorum' && mode === onlyIn && random.draw(name, 100) < percent;
+  });
 }

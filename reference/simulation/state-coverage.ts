@@ -7,6 +7,7 @@ import { roleRules } from '../cluster/quorum/roles/rules.ts';
 import { partitionStatesBefore, replicaStatesBefore } from '../cluster/state-machines/transitions.ts';
 import { GROUP_TRANSITIONS } from '../coordinators/groups/group-states.ts';
 import { CONNECTION_TRANSITIONS } from '../network/requests/connection.ts';
+import type { Mode } from './layout.ts';
 
 /** Table → transition → how often it was taken; 0 for those that were not. */
 export type StateCoverage = Readonly<Record<string, Readonly<Record<string, number>>>>;
@@ -45,17 +46,24 @@ function countBefore(table: Readonly<Record<string, readonly string[]>>): Counts
   return counts;
 }
 
-let watched: Record<'kraft' | 'zk', StateCoverage> | undefined;
+let watched: Record<Mode, StateCoverage> | undefined;
 
-/** The counters of the tables that brokers of this mode use. They go on counting. */
-export function watchStateTables(mode: 'kraft' | 'zk'): StateCoverage {
+/** The counters of the tables that nodes of this mode use. They go on counting. */
+export function watchStateTables(mode: Mode): StateCoverage {
   if (watched === undefined) {
     const both = { connections: countNext(CONNECTION_TRANSITIONS), groups: countNext(GROUP_TRANSITIONS) };
     const roles = Object.entries(roleRules).map(([role, { after }]) => [role, after]);
-    const partitions = countBefore(partitionStatesBefore);
+    const quorum = { quorum: countNext(Object.fromEntries(roles)) };
+    const zk = {
+      ...both,
+      partitions: countBefore(partitionStatesBefore),
+      replicas: countBefore(replicaStatesBefore),
+    };
     watched = {
-      kraft: { ...both, quorum: countNext(Object.fromEntries(roles)) },
-      zk: { ...both, partitions, replicas: countBefore(replicaStatesBefore) },
+      kraft: { ...both, ...quorum },
+      zk,
+      quorum,
+      migration: { ...zk, ...quorum },
     };
   }
   return watched[mode];

@@ -11,9 +11,9 @@ import type { Now } from '../core/base/actor.ts';
 import type { Int64 } from '../core/protocol/int64.ts';
 import { batchesIn } from '../core/records/batch-cursor.ts';
 import { exactProducerId, isControlBatch, nextOffset, sizeInBytes } from '../core/records/batch-header.ts';
-import { type BatchPorts, buildBatch } from '../core/records/build-batch.ts';
+import { buildBatch } from '../core/records/build-batch.ts';
 import { readMarker } from '../storage/markers/marker.ts';
-import { Client, type ClientContext, type KnownPartition, LASTING_TOPIC } from './client.ts';
+import { Client, type KnownPartition, LASTING_TOPIC } from './client.ts';
 import { Violation } from './violation.ts';
 
 const TRANSACTION_KEY = 1;
@@ -49,7 +49,6 @@ interface Written {
 const encoder = new TextEncoder();
 
 export class Transactor extends Client {
-  readonly #ports: BatchPorts;
   #coordinator: number | undefined;
   #producer: Identity | undefined;
   /** A new epoch keeps it, so that it also names the producer of a transaction that was aborted. */
@@ -60,15 +59,9 @@ export class Transactor extends Client {
   #number = 0;
   /** The next sequence of each partition. */
   readonly #sequences = new Map<number, number>();
-  transactions = 0;
-
-  constructor(name: string, context: ClientContext, ports: BatchPorts) {
-    super(name, context);
-    this.#ports = ports;
-  }
 
   /** What the last transaction waits for; `undefined` once it is over everywhere and no other one begins. */
-  get unfinished(): string | undefined {
+  override get unfinished(): string | undefined {
     if (this.#step === 'add') return this.isFinishing ? undefined : `${this.name} goes on`;
     const record = this.#records.find(({ offset }) => offset !== undefined);
     return this.#step === 'check' && record !== undefined
@@ -151,7 +144,10 @@ export class Transactor extends Client {
     const baseSequence = this.#sequences.get(partition) ?? 0;
     const value = encoder.encode(`${this.name}:${this.#number}`);
     const draft = { ...producer, baseSequence, transactional: true };
-    const records = buildBatch({ records: [{ timestamp: wallMs, key: null, value }], ...draft }, this.#ports);
+    const records = buildBatch(
+      { records: [{ timestamp: wallMs, key: null, value }], ...draft },
+      this.context.ports,
+    );
     const topicData = [{ name: LASTING_TOPIC, partitionData: [{ index: partition, records }] }];
     const body = { transactionalId: this.name, acks: -1, timeoutMs: PRODUCE_TIMEOUT_MS, topicData };
     this.ask(leader, 'Produce', PRODUCE_VERSION, body, (answer, now) => {
@@ -173,7 +169,7 @@ export class Transactor extends Client {
       const code = answer?.errorCode;
       if (code === errorCodes.NONE) {
         this.#step = 'check';
-        this.transactions++;
+        this.context.counts.transactions++;
         this.wakeAtMs = now.monotonicMs + 1;
       } else if (code === errorCodes.PRODUCER_FENCED) this.#wasAborted(now);
       else this.#retry(code, now);

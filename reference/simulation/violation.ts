@@ -1,4 +1,4 @@
-/** A rule of replication that was broken; the message names the partition and what was seen. */
+/** A rule that was broken. The message says what was seen; details that differ from run to run follow in parentheses. */
 export class Violation extends Error {
   override readonly name = 'Violation';
 }

@@ -4,7 +4,7 @@
  * Errors  none: without an answer it is deleted again later.
  */
 import type { Now } from '../core/base/actor.ts';
-import { type NodePorts, SIM_HOST, simPort } from '../hosts/sim/sim-node.ts';
+import { SIM_HOST, simPort } from '../hosts/sim/sim-node.ts';
 import { ANY_VERSION } from '../zookeeper/api/zookeeper.ts';
 import { ZooKeeperClient } from '../zookeeper/client/zookeeper-client.ts';
 import { CONTROLLER_PATH } from '../zookeeper/znodes/paths.ts';
@@ -17,10 +17,15 @@ const PAUSE_MS = 5_000;
 export class ZooKeeperShell extends Client {
   readonly zookeeper: ZooKeeperClient;
 
-  constructor(name: string, context: ClientContext, { network, random }: NodePorts) {
+  constructor(name: string, context: ClientContext) {
     super(name, context);
+    const { network, random } = context.ports;
     this.zookeeper = new ZooKeeperClient({
-      ...{ name, network, random, sessionTimeoutMs: SESSION_MS, chroot: '' },
+      name,
+      network,
+      random,
+      sessionTimeoutMs: SESSION_MS,
+      chroot: '',
       servers: [{ host: SIM_HOST, port: simPort(context.brokers + 1) }],
     });
     this.wakeAtMs = PAUSE_MS;

@@ -1,5 +1,5 @@
 /**
- * Bugs that replication must not have, most of them from the history of Apache Kafka, each as a change of one decision in the source code.
+ * Bugs that a cluster must not have, from the history of Apache Kafka and of the reference, each as a change of one decision in the source code.
  *
  *     node tests/replication/planted-bugs.ts truncate-to-high-watermark 1
  *
@@ -22,7 +22,7 @@ export interface PlantedBug extends Replacement {
   /** So many seeds, whichever they are, find it; nothing if only the model has found it. */
   readonly within?: number;
   /** That of the simulation. Cases run in KRaft mode. */
-  readonly mode?: 'zk';
+  readonly mode?: 'zk' | 'quorum';
   /** The replication rules with the same mistake: their counterexample loses a record here too. */
   readonly model?: VariantName;
   /** The case that fails on it. */
@@ -30,6 +30,8 @@ export interface PlantedBug extends Replacement {
 }
 
 const PARTITIONS = 'reference/partitions';
+const QUORUM = 'reference/cluster/quorum';
+const COORDINATORS = 'reference/coordinators';
 
 export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   // KAFKA-1211: a follower trusted its high watermark and not the epochs of its records.
@@ -180,6 +182,79 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     within: 100,
     mode: 'zk',
   },
+  'vote-for-shorter-log': {
+    file: `${QUORUM}/election.ts`,
+    from: 'const isUpToDate = lastEpoch > epoch ||',
+    to: 'const isUpToDate = true || lastEpoch > epoch ||',
+    mode: 'quorum',
+    within: 100,
+    kinds: ['crash', 'cut', 'pause'],
+    seed: 1,
+  },
+  'fetch-before-flush': {
+    file: `${QUORUM}/metadata-log.ts`,
+    from: 'if (position > 0) this.flush();',
+    to: '',
+    mode: 'quorum',
+    within: 100,
+    kinds: ['crash', 'cut'],
+    seed: 34,
+  },
+  'high-watermark-of-one-voter-less': {
+    file: `${QUORUM}/leader-state.ts`,
+    from: 'ends[this.#parts.voters().majority - 1]',
+    to: 'ends[this.#parts.voters().majority - 2]',
+    mode: 'quorum',
+    within: 100,
+    kinds: ['crash', 'cut', 'pause'],
+    seed: 1,
+  },
+  // A lower min.insync.replicas left replicas eligible that lacked what was committed after it.
+  'eligible-after-lower-minimum': {
+    file: 'reference/cluster/controller/alter-configs.ts',
+    from: '...clearElrRecords(records, image)',
+    to: '',
+    kinds: ['crash', 'pause', 'cut'],
+    within: 100,
+  },
+  // StopReplica read the settings of a deleted topic again, and the next topic of its name got them.
+  'settings-of-deleted-topic': {
+    file: 'reference/node/zk-server/zk-broker-apis.ts',
+    from: 'const isNew = IS_NEW[name];',
+    to: "const isNew = (_, topic) => !control.cache.image.configs.has('2:' + topic);",
+    also: {
+      file: 'reference/node/zk-server/zk-broker-apis.ts',
+      from: 'of body.ungroupedPartitionStates)',
+      to: 'of body.ungroupedPartitionStates ?? [])',
+    },
+    kinds: ['pause'],
+    within: 40,
+    mode: 'zk',
+  },
+  // The replay of a deleted group record dropped the offsets of open transactions.
+  'replay-drops-pending-offsets': {
+    file: `${COORDINATORS}/groups/group-shard.ts`,
+    from: 'value === null && group.offsets.isEmpty',
+    to: 'value === null && group.offsets.size === 0',
+    kinds: ['crash'],
+    within: 40,
+  },
+  // DeleteGroups wrote no tombstones for the offsets of open transactions, which came back with the next replay.
+  'deleted-group-keeps-pending-offsets': {
+    file: `${COORDINATORS}/apis/delete-groups.ts`,
+    from: 'group.offsets.partitions()',
+    to: '[...group.offsets.entries()].map(([topic, partition]) => [topic, partition])',
+    kinds: ['crash'],
+    within: 40,
+  },
+  // A member that dropped its expression began no new assignment, so that nobody read its partitions.
+  'expression-without-new-epoch': {
+    file: `${COORDINATORS}/consumer-groups/update-member.ts`,
+    from: 'refreshEpoch(changes, former === undefined || readsOther || foundOther, tools);',
+    to: 'refreshEpoch(changes, former === undefined || !isSameList(topics, subscription.topics) || foundOther, tools);',
+    kinds: ['slow'],
+    within: 100,
+  },
 };
 
 const DURATION_MS = 30_000;
@@ -194,7 +269,8 @@ async function main(name = '', first?: string): Promise<void> {
   const start = Number(first ?? bug.seed ?? 1);
   for (let seed = start; seed < start + (bug.within ?? MOST_SEEDS); seed++) {
     const { kinds, mode = 'kraft' } = bug;
-    const { violation } = simulate(planRun({ brokers: 3, seed, durationMs: DURATION_MS, kinds, mode }));
+    const nodes = mode === 'quorum' ? { brokers: 0, controllers: 3 } : { brokers: 3 };
+    const { violation } = simulate(planRun({ ...nodes, seed, durationMs: DURATION_MS, kinds, mode }));
     if (violation === undefined) continue;
     process.stdout.write(`Seed ${seed}: ${violation.message}\n`);
     return;

@@ -10,7 +10,6 @@ import { faultKinds } from '../../reference/simulation/planned-fault.ts';
 import { planRun } from '../../reference/simulation/run-plan.ts';
 import { simulate } from '../../reference/simulation/simulation.ts';
 import { plantedBugs } from './planted-bugs.ts';
-import { quorumBugs } from './quorum-bugs.ts';
 
 const SEED = Number(process.env.KTCK_SEED ?? 1);
 
@@ -44,12 +43,6 @@ const quickBugs = Object.keys(plantedBugs).filter((name) => plantedBugs[name]!.s
 
 test.each(quickBugs)('the simulation finds the bug %s', { timeout: 120_000 }, (name) => {
   const { stdout, status } = run('tests/replication/planted-bugs.ts', name);
-  expect(stdout).toMatch(/^Seed \d+: /);
-  expect(status).toBe(0);
-});
-
-test.each(Object.keys(quorumBugs))('the simulation finds the bug %s', { timeout: 120_000 }, (name) => {
-  const { stdout, status } = run('tests/replication/quorum-bugs.ts', name);
   expect(stdout).toMatch(/^Seed \d+: /);
   expect(status).toBe(0);
 });

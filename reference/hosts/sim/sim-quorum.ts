@@ -64,11 +64,10 @@ export function simQuorum(options: SimQuorum): SimCluster {
   const { voters, observers = 0, seed, faults = [], config = {}, watch } = options;
   const ports = { compression: nodeCompression(), digest: nodeDigest() };
   const ids = Array.from({ length: voters + observers }, (_, at) => at + 1);
-  const own = ids.slice(0, voters).map((id) => ({ ...keyOf(id), endpoints: [endpointOf(id)] }));
   const cluster = new SimCluster({
     seed,
     faults,
-    make: voterMaker(new VoterSet(own), observers > 0, watch),
+    make: quorumMaker(options),
     ...ports,
     watch: () => watch.step(),
   });
@@ -77,6 +76,19 @@ export function simQuorum(options: SimQuorum): SimCluster {
     assert(refused === undefined, `node ${id} starts: ${refused}`);
   }
   return cluster;
+}
+
+/** Makes the controllers `1…voters`, and the observers behind them. */
+export function quorumMaker({
+  voters,
+  observers = 0,
+  watch,
+}: Pick<SimQuorum, 'voters' | 'observers' | 'watch'>): NodeMaker {
+  const own = Array.from({ length: voters }, (_, at) => ({
+    ...keyOf(at + 1),
+    endpoints: [endpointOf(at + 1)],
+  }));
+  return voterMaker(new VoterSet(own), observers > 0, watch);
 }
 
 const keyOf = (id: number): ReplicaKey => ({ id, directoryId: `${id}`.padStart(32, 'd') });

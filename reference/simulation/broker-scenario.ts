@@ -1,0 +1,138 @@
+/**
+ * Brokers with their clients, in KRaft mode, in ZooKeeper mode, or on the way from one to the other.
+ *
+ * Shape   joins the members, the clients and the checks. Each change of the metadata is checked before anything follows from it, and the
+ *         replicas are checked after each tick.
+ * Errors  `Violation`.
+ */
+import { type MetadataImage, MutableImage } from '../cluster/metadata/image.ts';
+import { nodeCompression } from '../hosts/node/compression.ts';
+import type { AnyNodeMaker } from '../hosts/sim/sim-node.ts';
+import { ClientNode } from './client-node.ts';
+import { checkLogs, notInSync } from './end-checks.ts';
+import { Histories } from './histories.ts';
+import { type Layout, layoutOf } from './layout.ts';
+import { Members } from './members.ts';
+import { MetadataChecks } from './metadata-checks.ts';
+import { Migration } from './migration.ts';
+import { ReplicaChecks } from './replica-checks.ts';
+import type { Scenario, ScenarioContext } from './scenario.ts';
+import { SettingChecks } from './setting-checks.ts';
+
+/** So often the histories of deleted topics are dropped. */
+const CLEAN_UP_TICKS = 6_000;
+
+export class BrokerScenario implements Scenario {
+  image: MetadataImage = new MutableImage();
+  readonly #context: ScenarioContext;
+  readonly #layout: Layout;
+  readonly #members: Members;
+  readonly #histories = new Histories(nodeCompression());
+  readonly #replicas = new ReplicaChecks(this.#histories);
+  readonly #metadata: MetadataChecks;
+  readonly #settings: SettingChecks;
+  readonly #migration: Migration | undefined;
+  #clients: ClientNode | undefined;
+  #ticks = 0;
+
+  constructor(context: ScenarioContext) {
+    const { plan, cluster, journal } = context;
+    this.#context = context;
+    this.#layout = layoutOf(plan);
+    this.#members = new Members({
+      size: plan,
+      isAlive: (node) => cluster.node(node).alive,
+      opened: (node, replicas) => this.#replicas.started(node, replicas),
+    });
+    this.#metadata = new MetadataChecks(journal);
+    this.#settings = new SettingChecks(plan.config);
+    if (plan.mode === 'migration') this.#migration = new Migration(context, this.#members);
+  }
+
+  readonly make: AnyNodeMaker = (node, ports, config, now) => {
+    if (node !== this.#layout.clients) return this.#members.make(node, ports, config, now);
+    const { plan, counts } = this.#context;
+    const { brokers, mode, clients } = plan;
+    const histories = this.#histories;
+    const image = (): MetadataImage => this.image;
+    this.#clients = new ClientNode(
+      { ports, brokers, histories, counts, image, isZk: mode !== 'kraft' },
+      clients,
+    );
+    return this.#clients;
+  };
+
+  get isBusy(): boolean {
+    return this.#migration?.isOver === false;
+  }
+
+  start(): void {
+    const { cluster, faults } = this.#context;
+    const { servers, brokers, controllers, clients } = this.#layout;
+    for (const node of servers.toReversed())
+      if (this.#migration === undefined || !controllers.includes(node)) faults.start(node);
+    for (const node of brokers) cluster.awaitRunning(node);
+    faults.start(clients!);
+    this.#migration?.startControllers();
+  }
+
+  watch(): void {
+    const image = this.#members.changed();
+    if (image !== undefined) {
+      this.image = image;
+      this.#metadata.check(image, this.#members.isInZooKeeper);
+      this.#settings.stored(image);
+      this.#checkElectable();
+    }
+    this.#migration?.watch();
+  }
+
+  tick(): void {
+    for (const [node, replicas] of this.#members.replicas) {
+      this.#replicas.check(node, replicas);
+      this.#settings.checkNotInherited(node, replicas, this.image);
+    }
+    this.#checkElectable();
+    this.#migration?.tick();
+    const { counts } = this.#context;
+    counts.elections = this.#metadata.elections;
+    counts.isrShrinks = this.#metadata.isrShrinks;
+    counts.isrExpands = this.#metadata.isrExpands;
+    counts.truncations = this.#replicas.truncations;
+    if (++this.#ticks % CLEAN_UP_TICKS === 0) this.#histories.keepOnly(this.#topicIds());
+  }
+
+  finish(): void {
+    this.#clients!.finish();
+  }
+
+  /** Time passes while the brokers describe their settings, so that the replicas are compared after that. */
+  unfinished(): string | undefined {
+    const outOfSync = (): string | undefined => notInSync(this.image, this.#members.replicas);
+    return (
+      outOfSync() ??
+      this.#clients!.unfinished ??
+      this.#settings.notInForce(this.image, this.#members.replicas) ??
+      this.#settings.notDescribed(this.image, this.#context.cluster, this.#layout.brokers) ??
+      outOfSync()
+    );
+  }
+
+  checkEnd(): void {
+    checkLogs(this.image, this.#members.replicas, this.#histories);
+  }
+
+  #checkElectable(): void {
+    const { survivors } = this.#context;
+    const electable = [...this.#members.replicas].filter(([node]) => survivors.hasAll(node));
+    this.#replicas.checkElectable(this.image, new Map(electable));
+  }
+
+  /** Of the topics that the controller or any broker knows. */
+  #topicIds(): ReadonlySet<string> {
+    const ids = new Set(this.image.topicsById.keys());
+    for (const replicas of this.#members.replicas.values())
+      for (const { topicId } of replicas.partitions()) ids.add(topicId);
+    return ids;
+  }
+}

@@ -1,0 +1,31 @@
+/** How often something has happened in a simulation. What did not happen was not tested. */
+export const countNames = {
+  acknowledged: 'records acknowledged',
+  batchesRead: 'batches read',
+  offsetCommits: 'offset commits',
+  transactions: 'transactions',
+  timeouts: 'transaction timeouts',
+  groupsChecked: 'offsets of former groups checked',
+  assignments: 'assignments of consumers',
+  settingChanges: 'changes of settings',
+  cancellations: 'reassignments cancelled',
+  committed: 'records committed',
+  leaders: 'leaders elected',
+  crashes: 'stops and crashes',
+  powerFailures: 'of them with loss of unflushed bytes',
+  pauses: 'pauses',
+  cuts: 'cuts',
+  slowLinks: 'slow links',
+  lateApis: 'late APIs',
+  diskErrors: 'disk errors',
+  elections: 'elections',
+  isrShrinks: 'ISR shrinks',
+  isrExpands: 'ISR expands',
+  truncations: 'truncations',
+} as const;
+
+export type CountName = keyof typeof countNames;
+export type Counts = Record<CountName, number>;
+
+export const noCounts = (): Counts =>
+  Object.fromEntries(Object.keys(countNames).map((name) => [name, 0])) as Counts;
