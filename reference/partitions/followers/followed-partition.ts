@@ -5,13 +5,14 @@
  * Shape   the log itself is the position: a follower always asks for its log end offset. A new leader epoch makes a new
  *         object, so that a late answer finds nobody.
  * Units   offsets count records; monotonic milliseconds.
- * Errors  a wrong answer is never more than a reason to wait and ask again.
+ * Errors  a wrong answer is never more than a reason to wait and ask again. A broken invariant asserts.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/AbstractFetcherThread.scala#processFetchRequest,
  *         #getOffsetTruncationState, #fetchOffsetAndTruncate; ReplicaFetcherThread.scala#processPartitionData; KIP-101,
  *         KIP-279, KIP-595
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
+import { assert } from '../../core/base/assert.ts';
 import { type LeaderEpoch, leaderEpoch, type MonotonicMs, type Offset, offset } from '../../core/base/ids.ts';
 import type { PartitionData } from '../../core/protocol/generated/FetchResponse.ts';
 import type { Int64 } from '../../core/protocol/int64.ts';
@@ -96,6 +97,7 @@ export class FollowedPartition {
 
   /** The answer to a Fetch that was sent when the log ended at `askedFrom`. */
   fetched(data: PartitionData, askedFrom: number, now: Now): Effect {
+    this.#assertFollows();
     if (this.#log.logEndOffset !== askedFrom) return 'retry'; // Something else has changed the log meanwhile.
     if (data.errorCode !== errorCodes.NONE) return this.#failed(data.errorCode);
     const { epoch, endOffset } = data.divergingEpoch;
@@ -115,6 +117,7 @@ export class FollowedPartition {
     { errorCode, offset: found }: { readonly errorCode: number; readonly offset: Int64 },
     now: Now,
   ): Effect {
+    this.#assertFollows();
     if (errorCode !== errorCodes.NONE) return this.#failed(errorCode);
     if (!isOffset(found)) return 'retry';
     const asked = this.#missing;
@@ -130,6 +133,11 @@ export class FollowedPartition {
     return refused === undefined ? 'truncated' : 'stopped';
   }
 
+  #assertFollows(): void {
+    const { isLeader, leaderEpoch: current } = this.partition;
+    assert(!isLeader && current === this.epoch, 'an answer changes a log only in the leader epoch in which it was asked for');
+  }
+
   /** Takes over high watermark and log start, as far as the log reaches. @requirement REP-012 */
   #follow(highWatermark: Int64, logStartOffset: Int64): boolean {
     const log = this.#log;
@@ -137,6 +145,10 @@ export class FollowedPartition {
     if (isOffset(highWatermark)) log.updateHighWatermark(offset(highWatermark));
     if (isOffset(logStartOffset) && logStartOffset > log.logStartOffset)
       log.raiseLogStartOffset(offset(Math.min(logStartOffset, log.highWatermark)));
+    assert(
+      log.logStartOffset <= log.highWatermark && log.highWatermark <= log.logEndOffset,
+      'the high watermark of a follower is within its log',
+    );
     return log.highWatermark !== before;
   }
 

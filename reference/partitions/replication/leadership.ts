@@ -5,13 +5,14 @@
  *         the leader counts every replica that may be in the ISR, before or after (KIP-497); one change is proposed at a
  *         time.
  * Units   offsets count records; monotonic milliseconds.
- * Errors  none; an answer that fits no proposal is ignored.
+ * Errors  none; an answer that fits no proposal is ignored. A broken invariant asserts.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala#maybeExpandIsr, #maybeShrinkIsr,
  *         #maybeIncrementLeaderHW, #submitAlterPartition; KIP-497, KIP-841, KIP-903
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { BrokerImage, PartitionImage } from '../../cluster/metadata/image.ts';
 import type { Now } from '../../core/base/actor.ts';
+import { assert } from '../../core/base/assert.ts';
 import { type NodeId, type Offset, offset, type PartitionEpoch, ZERO_UUID } from '../../core/base/ids.ts';
 import { fenced } from '../../core/fencing/epoch-rules.ts';
 import type { PartitionLog } from '../../storage/log/partition-log.ts';
@@ -51,6 +52,8 @@ export class Leadership {
   #image: PartitionImage;
   #pending: IsrProposal | undefined;
   #maximalIsr: readonly number[];
+  /** The highest one that this leader has had. */
+  #highWatermark = 0;
 
   constructor(context: LeaderContext, image: PartitionImage, startOffset: Offset, nowMs: number) {
     this.#context = context;
@@ -153,6 +156,8 @@ export class Leadership {
 
   /** Moves the high watermark as far as the replicas allow; answers whether it moved. */
   advanceHighWatermark(log: PartitionLog, now: Now): boolean {
+    assert(log.logEndOffset >= this.startOffset, 'the log of a leader is never truncated');
+    assert(log.highWatermark >= this.#highWatermark, 'the high watermark of a leader never goes back');
     const next = nextHighWatermark({
       highWatermark: log.highWatermark,
       logEndOffset: log.logEndOffset,
@@ -161,6 +166,7 @@ export class Leadership {
       followerEndOffsets: this.#followers.size === 0 ? NO_ENDS : this.#countedEnds(log, now.monotonicMs),
     });
     if (next !== undefined) log.updateHighWatermark(next);
+    this.#highWatermark = log.highWatermark;
     return next !== undefined;
   }
 
@@ -204,6 +210,11 @@ export class Leadership {
   #propose(isr: readonly number[], { topic, topicId = ZERO_UUID }: PartitionLog, now: Now): void {
     const { isr: port, nodeId, broker } = this.#context;
     if (port === undefined || this.#pending !== undefined) return; // ISR-006
+    const changed = [...isr, ...this.isr].filter((id) => isr.includes(id) !== this.isr.includes(id));
+    assert(
+      changed.length > 0 && changed.every((id) => this.#followers.has(id)),
+      'a leader proposes to add or remove followers, and never itself',
+    );
     const { partition, leaderEpoch, partitionEpoch } = this.#image;
     const epochOf = (id: number): number => {
       const registered = broker(id)?.epoch;
@@ -220,6 +231,8 @@ export class Leadership {
   }
 
   #commit(image: PartitionImage): void {
+    assert(image.leaderEpoch === this.#image.leaderEpoch, 'a leadership has one leader epoch');
+    assert(image.partitionEpoch >= this.#image.partitionEpoch, 'an ISR never replaces a newer one');
     this.#image = image;
     this.#pending = undefined;
     this.#maximalIsr = image.isr;

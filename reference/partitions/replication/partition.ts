@@ -4,12 +4,13 @@
  * Shape   one class around one log. The metadata log decides the leader. What only a leader knows is in `leadership.ts`;
  *         a follower's log grows by its fetcher.
  * Units   offsets count records and ends are exclusive.
- * Errors  Kafka's error codes as values; 0 is "fine".
+ * Errors  Kafka's error codes as values; 0 is "fine". A broken invariant asserts.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { PartitionImage } from '../../cluster/metadata/image.ts';
 import type { Now } from '../../core/base/actor.ts';
+import { assert } from '../../core/base/assert.ts';
 import {
   type LeaderEpoch,
   NO_LEADER_EPOCH,
@@ -61,6 +62,7 @@ export class Partition {
 
   /** The replica has moved; it holds what the old one held. */
   replaceLog(log: PartitionLog): void {
+    assert(log.logEndOffset === this.#log.logEndOffset, 'a replica that has moved ends where it ended before');
     this.#log = log;
   }
 
@@ -101,6 +103,7 @@ export class Partition {
    * in it.
    */
   update(image: PartitionImage, now: Now): LogError | undefined {
+    assert(image.leaderEpoch >= this.#leaderEpoch, 'the leader epoch of a replica never goes back');
     const sameEpoch = image.leaderEpoch === this.#leaderEpoch;
     this.#leader = image.leader;
     this.#leaderEpoch = image.leaderEpoch;
