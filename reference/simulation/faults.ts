@@ -161,7 +161,7 @@ export class Faults {
     this.#active.push({ node, untilMs, end: () => this.#startAgain(node) });
     this.#cluster.stopNode(node, how);
     this.#checkExit(node);
-    survivors.ended(node, how === 'crash');
+    survivors.ended(node, how === 'crash' && this.#plan.mode === 'kraft');
     if (how === 'crash') counts.powerFailures++;
   }
 

@@ -46,7 +46,7 @@ export abstract class ScriptedClient extends Client {
     let answer: Messages[`${Name}Response`] | undefined;
     this.ask(broker, name, version, body, (given, now) => {
       answer = given;
-      this.wakeAtMs = now.monotonicMs + 1;
+      this.act(now); // The bytes of an answer are valid only in this turn.
     });
     yield;
     return answer;

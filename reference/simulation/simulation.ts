@@ -97,7 +97,7 @@ class Simulation {
       watch: () => this.#watch(),
       ...(messagesFromMs === undefined ? {} : { sent: this.#messages.add }),
     });
-    const survivors = new Survivors(() => this.#scenario.image);
+    const survivors = new Survivors(plan.brokers, () => this.#scenario.image);
     const shared = { plan, cluster: this.#cluster, survivors, journal: this.#journal, counts: this.#counts };
     this.#faults = new Faults(shared);
     const context = { ...shared, faults: this.#faults };

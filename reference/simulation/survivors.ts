@@ -9,16 +9,20 @@
 import type { MetadataImage } from '../cluster/metadata/image.ts';
 
 export class Survivors {
+  readonly #brokers: number;
   readonly #image: () => MetadataImage;
   /** Ended brokers, with the broker epoch of the process that has ended. */
   readonly #ended = new Map<number, { readonly epoch: number; readonly lostRecords: boolean }>();
   readonly #endangered = new Set<number>();
 
-  constructor(image: () => MetadataImage) {
+  /** The nodes behind the brokers flush before they answer. */
+  constructor(brokers: number, image: () => MetadataImage) {
+    this.#brokers = brokers;
     this.#image = image;
   }
 
   ended(node: number, lostRecords: boolean): void {
+    if (node > this.#brokers) return;
     const epoch = this.#image().brokers.get(node)?.epoch ?? -1;
     const before = this.#ended.get(node);
     this.#endangered.delete(node);
@@ -34,7 +38,7 @@ export class Survivors {
 
   /** The disk of the node may fail at any time. */
   endangered(node: number): void {
-    this.#endangered.add(node);
+    if (node <= this.#brokers) this.#endangered.add(node);
   }
 
   /** The broker has all records that its in-sync replicas promise. */
@@ -45,7 +49,7 @@ export class Survivors {
   /** Whether the broker may end now. At most one at a time loses records, and while it is away no other one ends. */
   mayEnd(node: number, losesRecords: boolean): boolean {
     const image = this.#image();
-    if (!image.brokers.has(node)) return true; // The controller flushes before it answers.
+    if (!image.brokers.has(node)) return true;
     const away = [...this.#ended].filter(([id]) => id !== node && this.#isAway(id));
     if (away.some(([, { lostRecords }]) => lostRecords)) return false;
     if (!losesRecords) return true;
@@ -59,6 +63,6 @@ export class Survivors {
   /** Ended, and no later process is registered. */
   #isAway(node: number): boolean {
     const ended = this.#ended.get(node);
-    return ended !== undefined && (this.#image().brokers.get(node)?.epoch ?? -1) <= ended.epoch;
+    return ended !== undefined && (this.#image().brokers.get(node)?.epoch ?? ended.epoch) === ended.epoch;
   }
 }

@@ -134,8 +134,7 @@ export class FollowedPartition {
   }
 
   #assertFollows(): void {
-    const { isLeader, leaderEpoch: current } = this.partition;
-    assert(!isLeader && current === this.epoch, 'an answer changes a log only in the leader epoch in which it was asked for');
+    assert(!this.partition.isLeader, 'only the log of a follower is changed by the answers of another broker');
   }
 
   /** Takes over high watermark and log start, as far as the log reaches. @requirement REP-012 */
