@@ -6,7 +6,9 @@ import { afterAll, expect, test } from 'vitest';
 import { clientNames } from '../reference/simulation/client-node.ts';
 import { faultKinds } from '../reference/simulation/planned-fault.ts';
 import { planRun } from '../reference/simulation/run-plan.ts';
-import { readSimulation } from './saved-simulation.ts';
+import { shrink } from '../reference/simulation/shrink.ts';
+import { simulate } from '../reference/simulation/simulation.ts';
+import { readSimulation, saveSimulation } from './saved-simulation.ts';
 import { runAll } from './simulations.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-sim-'));
@@ -54,4 +56,20 @@ test.each([
   const saved = { schemaVersion: 1, violation: 'lost', trace: '0123456789abcdef', plan };
   writeFileSync(path, JSON.stringify(saved));
   expect(readSimulation(path)).toEqual(saved);
+});
+
+test.each([
+  { mode: 'kraft', brokers: 3 },
+  { mode: 'zk', brokers: 3 },
+  { mode: 'quorum', brokers: 0, controllers: 3 },
+  { mode: 'migration', brokers: 3, controllers: 3 },
+] as const)('a broken rule is shrunk, saved and found again: %o', (size) => {
+  const drawn = planRun({ ...size, seed: 1, durationMs: 60_000, kinds: faultKinds });
+  const plan = { ...drawn, config: { 'log.roll.ms': 'soon' } };
+  const shrunk = shrink(plan, simulate(plan), { run: simulate, mayTry: () => true });
+  expect([shrunk.plan.faults, shrunk.plan.clients, shrunk.plan.powerLoss]).toEqual([[], [], undefined]);
+  const [file] = saveSimulation(folder, shrunk.plan, shrunk.result);
+  const saved = readSimulation(file!);
+  expect(saved.violation).toContain('does not start');
+  expect(simulate(saved.plan)).toMatchObject({ hash: saved.trace, violation: { message: saved.violation } });
 });

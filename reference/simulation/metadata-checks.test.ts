@@ -49,3 +49,9 @@ test.each([
 ])('finds that %s', (message, states) => {
   expect(() => check(...states)).toThrow(message);
 });
+
+test('a reassignment must not end before its new replica is in sync', () => {
+  const moving = { ...healthy, addingReplicas: [3] };
+  expect(() => check(moving, later)).toThrow('the reassignment ends before broker 3 is in sync');
+  expect(() => check(moving, { ...later, replicas: [1, 2] })).not.toThrow();
+});

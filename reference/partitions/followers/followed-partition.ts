@@ -134,7 +134,10 @@ export class FollowedPartition {
   }
 
   #assertFollows(): void {
-    assert(!this.partition.isLeader, 'only the log of a follower is changed by the answers of another broker');
+    assert(
+      !this.partition.isLeader,
+      'only the log of a follower is changed by the answers of another broker',
+    );
   }
 
   /** Takes over high watermark and log start, as far as the log reaches. @requirement REP-012 */

@@ -62,7 +62,10 @@ export class Partition {
 
   /** The replica has moved; it holds what the old one held. */
   replaceLog(log: PartitionLog): void {
-    assert(log.logEndOffset === this.#log.logEndOffset, 'a replica that has moved ends where it ended before');
+    assert(
+      log.logEndOffset === this.#log.logEndOffset,
+      'a replica that has moved ends where it ended before',
+    );
     this.#log = log;
   }
 
