@@ -10,6 +10,7 @@
 import { fileURLToPath } from 'node:url';
 import { type Replacement, replaceWhenLoaded } from '../../adapters/reference/replace-when-loaded.ts';
 import type { VariantName } from '../../conformance/model/replication/variants.ts';
+import type { ClientName } from '../../reference/simulation/client-node.ts';
 import type { FaultKind } from '../../reference/simulation/planned-fault.ts';
 
 export interface PlantedBug extends Replacement {
@@ -17,6 +18,8 @@ export interface PlantedBug extends Replacement {
   readonly also?: Replacement;
   /** What shows it soonest. */
   readonly kinds: readonly FaultKind[];
+  /** Seeds without this client are passed over, but count. */
+  readonly client?: ClientName;
   /** One that finds it at once: for `npm test`. */
   readonly seed?: number;
   /** So many seeds, whichever they are, find it; nothing if only the model has found it. */
@@ -214,6 +217,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     file: 'reference/cluster/controller/alter-configs.ts',
     from: '...clearElrRecords(records, image)',
     to: '',
+    client: 'min-isr-operator',
     kinds: ['crash', 'pause', 'cut'],
     within: 100,
   },
@@ -236,6 +240,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     file: `${COORDINATORS}/groups/group-shard.ts`,
     from: 'value === null && group.offsets.isEmpty',
     to: 'value === null && group.offsets.size === 0',
+    client: 'offset-keeper',
     kinds: ['crash'],
     within: 40,
   },
@@ -244,14 +249,16 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     file: `${COORDINATORS}/apis/delete-groups.ts`,
     from: 'group.offsets.partitions()',
     to: '[...group.offsets.entries()].map(([topic, partition]) => [topic, partition])',
+    client: 'offset-keeper',
     kinds: ['crash'],
     within: 40,
   },
   // A member that dropped its expression began no new assignment, so that nobody read its partitions.
   'expression-without-new-epoch': {
     file: `${COORDINATORS}/consumer-groups/update-member.ts`,
-    from: 'refreshEpoch(changes, former === undefined || readsOther || foundOther, tools);',
-    to: 'refreshEpoch(changes, former === undefined || !isSameList(topics, subscription.topics) || foundOther, tools);',
+    from: 'former === undefined || readsOther ||',
+    to: 'former === undefined || !isSameList(topics, subscription.topics) ||',
+    client: 'consumer-0',
     kinds: ['slow'],
     within: 100,
   },
@@ -268,9 +275,11 @@ async function main(name = '', first?: string): Promise<void> {
   const { planRun } = await import('../../reference/simulation/run-plan.ts');
   const start = Number(first ?? bug.seed ?? 1);
   for (let seed = start; seed < start + (bug.within ?? MOST_SEEDS); seed++) {
-    const { kinds, mode = 'kraft' } = bug;
+    const { kinds, mode = 'kraft', client } = bug;
     const nodes = mode === 'quorum' ? { brokers: 0, controllers: 3 } : { brokers: 3 };
-    const { violation } = simulate(planRun({ ...nodes, seed, durationMs: DURATION_MS, kinds, mode }));
+    const plan = planRun({ ...nodes, seed, durationMs: DURATION_MS, kinds, mode });
+    if (client !== undefined && !plan.clients.includes(client)) continue;
+    const { violation } = simulate(plan);
     if (violation === undefined) continue;
     process.stdout.write(`Seed ${seed}: ${violation.message}\n`);
     return;
