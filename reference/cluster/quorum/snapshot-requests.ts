@@ -37,7 +37,7 @@ type PartitionAnswer = NonNullable<NonNullable<Answer['topics']>[number]['partit
 
 export const fetchSnapshotHandler =
   (options: SnapshotRequestsOptions): ApiHandler<'FetchSnapshot'> =>
-  ({ body }, respond, now) => {
+  ({ body, apiVersion }, respond, now) => {
     const [topic] = body.topics;
     const [partition] = topic?.partitions ?? [];
     const isForeign = body.clusterId !== null && body.clusterId !== options.clusterId;
@@ -51,7 +51,7 @@ export const fetchSnapshotHandler =
           : { errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION };
       const replica = { id: body.replicaId, directoryId: partition.replicaDirectoryId };
       if (answer.errorCode === errorCodes.NONE) options.alive?.(replica, now);
-      respond.answer(answered(options, topic.name, { index: partition.partition, ...answer }));
+      respond.answer(answered(options, apiVersion, topic.name, { index: partition.partition, ...answer }));
     }
   };
 
@@ -77,10 +77,16 @@ function faultOf({ epoch, leads }: ReturnType<SnapshotRequestsOptions['quorum']>
   return leads ? errorCodes.NONE : errorCodes.NOT_LEADER_OR_FOLLOWER;
 }
 
-function answered({ quorum }: SnapshotRequestsOptions, name: string, partition: PartitionAnswer): Answer {
+function answered(
+  { quorum }: SnapshotRequestsOptions,
+  apiVersion: number,
+  name: string,
+  partition: PartitionAnswer,
+): Answer {
   const { epoch, leader } = quorum();
   const currentLeader = { leaderId: leader?.id ?? -1, leaderEpoch: epoch };
-  const nodeEndpoints = leader?.address === undefined ? [] : [{ nodeId: leader.id, ...leader.address }];
+  const nodeEndpoints =
+    apiVersion === 0 || leader?.address === undefined ? [] : [{ nodeId: leader.id, ...leader.address }];
   return {
     errorCode: errorCodes.NONE,
     topics: [{ name, partitions: [{ currentLeader, unalignedRecords: new Uint8Array(0), ...partition }] }],

@@ -33,6 +33,8 @@ export interface RequestHeader {
 
 const API_VERSIONS = apiKeys.ApiVersions;
 const FRAME_LENGTH_BYTES = 4;
+/** In memory; regions of files do not count. OURS: Apache Kafka's limit is that of a frame, 2 GiB. */
+const LARGEST_ANSWER_BYTES = 256 * 1024 * 1024;
 
 /** Header versions by API key and version. By name, a look-up takes 0.3 µs. */
 const headerVersions = { Request: new Map<number, number>(), Response: new Map<number, number>() };
@@ -155,6 +157,7 @@ export function encodeAnswer(
   if (message === undefined) assert(false, `there is no ${name} of version ${bodyVersion}`);
   const headerSize = responseHeaderVersion(apiKey, apiVersion) === 0 ? 4 : 5;
   const bodySize = message.size(body as Draft<unknown>);
+  if (bodySize > LARGEST_ANSWER_BYTES) assert(false, `an answer has at most ${LARGEST_ANSWER_BYTES} bytes`);
   const writer = new Writer(allocate(FRAME_LENGTH_BYTES + headerSize + bodySize));
   writeResponsePrefix(writer, headerSize, correlationId, bodySize);
   message.encodeTo(writer, body as Draft<unknown>);

@@ -4,13 +4,11 @@
  */
 import { Kafka, logLevel } from 'kafkajs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { messageCodec } from '../../core/protocol/codec.ts';
 import { buildBatch } from '../../core/records/build-batch.ts';
 import { WireClient } from '../../testing/wire-client.ts';
 import { nodeCompression } from '../node/compression.ts';
 import { nodeDigest } from '../node/digest.ts';
 import { type StartedCluster, startCluster } from '../node/start-node.ts';
-import { errorAnswers } from './error-answers.ts';
 
 let cluster: StartedCluster;
 let client: WireClient;
@@ -150,21 +148,22 @@ test('time that advances deletes old records, without waiting', async () => {
 test('a wrong argument is refused in the call', () => {
   const { faults } = cluster;
   expect(() => faults.failRequest('Produce', 'NO_SUCH_ERROR' as never)).toThrow(RangeError);
-  expect(() => faults.failRequest('ApiVersions' as never, 'UNKNOWN_SERVER_ERROR')).toThrow(RangeError);
+  expect(() => faults.failRequest('DescribeAcls', 'UNKNOWN_SERVER_ERROR')).toThrow(RangeError);
   expect(() => faults.cutConnection('NoSuchApi' as never)).toThrow(RangeError);
   expect(() => faults.cutConnection('Produce', { nth: 0 })).toThrow(RangeError);
   expect(() => faults.advanceTime(-1)).toThrow(RangeError);
 });
 
-test('every error response can be written in every version', () => {
-  for (const [api, answer] of Object.entries(errorAnswers)) {
-    for (let version = 0; version < 20; version++) {
-      const request = messageCodec(`${api}Request`, version);
-      const response = messageCodec(`${api}Response`, version);
-      if (request === undefined || response === undefined) continue;
-      const { value } = request.decode(request.encode({} as never));
-      const body = (answer as (...args: unknown[]) => unknown)(value, 7, version);
-      expect(response.encode(body as never).length).toBeGreaterThan(0);
-    }
-  }
+test('EndTxn fails once with the chosen error', async () => {
+  cluster.faults.failRequest('EndTxn', 'PRODUCER_FENCED');
+  const end = async () => (await client.call('EndTxn', 3, { transactionalId: '' })).errorCode;
+  expect([await end(), await end()]).toEqual([90, 42]);
+});
+
+test('Metadata fails for its topics, still lists the brokers and creates nothing', async () => {
+  cluster.faults.failRequest('Metadata', 'LEADER_NOT_AVAILABLE');
+  const topics = [{ name: 'not-created' }];
+  const failed = await client.call('Metadata', 12, { topics, allowAutoTopicCreation: true });
+  const next = await client.call('Metadata', 12, { topics, allowAutoTopicCreation: false });
+  expect([failed.brokers.length, failed.topics[0]?.errorCode, next.topics[0]?.errorCode]).toEqual([1, 5, 3]);
 });

@@ -65,7 +65,7 @@ export class ClusterFaults {
   }
 
   /**
-   * Puts the clocks of the cluster forward. What is due by then happens at once, for example timeouts, retention, and the end of
+   * Puts the clocks of the brokers forward; their sessions at the controller go on, so leaders stay. What is due by then happens at once, for example timeouts, retention, and the end of
    * connections that were idle for `connections.max.idle.ms`.
    */
   advanceTime(ms: number): void {

@@ -9,8 +9,9 @@ import { type ErrorName, errorCodes, isErrorName } from '../../../spec/protocol/
 import type { Messages } from '../../core/protocol/codec.ts';
 import type { Api } from '../../network/requests/api-registry.ts';
 import type { Handler, Request, Respond } from '../../network/requests/handler.ts';
+import { refusing } from '../../network/requests/refusals/refuse.ts';
 import { releaseRegions } from '../../network/requests/unsendable.ts';
-import { errorAnswers, type FailingApi } from './error-answers.ts';
+import { type FailingApi, failing } from './error-answers.ts';
 
 /** Which requests of an API have the fault; by default the next one. */
 export interface WhichRequests {
@@ -32,8 +33,12 @@ export interface PlannedFault {
 /** The reason in the log of the broker. */
 const CUT = 'a test cuts the connection';
 
+/** The client ids of brokers, and of their host. Faults are for the clients of a test. */
+const OF_THE_CLUSTER = /^(broker-\d+-(fetcher-\d+|transactions)|kafka-tck-host|await-ready)$/;
+
 /** The requests that only the coordinator of a group answers. */
 const COORDINATED = [
+  'ConsumerGroupHeartbeat',
   'Heartbeat',
   'JoinGroup',
   'LeaveGroup',
@@ -41,8 +46,6 @@ const COORDINATED = [
   'OffsetFetch',
   'SyncGroup',
 ] as const;
-
-type AnyAnswer = (request: unknown, errorCode: number, version: number) => unknown;
 
 type Fault = (handler: Handler) => Handler;
 
@@ -124,9 +127,10 @@ export class RequestFaults {
     this.#served.add(name);
     const isCoordinated = (COORDINATED as readonly string[]).includes(name);
     return (request, respond, now) => {
+      if (OF_THE_CLUSTER.test(request.clientId)) return handler(request, respond, now);
       this.#lastConnection = Math.max(this.#lastConnection, request.connection);
       if (isCoordinated && this.#moves.some((move) => move.meets(request))) {
-        failing(name as FailingApi, 'NOT_COORDINATOR')(request, respond, now);
+        refusing(name, errorCodes.NOT_COORDINATOR)(request, respond, now);
         return;
       }
       const plans = this.#plans.get(name) ?? [];
@@ -143,8 +147,7 @@ export class RequestFaults {
 
   fail(api: FailingApi, error: ErrorName, which: WhichRequests = {}): PlannedFault {
     if (!isErrorName(error)) throw new RangeError(`Kafka has no error ${error}`);
-    if (!Object.hasOwn(errorAnswers, api)) throw new RangeError(`${api} cannot fail with an error code`);
-    return this.#plan(api, which, () => failing(api, error));
+    return this.#plan(api, which, (handler) => failing(api, errorCodes[error], handler));
   }
 
   moveCoordinator(groupId: string): PlannedFault {
@@ -172,13 +175,6 @@ export class RequestFaults {
     this.#plans.set(api, [...(this.#plans.get(api) ?? []), plan]);
     return plan;
   }
-}
-
-/** Answers every request with the error. */
-function failing(api: FailingApi, error: ErrorName): Handler {
-  const answer = errorAnswers[api] as AnyAnswer;
-  return ({ body, apiVersion }: Request<unknown>, respond: Respond<never>) =>
-    (respond as Respond).answer(answer(body, errorCodes[error], apiVersion));
 }
 
 /** Closes the connection where the handler would answer. */

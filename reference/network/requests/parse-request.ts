@@ -2,13 +2,18 @@
  * Finds the API of a request and decodes its body.
  *
  * Shape   a pure function of the bytes and of the APIs that are served.
- * Errors  bytes that are no request of a served API and version are the value `Unreadable`.
+ * Errors  bytes that are no request of a served API and version are the value `Unreadable`. A request above the limits gets a handler
+ *         that refuses it with −1.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests/RequestContext.java#parseRequest
  */
+
+import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { MalformedMessage, messageCodec } from '../../core/protocol/codec.ts';
 import { decodeRequestHeader, type RequestHeader } from '../../core/protocol/headers.ts';
 import { type ApiRegistry, includes, type RegisteredApi } from './api-registry.ts';
 import type { Handler } from './handler.ts';
+import { refusing } from './refusals/refuse.ts';
+import { exceedsLimits } from './request-limits.ts';
 import type { Answers } from './response.ts';
 
 /** A decoded request with its handler. */
@@ -48,14 +53,32 @@ function parseBody(frame: Uint8Array, header: RequestHeader, api: RegisteredApi)
     const body = codec.decode(frame, header.end).value; // WIRE-009: what follows the body is ignored.
     return {
       header,
-      handler: api.handler,
-      answers: { name, apiKey, apiVersion, bodyVersion: apiVersion, correlationId },
+      handler: exceedsLimits(api.name, body, frame.length)
+        ? refusing(api.name, errorCodes.UNKNOWN_SERVER_ERROR)
+        : api.handler,
+      answers: {
+        name,
+        apiKey,
+        apiVersion,
+        bodyVersion: apiVersion,
+        correlationId,
+        api: api.name,
+        request: body,
+      },
       body,
     };
   }
   // WIRE-006, WIRE-017
   if (api.unsupported === undefined)
     return { unreadable: `${api.name} ${apiVersion} is not served here`, header };
-  const answers = { name, apiKey, apiVersion, bodyVersion: 0, correlationId };
+  const answers = {
+    name,
+    apiKey,
+    apiVersion,
+    bodyVersion: 0,
+    correlationId,
+    api: api.name,
+    request: undefined,
+  };
   return { header, handler: api.unsupported, answers, body: undefined };
 }

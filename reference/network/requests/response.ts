@@ -4,16 +4,18 @@
  * Shape   one object a request; exactly one of its four methods is called, in this turn or in a later one.
  * Units   none.
  * Errors  a second answer is a broken invariant. An answer to a connection that has gone is dropped. One
- *         that no message can carry closes its connection.
+ *         that no message can carry becomes an error, or closes its connection.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/network/RequestChannel.scala#sendResponse,
  *         #sendNoOpResponse, #closeConnection
  */
-import { assert } from '../../core/base/assert.ts';
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { assert, InvariantBroken } from '../../core/base/assert.ts';
 import type { OutgoingPart } from '../../core/ports/network.ts';
 import { encodeAnswer, responsePrefix } from '../../core/protocol/headers.ts';
 import { TextTooLong } from '../../core/protocol/text-too-long.ts';
 import type { Connection } from './connection.ts';
 import type { Respond } from './handler.ts';
+import { refusalOf } from './refusals/refuse.ts';
 import type { SocketServer } from './socket-server.ts';
 import { releaseRegions, withShortMessages } from './unsendable.ts';
 
@@ -27,19 +29,32 @@ export interface Answers {
   readonly apiVersion: number;
   readonly bodyVersion: number;
   readonly correlationId: number;
+  /** The name of the API and the body of the request, for a refusal. */
+  readonly api: string;
+  readonly request: unknown;
 }
 
-/** An answer with its length and header; `undefined` if it repeats a text that no message can carry. */
-export const encodedAnswer = (answers: Answers, body: unknown): OutgoingPart[] | undefined =>
-  encoded(answers, body) ?? encoded(answers, withShortMessages(body));
+/**
+ * An answer with its length and header. One that cannot be written becomes the error −1; `undefined` if that cannot be written either,
+ * because it repeats a text of the request.
+ */
+export function encodedAnswer(answers: Answers, body: unknown): OutgoingPart[] | undefined {
+  const whole = encoded(answers, body);
+  const parts = whole instanceof TextTooLong ? encoded(answers, withShortMessages(body)) : whole;
+  if (Array.isArray(parts)) return parts;
+  releaseRegions(body);
+  const { api, request, bodyVersion } = answers;
+  const refusal = encoded(answers, refusalOf(api, request, bodyVersion, errorCodes.UNKNOWN_SERVER_ERROR));
+  return Array.isArray(refusal) ? refusal : undefined;
+}
 
-/** `undefined` where a text is too long. */
-function encoded(answers: Answers, body: unknown): OutgoingPart[] | undefined {
+/** The codec takes a value that it cannot write for a broken invariant. In an answer a client may have caused it. */
+function encoded(answers: Answers, body: unknown): OutgoingPart[] | InvariantBroken {
   const { name, apiKey, apiVersion, bodyVersion, correlationId } = answers;
   try {
     return encodeAnswer(name, apiKey, apiVersion, correlationId, body, bodyVersion); // WIRE-004
   } catch (failure) {
-    if (failure instanceof TextTooLong) return undefined;
+    if (failure instanceof InvariantBroken) return failure;
     throw failure;
   }
 }
@@ -59,12 +74,8 @@ export class Response implements Respond {
   answer(body: unknown): void {
     this.#once();
     const parts = encodedAnswer(this.#answers, body);
-    if (parts !== undefined) {
-      this.#server.reply(this.#connection, parts);
-      return;
-    }
-    releaseRegions(body);
-    this.#server.drop(this.#connection, 'the answer repeats a text that no message can carry');
+    if (parts !== undefined) this.#server.reply(this.#connection, parts);
+    else this.#server.drop(this.#connection, 'the answer repeats a text that no message can carry');
   }
 
   answerParts(parts: readonly OutgoingPart[]): void {

@@ -8,8 +8,11 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import { type ApiDefinition, type ApiHandler, defineApi } from '../../network/requests/define-api.ts';
-import { type AdministrativeApi, refusals } from './refusals.ts';
+import type { AdministrativeApi } from '../../network/requests/refusals/administration.ts';
+import { refusalOf } from '../../network/requests/refusals/refuse.ts';
 import type { RemoteController } from './remote-controller.ts';
+
+type Answer<Name extends AdministrativeApi> = Draft<Messages[`${Name}Response`]>;
 
 /** @requirement REG-016 TOP-021 */
 export function forwardedApis(controller: RemoteController): readonly ApiDefinition[] {
@@ -17,9 +20,9 @@ export function forwardedApis(controller: RemoteController): readonly ApiDefinit
     <Name extends AdministrativeApi>(name: Name): ApiHandler<Name> =>
     (request, respond) =>
       controller.forward(name, request, (answer) => {
-        if (typeof answer !== 'number') respond.answer(answer as Draft<Messages[`${Name}Response`]>);
+        if (typeof answer !== 'number') respond.answer(answer as Answer<Name>);
         else if (answer !== errorCodes.UNSUPPORTED_VERSION)
-          respond.answer(refusals[name](request.body, { errorCode: answer, errorMessage: null }));
+          respond.answer(refusalOf(name, request.body, request.apiVersion, answer) as Answer<Name>);
         else respond.close(`the controller does not support ${name} ${request.apiVersion}`);
       });
   return [

@@ -11,9 +11,10 @@ import type { ApiName } from '../../../spec/protocol/api-keys.ts';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { ApiDefinition } from '../../network/requests/define-api.ts';
 import type { Handler, Request, Respond } from '../../network/requests/handler.ts';
-import { refusals } from '../broker/refusals.ts';
+import { administrativeRefusals } from '../../network/requests/refusals/administration.ts';
+import type { Fault } from '../../network/requests/refusals/refusal.ts';
 
-type Refusal = (body: never, fault: { readonly errorCode: number; readonly errorMessage: null }) => object;
+type Refusal = (body: never, fault: Fault, version: number) => object;
 
 const atTop: Refusal = (_body, { errorCode }) => ({ errorCode });
 
@@ -25,7 +26,7 @@ const notOfController: ReadonlySet<ApiName> = new Set([
   'RemoveRaftVoter',
 ]);
 const refusalOf: Partial<Record<ApiName, Refusal>> = {
-  ...refusals,
+  ...administrativeRefusals,
   BrokerRegistration: atTop,
   BrokerHeartbeat: atTop,
   ControllerRegistration: atTop, // REG-036
@@ -63,7 +64,8 @@ export class ActiveOnly {
   #guarded({ name, handler }: ApiDefinition, refusal: Refusal): Handler {
     return (request: Request<never>, respond: Respond<never>, now) => {
       const refuse = (): void => {
-        const response = refusal(request.body, { errorCode: errorCodes.NOT_CONTROLLER, errorMessage: null });
+        const fault = { errorCode: errorCodes.NOT_CONTROLLER, errorMessage: null };
+        const response = refusal(request.body, fault, request.apiVersion);
         this.#refused.add(response);
         respond.answer(response as never);
       };

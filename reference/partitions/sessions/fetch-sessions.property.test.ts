@@ -21,6 +21,9 @@ const command = fc.oneof(
   fc.record({ kind: fc.constant('wrongEpoch' as const), by: fc.integer({ min: 1, max: 3 }) }),
 );
 
+/** A session has other errors for a deleted topic than a Fetch without one (FSN-023). */
+const GONE = [3, 100, 103];
+
 type Known = Map<number, string>;
 
 function read(answer: Messages['FetchResponse'], known: Known): Known {
@@ -30,7 +33,10 @@ function read(answer: Messages['FetchResponse'], known: Known): Known {
       const records = data.records ?? new Uint8Array(0);
       const bases = batchesIn(records).positions.map((at) => baseOffset(records, at));
       const { errorCode, highWatermark, logStartOffset } = data;
-      known.set(data.partitionIndex, `${errorCode} ${highWatermark} ${logStartOffset} [${bases}]`);
+      known.set(
+        data.partitionIndex,
+        `${GONE.includes(errorCode) ? 'gone' : errorCode} ${highWatermark} ${logStartOffset} [${bases}]`,
+      );
     }
   return known;
 }

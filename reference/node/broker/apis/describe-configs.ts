@@ -93,7 +93,8 @@ function selected(
   { configurationKeys }: Resource,
 ): readonly DescribedConfig[] {
   if (configurationKeys === null || configurationKeys.length === 0) return described;
-  return described.filter(({ name }) => configurationKeys.includes(name)); // CFG-016
+  const wanted = new Set(configurationKeys);
+  return described.filter(({ name }) => wanted.has(name)); // CFG-016
 }
 
 function shown(entry: DescribedConfig, { includeSynonyms, includeDocumentation }: DescribeRequest) {

@@ -1,14 +1,5 @@
-/**
- * The responses to administrative requests that the controller has not decided: one error in every place where it can stand.
- *
- * Source  `getErrorResponse` of the requests in kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests
- */
-import type { Draft, Messages } from '../../core/protocol/codec.ts';
-
-export interface Fault {
-  readonly errorCode: number;
-  readonly errorMessage: null;
-}
+/** The refusals of the administrative requests, which the controller decides. */
+import type { Fault, Refusals } from './refusal.ts';
 
 export type AdministrativeApi =
   | 'CreateTopics'
@@ -25,12 +16,7 @@ export type AdministrativeApi =
   | 'AddRaftVoter'
   | 'RemoveRaftVoter';
 
-export type Refused<Name extends AdministrativeApi> = (
-  body: Messages[`${Name}Request`],
-  fault: Fault,
-) => Draft<Messages[`${Name}Response`]>;
-
-export const refusals: { readonly [Name in AdministrativeApi]: Refused<Name> } = {
+export const administrativeRefusals: Refusals<AdministrativeApi> = {
   CreateTopics: ({ topics }, fault) => ({ topics: topics.map(({ name }) => ({ name, ...fault })) }),
   /** Versions before 6 have names only. */
   DeleteTopics: ({ topics, topicNames }, fault) => ({
@@ -40,8 +26,8 @@ export const refusals: { readonly [Name in AdministrativeApi]: Refused<Name> } =
     ],
   }),
   CreatePartitions: ({ topics }, fault) => ({ results: topics.map(({ name }) => ({ name, ...fault })) }),
-  ElectLeaders: ({ topicPartitions }, fault) => ({
-    errorCode: fault.errorCode,
+  ElectLeaders: ({ topicPartitions }, fault, version) => ({
+    ...(version === 0 ? {} : { errorCode: fault.errorCode }),
     replicaElectionResults: (topicPartitions ?? []).map(({ topic, partitions }) => ({
       topic,
       partitionResult: partitions.map((partitionId) => ({ partitionId, ...fault })),

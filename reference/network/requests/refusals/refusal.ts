@@ -1,0 +1,18 @@
+/** The form of the functions that refuse a whole request. */
+import type { Draft, Messages } from '../../../core/protocol/codec.ts';
+
+export interface Fault {
+  readonly errorCode: number;
+  readonly errorMessage: null;
+}
+
+type Message<Name extends string> = Messages[Extract<Name, keyof Messages>];
+
+/** For each API: its response with one error in every place where it can stand. */
+export type Refusals<Names extends string> = {
+  readonly [Name in Names]: (
+    body: Message<`${Name}Request`>,
+    fault: Fault,
+    version: number,
+  ) => Draft<Message<`${Name}Response`>>;
+};

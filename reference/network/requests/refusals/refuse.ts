@@ -1,0 +1,38 @@
+/**
+ * Refuses a request of any API with one error code, as Apache Kafka does: at each topic, partition or group of the request, or else at
+ * the top of the response.
+ *
+ * Errors  none. DescribeLogDirs before version 3 has no place for the code, and lists no directories.
+ * Source  `getErrorResponse` of the requests in kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests
+ */
+import type { Handler, Request, Respond } from '../handler.ts';
+import { administrativeRefusals } from './administration.ts';
+import { coordinatorRefusals } from './coordinators.ts';
+import { partitionRefusals } from './partitions.ts';
+import type { Fault, Refusals } from './refusal.ts';
+
+const describeConfigs: Refusals<'DescribeConfigs'> = {
+  DescribeConfigs: ({ resources }, fault) => ({
+    results: resources.map(({ resourceType, resourceName }) => ({ resourceType, resourceName, ...fault })),
+  }),
+};
+
+const refusals: Readonly<Record<string, (body: never, fault: Fault, version: number) => object>> = {
+  ...administrativeRefusals,
+  ...coordinatorRefusals,
+  ...partitionRefusals,
+  ...describeConfigs,
+};
+
+/** The body of the response. */
+export function refusalOf(api: string, body: unknown, version: number, errorCode: number): object {
+  return refusals[api]?.(body as never, { errorCode, errorMessage: null }, version) ?? { errorCode };
+}
+
+/** A handler that refuses every request. A Produce with acks=0 has no response, so its connection is closed. */
+export const refusing =
+  (api: string, errorCode: number): Handler =>
+  ({ body, apiVersion }: Request<{ readonly acks?: number }>, respond: Respond<never>) => {
+    if (body.acks === 0) respond.close('a Produce with acks=0 failed');
+    else (respond as Respond).answer(refusalOf(api, body, apiVersion, errorCode));
+  };
