@@ -5,104 +5,106 @@
  *         of one directory.
  * Errors  `StartRefused`; nodes that run are stopped first.
  */
-import type { Messages } from '../../core/protocol/codec.ts';
-import type { Api } from '../../network/requests/api-registry.ts';
-import type { Handler, Request } from '../../network/requests/handler.ts';
 import type { ControllerAddress } from '../../node/server/node.ts';
-import { ClusterFaults } from '../embedded/cluster-faults.ts';
+import { checkKRaftDirectory } from './cluster-directory.ts';
+import type { CheckedOptions } from './cluster-options.ts';
+import { type EmbeddedBroker, EmbeddedBrokers } from './embedded-brokers.ts';
 import { freePort } from './free-port.ts';
-import { HostClock } from './host-clock.ts';
 import { nodeDirectory } from './node-directory.ts';
-import { type Member, startMember } from './start-member.ts';
-import type { ClusterOptions, StartedCluster } from './started-cluster.ts';
+import { nodeDisk } from './node-disk.ts';
+import { parseConfig } from './prepare-node.ts';
+import { processDisk } from './process-disk.ts';
+import { type Member, type MemberOptions, startMember } from './start-member.ts';
+import { startTogether } from './start-together.ts';
+import type { StartedCluster, StartedNode } from './started-cluster.ts';
 
-/** A fault is for clients: what a follower fetches goes to the node. */
-function ofClients({ handler }: Api, faulty: Handler): Handler {
-  return (request: Request<never>, respond, now) => {
-    const { replicaId = -1, replicaState }: Partial<Messages['FetchRequest']> = request.body;
-    const isFollower = replicaId >= 0 || (replicaState?.replicaId ?? -1) >= 0;
-    (isFollower ? handler : faulty)(request, respond, now);
-  };
-}
+type EmbeddedMember = Member & EmbeddedBroker;
 
-type Sized = ClusterOptions & { readonly brokers: number };
+const numbered = (length: number, after = 0): number[] => Array.from({ length }, (_, at) => after + at + 1);
 
 /** The controllers have the ids and ports after those of the brokers. */
-async function controllerAddresses(
-  { brokers, controllers = 1, port = 0 }: Sized,
-  host: string,
-): Promise<ControllerAddress[]> {
-  const numbers = Array.from({ length: controllers }, (_, at) => brokers + at);
-  return await Promise.all(
-    numbers.map(async (at) => ({ id: at + 1, host, port: port === 0 ? await freePort(host) : port + at })),
-  );
+async function controllerAddresses(directory: string, options: CheckedOptions): Promise<ControllerAddress[]> {
+  const { brokers, controllers, host, port, config, release } = options;
+  const ids = numbered(controllers, brokers);
+  const stored = checkKRaftDirectory(directory, ids, parseConfig(config, release));
+  const portOf = async (id: number): Promise<number> =>
+    stored.get(id) ?? (port === 0 ? await freePort(host) : port + id - 1);
+  return await Promise.all(ids.map(async (id) => ({ id, host, port: await portOf(id) })));
 }
 
-export async function startMembers(directory: string, options: Sized): Promise<StartedCluster> {
-  const { brokers, host = '127.0.0.1', port = 0 } = options;
-  const controllers = await controllerAddresses(options, host);
-  const clock = new HostClock();
-  const members: Member[] = [];
-  const stop = async (): Promise<void> => {
-    for (const member of members) await member.stop();
-  };
-  const faults = new ClusterFaults({
-    advance: (ms) => {
-      clock.advance(ms);
-      for (const { loop } of members) loop.clockAdvanced();
-    },
-    rebalance: (groupId) => {
-      const begun = members.some(({ broker }) => broker?.groups.rebalance(groupId, clock.now()) === true);
-      for (const { loop } of members) loop.run();
-      return begun;
-    },
-  });
-  const start = async (nodeId: number, clusterId: string | undefined): Promise<Member> => {
-    const { config, release } = options;
-    return await startMember({
+async function startEmbedded(options: MemberOptions, synced: boolean): Promise<EmbeddedMember> {
+  const disk = processDisk(nodeDisk('/', { synced }));
+  const member = await startMember({ ...options, disk });
+  return { ...member, groups: () => member.broker?.groups, kill: () => member.kill().finally(disk.abandon) };
+}
+
+export async function startMembers(directory: string, options: CheckedOptions): Promise<StartedCluster> {
+  const { host, config, release } = options;
+  const controllers = await controllerAddresses(directory, options);
+  const brokers = new EmbeddedBrokers(host);
+  const ofBrokers = { clock: brokers.clock, intercept: brokers.faults.intercept.bind(brokers.faults) };
+  const isBroker = ({ nodeId }: { readonly nodeId: number }): boolean => nodeId <= options.brokers;
+  let { clusterId } = options;
+  const start = (nodeId: number, port: number, signal?: AbortSignal): Promise<EmbeddedMember> => {
+    const member = {
       nodeId,
       controllers,
-      clock,
       host,
-      port: port === 0 ? 0 : port + nodeId - 1,
+      port,
+      config,
+      release,
+      signal,
       dataDirectory: nodeDirectory(directory, nodeId),
-      intercept: (api) => ofClients(api, faults.intercept(api)),
-      ...(clusterId === undefined ? {} : { clusterId }),
-      ...(config === undefined ? {} : { config }),
-      ...(release === undefined ? {} : { release }),
-    });
+    };
+    const identity = clusterId === undefined ? {} : { clusterId };
+    return startEmbedded(
+      { ...member, ...identity, ...(isBroker(member) && ofBrokers) },
+      options.dataDirectory !== undefined,
+    );
   };
   const [first, ...others] = controllers.map(({ id }) => id);
-  const leader = await start(first!, options.clusterId);
+  const members = [await start(first!, 0)];
+  clusterId = members[0]!.clusterId;
+  const portOf = (nodeId: number): number =>
+    options.port === 0 || !isBroker({ nodeId }) ? 0 : options.port + nodeId - 1;
+  const starts = [...numbered(options.brokers), ...others].map(
+    (id) => (signal: AbortSignal) => start(id, portOf(id), signal),
+  );
+  const stop = async (): Promise<void> => {
+    await brokers.stopAll();
+    for (const member of members) await member.stop();
+  };
   try {
-    const ids = Array.from({ length: brokers }, (_, at) => at + 1);
-    const started = await Promise.allSettled([...ids, ...others].map((id) => start(id, leader.clusterId)));
-    for (const outcome of started) if (outcome.status === 'fulfilled') members.push(outcome.value);
-    members.splice(brokers, 0, leader);
-    const refused = started.find((outcome) => outcome.status === 'rejected');
-    if (refused !== undefined) throw refused.reason;
+    await startTogether(starts, members).finally(() => members.sort((a, b) => a.nodeId - b.nodeId));
+    for (const member of members.filter(isBroker))
+      brokers.add(member, (signal) => start(member.nodeId, member.port, signal));
+    await brokers.ready();
   } catch (error) {
     await stop();
     throw error;
   }
-  const nodes = members.map(({ nodeId: id, port: at, dataDirectory: dataDir }) => ({
-    id,
-    port: at,
-    pid: process.pid,
-    dataDir,
-  }));
+  const nodes = members.filter(isBroker).map(described);
+  const controllerNodes = members.slice(nodes.length).map(described);
   let stopped: Promise<void> | undefined;
   return {
-    bootstrap: nodes.slice(0, brokers).map((node) => `${host}:${node.port}`),
-    clusterId: leader.clusterId,
-    nodes: nodes.slice(0, brokers),
-    controller: nodes[brokers]!,
-    controllers: nodes.slice(brokers),
-    faults,
-    failed: Promise.race(members.map(({ failed }) => failed)),
+    bootstrap: nodes.map(({ port }) => `${host}:${port}`),
+    clusterId,
+    nodes,
+    controller: controllerNodes[0]!,
+    controllers: controllerNodes,
+    faults: brokers.faults,
+    failed: Promise.race([brokers.failed, ...members.map(({ failed }) => failed)]),
+    ...brokers.controls,
     stop: () => {
       stopped ??= stop();
       return stopped;
     },
   };
 }
+
+const described = ({ nodeId, port, dataDirectory }: Member): StartedNode => ({
+  id: nodeId,
+  port,
+  pid: process.pid,
+  dataDir: dataDirectory,
+});

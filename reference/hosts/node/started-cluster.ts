@@ -22,20 +22,38 @@ export interface ClusterOptions {
   /** For a fresh directory; 22 characters of base64url. */
   readonly clusterId?: string;
   /** Kafka's names and values, as in server.properties. */
-  readonly config?: Readonly<Record<string, string>>;
-  /** Whose APIs are served, in its versions; 4.3.1 unless said otherwise. */
-  readonly release?: ReleaseName;
+  readonly config?: Readonly<Record<string, string | number | bigint | boolean>>;
+  /** Whose APIs are served, in its versions; 4.3 unless said otherwise. */
+  readonly release?: '4.3' | '3.9' | ReleaseName;
 }
 
 export interface StartedNode {
   readonly id: number;
   readonly port: number;
+  /** That of this process: use `killBroker` to end one broker. */
   readonly pid: number;
   /** The first log directory. */
   readonly dataDir: string;
 }
 
-export interface StartedCluster {
+/** A broker keeps its port and its data. A call for a broker that is in the wanted state already does nothing. */
+export interface BrokerControls {
+  /** Other replicas take over what the broker leads; then it stops. */
+  stopBroker(id: number): Promise<void>;
+  /** Ends the broker at once, as SIGKILL does. The controller notices it after `broker.session.timeout.ms`. */
+  killBroker(id: number): Promise<void>;
+  /** Resolves when all running brokers know each other. After a kill the old session must end first. */
+  startBroker(id: number): Promise<void>;
+  /** `stopBroker`, then `startBroker`. */
+  restartBroker(id: number): Promise<void>;
+  /**
+   * Makes a broker the leader of a partition, by default any other one, and returns its id when all running brokers show it. A broker
+   * without a replica gets that of the old leader.
+   */
+  moveLeader(topic: string, partition: number, to?: number): Promise<number>;
+}
+
+export interface StartedCluster extends BrokerControls {
   /** `host:port` of each node. */
   readonly bootstrap: readonly string[];
   readonly clusterId: string;
