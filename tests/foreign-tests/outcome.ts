@@ -16,6 +16,7 @@ export const lacking = {
   telemetry: 'client telemetry (KIP-714)',
   unreleasedFeatures: 'feature levels that are not released',
   policies: 'policies, which are Java classes in the broker',
+  assignors: 'an assignor that is a Java class in the broker',
   javaObjects: 'objects inside a broker in Java',
 } as const;
 
@@ -23,7 +24,8 @@ export const lacking = {
 const words: readonly (readonly [RegExp, string])[] = [
   [/share group/i, lacking.shareGroups],
   [/ClientTelemetryTest/, lacking.telemetry],
-  [/testDefaultIsLatestVersion/, lacking.unreleasedFeatures],
+  [/testDefaultIsLatestVersion|testUnstableApiVersions/, lacking.unreleasedFeatures],
+  [/testRackAwareAssignment/, lacking.assignors],
   [/broker objects/, lacking.javaObjects],
 ];
 
