@@ -35,7 +35,7 @@ export default defineCase({
     const firstValue = fromFile ?? String(atFirst?.value);
     const firstSource = fromFile === undefined && atFirst?.configSource !== 4 ? 5 : 4;
     const others = await defaultsOfAll(client);
-    const hasDefault = others.some(([setting]) => setting === broker);
+    const hasDefault = others.some(([setting, , source]) => setting === broker && source === 3);
     if (hasDefault && fromFile === undefined) untestable(`the cluster has a default for ${broker} already`);
     expect('CFG-022', hasDefault, 'the setting of the file is among those of all brokers').equals(false);
     const change = async (type: number, resource: string, line: Change): Promise<void> => {

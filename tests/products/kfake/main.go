@@ -27,8 +27,12 @@ func number(text string) int {
 }
 
 func main() {
-	// kfake applies retention and compaction at this one interval; the subject file states it under "waits".
-	configs := map[string]string{"log.cleaner.backoff.ms": "100", "num.partitions": "1"}
+	configs := map[string]string{"num.partitions": "1"}
+	// kfake applies retention and compaction at this one interval; the subject file states it under "waits". kfake stores it, and at a
+	// later start it would replace a value that a client has set.
+	if stored, _ := os.ReadDir(os.Getenv("KTCK_DATA_DIR")); len(stored) == 0 {
+		configs["log.cleaner.backoff.ms"] = "100"
+	}
 	if err := json.Unmarshal([]byte(os.Getenv("KTCK_CONFIG")), &configs); err != nil {
 		log.Fatalf("KTCK_CONFIG: %v", err)
 	}
