@@ -7,10 +7,10 @@ import {
   sharedBy,
   untilAssigned,
 } from '../consumer-groups/consumers.ts';
+import { notReady } from '../groups/members.ts';
 import { Brokers } from './brokers.ts';
-import { commitApis, errorOfFetch } from './commits.ts';
 import { Coordinator } from './coordinator.ts';
-import { createDurableTopic } from './topics.ts';
+import { createDurableTopic, topicApis } from './topics.ts';
 
 const partitions = 4;
 /** Below the default of group.consumer.session.timeout.ms, which a client cannot choose. */
@@ -25,9 +25,9 @@ export default defineCase({
   since: consumersSince,
   nodes: 3,
   needs: ['crash'],
-  apis: { ...consumerApis, ...commitApis },
+  apis: { ...consumerApis, ...topicApis },
   destructive: true,
-  minEvidence: { newCoordinators: 1 },
+  minEvidence: { beatsOfANewMember: 2 },
 
   async run(context) {
     const { client, expect, evidence, topicName, untestable } = context;
@@ -36,31 +36,29 @@ export default defineCase({
     await createDurableTopic(brokers, topic, { partitions });
     const all = await openConsumers(context, 3, { topics: [topic] });
     const [newcomer, ...members] = all as [Consumer, ...Consumer[]];
-    const { groupId } = newcomer;
-    const coordinator = new Coordinator(brokers, 'group', groupId);
+    const coordinator = new Coordinator(brokers, 'group', newcomer.groupId);
     await coordinator.untilReplicated();
     await untilAssigned(context, members, partitions);
 
     const lastBeat = await client.now();
     await brokers.kill(await coordinator.node());
     await coordinator.successor();
-    const topics = [{ name: topic, partitionIndexes: [0] }];
-    await coordinator.ask(
-      ['OffsetFetch', client.version('OffsetFetch', 7), { groupId, topics }],
-      errorOfFetch,
-    );
-    const connection = await client.connect(await coordinator.node());
-    for (const consumer of all) consumer.connection = connection;
-    evidence('newCoordinators');
+    const beat = async (consumer: Consumer): Promise<unknown> =>
+      await brokers.needed('a coordinator that answers a heartbeat', async () => {
+        consumer.connection = await client.connect(await coordinator.node());
+        const { errorCode } = await consumer.beat();
+        await consumer.connection.close();
+        return notReady.has(errorCode) ? undefined : errorCode;
+      });
 
     // The members have not been told to give up anything.
-    for (let beat = 0; beat < newcomerBeats; beat++) {
-      await newcomer.beat();
+    for (let count = 0; count < newcomerBeats; count++) {
+      if ((await beat(newcomer)) === 0) evidence('beatsOfANewMember');
       await client.sleep(betweenBeatsMs);
     }
     const shared = sharedBy(all);
     const errorCodes: unknown[] = [];
-    for (const member of members) errorCodes.push((await member.beat()).errorCode);
+    for (const member of members) errorCodes.push(await beat(member));
     const isForgotten = errorCodes.some((errorCode) => errorCode !== 0);
     if (isForgotten && (await client.now()).monotonicMs - lastBeat.monotonicMs > sessionMs)
       untestable('the failover took as long as the session of a member may last');
