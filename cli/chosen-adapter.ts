@@ -59,6 +59,7 @@ export async function chosenAdapter(choice: Choice): Promise<Chosen> {
 
 /** The settings that have an effect only where the runner starts the nodes by the file. */
 const ofStartedNodes = ['launch', 'commands', 'control', 'config'] as const;
+const ofBrokers = [...ofStartedNodes, 'topology', 'limits', 'waits'] as const;
 
 async function plainAdapter(choice: Choice): Promise<Chosen & { unused: readonly (keyof SubjectFile)[] }> {
   const { adapter: plugIn, described } = choice;
@@ -78,9 +79,10 @@ async function plainAdapter(choice: Choice): Promise<Chosen & { unused: readonly
   if (described && address.startsWith('exec:'))
     return { address, adapter: execAdapter(execOptionsOf(described.file)), unused: ['commands'] };
   if (launch && address.startsWith('tcp:')) return { address, adapter: launchAdapter(launch), unused: [] };
+  if (address.startsWith('stdio:')) return { address, adapter, unused: ofBrokers };
   return {
     address,
     adapter,
-    unused: [...ofStartedNodes, ...(address.startsWith('tcp:') ? (['topology'] as const) : [])],
+    unused: address.startsWith('tcp:') ? [...ofStartedNodes, 'topology'] : ofStartedNodes,
   };
 }

@@ -12,7 +12,12 @@ export const withStatedFacts = <Opened extends Subject | LibrarySubject>(
   scheme: adapter.scheme,
   open: async (address, options) => {
     const subject = await adapter.open(address, options);
-    return 'operations' in subject ? subject : described(subject as Subject, file);
+    const isLibrary = 'operations' in subject;
+    if (isLibrary === (file.kind === 'broker'))
+      options.progress(
+        `The subject file says "kind: ${file.kind}", but ${address} is tested as a ${isLibrary ? 'library' : 'broker'}.`,
+      );
+    return isLibrary ? subject : described(subject as Subject, file);
   },
 });
 

@@ -26,7 +26,7 @@ const withoutOperation: Readonly<Record<string, string>> = {
 };
 
 export function settingFault(file: SubjectFile): SettingFault | undefined {
-  return controlFault(file) ?? commandsFault(file) ?? claimsFault(file) ?? kindFault(file);
+  return controlFault(file) ?? commandsFault(file) ?? claimsFault(file);
 }
 
 function controlFault({ control = [] }: SubjectFile): SettingFault | undefined {
@@ -72,14 +72,6 @@ function claimsFault({ claims }: SubjectFile): SettingFault | undefined {
   if (features.length === 0) return undefined;
   const reason = 'ktck takes the features of a broker from its answer to ApiVersions: delete claims.features';
   return { place: ['claims', 'features'], reason };
-}
-
-const ofBrokers = ['launch', 'commands', 'topology', 'config', 'control', 'limits', 'waits'] as const;
-
-function kindFault(file: SubjectFile): SettingFault | undefined {
-  const key = ofBrokers.find((each) => file[each] !== undefined);
-  if (file.kind === 'broker' || key === undefined) return undefined;
-  return { place: [key], reason: `only a broker has ${key}: delete it, or write "kind: broker"` };
 }
 
 /** How the file at `path` has its nodes started, if it does; its folder is where a relative `cwd` begins. */

@@ -66,7 +66,12 @@ export async function openLaunched(launch: Launch, adapterOptions: AdapterOption
     },
     diagnostics: () => clusters.takeOutput(),
     stop,
-    ...(isAlone ? {} : { openAnother: async () => await openLaunched(launch, adapterOptions) }),
+    ...(isAlone
+      ? {}
+      : {
+          openAnother: async () =>
+            await openLaunched(launch, { ...adapterOptions, progress: () => undefined }),
+        }),
   });
   return withCheckedFaults(subject, adapterOptions.timeoutScale);
 }
@@ -106,6 +111,10 @@ class Clusters {
       );
     }
     if (cluster.isOneCommand) this.#sizes = [1];
+    if (this.#launch.options.control.includes('partition') && Math.max(...this.#sizes) === 1)
+      this.#adapterOptions.progress(
+        '"partition" has no effect: it needs a process for each of several nodes (topology.nodes).',
+      );
     this.#isUnused = true;
     return cluster;
   }

@@ -114,7 +114,7 @@ export async function startForSoak(
     new SubjectUnavailable(`${subject.name} cannot be used for a soak: ${why}.`);
   if (subject.clock === 'virtual')
     throw refuse('it has a simulated clock. Use reference-process, or ktck sim');
-  if (subject.capabilities.has('lifecycle')) progress(`Starting ${brokers} brokers …`);
+  if (subject.capabilities.has('lifecycle')) progress('Starting the cluster …');
   const taken = Object.entries(brokerConfig).filter(
     ([name]) => subject.capabilities.has('config') && subject.configFault?.(name) === undefined,
   );
