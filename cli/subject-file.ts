@@ -30,7 +30,11 @@ export interface SubjectFile {
   };
   readonly launch?: InAnyFolder<LaunchCommand>;
   readonly commands?: InAnyFolder<NodeCommands>;
-  readonly topology?: { readonly nodes: readonly number[]; readonly reuse?: boolean };
+  readonly topology?: {
+    readonly nodes: readonly number[];
+    readonly reuse?: boolean;
+    readonly externalMetadata?: boolean;
+  };
   readonly config?: ConfigNames;
   readonly control?: readonly string[];
   readonly limits?: Limits;

@@ -98,6 +98,7 @@ const supportOf = ({ control = defaultControl, topology, config }: SubjectFile):
   control: control as readonly Control[],
   ...(topology && { sizes: topology.nodes }),
   ...(topology?.reuse && { reuse: true }),
+  ...(topology?.externalMetadata && { externalMetadata: true }),
   ...(config && { configNames: config }),
 });
 

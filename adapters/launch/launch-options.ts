@@ -53,6 +53,8 @@ export type LaunchOptions = ({ readonly launch: LaunchCommand } | { readonly com
   readonly sizes?: readonly number[];
   /** A healthy cluster serves the next cases too. */
   readonly reuse?: boolean;
+  /** No node keeps the metadata of the cluster. */
+  readonly externalMetadata?: boolean;
   readonly configNames?: ConfigNames;
 };
 

@@ -49,6 +49,7 @@ export async function openLaunched(launch: Launch, adapterOptions: AdapterOption
     clock: 'real',
     keepsTopics: options.reuse === true || !options.control.includes('dataDir'),
     stopsAllNodes: first.isOneCommand,
+    linksCarryMetadata: options.externalMetadata !== true,
     reusesClusters: options.reuse === true,
     configFault: (configuration) => configFault(options, configuration),
     handlers: {

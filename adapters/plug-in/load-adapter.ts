@@ -113,6 +113,7 @@ function watchedBroker(file: string, subject: Subject, { timeoutScale = 1 }: Ada
     ...(subject.reusesClusters && { reusesClusters: true }),
     ...(subject.configFault && { configFault: (name: string) => subject.configFault!(name) }),
     ...(subject.stopsAllNodes && { stopsAllNodes: true }),
+    ...(subject.linksCarryMetadata && { linksCarryMetadata: true }),
     ...(subject.waits && { waits: subject.waits }),
     call,
     diagnostics: () => subject.diagnostics(),

@@ -168,6 +168,8 @@ export interface Subject {
   readonly reusesClusters?: boolean;
   /** `node.stop` and `node.start` act on all nodes at once, because one process runs them. */
   readonly stopsAllNodes?: boolean;
+  /** The brokers may be their own controllers, so that a cut between two of them can disturb more than replication. */
+  readonly linksCarryMetadata?: boolean;
   /** With the capability `config`: why the subject cannot be given this broker configuration, or `undefined`. */
   readonly configFault?: (name: string) => string | undefined;
   call<Name extends OperationName>(operation: Name, args: Operations[Name]['args']): Promise<Answer<Name>>;
