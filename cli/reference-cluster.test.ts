@@ -4,12 +4,14 @@
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterEach, expect, test } from 'vitest';
 import { freePort } from '../reference/hosts/node/free-port.ts';
+import { connectRequest, frame } from '../reference/zookeeper/wire/messages.ts';
 
 interface StartedNode {
   readonly id: number;
@@ -93,6 +95,43 @@ test('without --data the directory lasts as long as the broker', async () => {
   expect(existsSync(dataDir)).toBe(false);
 });
 
+test('SIGTERM ends a broker that waits for its controller', { timeout: 90_000 }, async () => {
+  const silent = createServer((socket) => socket.resume().on('error', () => undefined)).listen(
+    0,
+    '127.0.0.1',
+  );
+  await once(silent, 'listening');
+  const controller = `9@127.0.0.1:${(silent.address() as AddressInfo).port}`;
+  const broker = spawn(process.execPath, [
+    ktck,
+    'reference',
+    '--data',
+    directory,
+    '--controller',
+    controller,
+  ]);
+  children.push(broker);
+  await once(silent, 'connection');
+  expect(await end(broker)).toBe(0);
+  silent.close();
+});
+
+/** The session timeout that ZooKeeper grants. */
+async function grantedMs(zookeeper: string, timeoutMs: number): Promise<number> {
+  const request = {
+    protocolVersion: 0,
+    lastZxidSeen: 0,
+    timeoutMs,
+    sessionId: 0n,
+    password: new Uint8Array(16),
+  };
+  const socket = connect(Number(zookeeper.split(':')[1]), '127.0.0.1');
+  socket.write(frame((output) => connectRequest.write(output, request)));
+  const [response] = await once(socket, 'data');
+  socket.destroy();
+  return response.readInt32BE(8);
+}
+
 test('in ZooKeeper mode brokers join by the address in the ready line', { timeout: 90_000 }, async () => {
   const start = (data: string, ...more: readonly string[]): ChildProcess => {
     const args = [ktck, 'reference', '--mode', 'zk', '--data', join(directory, data), ...more];
@@ -101,7 +140,10 @@ test('in ZooKeeper mode brokers join by the address in the ready line', { timeou
   const cluster = start('cluster', '--brokers', '1');
   const { nodes, zookeeper } = await readyLine(cluster);
   expect([nodes.map(({ id }) => id), zookeeper]).toEqual([[1], expect.stringMatching(/^127\.0\.0\.1:\d+$/)]);
-  const joined = start('joined', '--node-id', '7', '--zookeeper', zookeeper);
+  expect(await grantedMs(zookeeper, 18_000)).toBe(18_000);
+  const file = join(directory, 'server.properties');
+  writeFileSync(file, `broker.id=7\nlisteners=PLAINTEXT://:0\nzookeeper.connect=${zookeeper}\n`);
+  const joined = start('joined', file);
   expect((await readyLine(joined)).nodes).toMatchObject([{ id: 7 }]);
   expect([await end(joined), await end(cluster)]).toEqual([0, 0]);
   expect(nodes.filter(isAlive)).toEqual([]);
