@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { clientNames } from '../reference/simulation/client-node.ts';
+import { clientNames } from '../reference/simulation/clients/client-node.ts';
 import { faultKinds } from '../reference/simulation/planned-fault.ts';
 import { planRun } from '../reference/simulation/run-plan.ts';
 import { shrink } from '../reference/simulation/shrink.ts';

@@ -8,16 +8,16 @@
 import { type MetadataImage, MutableImage } from '../cluster/metadata/image.ts';
 import { nodeCompression } from '../hosts/node/compression.ts';
 import type { AnyNodeMaker } from '../hosts/sim/sim-node.ts';
-import { ClientNode } from './client-node.ts';
-import { checkLogs, notInSync } from './end-checks.ts';
-import { Histories } from './histories.ts';
+import { checkLogs, notInSync } from './checks/end-checks.ts';
+import { Histories } from './checks/histories.ts';
+import { MetadataChecks } from './checks/metadata-checks.ts';
+import { ReplicaChecks } from './checks/replica-checks.ts';
+import { SettingChecks } from './checks/setting-checks.ts';
+import { ClientNode } from './clients/client-node.ts';
 import { type Layout, layoutOf } from './layout.ts';
 import { Members } from './members.ts';
-import { MetadataChecks } from './metadata-checks.ts';
 import { Migration } from './migration.ts';
-import { ReplicaChecks } from './replica-checks.ts';
 import type { Scenario, ScenarioContext } from './scenario.ts';
-import { SettingChecks } from './setting-checks.ts';
 
 /** So often the histories of deleted topics are dropped. */
 const CLEAN_UP_TICKS = 6_000;

@@ -11,7 +11,7 @@ import { SIM_HOST, simPort } from '../hosts/sim/sim-node.ts';
 import { simQuorum } from '../hosts/sim/sim-quorum.ts';
 import { SimRandom } from '../hosts/sim/sim-random.ts';
 import { ask } from '../testing/sim-client.ts';
-import { QuorumHistory } from './quorum-history.ts';
+import { QuorumHistory } from './checks/quorum-history.ts';
 
 const IDS = [1, 2, 3, 4, 5];
 const FAULTS = 12;

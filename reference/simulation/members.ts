@@ -17,8 +17,8 @@ import { ZkBroker } from '../node/zk-server/zk-broker.ts';
 import type { ReplicaManager } from '../partitions/replication/replica-manager.ts';
 import { ZooKeeperServer } from '../zookeeper/server/zookeeper-server.ts';
 import type { ZkDatabase } from '../zookeeper/tree/zk-database.ts';
+import { ZnodeImage } from './checks/znode-image.ts';
 import type { Size } from './layout.ts';
-import { ZnodeImage } from './znode-image.ts';
 
 export interface MembersOptions {
   readonly size: Size;

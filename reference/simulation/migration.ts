@@ -9,11 +9,11 @@
 import type { MetadataImage } from '../cluster/metadata/image.ts';
 import { TOPIC_RESOURCE } from '../cluster/metadata/records.ts';
 import { IN_KRAFT_MODE, MIGRATES } from '../hosts/sim/sim-migration.ts';
+import { ZnodeImage } from './checks/znode-image.ts';
 import { type Layout, layoutOf } from './layout.ts';
 import type { Members } from './members.ts';
 import type { ScenarioContext } from './scenario.ts';
 import { Violation } from './violation.ts';
-import { ZnodeImage } from './znode-image.ts';
 
 const STEPS = [
   'WAIT_FOR_CONTROLLER_QUORUM',

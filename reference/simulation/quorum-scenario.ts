@@ -5,8 +5,8 @@
 import { MutableImage } from '../cluster/metadata/image.ts';
 import type { AnyNodeMaker } from '../hosts/sim/sim-node.ts';
 import { quorumMaker } from '../hosts/sim/sim-quorum.ts';
+import { QuorumHistory } from './checks/quorum-history.ts';
 import { layoutOf } from './layout.ts';
-import { QuorumHistory } from './quorum-history.ts';
 import type { Scenario, ScenarioContext } from './scenario.ts';
 import { Violation } from './violation.ts';
 

@@ -9,7 +9,7 @@
  */
 import type { Random } from '../core/ports/random.ts';
 import { ownedBy, SimRandom } from '../hosts/sim/sim-random.ts';
-import { type ClientName, clientKinds, clientNames } from './client-node.ts';
+import { type ClientName, clientKinds, clientNames } from './clients/client-node.ts';
 import { configOfRun } from './config-of-run.ts';
 import type { Mode, Size } from './layout.ts';
 import { type PowerLoss, powerLossOf } from './migration.ts';

@@ -5,7 +5,7 @@ import type { SimCluster } from '../hosts/sim/sim-cluster.ts';
 import { SIM_HOST, simPort } from '../hosts/sim/sim-node.ts';
 import { simQuorum } from '../hosts/sim/sim-quorum.ts';
 import { ask } from '../testing/sim-client.ts';
-import { QuorumHistory } from './quorum-history.ts';
+import { QuorumHistory } from './checks/quorum-history.ts';
 
 const directoryOf = (id: number): string => `${id}`.padStart(32, 'd');
 

@@ -5,7 +5,7 @@
  *     rig.startControllers(); rig.restart(MIGRATES); rig.await('DUAL_WRITE');
  *     rig.restart(IN_KRAFT_MODE); rig.finish();
  *
- * Shape   each step returns when it is done. Clients go on in `each`.
+ * Shape   each step returns when it is done.
  * Units   virtual milliseconds.
  * Errors  a step that does not come to its end within `LONGEST_MS` is a broken invariant.
  */
@@ -19,10 +19,10 @@ import { ANY_VERSION } from '../zookeeper/api/zookeeper.ts';
 import { ZooKeeperServer } from '../zookeeper/server/zookeeper-server.ts';
 
 type Settings = Readonly<Record<string, string>>;
-export type MigrationState = NonNullable<ControllerServer['migration']>['state'];
+type MigrationState = NonNullable<ControllerServer['migration']>['state'];
 
 export const BROKERS = [1, 2, 3] as const;
-export const ZOOKEEPER = 4;
+const ZOOKEEPER = 4;
 export const CONTROLLERS = [5, 6, 7] as const;
 
 const LONGEST_MS = 120_000;
@@ -30,10 +30,6 @@ const STEP_MS = 100;
 
 export class MigrationRig {
   readonly cluster: SimCluster;
-  /** Called after each bit of time. */
-  each: () => void = () => undefined;
-  /** Called after each thing that has happened in the cluster. */
-  watch: () => void = () => undefined;
   readonly #controllers = new Map<number, ControllerServer>();
   #zookeeper: ZooKeeperServer | undefined;
 
@@ -48,8 +44,8 @@ export class MigrationRig {
           this.#zookeeper = core.listener;
         return core;
       },
-      ...{ compression: nodeCompression(), digest: nodeDigest() },
-      watch: () => this.watch(),
+      compression: nodeCompression(),
+      digest: nodeDigest(),
     });
     this.#start(ZOOKEEPER, {});
     for (const id of BROKERS) this.#start(id, {});
@@ -131,10 +127,7 @@ export class MigrationRig {
   }
 
   pass(ms: number): void {
-    for (let passed = 0; passed < ms; passed += STEP_MS) {
-      this.cluster.advance(STEP_MS);
-      this.each();
-    }
+    this.cluster.advance(ms);
   }
 
   #start(id: number, settings: Settings): void {

@@ -26,7 +26,7 @@ import { partitionLeaderEpoch, sizeInBytes } from '../../reference/core/records/
 import { readRecords } from '../../reference/core/records/read-batch.ts';
 import { Fetchers } from '../../reference/partitions/followers/fetchers.ts';
 import { Partition } from '../../reference/partitions/replication/partition.ts';
-import { batchesIn } from '../../reference/simulation/replica-checks.ts';
+import { batchesIn } from '../../reference/simulation/checks/replica-checks.ts';
 import { compression } from '../../reference/testing/disk-log.ts';
 import { batchOf, ReplicaRig } from '../../reference/testing/replica-rig.ts';
 

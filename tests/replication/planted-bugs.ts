@@ -10,7 +10,7 @@
 import { fileURLToPath } from 'node:url';
 import { type Replacement, replaceWhenLoaded } from '../../adapters/reference/replace-when-loaded.ts';
 import type { VariantName } from '../../conformance/model/replication/variants.ts';
-import type { ClientName } from '../../reference/simulation/client-node.ts';
+import type { ClientName } from '../../reference/simulation/clients/client-node.ts';
 import type { FaultKind } from '../../reference/simulation/planned-fault.ts';
 
 export interface PlantedBug extends Replacement {

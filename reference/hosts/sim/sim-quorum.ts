@@ -95,7 +95,7 @@ const keyOf = (id: number): ReplicaKey => ({ id, directoryId: `${id}`.padStart(3
 const endpointOf = (id: number) => ({ name: 'CONTROLLER', host: SIM_HOST, port: simPort(id) });
 
 /** Makes controllers with these voters: static ones, or those that a formatted directory brings along. */
-export const voterMaker =
+const voterMaker =
   (voters: VoterSet, isDynamic: boolean, watch: QuorumWatch): NodeMaker =>
   (nodeId, ports, settings, now) => {
     const config = parseBrokerConfig(settings);

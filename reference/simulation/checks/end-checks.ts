@@ -1,0 +1,83 @@
+/**
+ * What must hold for the replicas once all faults are over: they are in sync, with equal logs that have every promised record.
+ *
+ * Errors  `notInSync` says what is still to come; `checkLogs` throws a `Violation`.
+ */
+import type { MetadataImage, PartitionImage, TopicImage } from '../../cluster/metadata/image.ts';
+import { TOPIC_RESOURCE } from '../../cluster/metadata/records.ts';
+import { isInternalTopic } from '../../cluster/metadata/topic-name.ts';
+import { offset } from '../../core/base/ids.ts';
+import { Partition } from '../../partitions/replication/partition.ts';
+import type { ReplicaManager } from '../../partitions/replication/replica-manager.ts';
+import type { PartitionLog } from '../../storage/log/partition-log.ts';
+import { Violation } from '../violation.ts';
+import type { Histories } from './histories.ts';
+import { batchAt } from './partition-history.ts';
+import { batchesIn } from './replica-checks.ts';
+
+type Brokers = ReadonlyMap<number, ReplicaManager>;
+
+export function notInSync(image: MetadataImage, brokers: Brokers): string | undefined {
+  for (const [topic, state] of partitionsOf(image)) {
+    const { partition, replicas, isr, leader, leaderEpoch, addingReplicas, removingReplicas } = state;
+    const name = `${topic.name}-${partition}`;
+    const logs = logsOf(topic, state, brokers);
+    const ends = new Set(logs.flatMap((log) => [log?.logEndOffset, log?.highWatermark]));
+    if (leader < 0 || isr.length < replicas.length || ends.size !== 1 || ends.has(undefined)) {
+      const shown = logs.map(
+        (log, at) => `${replicas[at]}: ${log ? `${log.highWatermark}..${log.logEndOffset}` : 'no log'}`,
+      );
+      return `the replicas of ${name} are not in sync (led by ${leader} in epoch ${leaderEpoch}, in sync ${isr}, ${shown.join(', ')})`;
+    }
+    if (addingReplicas?.length || removingReplicas?.length)
+      return `the reassignment of ${name} has not ended`;
+  }
+  return undefined;
+}
+
+export function checkLogs(image: MetadataImage, brokers: Brokers, histories: Histories): void {
+  for (const [topic, state] of partitionsOf(image)) {
+    if (isInternalTopic(topic.name)) continue;
+    const history = histories.of(topic.id, state.partition, topic.name);
+    const logs = logsOf(topic, state, brokers) as PartitionLog[];
+    // A log start that was in no checkpoint yet is lost with the process.
+    const start = offset(Math.max(...logs.map(({ logStartOffset }) => logStartOffset)));
+    const contents = logs.map((log) => {
+      const batches = new Map<number, number>();
+      for (const { bytes, position } of batchesIn(log, start)) {
+        const { baseOffset, crc } = batchAt(bytes, position);
+        batches.set(baseOffset, crc);
+      }
+      return batches;
+    });
+    for (const content of contents) history.checkComplete(content, start);
+    if (new Set(contents.map((content) => JSON.stringify([...content]))).size > 1)
+      throw new Violation(`the replicas of ${history.name} have different records`);
+  }
+}
+
+/**
+ * Without those that need an unclean election, as in Apache Kafka: `min.insync.replicas` was lowered while they had no in-sync replica,
+ * which has cleared their eligible leaders.
+ */
+function* partitionsOf(image: MetadataImage): Iterable<readonly [TopicImage, PartitionImage]> {
+  for (const topic of image.topics.values()) {
+    const isLowered = Number(image.configOf(TOPIC_RESOURCE, topic.name).get('min.insync.replicas')) === 1;
+    for (const state of topic.partitions.values()) {
+      const { isr, eligibleLeaders = [], lastKnownLeaders = [] } = state;
+      const hasCandidate = isr.length + eligibleLeaders.length + lastKnownLeaders.length > 0;
+      if (hasCandidate || !isLowered) yield [topic, state];
+    }
+  }
+}
+
+function logsOf(
+  { id, name }: TopicImage,
+  { partition, replicas }: PartitionImage,
+  brokers: Brokers,
+): (PartitionLog | undefined)[] {
+  return replicas.map((node) => {
+    const found = brokers.get(node)?.find(name, partition);
+    return found instanceof Partition && found.topicId === id ? found.log : undefined;
+  });
+}
