@@ -2,7 +2,9 @@ import { defineCase } from '../../case.ts';
 import { Brokers } from './brokers.ts';
 import { createTopic, type PartitionView, topicApis, viewOf } from './topics.ts';
 
-const perBroker = 4;
+/** So many that a placement by chance gives each broker half of them, except once in a thousand runs. */
+const perBroker = 32;
+const replicatedPartitions = 6;
 
 export default defineCase({
   id: 'guarantees/placement',
@@ -14,8 +16,7 @@ export default defineCase({
   async run(context) {
     const { cluster, expect, topicName } = context;
     const brokers = new Brokers(context);
-    const partitions = perBroker * cluster.nodes.length;
-    const placed = async (replicationFactor: number): Promise<readonly PartitionView[]> => {
+    const placed = async (partitions: number, replicationFactor: number): Promise<readonly PartitionView[]> => {
       const name = topicName(`factor-${replicationFactor}`);
       await createTopic(brokers, { name, partitions, replicationFactor });
       return await brokers.needed(`a leader of each partition of ${name}`, async () => {
@@ -24,14 +25,14 @@ export default defineCase({
       });
     };
 
-    const single = await placed(1);
+    const single = await placed(perBroker * cluster.nodes.length, 1);
     for (const node of cluster.nodes) {
       const held = single.filter(({ replicas }) => replicas.includes(node)).length;
-      expect('GUA-006', held, `number of the ${partitions} partitions on broker ${node}`).atLeast(
+      expect('GUA-006', held, `number of the ${single.length} partitions on broker ${node}`).atLeast(
         perBroker / 2,
       );
     }
-    for (const { partition, leader, replicas } of await placed(3)) {
+    for (const { partition, leader, replicas } of await placed(replicatedPartitions, 3)) {
       expect('GUA-005', replicas, `replicas of partition ${partition}`).holds(
         () => new Set(replicas).size === replicas.length && replicas.includes(leader),
         `different brokers, among them the leader ${leader}`,
