@@ -16,7 +16,10 @@ export default defineCase({
   async run(context) {
     const { cluster, expect, topicName } = context;
     const brokers = new Brokers(context);
-    const placed = async (partitions: number, replicationFactor: number): Promise<readonly PartitionView[]> => {
+    const placed = async (
+      partitions: number,
+      replicationFactor: number,
+    ): Promise<readonly PartitionView[]> => {
       const name = topicName(`factor-${replicationFactor}`);
       await createTopic(brokers, { name, partitions, replicationFactor });
       return await brokers.needed(`a leader of each partition of ${name}`, async () => {
