@@ -5,11 +5,9 @@
  * Units   milliseconds.
  * Errors  `StartRefused` that says what is missing; the reason of the signal if that is aborted.
  */
-import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { apiKeys } from '../../../spec/protocol/api-keys.ts';
-import { codec, type Messages } from '../../core/protocol/codec.ts';
-import { decodeResponseHeader, encodeRequest } from '../../core/protocol/headers.ts';
+import type { Messages } from '../../core/protocol/codec.ts';
+import { askNode } from './ask-node.ts';
 import { StartRefused } from './start-refused.ts';
 
 interface Broker {
@@ -23,12 +21,9 @@ export interface ReadyOptions {
   readonly timeoutMs?: number;
 }
 
-const VERSION = 4;
-const LENGTH_BYTES = 4;
 const PAUSE_MS = 10;
 /** Longer than the sessions that brokers of an earlier run may still have. */
 const TIMEOUT_MS = 60_000;
-const ANSWER_MS = 2_000;
 
 export async function awaitReady(brokers: readonly Broker[], options: ReadyOptions = {}): Promise<void> {
   const { host = '127.0.0.1', signal, timeoutMs = TIMEOUT_MS } = options;
@@ -36,7 +31,11 @@ export async function awaitReady(brokers: readonly Broker[], options: ReadyOptio
   for (const { id, port } of brokers) {
     for (;;) {
       signal?.throwIfAborted();
-      const missing = missingIn(await askMetadata(host, port), brokers);
+      const metadata = await askNode({ host, port }, 'Metadata', 4, {
+        topics: [],
+        allowAutoTopicCreation: false,
+      });
+      const missing = missingIn(metadata, brokers);
       if (missing === undefined) break;
       if (performance.now() > deadline)
         throw new StartRefused(
@@ -59,26 +58,4 @@ function missingIn(
     metadata.brokers.some((shown) => shown.nodeId === id && shown.port === port);
   const unknown = brokers.find((broker) => !isShown(broker));
   return unknown && `does not know broker ${unknown.id}`;
-}
-
-function askMetadata(host: string, port: number): Promise<Messages['MetadataResponse'] | undefined> {
-  const header = { correlationId: 1, clientId: 'await-ready' };
-  const request = encodeRequest('Metadata', VERSION, header, { topics: [], allowAutoTopicCreation: false });
-  return new Promise((answered) => {
-    let bytes = Buffer.alloc(0);
-    const isWhole = (): boolean =>
-      bytes.length >= LENGTH_BYTES && bytes.length >= LENGTH_BYTES + bytes.readInt32BE(0);
-    const socket = connect({ host, port, timeout: ANSWER_MS }, () => socket.write(request));
-    socket.on('data', (part: Buffer) => {
-      bytes = Buffer.concat([bytes, part]);
-      if (isWhole()) socket.destroy();
-    });
-    socket.on('timeout', () => socket.destroy()).on('error', () => undefined);
-    socket.on('close', () => answered(isWhole() ? decoded(bytes.subarray(LENGTH_BYTES)) : undefined));
-  });
-}
-
-function decoded(frame: Uint8Array): Messages['MetadataResponse'] {
-  const { end } = decodeResponseHeader(apiKeys.Metadata, VERSION, frame);
-  return codec('MetadataResponse', VERSION).decode(frame, end).value;
 }

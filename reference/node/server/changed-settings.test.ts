@@ -1,8 +1,11 @@
 /**
- * Goal:   a setting that changes at any level has the effects on elections that it has in Apache Kafka 4.3.1.
+ * Goal:   a setting that changes at any level has the effects that it has in Apache Kafka 4.3.1.
  * Method: three brokers and a controller in the simulator; the partition has the replicas 2 and 3.
  */
 import { expect, test } from 'vitest';
+import { buildBatch } from '../../core/records/build-batch.ts';
+import { nodeCompression } from '../../hosts/node/compression.ts';
+import { nodeDigest } from '../../hosts/node/digest.ts';
 import { simClusterOf } from '../../hosts/sim/sim-brokers.ts';
 import type { SimCluster } from '../../hosts/sim/sim-cluster.ts';
 import { simZkClusterOf } from '../../hosts/sim/sim-zk-brokers.ts';
@@ -67,4 +70,30 @@ test.each([
   cluster.stopNode(2, 'clean');
   start(cluster, 3);
   expect(shown(cluster, 1, 't')).toMatchObject({ leaderId: 3 });
+});
+
+test.each([
+  ['KRaft', simClusterOf],
+  ['ZooKeeper', simZkClusterOf],
+])('a raised producer.id.expiration.ms counts while the logs are loaded in %s mode', (_, clusterOf) => {
+  const config = { 'producer.id.expiration.ms': '1000' };
+  const cluster = clusterOf(1, { seed: 1, config });
+  cluster.advance(1_000);
+  createTopicWith(cluster, 1, 't', [1], {});
+  expect(alterSettings(cluster, 1, { broker: '' }, { 'producer.id.expiration.ms': '600000' })).toBe(0);
+  const record = { timestamp: cluster.now().wallMs, key: null, value: null };
+  const batch = { records: [record], producerId: 7, producerEpoch: 0, baseSequence: 0 };
+  const records = buildBatch(batch, { digest: nodeDigest(), compression: nodeCompression() });
+  const topicData = [{ name: 't', partitionData: [{ index: 0, records }] }];
+  const send = () =>
+    ask(cluster, 1, 'Produce', 9, { acks: -1, timeoutMs: 5_000, topicData })?.responses[0]
+      ?.partitionResponses[0];
+  cluster.advance(100);
+  expect(send()).toMatchObject({ errorCode: 0, baseOffset: 0 });
+  cluster.stopNode(1, 'clean');
+  cluster.advance(2_000);
+  cluster.startNode(1, config);
+  cluster.awaitRunning(1);
+  cluster.advance(1_000);
+  expect(send()).toMatchObject({ errorCode: 0, baseOffset: 0 });
 });

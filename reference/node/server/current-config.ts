@@ -114,7 +114,7 @@ export class CurrentConfig {
 
   /** Applies new settings before the replicas see the change, and new topic defaults at once. @requirement CFG-014 */
   before(replicas: ReplicaManager): MetadataPublisher {
-    replicas.logs.reconfigure(this.#config); // The logs were opened before the metadata log could be read.
+    replicas.logs.reconfigure(this.#config); // The settings may have changed since the logs were loaded.
     return {
       publish: (delta: MetadataDelta, image: MetadataImage, now: Now): void => {
         if (delta.changedBrokerConfigs.size > 0) this.follow(image);

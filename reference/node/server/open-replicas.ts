@@ -49,6 +49,7 @@ export function loadLogs(
   deleted: ReadonlySet<string>,
   now: Now,
 ): Refused | undefined {
+  logs.reconfigure(current.config);
   const refused = logs.load((topic) => current.logConfig(metadata.image, topic), now);
   if (refused !== undefined) return refused;
   for (const log of [...logs.logs()]) {

@@ -88,6 +88,7 @@ export function openBroker(given: ZkBrokerOptions, prepared: PreparedBroker, now
   if ('refused' in logs) return logs;
   const current = new CurrentConfig(options);
   current.follow(cache.image);
+  logs.reconfigure(current.config);
   const refused = logs.load((topic) => current.logConfig(cache.image, topic), now);
   const channels = new Channels(ports.network);
   const parts = { clusterId, logs, channels };

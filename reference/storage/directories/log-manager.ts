@@ -97,7 +97,8 @@ export class LogManager {
    * Opens every log. Call it once, when the configuration of topics is known.
    */
   load(configOf: (topic: string) => LogConfig, now: Now): Refused | undefined {
-    const { ports, brokerConfig } = this.#options;
+    const { ports } = this.#options;
+    const brokerConfig = this.#config;
     const { producerIdExpirationMs } = brokerConfig;
     const deleteAt = later(now.monotonicMs, brokerConfig.number('log.segment.delete.delay.ms'));
     const interrupted: [Replica, LogDirectory][] = [];
