@@ -1,8 +1,8 @@
 /**
  * Tests that small requests which ask for very large responses get an error, and that valid requests with extreme values end no node.
- * `node tests/bad-input/extreme-requests.ts --clusters 300` sends more of them, with new seeds.
+ * `npm run fuzz` sends more of them, with new seeds.
  */
-import { beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test, vi } from 'vitest';
 import { codec } from '../../reference/core/protocol/codec.ts';
 import { encodedAnswer } from '../../reference/network/requests/response.ts';
 import { ask } from '../../reference/testing/sim-client.ts';
@@ -73,6 +73,7 @@ test.each([
 });
 
 test(`every kind of cluster survives extreme requests, seed ${SEED}`, { timeout: 180_000 }, async () => {
+  vi.stubEnv('NODE_OPTIONS', '--max-old-space-size=768');
   const counts = await watched('bad-input/extreme-requests.ts', ['--clusters', '3', '--seed', `${SEED}`]);
   expect(counts.accepted).toBeGreaterThan(30);
 });

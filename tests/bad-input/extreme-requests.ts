@@ -2,7 +2,7 @@
  * Sends valid requests with extreme values, of every API and version that a node advertises, to simulated clusters. No node may end, and
  * each must start again on what the requests have stored.
  *
- *     node tests/bad-input/extreme-requests.ts --clusters 300 --seed 7 [--shape single|kraft|zk] [--shrink]
+ *     npm run fuzz -- --clusters 300 --seed 7 [--shape single|kraft|zk] [--shrink]
  *
  * Shape   each cluster has its own seed. The program prints one line for each, and its counts at the end.
  * Units   waits are virtual milliseconds.
@@ -26,7 +26,7 @@ const ANSWER_WAIT_MS = 50;
 /** Long enough for sessions and transactions to time out. */
 const AFTERWARDS_MS = 35_000;
 const SHRINK_ATTEMPTS = 60;
-/** The process needs about 250 MB. */
+/** The process needs about 400 MB. Buffers count here, and not in the limit of the heap. */
 const MEMORY_CEILING_BYTES = 1024 * 1024 * 1024;
 
 interface Step {
@@ -113,6 +113,7 @@ function explore(shape: Shape, seed: number, steps: Step[], counts: Counts): voi
     steps.push(step);
     const response = send(cluster, step);
     cluster.expectAlive();
+    checkMemory();
     counts[response === undefined ? 'unanswered' : 'answered']++;
     if (response === undefined || hasError(response)) continue;
     counts.accepted++;
@@ -130,7 +131,10 @@ function checkAfterwards(cluster: UsedCluster): void {
   for (const node of cluster.nodes.filter((id) => cluster.sim.node(id).accepts))
     if (ask(cluster.sim, node, 'ApiVersions', 0, {}) === undefined)
       throw new Error(`node ${node} does not answer`);
-  const { rss } = process.memoryUsage();
+}
+
+function checkMemory(): void {
+  const rss = process.memoryUsage.rss();
   if (rss > MEMORY_CEILING_BYTES) throw new Error(`the process holds ${Math.round(rss / 1024 / 1024)} MB`);
 }
 
@@ -171,7 +175,7 @@ async function reportOf(
     breakLength: 160,
     compact: 9,
   });
-  const repeat = `node tests/bad-input/extreme-requests.ts --clusters 1 --shape ${shape} --seed ${seed} --shrink`;
+  const repeat = `npm run fuzz -- --clusters 1 --shape ${shape} --seed ${seed} --shrink`;
   return `${failure.message}\nAfter ${steps.length} requests, at last: ${shown}\nRepeat: ${repeat}\n`;
 }
 

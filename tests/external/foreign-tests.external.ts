@@ -2,7 +2,8 @@
  * Tests that other projects wrote for their Kafka clients, pointed at the reference broker: each has the committed result.
  *
  * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 as committed, 1 different, 69 a tool is
- *         missing. `--write` renews docs/generated/foreign-tests.md; `--only franz` runs one project and prints its results.
+ *         missing. `--write` renews docs/generated/foreign-tests.md; `--only franz` runs one project and prints its results, or with
+ *         `--write` renews its table.
  *         `--jobs N` runs N classes of Java tests at a time; `--results DIR` keeps their results, so that an interrupted run can go on.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -77,12 +78,21 @@ function tableOf(
   ].join('\n');
 }
 
+/** The table of a project as the page has it. */
+const committedTable = (name: string): string =>
+  readFileSync(page, 'utf8')
+    .split(/\n(?=## )/)
+    .find((section) => section.startsWith(`## ${name}\n`)) ?? '';
+
 async function session(): Promise<string> {
   const chosen = projects.filter(({ name }) => name.includes(values.only ?? ''));
   const tables: string[] = [];
-  for (const { name, run, runOnApache } of chosen)
-    tables.push(tableOf(name, await run(), await runOnApache?.()));
-  if (values.only !== undefined) {
+  for (const project of projects) {
+    const { name, run, runOnApache } = project;
+    if (chosen.includes(project)) tables.push(tableOf(name, await run(), await runOnApache?.()));
+    else if (values.write) tables.push(committedTable(name));
+  }
+  if (values.only !== undefined && !values.write) {
     process.stdout.write(tables.join('\n'));
     return `${chosen.length} of ${projects.length} projects`;
   }
