@@ -39,7 +39,7 @@ test('accepts the values that protect nothing, and warns once of all settings wi
 
 /** Their names are put together in the code; the last one is read by the command. */
 const COMPOSED =
-  /replication\.quota\.window\.|^group\.consumer\.(min|max)\.|^zookeeper\.metadata\.migration\.enable$/;
+  /replication\.quota\.window\.|^group\.consumer\.(min|max|assignment|heartbeat|session)\.|^zookeeper\.metadata\.migration\.enable$/;
 
 test('every setting of a broker is read by the code, or is known to have no effect', () => {
   const root = join(import.meta.dirname, '../..');
