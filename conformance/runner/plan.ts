@@ -188,6 +188,11 @@ export function refusalOf(
       reason: `the subject offers no ${lacking.join(', ')}`,
     };
   }
+  if (definition.needs?.includes('links') && subject.linksCarryMetadata) {
+    const reason =
+      'the case cuts a link that must carry only replication; if the metadata is kept outside the nodes, add topology.externalMetadata: true to the subject file';
+    return { verdict: 'untestable', cause: 'capability', reason };
+  }
   const [refused] = Object.keys(definition.config ?? {}).flatMap((name) => subject.configFault?.(name) ?? []);
   if (refused !== undefined) return { verdict: 'untestable', cause: 'capability', reason: refused };
   const unstated = missingWaits(definition, subject);

@@ -49,7 +49,7 @@ export const mark = area('MARK', {
   'MARK-003': must({
     title: 'The last stable offset stops at the first open transaction',
     text: `While a transaction is open on a partition, the last stable offset in Fetch responses MUST be at most
-      the first offset of the earliest open transaction, or the log start offset if that is higher. Without an
+      the first offset of the earliest open transaction. If the log starts above that offset, it MUST be the log start offset. Without an
       open transaction it MUST be the high watermark. A Fetch with isolation_level 1 MUST NOT return a record
       at or above the last stable offset, and MUST return the records below it.`,
     why: 'It is not yet decided whether the records of an open transaction are committed.',

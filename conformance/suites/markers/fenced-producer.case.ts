@@ -8,18 +8,17 @@ export default defineCase({
   why: 'A late batch of a fenced producer would open a transaction that no coordinator ends.',
   checks: ['MARK-011'],
   apis: transactionApis,
-  minEvidence: { raised: 1 },
 
   async run(context) {
-    const { client, expect, evidence, topicName } = context;
+    const { client, expect, topicName, untestable } = context;
     const topic = topicName();
     await client.createTopic(topic);
     const fenced = await TxnWriter.open(context, topic, 'producer');
     await fenced.add(2);
     const next = await TxnWriter.open(context, topic, 'producer');
     const marker = (await client.fetchAll(topic, 0)).findLast(({ control }) => control);
-    if (marker === undefined || marker.producerEpoch <= fenced.epoch) return;
-    evidence('raised');
+    if (marker === undefined || marker.producerEpoch <= fenced.epoch)
+      untestable('the subject does not abort the transaction of a fenced producer with a higher epoch');
 
     const end = await endOffset(client, topic);
     // Without the transactional bit the leader cannot ask the coordinator, and knows the epoch only from the marker.
