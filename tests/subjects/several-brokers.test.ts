@@ -1,0 +1,53 @@
+/**
+ * Goal    a case that passes on one broker passes on any cluster, whichever broker leads, coordinates or is the controller.
+ * Method  the cases are dealt over clusters of the simulated reference. Of those that need a cluster of their own, one in eight runs.
+ *         With `KTCK_ALL_CASES=1` every case runs on every cluster.
+ */
+import { expect, test } from 'vitest';
+import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+import { withOwnPlacement } from '../../conformance/self/own-placement.ts';
+import { allProfiles, briefSuite, isThorough, lineOf, lotOf, repeating, seed, simRun } from '../support/sim-run.ts';
+
+const suite = await briefSuite();
+const limits = { timeout: 1_800_000 };
+const command = repeating('tests/subjects/several-brokers.test.ts');
+const isCheap = ({ destructive, mayCrash, config }) => !destructive && !mayCrash && config === undefined;
+const isChosen = (definition) => isThorough || isCheap(definition) || lotOf(definition, 'own cluster', 8) === 0;
+const ofOneBroker = suite.filter((definition) => (definition.nodes ?? 1) === 1 && isChosen(definition));
+const open = async (query) => await openSimulated(allProfiles, query, seed);
+
+/** The results that are neither a pass nor expected for this reason. */
+async function faultsOf(subject, cases, excused) {
+  const { results } = await simRun(subject, cases);
+  expect(results.filter(({ verdict }) => verdict === 'pass').length).toBeGreaterThan(cases.length / 2);
+  return results
+    .filter(({ verdict }) => verdict !== 'pass' && verdict !== 'inapplicable')
+    .filter(({ verdict, reason }) => verdict !== 'untestable' || !excused.test(reason))
+    .map(lineOf);
+}
+
+const needsSoleVoter = /a cluster of one node/;
+const aboutCoordinators = /^(groups|consumer-groups|committed-offsets|transactions)\//;
+const sizes = [2, 3, 5];
+
+test.each(sizes)('cases for one broker pass on %i', limits, async (brokers) => {
+  const cases = ofOneBroker.filter((definition) => isThorough || sizes[lotOf(definition, 'size', sizes.length)] === brokers);
+  expect(await faultsOf(await open(`?brokers=${brokers}`), cases, needsSoleVoter), command).toEqual([]);
+});
+
+test('cases pass, or say why they cannot run, where the cluster chooses the leaders', limits, async () => {
+  const cases = ofOneBroker
+    .filter(isCheap)
+    .filter(({ id }) => id !== 'controller/manual-assignments' && !aboutCoordinators.test(id))
+    .filter((definition) => isThorough || lotOf(definition, 'placement', 3) === 0);
+  const subject = withOwnPlacement(await open('?brokers=3'));
+  const excused = /has put them on several brokers|refuses to put a topic on the brokers/;
+  expect(await faultsOf(subject, cases, excused), command).toEqual([]);
+});
+
+test('cases pass with three controllers', limits, async () => {
+  // Each of these has depended on one controller, or on a broker that is its own controller.
+  const sensitive = /^(isr\/unanswered-change|membership\/metadata-log|directories\/(two-of-one|offline-at-start)|log\/images-quorum-state)$/;
+  const cases = suite.filter((definition) => isThorough || sensitive.test(definition.id) || lotOf(definition, 'controllers', 50) === 0);
+  expect(await faultsOf(await open('?controllers=3'), cases, needsSoleVoter), command).toEqual([]);
+});

@@ -1,0 +1,119 @@
+/**
+ * Goal    no answer of a broker ends a run as a bug of the kit or keeps it running, and a real bug of a case is still reported.
+ * Method  the simulated reference answers with missing, repeated and wrong entries. One case in eight runs; with `KTCK_ALL_CASES=1` all do.
+ */
+import { describe, expect, test } from 'vitest';
+import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+import { defineCase } from '../../conformance/case.ts';
+import { fromBase64, toBase64 } from '../../conformance/driver/perform.ts';
+import { noTopic } from '../../conformance/driver/topics.ts';
+import { unusableAnswers } from '../../conformance/runner/unusable-answers.ts';
+import { exitCodeOf } from '../../conformance/runner/verdicts.ts';
+import { WrongAnswers } from '../../conformance/self/wrong-answers.ts';
+import { decodeRequest, decodeResponse, encodeResponse } from '../../conformance/wire/request.ts';
+import { allProfiles, briefSuite, isThorough, lineOf, lotOf, repeating, seed, simRun } from '../support/sim-run.ts';
+
+const suite = await briefSuite();
+
+test('wrong answers give verdicts, and no case throws or runs for ever', { timeout: 1_800_000 }, async () => {
+  const cases = suite.filter((definition) => isThorough || lotOf(definition, 'wrong answers', 8) === 0);
+  const broker = new WrongAnswers(await openSimulated(allProfiles, '', seed));
+  const faults = [];
+  const { results } = await simRun(broker.subject, cases, {
+    started: ({ id }) => broker.begin(`${seed} ${id}`),
+    judged: (result) => {
+      if (broker.isEndless || result.verdict.endsWith('-fault')) faults.push(`${lineOf(result)} (${broker.changed})`);
+      broker.end();
+    },
+  });
+  const command = repeating('tests/subjects/wrong-answers.test.ts');
+  expect(faults, command).toEqual([]);
+  expect(exitCodeOf(results, false), command).toBe(1);
+});
+
+/** The reference, with the responses of these APIs changed. It keeps its topics, as a broker does that ktck did not start. */
+async function answering(changes) {
+  const inner = await openSimulated(allProfiles);
+  const asked = new Map();
+  const call = async (operation, args) => {
+    if (operation === 'wire.send') asked.set(args.connection, decodeRequest(fromBase64(args.bytes).subarray(4)));
+    const answer = await inner.call(operation, args);
+    const request = asked.get(args.connection);
+    if (answer.ok?.frame === undefined || !(request.api in changes)) return answer;
+    const { api, version } = request;
+    const { header, body } = decodeResponse(api, version, fromBase64(answer.ok.frame));
+    return { ok: { frame: toBase64(encodeResponse(api, version, changes[api](body), header)) } };
+  };
+  return { ...inner, call, keepsTopics: true };
+}
+
+const caseOf = (run) => defineCase({ id: 'metadata/x', why: 'for this test', checks: ['META-001'], run });
+const resultOf = async (changes, definition) => (await simRun(await answering(changes), [definition])).results[0];
+const metadata = async ({ client }, topics = []) => await client.request('Metadata', 4, { topics, allowAutoTopicCreation: false });
+const noBrokers = { Metadata: (body) => ({ ...body, brokers: [] }) };
+
+describe('a case that throws', () => {
+  const readsBroker = async (context) => context.expect('META-001', (await metadata(context)).brokers[0].nodeId).equals(1);
+
+  test('is a bug of the kit if it also throws on right answers', async () => {
+    const mistyped = caseOf(async (context) => (await metadata(context)).brokerz[0]);
+    expect((await resultOf({}, mistyped)).verdict).toBe('kit-fault');
+    expect((await resultOf(noBrokers, mistyped)).verdict).toBe('kit-fault');
+  });
+
+  test('is inconclusive, and names the last response, if only the subject makes it throw', async () => {
+    const { verdict, reason } = await resultOf(noBrokers, caseOf(readsBroker));
+    expect(verdict).toBe('inconclusive');
+    expect(reason).toContain(`${unusableAnswers}, the last of them to Metadata v4`);
+  });
+
+  test('fails if a check had failed before', async () => {
+    const counts = caseOf(async (context) => {
+      context.expect('META-001', (await metadata(context)).brokers.length).equals(1);
+      await readsBroker(context);
+    });
+    expect((await resultOf(noBrokers, counts)).verdict).toBe('fail');
+  });
+
+  test('fails if the response lacks an entry that the request named', async () => {
+    const readsTopic = caseOf(async (context) => {
+      const { topics } = await metadata(context, [{ name: 'absent' }]);
+      context.expect('META-001', topics[0].errorCode).equals(3);
+    });
+    const result = await resultOf({ Metadata: (body) => ({ ...body, topics: [] }) }, readsTopic);
+    expect(lineOf(result)).toBe('metadata/x: fail: the response to Metadata v4 has 0 of 1 entries in topics');
+  });
+});
+
+test('a case that checks nothing because a list is empty is no bug of the kit', async () => {
+  const loops = caseOf(async (context) => {
+    for (const { nodeId } of (await metadata(context)).brokers) context.expect('META-001', nodeId).equals(1);
+  });
+  expect((await resultOf(noBrokers, loops)).verdict).toBe('inconclusive');
+});
+
+test('groups/heartbeats fails if every member is told that it is the leader', async () => {
+  const changes = { JoinGroup: (body) => ({ ...body, leader: body.memberId }) };
+  const result = await resultOf(changes, suite.find(({ id }) => id === 'groups/heartbeats'));
+  expect(lineOf(result)).toContain('fail: JoinGroup has told each of three members that it is the leader');
+});
+
+describe('a broker that refuses to create or delete topics', () => {
+  const refusing = (field) => (body) => ({ ...body, [field]: body[field].map((row) => ({ ...row, errorCode: -1 })) });
+  const creates = caseOf(async ({ client, topicName, expect: checked }) => {
+    topicName('group');
+    await client.createTopic(topicName('topic'));
+    checked('META-001', 0).equals(0);
+  });
+
+  test('gives one reason with the error code', async () => {
+    const result = await resultOf({ CreateTopics: refusing('topics') }, creates);
+    expect(lineOf(result)).toBe(`metadata/x: inconclusive: ${noTopic}: UNKNOWN_SERVER_ERROR (-1)`);
+  });
+
+  test('has only existing topics named as left behind', async () => {
+    const noDeletion = (body) => ({ ...body, apiKeys: body.apiKeys.filter(({ apiKey }) => apiKey !== 20) });
+    const { leftovers } = await simRun(await answering({ ApiVersions: noDeletion }), [creates]);
+    expect(leftovers).toEqual([expect.stringMatching(/-topic$/)]);
+  });
+});

@@ -1,0 +1,61 @@
+/** Runs cases on a simulated subject for tests, without a report. */
+import type { CaseDefinition } from '../../conformance/case.ts';
+import type { Subject } from '../../conformance/driver/operations.ts';
+import { chanceOf } from '../../conformance/runner/chance.ts';
+import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
+import { loadSuite } from '../../conformance/runner/suite.ts';
+import type { CaseResult } from '../../conformance/runner/result.ts';
+import { Run, type RunOutcome } from '../../conformance/runner/run.ts';
+import type { RunListener } from '../../conformance/runner/run-options.ts';
+import type { Claims } from '../../conformance/runner/verdicts.ts';
+import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+
+export const allProfiles: Claims = { profiles: ['protocol', 'disk', 'apache'], release: '4.3.1' };
+
+/** `KTCK_SEED` chooses the cases of a short test and what happens in them; with `KTCK_ALL_CASES=1` none is left out. */
+export const seed: number = Number(process.env.KTCK_SEED ?? 1);
+export const isThorough: boolean = process.env.KTCK_ALL_CASES === '1';
+
+/** The command that repeats a test file. */
+export const repeating = (file: string): string =>
+  `KTCK_SEED=${seed} ${isThorough ? 'KTCK_ALL_CASES=1 ' : ''}npm test -- ${file}`;
+
+/** A number below `bound` that depends only on the seed and the case, so that a new case changes nothing for the others. */
+export const lotOf = ({ id }: CaseDefinition, purpose: string, bound: number): number => chanceOf(seed, `${purpose} ${id}`)(bound);
+
+/** The cases with the first value of each axis. */
+export const briefSuite = async (): Promise<CaseDefinition[]> =>
+  (await loadSuite()).map((definition) => firstOfEachAxis(definition, allProfiles.release));
+
+/** Case, verdict and cause in one line. */
+export const lineOf = ({ caseId, verdict, reason, checks }: CaseResult): string =>
+  `${caseId}: ${verdict}: ${reason ?? checks.find((check) => check.verdict !== 'pass')?.message}`;
+
+export async function simRun(
+  subject: Subject,
+  cases: readonly CaseDefinition[],
+  listener: Partial<RunListener> = {},
+): Promise<RunOutcome> {
+  const ignore = (): void => undefined;
+  const run = new Run({
+    subject,
+    cases,
+    select: [],
+    claims: allProfiles,
+    allowCrash: true,
+    jobs: 1,
+    seed,
+    timeoutScale: 1,
+    failFast: false,
+    openReference: openSimulated,
+    listener: {
+      opened: ignore,
+      started: ignore,
+      judged: ignore,
+      note: ignore,
+      keepEvidence: () => [],
+      ...listener,
+    },
+  });
+  return await run.go();
+}
