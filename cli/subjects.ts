@@ -70,6 +70,7 @@ export type AnySubject = Subject | LibrarySubject;
 
 /** The adapter of a broker's address. */
 export async function adapterFor(address: string): Promise<Adapter> {
+  if (address.startsWith('file:')) return await (await import('./file-adapter.ts')).adapterOfFile(address);
   if (/^(stdio|dir):/.test(address))
     throw new CommandError(exitCodes.usage, `${address} is no broker, and this command needs one.`);
   const fault = addressFault(address);

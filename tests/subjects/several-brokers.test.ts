@@ -6,13 +6,23 @@
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { withOwnPlacement } from '../../conformance/self/own-placement.ts';
-import { allProfiles, briefSuite, isThorough, lineOf, lotOf, repeating, seed, simRun } from '../support/sim-run.ts';
+import {
+  allProfiles,
+  briefSuite,
+  isThorough,
+  lineOf,
+  lotOf,
+  repeating,
+  seed,
+  simRun,
+} from '../support/sim-run.ts';
 
 const suite = await briefSuite();
 const limits = { timeout: 1_800_000 };
 const command = repeating('tests/subjects/several-brokers.test.ts');
 const isCheap = ({ destructive, mayCrash, config }) => !destructive && !mayCrash && config === undefined;
-const isChosen = (definition) => isThorough || isCheap(definition) || lotOf(definition, 'own cluster', 8) === 0;
+const isChosen = (definition) =>
+  isThorough || isCheap(definition) || lotOf(definition, 'own cluster', 8) === 0;
 const ofOneBroker = suite.filter((definition) => (definition.nodes ?? 1) === 1 && isChosen(definition));
 const open = async (query) => await openSimulated(allProfiles, query, seed);
 
@@ -31,7 +41,9 @@ const aboutCoordinators = /^(groups|consumer-groups|committed-offsets|transactio
 const sizes = [2, 3, 5];
 
 test.each(sizes)('cases for one broker pass on %i', limits, async (brokers) => {
-  const cases = ofOneBroker.filter((definition) => isThorough || sizes[lotOf(definition, 'size', sizes.length)] === brokers);
+  const cases = ofOneBroker.filter(
+    (definition) => isThorough || sizes[lotOf(definition, 'size', sizes.length)] === brokers,
+  );
   expect(await faultsOf(await open(`?brokers=${brokers}`), cases, needsSoleVoter), command).toEqual([]);
 });
 
@@ -47,7 +59,10 @@ test('cases pass, or say why they cannot run, where the cluster chooses the lead
 
 test('cases pass with three controllers', limits, async () => {
   // Each of these has depended on one controller, or on a broker that is its own controller.
-  const sensitive = /^(isr\/unanswered-change|membership\/metadata-log|directories\/(two-of-one|offline-at-start)|log\/images-quorum-state)$/;
-  const cases = suite.filter((definition) => isThorough || sensitive.test(definition.id) || lotOf(definition, 'controllers', 50) === 0);
+  const sensitive =
+    /^(isr\/unanswered-change|membership\/metadata-log|directories\/(two-of-one|offline-at-start)|log\/images-quorum-state)$/;
+  const cases = suite.filter(
+    (definition) => isThorough || sensitive.test(definition.id) || lotOf(definition, 'controllers', 50) === 0,
+  );
   expect(await faultsOf(await open('?controllers=3'), cases, needsSoleVoter), command).toEqual([]);
 });

@@ -11,7 +11,16 @@ import { unusableAnswers } from '../../conformance/runner/unusable-answers.ts';
 import { exitCodeOf } from '../../conformance/runner/verdicts.ts';
 import { WrongAnswers } from '../../conformance/self/wrong-answers.ts';
 import { decodeRequest, decodeResponse, encodeResponse } from '../../conformance/wire/request.ts';
-import { allProfiles, briefSuite, isThorough, lineOf, lotOf, repeating, seed, simRun } from '../support/sim-run.ts';
+import {
+  allProfiles,
+  briefSuite,
+  isThorough,
+  lineOf,
+  lotOf,
+  repeating,
+  seed,
+  simRun,
+} from '../support/sim-run.ts';
 
 const suite = await briefSuite();
 
@@ -22,7 +31,8 @@ test('wrong answers give verdicts, and no case throws or runs for ever', { timeo
   const { results } = await simRun(broker.subject, cases, {
     started: ({ id }) => broker.begin(`${seed} ${id}`),
     judged: (result) => {
-      if (broker.isEndless || result.verdict.endsWith('-fault')) faults.push(`${lineOf(result)} (${broker.changed})`);
+      if (broker.isEndless || result.verdict.endsWith('-fault'))
+        faults.push(`${lineOf(result)} (${broker.changed})`);
       broker.end();
     },
   });
@@ -36,7 +46,8 @@ async function answering(changes) {
   const inner = await openSimulated(allProfiles);
   const asked = new Map();
   const call = async (operation, args) => {
-    if (operation === 'wire.send') asked.set(args.connection, decodeRequest(fromBase64(args.bytes).subarray(4)));
+    if (operation === 'wire.send')
+      asked.set(args.connection, decodeRequest(fromBase64(args.bytes).subarray(4)));
     const answer = await inner.call(operation, args);
     const request = asked.get(args.connection);
     if (answer.ok?.frame === undefined || !(request.api in changes)) return answer;
@@ -48,12 +59,15 @@ async function answering(changes) {
 }
 
 const caseOf = (run) => defineCase({ id: 'metadata/x', why: 'for this test', checks: ['META-001'], run });
-const resultOf = async (changes, definition) => (await simRun(await answering(changes), [definition])).results[0];
-const metadata = async ({ client }, topics = []) => await client.request('Metadata', 4, { topics, allowAutoTopicCreation: false });
+const resultOf = async (changes, definition) =>
+  (await simRun(await answering(changes), [definition])).results[0];
+const metadata = async ({ client }, topics = []) =>
+  await client.request('Metadata', 4, { topics, allowAutoTopicCreation: false });
 const noBrokers = { Metadata: (body) => ({ ...body, brokers: [] }) };
 
 describe('a case that throws', () => {
-  const readsBroker = async (context) => context.expect('META-001', (await metadata(context)).brokers[0].nodeId).equals(1);
+  const readsBroker = async (context) =>
+    context.expect('META-001', (await metadata(context)).brokers[0].nodeId).equals(1);
 
   test('is a bug of the kit if it also throws on right answers', async () => {
     const mistyped = caseOf(async (context) => (await metadata(context)).brokerz[0]);
@@ -94,12 +108,18 @@ test('a case that checks nothing because a list is empty is no bug of the kit', 
 
 test('groups/heartbeats fails if every member is told that it is the leader', async () => {
   const changes = { JoinGroup: (body) => ({ ...body, leader: body.memberId }) };
-  const result = await resultOf(changes, suite.find(({ id }) => id === 'groups/heartbeats'));
+  const result = await resultOf(
+    changes,
+    suite.find(({ id }) => id === 'groups/heartbeats'),
+  );
   expect(lineOf(result)).toContain('fail: JoinGroup has told each of three members that it is the leader');
 });
 
 describe('a broker that refuses to create or delete topics', () => {
-  const refusing = (field) => (body) => ({ ...body, [field]: body[field].map((row) => ({ ...row, errorCode: -1 })) });
+  const refusing = (field) => (body) => ({
+    ...body,
+    [field]: body[field].map((row) => ({ ...row, errorCode: -1 })),
+  });
   const creates = caseOf(async ({ client, topicName, expect: checked }) => {
     topicName('group');
     await client.createTopic(topicName('topic'));

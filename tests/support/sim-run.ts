@@ -1,14 +1,15 @@
 /** Runs cases on a simulated subject for tests, without a report. */
+
+import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import type { Subject } from '../../conformance/driver/operations.ts';
 import { chanceOf } from '../../conformance/runner/chance.ts';
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
-import { loadSuite } from '../../conformance/runner/suite.ts';
 import type { CaseResult } from '../../conformance/runner/result.ts';
 import { Run, type RunOutcome } from '../../conformance/runner/run.ts';
 import type { RunListener } from '../../conformance/runner/run-options.ts';
+import { loadSuite } from '../../conformance/runner/suite.ts';
 import type { Claims } from '../../conformance/runner/verdicts.ts';
-import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 
 export const allProfiles: Claims = { profiles: ['protocol', 'disk', 'apache'], release: '4.3.1' };
 
@@ -21,7 +22,8 @@ export const repeating = (file: string): string =>
   `KTCK_SEED=${seed} ${isThorough ? 'KTCK_ALL_CASES=1 ' : ''}npm test -- ${file}`;
 
 /** A number below `bound` that depends only on the seed and the case, so that a new case changes nothing for the others. */
-export const lotOf = ({ id }: CaseDefinition, purpose: string, bound: number): number => chanceOf(seed, `${purpose} ${id}`)(bound);
+export const lotOf = ({ id }: CaseDefinition, purpose: string, bound: number): number =>
+  chanceOf(seed, `${purpose} ${id}`)(bound);
 
 /** The cases with the first value of each axis. */
 export const briefSuite = async (): Promise<CaseDefinition[]> =>
