@@ -70,6 +70,8 @@ export class KafkaClient implements Client {
   readonly #router: Router;
   readonly #listeners: Listener[] = [];
   readonly #created = new Set<string>();
+  /** Set for a case that looks for its partitions in the files of the first broker. */
+  readsFiles = false;
 
   constructor(session: Session, transcript: Transcript) {
     this.#session = session;
@@ -152,7 +154,7 @@ export class KafkaClient implements Client {
     if (isOnOneNode(this.#session, options)) return { topicId };
     await this.#untilServed(name, options.partitions ?? 1);
     await this.#untilKnownEverywhere(name);
-    if (!options.replicas) await this.#router.noteCreated(name, options.partitions ?? 1);
+    if (!options.replicas) await this.#router.noteCreated(name, options.partitions ?? 1, this.readsFiles);
     // The first broker may not have known the topic when it was asked for the id.
     if (topicId === zeroTopicId) this.#router.topicIds.delete(name);
     return { topicId: await this.topicId(name) };

@@ -95,10 +95,15 @@ export class Router {
   }
 
   /** Remembers where the subject has put a topic whose replicas the case did not choose. */
-  async noteCreated(topic: string, partitions: number): Promise<void> {
+  async noteCreated(topic: string, partitions: number, mustBeOnFirst: boolean): Promise<void> {
     const named = Array.from({ length: partitions }, (_, partition) => ({ topic, partition, isId: false }));
     const leaders = await runningLeadersOf(this.#session, await this.#connections.shared(), named);
     this.#firstLeaders.set(topic, leaders);
+    if (mustBeOnFirst && leaders.some((leader) => leader !== this.#connections.firstRunning))
+      untestable(
+        'declined',
+        'the case reads the files of the first broker, and the subject has put its topic on another',
+      );
     if (this.#topicsInSessions.has(topic) && leaders.some((leader) => leader !== this.#nodeOfSessions))
       untestable('declined', spread);
   }

@@ -57,6 +57,7 @@ export async function execute(execution: Execution): Promise<Executed> {
   const session = { ...watched, subject: caseSubject.subject };
   const transcript = new Transcript();
   const client = new KafkaClient(session, transcript);
+  client.readsFiles = definition.needs?.includes('disk') ?? false;
   const observations: Observation[] = [];
   const positions: number[] = [];
   const counters: Record<string, number> = {};

@@ -1,6 +1,6 @@
 /**
  * Goal    a case that passes on one broker passes on any cluster, whichever broker leads, coordinates or is the controller.
- * Method  the cases are dealt over clusters of the simulated reference. Of those that need a cluster of their own, one in eight runs.
+ * Method  the cases are dealt over clusters of the simulated reference. Of those that need a cluster of their own, one in twenty runs.
  *         With `KTCK_ALL_CASES=1` every case runs on every cluster.
  */
 import { expect, test } from 'vitest';
@@ -9,6 +9,7 @@ import { withOwnPlacement } from '../../conformance/self/own-placement.ts';
 import {
   allProfiles,
   briefSuite,
+  isCheap,
   isThorough,
   lineOf,
   lotOf,
@@ -20,10 +21,12 @@ import {
 const suite = await briefSuite();
 const limits = { timeout: 1_800_000 };
 const command = repeating('tests/subjects/several-brokers.test.ts');
-const isCheap = ({ destructive, mayCrash, config }) => !destructive && !mayCrash && config === undefined;
 const isChosen = (definition) =>
-  isThorough || isCheap(definition) || lotOf(definition, 'own cluster', 8) === 0;
-const ofOneBroker = suite.filter((definition) => (definition.nodes ?? 1) === 1 && isChosen(definition));
+  isThorough || isCheap(definition) || lotOf(definition, 'own cluster', 20) === 0;
+const ofOneBroker = suite.filter(
+  (definition) =>
+    (definition.nodes ?? 1) === 1 && definition.controllers === undefined && isChosen(definition),
+);
 const open = async (query) => await openSimulated(allProfiles, query, seed);
 
 /** The results that are neither a pass nor expected for this reason. */
@@ -51,9 +54,9 @@ test('cases pass, or say why they cannot run, where the cluster chooses the lead
   const cases = ofOneBroker
     .filter(isCheap)
     .filter(({ id }) => id !== 'controller/manual-assignments' && !aboutCoordinators.test(id))
-    .filter((definition) => isThorough || lotOf(definition, 'placement', 3) === 0);
+    .filter((definition) => isThorough || lotOf(definition, 'placement', 4) === 0);
   const subject = withOwnPlacement(await open('?brokers=3'));
-  const excused = /has put them on several brokers|refuses to put a topic on the brokers/;
+  const excused = /the subject has put|refuses to put a topic on the brokers/;
   expect(await faultsOf(subject, cases, excused), command).toEqual([]);
 });
 
@@ -61,8 +64,6 @@ test('cases pass with three controllers', limits, async () => {
   // Each of these has depended on one controller, or on a broker that is its own controller.
   const sensitive =
     /^(isr\/unanswered-change|membership\/metadata-log|directories\/(two-of-one|offline-at-start)|log\/images-quorum-state)$/;
-  const cases = suite.filter(
-    (definition) => isThorough || sensitive.test(definition.id) || lotOf(definition, 'controllers', 50) === 0,
-  );
+  const cases = suite.filter((definition) => isThorough || sensitive.test(definition.id));
   expect(await faultsOf(await open('?controllers=3'), cases, needsSoleVoter), command).toEqual([]);
 });

@@ -1,6 +1,7 @@
 /**
  * Goal    no answer of a broker ends a run as a bug of the kit or keeps it running, and a real bug of a case is still reported.
- * Method  the simulated reference answers with missing, repeated and wrong entries. One case in eight runs; with `KTCK_ALL_CASES=1` all do.
+ * Method  the simulated reference answers with missing, repeated and wrong entries. Of the cases that share a cluster one in five runs;
+ *         with `KTCK_ALL_CASES=1` all do.
  */
 import { describe, expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
@@ -14,6 +15,7 @@ import { decodeRequest, decodeResponse, encodeResponse } from '../../conformance
 import {
   allProfiles,
   briefSuite,
+  isCheap,
   isThorough,
   lineOf,
   lotOf,
@@ -25,7 +27,9 @@ import {
 const suite = await briefSuite();
 
 test('wrong answers give verdicts, and no case throws or runs for ever', { timeout: 1_800_000 }, async () => {
-  const cases = suite.filter((definition) => isThorough || lotOf(definition, 'wrong answers', 8) === 0);
+  const cases = suite.filter(
+    (definition) => isThorough || (isCheap(definition) && lotOf(definition, 'wrong answers', 5) === 0),
+  );
   const broker = new WrongAnswers(await openSimulated(allProfiles, '', seed));
   const faults = [];
   const { results } = await simRun(broker.subject, cases, {

@@ -25,6 +25,10 @@ export const repeating = (file: string): string =>
 export const lotOf = ({ id }: CaseDefinition, purpose: string, bound: number): number =>
   chanceOf(seed, `${purpose} ${id}`)(bound);
 
+/** Whether the case needs no cluster of its own. */
+export const isCheap = ({ destructive, mayCrash, config, nodes = 1, controllers }: CaseDefinition): boolean =>
+  !destructive && !mayCrash && config === undefined && nodes === 1 && controllers === undefined;
+
 /** The cases with the first value of each axis. */
 export const briefSuite = async (): Promise<CaseDefinition[]> =>
   (await loadSuite()).map((definition) => firstOfEachAxis(definition, allProfiles.release));
