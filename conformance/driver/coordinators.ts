@@ -17,7 +17,7 @@ import { runningNodes, type Session } from './session.ts';
 export type Exchange = (node: number | undefined, body: Tree) => Promise<Reply>;
 
 /** COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR. */
-export const notReady: ReadonlySet<unknown> = new Set([14, 15, 16]);
+const notReady: ReadonlySet<unknown> = new Set([14, 15, 16]);
 /** Attempts are counted, not time, so that a busy machine gets more of it. */
 const mostAttempts = 600;
 const betweenMs = 100;

@@ -31,7 +31,7 @@ import {
 } from './data-requests.ts';
 import { deleteTopics } from './delete-topics.ts';
 import type { KeyType } from './destinations.ts';
-import { CaseEnded, unexpected } from './endings.ts';
+import { CaseEnded, unexpected, untestable } from './endings.ts';
 import { requireEmpty } from './existing-topic.ts';
 import { describeTopics } from './leaders.ts';
 import { CaseListener } from './listener.ts';
@@ -154,7 +154,8 @@ export class KafkaClient implements Client {
     if (isOnOneNode(this.#session, options)) return { topicId };
     await this.#untilServed(name, options.partitions ?? 1);
     await this.#untilKnownEverywhere(name);
-    if (!options.replicas) await this.#router.noteCreated(name, options.partitions ?? 1, this.readsFiles);
+    if (options.replicas) await this.#requireReplicas(name, options.replicas);
+    else await this.#router.noteCreated(name, options.partitions ?? 1, this.readsFiles);
     // The first broker may not have known the topic when it was asked for the id.
     if (topicId === zeroTopicId) this.#router.topicIds.delete(name);
     return { topicId: await this.topicId(name) };
@@ -342,6 +343,15 @@ export class KafkaClient implements Client {
         await this.sleep(50);
       }
     }
+  }
+
+  /** Some subjects accept an assignment and choose the brokers themselves. */
+  async #requireReplicas(topic: string, wanted: readonly number[]): Promise<void> {
+    const [found] = await describeTopics(this.#session, await this.#connections.shared(), [topic]);
+    const [partition] = (found?.partitions ?? []) as readonly Tree[];
+    const replicas = (partition?.replicaNodes ?? []) as readonly number[];
+    if (replicas.some((id) => !wanted.includes(id)))
+      untestable('declined', 'the subject has not put the partition on the brokers that the case named');
   }
 
   /** Waits until each partition of a new topic is served by its leader. */

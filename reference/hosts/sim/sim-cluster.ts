@@ -122,12 +122,6 @@ export class SimCluster {
     this.#wires.hangUp(id);
   }
 
-  /** Orders something for later, as faults do. */
-  order(order: Order): void {
-    this.#orders.push(order);
-    this.#orders.sort((a, b) => a.atMs - b.atMs);
-  }
-
   /** Sets one direction between two nodes from now on. What a cut held back arrives when the link is open again. */
   setLink(from: number, to: number, state: LinkState): void {
     this.#links.set(from, to, state);
