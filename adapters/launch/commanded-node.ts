@@ -15,6 +15,7 @@ import { runInShell } from './shell-command.ts';
 type Action = Exclude<keyof NodeCommands, keyof NodeSettings | 'addresses'>;
 
 const keptOutput = 64 * 1024;
+const longestTimerMs = 2 ** 31 - 1;
 
 export class CommandedNode implements OwnNode {
   static readonly #running = new Set<CommandedNode>();
@@ -34,7 +35,7 @@ export class CommandedNode implements OwnNode {
     this.name = `The node of the start command (${commands.start})`;
     this.#commands = commands;
     this.#contract = contract;
-    this.#timeoutMs = timeoutMs;
+    this.#timeoutMs = Math.min(Math.ceil(timeoutMs), longestTimerMs);
   }
 
   async start(contract: NodeContract): Promise<void> {

@@ -98,11 +98,12 @@ export class Faults {
     });
   }
 
-  /** Waits until each partition has an acknowledged record. */
-  async started(): Promise<void> {
+  /** Waits until each partition has acknowledged another record, so that the next fault meets traffic. */
+  async untilWritten(): Promise<void> {
     const { acknowledged } = this.#parts.history;
+    const before = [...acknowledged];
     await this.#until('not every partition accepts records', async () =>
-      acknowledged.every((count) => count > 0),
+      acknowledged.every((count, partition) => count > before[partition]!),
     );
   }
 

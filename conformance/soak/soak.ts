@@ -295,7 +295,7 @@ class Soak {
       hasKafkaFiles: this.#hasKafkaFiles,
       canFailOver: canFailOver(this.#session),
     });
-    await this.#faults.started();
+    await this.#faults.untilWritten();
     if (script !== undefined) {
       await this.#perform(script);
       return;
@@ -305,6 +305,7 @@ class Soak {
       if (this.#history.problems.length > 0) return;
       const happened = await this.#faults.inject(fault);
       await this.#faults.recovered();
+      await this.#faults.untilWritten();
       this.#tell(`${at + 1}/${plan.length} ${happened}`);
       if (this.#session.zookeeper !== undefined) await this.#chooseController();
     }

@@ -1,0 +1,28 @@
+/** Tests how `ktck history check` reads a file. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test, vi } from 'vitest';
+import { historyCommand } from './commands/history.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'ktck-history-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const poll = '{"op":"poll","process":"c","topic":"t","partition":0,"records":[[0,"a"]]}\n';
+
+async function check(text: string): Promise<unknown> {
+  const path = join(folder, 'history.ndjson');
+  writeFileSync(path, text);
+  const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+  try {
+    await historyCommand().parseAsync(['check', path], { from: 'user' });
+    return write.mock.calls[0]?.[0];
+  } finally {
+    write.mockRestore();
+  }
+}
+
+test('empty lines may end a history', async () =>
+  expect(await check(`${poll}\n \n`)).toContain('No anomaly'));
+
+test('an empty line before an operation is refused', async () =>
+  await expect(check(`${poll}\n${poll}`)).rejects.toThrow('has an empty line 2'));
