@@ -65,7 +65,7 @@ export interface CaseContext {
   readonly cluster: Cluster;
   readonly expect: Expect;
   /** The broker configurations that the runner has set; it shows which of `optionalConfig` are in effect. */
-  readonly config?: Readonly<Record<string, string>>;
+  readonly config: Readonly<Record<string, string>>;
   /** The axis values of this run. */
   readonly axis: Readonly<Record<string, string | number | boolean>>;
   /** Increases an evidence counter. */

@@ -6,7 +6,7 @@ const hourMs = 3_600_000n;
 export default defineCase({
   id: 'compaction/maximum-lag',
   why: 'Data that has to be deleted within a fixed time cannot wait until the log is dirty enough.',
-  checks: ['CMP-012'],
+  checks: ['CMP-012', 'CMP-011'],
   since: '2.3',
   waitsFor: ['compaction'],
 
@@ -27,6 +27,6 @@ export default defineCase({
     await old.sendRecords(at(0n));
     await old.cleaned('CMP-012', 'remaining offsets of records that are older than the lag');
     const left = (await young.read()).flatMap(({ records }) => records).length;
-    expect('CMP-012', left, 'remaining records that are younger than the lag').equals(young.sent.length);
+    expect('CMP-011', left, 'remaining records that are younger than the lag').equals(young.sent.length);
   },
 });

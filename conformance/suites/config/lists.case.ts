@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { APPEND, DELETE, described, errorsOf, SET, SUBTRACT, TOPIC, untilValue } from './configs.ts';
+import { APPEND, DELETE, described, errorsOf, SET, SUBTRACT, TOPIC, until } from './configs.ts';
 
 /** Changes in this order on one topic: the operation, its value, and the expected list. */
 const steps = [
@@ -11,6 +11,8 @@ const steps = [
   [DELETE, null, 'delete'],
   [APPEND, 'compact', 'delete,compact'],
 ] as const;
+
+const sorted = (list: unknown): string => String(list).split(',').sort().join();
 
 export default defineCase({
   id: 'config/lists',
@@ -33,10 +35,12 @@ export default defineCase({
       const change = [[TOPIC, topic, [['cleanup.policy', operation, value] as const]] as const];
       const what = `after operation ${operation} with ${value}`;
       expect('CFG-008', await errorsOf(client, change, { version }), `error codes ${what}`).equals([0]);
-      const now = await untilValue(client, [TOPIC, topic, 'cleanup.policy'], list);
-      expect('CFG-008', String(now).split(',').sort(), `cleanup.policy ${what}`).equals(
-        list.split(',').sort(),
+      const entry = await until(
+        client,
+        [TOPIC, topic, 'cleanup.policy'],
+        (row) => sorted(row?.value) === sorted(list),
       );
+      expect('CFG-008', sorted(entry?.value), `cleanup.policy ${what}`).equals(sorted(list)).orStop();
     }
     for (const operation of [APPEND, SUBTRACT]) {
       const change = [[TOPIC, topic, [['retention.ms', operation, '5'] as const]] as const];

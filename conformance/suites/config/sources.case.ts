@@ -31,7 +31,7 @@ export default defineCase({
     await client.createTopic(topic, { subjectDefaults: true });
     const node = String(await client.leaderOf(topic));
     const atFirst = await until(client, [TOPIC, topic, name], () => true);
-    const fromFile = config?.[broker];
+    const fromFile = config[broker];
     const firstValue = fromFile ?? String(atFirst?.value);
     const firstSource = fromFile === undefined && atFirst?.configSource !== 4 ? 5 : 4;
     const others = await defaultsOfAll(client);

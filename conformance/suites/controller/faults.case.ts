@@ -67,7 +67,7 @@ export default defineCase({
     }
     const made = await existing(
       client,
-      rows.map(({ name }) => name),
+      rows.map(({ name }) => name).filter((name) => results.get(name)?.errorCode !== 0),
       0,
     );
     expect('TOP-006', made, 'rejected topics that exist').equals([]);

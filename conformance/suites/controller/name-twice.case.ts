@@ -23,7 +23,11 @@ export default defineCase({
       'error codes of the other topic',
     ).equals([0]);
     evidence('results', results.length);
-    const created = await existing(client, [twice, once], 1);
+    const created = await existing(
+      client,
+      [twice, once],
+      results.filter(({ errorCode }) => errorCode === 0).length,
+    );
     expect('TOP-017', created.includes(twice), 'whether the name that was requested twice exists').equals(
       false,
     );

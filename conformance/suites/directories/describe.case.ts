@@ -20,7 +20,7 @@ export default defineCase({
     const bytes = sent.reduce((sum, { length }) => sum + length, 0);
 
     const broker = await atLeaderOf(client, topic);
-    const isConfigured = config?.['log.dirs'] !== undefined;
+    const isConfigured = config['log.dirs'] !== undefined;
     const all = await describe(broker, null, version);
     const count = isConfigured ? 3 : Math.max(1, all.length);
     expect('DIR-011', new Set(all.map(({ path }) => path)).size, 'listed paths').equals(count);

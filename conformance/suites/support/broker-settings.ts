@@ -7,7 +7,7 @@ export async function brokerSetting(
   { client, cluster, config }: CaseContext,
   name: string,
 ): Promise<string | undefined> {
-  if (config?.[name] !== undefined || !client.versions('DescribeConfigs')) return config?.[name];
+  if (config[name] !== undefined || !client.versions('DescribeConfigs')) return config[name];
   const value = (await described(client, BROKER, String(cluster.nodes[0]), [name])).get(name)?.value;
   return typeof value === 'string' ? value : undefined;
 }

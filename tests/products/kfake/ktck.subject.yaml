@@ -23,7 +23,7 @@ config:
   transaction.max.timeout.ms: transaction.max.timeout.ms
   transactional.id.expiration.ms: transactional.id.expiration.ms
 waits:
-  retentionMs: 100
-  compactionMs: 100
+  retentionMs: 500
+  compactionMs: 500
 claims:
   profiles: [protocol]

@@ -31,7 +31,7 @@ func main() {
 	// kfake applies retention and compaction at this one interval; the subject file states it under "waits". kfake stores it, and at a
 	// later start it would replace a value that a client has set.
 	if stored, _ := os.ReadDir(os.Getenv("KTCK_DATA_DIR")); len(stored) == 0 {
-		configs["log.cleaner.backoff.ms"] = "100"
+		configs["log.cleaner.backoff.ms"] = "500"
 	}
 	if err := json.Unmarshal([]byte(os.Getenv("KTCK_CONFIG")), &configs); err != nil {
 		log.Fatalf("KTCK_CONFIG: %v", err)
