@@ -45,9 +45,9 @@ export default defineCase({
     await untilServed(client, topic);
     const again = await endsOnceStable(context, topic, first);
     // A coordinator that was restarted may send its last markers again, so the log may have grown.
-    expect('MARK-019', [again.lastStableOffset, again.latestCommitted], 'last stable offset after it').equals(
-      [first, first],
-    ).orStop();
+    expect('MARK-019', [again.lastStableOffset, again.latestCommitted], 'last stable offset after it')
+      .equals([first, first])
+      .orStop();
     const after = await views(context, topic, before.lastStableOffset);
     expect('MARK-018', after, 'batches for a read_committed consumer').equals(seen);
     evidence('reads', after.length);
