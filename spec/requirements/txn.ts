@@ -257,7 +257,7 @@ export const txn = area('TXN', {
     text: `While the feature transaction.version has level 2, a producer whose transaction was aborted after its timeout MUST be able to go
       on. With the epoch of that transaction, EndTxn from version 5 on MUST return INVALID_TXN_STATE (48) for a commit; for an abort it
       MUST return error 0 and the next epoch, and so MUST InitProducerId.`,
-    why: 'The Java producer aborts and begins the next transaction. After PRODUCER_FENCED the application has to end.',
+    why: 'A Java producer whose next batch is refused aborts, and begins the next transaction. After PRODUCER_FENCED the application has to end.',
     profile: 'apache',
     harm: 'client',
     applies: { modes: ['kraft'], since: '4.0' },
