@@ -1,21 +1,27 @@
-import { cpSync } from 'node:fs';
-import { defineConfig } from 'tsup';
+import { cpSync, rmSync } from 'node:fs';
+import { defineConfig, type Options } from 'tsup';
 
 /** Files that are read at run time: the vectors of cases for libraries, and the adapters of `ktck init`. */
 const data = ['spec/vectors', 'spec/fixtures/batches', 'spec/fixtures/wire', 'examples'];
 
+const shared: Options = { target: 'node20', platform: 'node', sourcemap: false, outDir: 'dist' };
+const library = { index: 'index.ts' };
+
+// The three builds run at the same time, so none of them may empty the folder.
+rmSync('dist', { recursive: true, force: true });
+
 /** The published package: the command and the library. Mutants and self subjects need the sources and stay in the clone. */
-export default defineConfig({
-  entry: { ktck: 'cli/ktck.ts', index: 'index.ts', 'sim-worker': 'cli/sim-worker.ts' },
-  format: ['esm'],
-  target: 'node20',
-  platform: 'node',
-  splitting: true,
-  sourcemap: false,
-  clean: true,
-  dts: { entry: { index: 'index.ts' } },
-  outDir: 'dist',
-  onSuccess: async () => {
-    for (const folder of data) cpSync(folder, `dist/${folder}`, { recursive: true });
+export default defineConfig([
+  {
+    ...shared,
+    entry: { ...library, ktck: 'cli/ktck.ts', 'sim-worker': 'cli/sim-worker.ts' },
+    format: ['esm'],
+    splitting: true,
+    onSuccess: async () => {
+      for (const folder of data) cpSync(folder, `dist/${folder}`, { recursive: true });
+    },
   },
-});
+  // For Jest, whose `require` cannot load ES modules.
+  { ...shared, entry: library, format: ['cjs'], shims: true },
+  { ...shared, entry: library, format: ['esm', 'cjs'], dts: { only: true } },
+]);
