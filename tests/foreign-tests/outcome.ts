@@ -22,8 +22,8 @@ export const lacking = {
 
 /** Words in the names and messages of the tests that need them. */
 const words: readonly (readonly [RegExp, string])[] = [
-  [/share group/i, lacking.shareGroups],
-  [/ClientTelemetryTest/, lacking.telemetry],
+  [/share group|share\.auto\.offset\.reset/i, lacking.shareGroups],
+  [/ClientTelemetryTest|testInternalConfigsDoNotReturnForDescribeConfigs/, lacking.telemetry],
   [/testDefaultIsLatestVersion|testUnstableApiVersions/, lacking.unreleasedFeatures],
   [/testRackAwareAssignment/, lacking.assignors],
   [/broker objects/, lacking.javaObjects],

@@ -34,7 +34,7 @@ export interface PlannedFault {
 const CUT = 'a test cuts the connection';
 
 /** The client ids of brokers, and of their host. Faults are for the clients of a test. */
-const OF_THE_CLUSTER = /^(broker-\d+-(fetcher-\d+|transactions)|kafka-tck-host|await-ready)$/;
+const OF_THE_CLUSTER = /^(broker-\d+-(fetcher-\d+|transactions)|kafka-tck-host)$/;
 
 /** The requests that only the coordinator of a group answers. */
 const COORDINATED = [
