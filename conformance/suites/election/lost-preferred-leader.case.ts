@@ -1,8 +1,8 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
 import { Brokers } from '../guarantees/brokers.ts';
-import { Partition } from '../guarantees/partition.ts';
-import { createDurableTopic, type PartitionView, topicApis } from '../guarantees/topics.ts';
+import { createDurableTopic, type PartitionView, topicApis } from '../guarantees/durable-topics.ts';
+import { Partition } from '../guarantees/partition-requests.ts';
 import { errorOfElection } from './electing.ts';
 
 export default defineCase({

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
 import { Brokers } from './brokers.ts';
-import { createTopic, deleteTopic, topicApis, type View, viewOf } from './topics.ts';
+import { createTopic, deleteTopic, topicApis, type View, viewOf } from './durable-topics.ts';
 
 const partitions = 4;
 

@@ -7,8 +7,8 @@ import type { Connection } from '../../driver/client.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { type Brokers, onlyRow, rowsOf } from './brokers.ts';
 import type { Coordinator } from './coordinator.ts';
-import type { Request } from './partition.ts';
-import { topicApis } from './topics.ts';
+import { topicApis } from './durable-topics.ts';
+import type { Request } from './partition-requests.ts';
 
 export const commitApis = { ...topicApis, FindCoordinator: 0, OffsetCommit: 2, OffsetFetch: 2 };
 

@@ -10,7 +10,7 @@ import {
 import { notReady } from '../groups/members.ts';
 import { Brokers } from './brokers.ts';
 import { Coordinator } from './coordinator.ts';
-import { createDurableTopic, topicApis } from './topics.ts';
+import { createDurableTopic, topicApis } from './durable-topics.ts';
 
 const partitions = 4;
 /** Below the default of group.consumer.session.timeout.ms, which a client cannot choose. */

@@ -8,8 +8,8 @@ import type { CaseContext } from '../../case.ts';
 import { untestable } from '../../driver/endings.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { Brokers } from './brokers.ts';
-import type { Request } from './partition.ts';
-import { isInSync, viewOf } from './topics.ts';
+import { isInSync, viewOf } from './durable-topics.ts';
+import type { Request } from './partition-requests.ts';
 
 const kinds = {
   group: { keyType: 0, topic: '__consumer_offsets', setting: 'offsets.topic.replication.factor' },

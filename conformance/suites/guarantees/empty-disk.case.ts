@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { Brokers } from './brokers.ts';
-import { Partition, partitionApis } from './partition.ts';
-import { createDurableTopic } from './topics.ts';
+import { createDurableTopic } from './durable-topics.ts';
+import { Partition, partitionApis } from './partition-requests.ts';
 import { missingIn, Traffic } from './traffic.ts';
 
 export default defineCase({

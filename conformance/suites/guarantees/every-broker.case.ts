@@ -2,8 +2,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { Brokers } from './brokers.ts';
-import { Partition, partitionApis } from './partition.ts';
-import { producerIdFrom } from './producer-ids.ts';
 import {
   createDurableTopic,
   createTopic,
@@ -13,7 +11,9 @@ import {
   settingOf,
   type View,
   viewOf,
-} from './topics.ts';
+} from './durable-topics.ts';
+import { Partition, partitionApis } from './partition-requests.ts';
+import { producerIdFrom } from './producer-ids.ts';
 import { missingIn, Traffic } from './traffic.ts';
 
 const setting = 'retention.ms';

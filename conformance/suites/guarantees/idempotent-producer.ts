@@ -1,7 +1,7 @@
 /** An idempotent producer of one partition that keeps its batches, so that it can send each of them again. */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { isRetriable } from '../support/replicas.ts';
-import type { Partition } from './partition.ts';
+import type { Partition } from './partition-requests.ts';
 import type { ProducerId } from './producer-ids.ts';
 
 export class IdempotentProducer {

@@ -3,7 +3,7 @@ import { findGroup, groupApis, type Member, text } from '../groups/members.ts';
 import { Brokers } from './brokers.ts';
 import { Commits, commitApis, commitRequest, errorOfCommit, errorOfFetch, offsetsOf } from './commits.ts';
 import { Coordinator } from './coordinator.ts';
-import { createDurableTopic } from './topics.ts';
+import { createDurableTopic } from './durable-topics.ts';
 
 const partitions = 3;
 /** Longer than a failover, and within what brokers usually allow. */

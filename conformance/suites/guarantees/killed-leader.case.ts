@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import { Brokers, mustSucceed } from './brokers.ts';
+import { createDurableTopic } from './durable-topics.ts';
 import { IdempotentProducer } from './idempotent-producer.ts';
-import { Partition, partitionApis, succeeded } from './partition.ts';
+import { Partition, partitionApis, succeeded } from './partition-requests.ts';
 import { producerIdFrom } from './producer-ids.ts';
-import { createDurableTopic } from './topics.ts';
 import { missingIn, Traffic } from './traffic.ts';
 
 export default defineCase({

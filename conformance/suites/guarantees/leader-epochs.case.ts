@@ -2,8 +2,8 @@ import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
 import { isRetriable } from '../support/replicas.ts';
 import { Brokers } from './brokers.ts';
-import { Partition, partitionApis } from './partition.ts';
-import { createDurableTopic } from './topics.ts';
+import { createDurableTopic } from './durable-topics.ts';
+import { Partition, partitionApis } from './partition-requests.ts';
 import { Traffic } from './traffic.ts';
 
 export default defineCase({

@@ -3,8 +3,8 @@ import { defineCase } from '../../case.ts';
 import { fetchBody } from '../../driver/data-requests.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { Brokers, onlyRow, rowsOf } from './brokers.ts';
-import { Partition, partitionApis, producedRow } from './partition.ts';
-import { createDurableTopic, viewOf } from './topics.ts';
+import { createDurableTopic, viewOf } from './durable-topics.ts';
+import { Partition, partitionApis, producedRow } from './partition-requests.ts';
 import { Traffic } from './traffic.ts';
 
 const firstFetchWithEndpoints = 16;

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { Brokers } from './brokers.ts';
+import { createDurableTopic } from './durable-topics.ts';
 import { followerFetchMs, loseAll } from './minority.ts';
-import { Partition, partitionApis, succeeded } from './partition.ts';
-import { createDurableTopic } from './topics.ts';
+import { Partition, partitionApis, succeeded } from './partition-requests.ts';
 import { missingIn, Traffic } from './traffic.ts';
 
 const writes = 3;

@@ -4,7 +4,7 @@ import { findGroup, groupApis, Member } from '../groups/members.ts';
 import { Brokers, rowsOf } from './brokers.ts';
 import { Commits, commitApis, errorOfFetch } from './commits.ts';
 import { Coordinator, elsewhere } from './coordinator.ts';
-import { createDurableTopic } from './topics.ts';
+import { createDurableTopic } from './durable-topics.ts';
 
 /** Longer than the first rebalance of a group waits by default. */
 const joinMs = 5_000;

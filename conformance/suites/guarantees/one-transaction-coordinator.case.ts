@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { Brokers } from './brokers.ts';
 import { Coordinator, elsewhere } from './coordinator.ts';
-import { Partition } from './partition.ts';
-import { createDurableTopic, topicApis } from './topics.ts';
+import { createDurableTopic, topicApis } from './durable-topics.ts';
+import { Partition } from './partition-requests.ts';
 import { TransactionalProducer, transactionApis } from './transactional-producer.ts';
 
 export default defineCase({

@@ -2,8 +2,8 @@ import { defineCase } from '../../case.ts';
 import { Brokers } from './brokers.ts';
 import { Commits, commitApis } from './commits.ts';
 import { Coordinator } from './coordinator.ts';
+import { createDurableTopic } from './durable-topics.ts';
 import { followerFetchMs, loseAll } from './minority.ts';
-import { createDurableTopic } from './topics.ts';
 
 const partitions = 3;
 const aloneMs = 300;

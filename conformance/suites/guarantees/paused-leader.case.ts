@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { Brokers } from './brokers.ts';
-import { Partition, partitionApis } from './partition.ts';
-import { createDurableTopic, untilInSync } from './topics.ts';
+import { createDurableTopic, untilInSync } from './durable-topics.ts';
+import { Partition, partitionApis } from './partition-requests.ts';
 import { missingIn, recordsOf, Traffic } from './traffic.ts';
 
 const waiting = 4;

@@ -1,6 +1,6 @@
 /** Producer ids for idempotent producers. */
 import type { Brokers } from './brokers.ts';
-import { succeeded } from './partition.ts';
+import { succeeded } from './partition-requests.ts';
 
 export interface ProducerId {
   readonly producerId: bigint;

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { Brokers } from './brokers.ts';
-import { Partition, partitionApis } from './partition.ts';
-import { createDurableTopic, viewOf } from './topics.ts';
+import { createDurableTopic, viewOf } from './durable-topics.ts';
+import { Partition, partitionApis } from './partition-requests.ts';
 import { missingIn, Traffic } from './traffic.ts';
 
 /** More batches than a leader that pushes sends to a follower that does not answer. */

@@ -14,7 +14,13 @@ import { lastOffset } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { contents } from '../support/batches.ts';
 import type { Brokers } from './brokers.ts';
-import { batchesOf, type Partition, producedRow, succeeded, type WriteOptions } from './partition.ts';
+import {
+  batchesOf,
+  type Partition,
+  producedRow,
+  succeeded,
+  type WriteOptions,
+} from './partition-requests.ts';
 
 export interface StoredRecord {
   readonly offset: bigint;

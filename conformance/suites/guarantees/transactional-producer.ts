@@ -7,7 +7,7 @@ import type { Tree } from '../../wire/tree.ts';
 import { mustSucceed, onlyRow } from './brokers.ts';
 import { errorOfCommit } from './commits.ts';
 import type { Coordinator } from './coordinator.ts';
-import { type Partition, type Request, succeeded } from './partition.ts';
+import { type Partition, type Request, succeeded } from './partition-requests.ts';
 
 export const transactionApis = { FindCoordinator: 1, InitProducerId: 0, AddPartitionsToTxn: 0, EndTxn: 0 };
 

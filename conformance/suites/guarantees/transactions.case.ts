@@ -3,8 +3,8 @@ import { committedIn } from '../support/committed.ts';
 import { Brokers, mustSucceed } from './brokers.ts';
 import { Commits, commitApis, errorOfFetch, offsetIn, offsetsOf } from './commits.ts';
 import { Coordinator } from './coordinator.ts';
-import { Partition, partitionApis, succeeded } from './partition.ts';
-import { createDurableTopic, untilInSync } from './topics.ts';
+import { createDurableTopic, untilInSync } from './durable-topics.ts';
+import { Partition, partitionApis, succeeded } from './partition-requests.ts';
 import { Traffic } from './traffic.ts';
 import { TransactionalProducer, transactionApis } from './transactional-producer.ts';
 

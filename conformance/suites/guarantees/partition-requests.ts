@@ -9,7 +9,7 @@ import type { Tree } from '../../wire/tree.ts';
 import { batch } from '../support/batches.ts';
 import { wallClock } from '../support/refusal.ts';
 import { type Brokers, onlyRow } from './brokers.ts';
-import { type PartitionView, topicApis, viewOf } from './topics.ts';
+import { type PartitionView, topicApis, viewOf } from './durable-topics.ts';
 
 export const partitionApis = { ...topicApis, Produce: 3, Fetch: 4, ListOffsets: 1 };
 
