@@ -12,7 +12,7 @@ import type { Tree } from '../../wire/tree.ts';
 type Configs = Readonly<Record<string, string>>;
 
 /** The smallest `segment.bytes` that every release accepts. */
-export const regularSegmentBytes = 1_048_576;
+const regularSegmentBytes = 1_048_576;
 
 /** The topic setting for segments of this size, or `undefined` if the subject rejects it. It creates no topic. */
 export async function segmentSetting(
