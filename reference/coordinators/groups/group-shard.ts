@@ -190,6 +190,7 @@ export class GroupShard implements CoordinatorState, GroupPartition {
     return this.#unreplicated.before(this.writer.highWatermark, groupId, this.groups.get(groupId)?.offsets);
   }
 
+  /** Offsets outlive the record of their group, those of open transactions too. @requirement GOF-015 */
   #replayGroup(id: string, value: Uint8Array | null): void {
     const known = this.groups.get(id);
     if (value === null && known instanceof ConsumerGroup) return;
