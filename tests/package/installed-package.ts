@@ -27,6 +27,11 @@ await cluster.stop();
 if (!wasThere || existsSync(dataDir)) throw new Error('the temporary directory was not made, or not removed');
 `;
 
+/** The `require` of Jest loads only CommonJS, while that of Node.js would also take an ES module. */
+const programOfJest = `if (!require.resolve('kafka-tck').endsWith('.cjs')) throw new Error('require gets no CommonJS');
+require('kafka-tck').startCluster({ brokers: 2 }).then((cluster) => cluster.stop());
+`;
+
 /** The environment of a user's shell: this Node comes first in PATH, and npm's own variables are removed. */
 function environment(node: string): NodeJS.ProcessEnv {
   const ofNpm = /^(npm_|INIT_CWD$|NODE_OPTIONS$|VITEST)/i;
@@ -64,6 +69,7 @@ export function tryPackage(spec: string, node: string, flags: readonly string[] 
     const sources = ['use.ts', 'adapter.ts'];
     run(folder, process.execPath, process.execPath, [typeScript, ...options, '--types', 'node', ...sources]);
     run(folder, node, node, ['use.js']);
+    run(folder, node, node, ['-e', programOfJest]);
 
     run(folder, node, 'npx', ['ktck', 'run', '--adapter', './adapter.js']);
     copyFileSync(join(import.meta.dirname, 'every-command.mjs'), join(folder, 'every-command.mjs'));

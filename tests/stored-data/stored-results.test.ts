@@ -1,0 +1,41 @@
+/** Baselines and histories that released versions have written have the same effect in today's `ktck`. */
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { afterAll, expect, test } from 'vitest';
+import { start } from '../support/children.ts';
+
+const here = import.meta.dirname;
+const folder = mkdtempSync(join(tmpdir(), 'ktck-stored-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+test.each(globSync('baseline-*.yaml', { cwd: here }))(
+  '%s excuses the failures that it lists',
+  async (file) => {
+    const run = [
+      'run',
+      'builtin:mutant/PRD-002-a',
+      '--select',
+      'produce/invalid-acks',
+      '--out',
+      join(folder, 'report'),
+    ];
+    expect(await start([...run, '--baseline', join(here, file)]).ended).toMatchObject({ status: 0 });
+    const { cases } = JSON.parse(readFileSync(join(folder, 'report/report.json'), 'utf8'));
+    expect(new Set(cases.map(({ verdict }) => verdict))).toEqual(new Set(['fail']));
+  },
+);
+
+test.each(globSync('history-*.ndjson.gz', { cwd: here }))(
+  '%s gets the verdict of its release',
+  async (file) => {
+    const history = join(folder, 'history.ndjson');
+    writeFileSync(history, gunzipSync(readFileSync(join(here, file))));
+    const { status, stdout } = await start(['history', 'check', '--json', history]).ended;
+    expect(status).toBe(0);
+    expect(JSON.parse(stdout)).toMatchObject(
+      JSON.parse(readFileSync(join(here, file.replace('ndjson.gz', 'txt')), 'utf8')),
+    );
+  },
+);
