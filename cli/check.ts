@@ -17,6 +17,7 @@ const root = join(import.meta.dirname, '..');
 const commands: readonly (readonly [step: string, command: string, ...args: string[]])[] = [
   ['format and lint', 'biome', 'check', '--error-on-warnings', '.'],
   ['types', 'tsc', '--noEmit'],
+  ['types of the scripts of the site', 'tsc', '--noEmit', '--project', 'docs/browser'],
   [
     'import rules',
     'depcruise',

@@ -2,7 +2,7 @@
  * `npm run docs`: builds the site in `docs/site`: chapters, a page for each requirement, guides, decisions, results and the code,
  * linked with each other. Then it looks for dead links.
  *
- * Shape   clone → pages (staged as Markdown) → TypeDoc → placeholders resolved, listings written → crawl.
+ * Shape   clone → pages (staged as Markdown) → TypeDoc → placeholders resolved, listings written → scripts and search index → crawl.
  * Errors  a dead link, a dead anchor or any warning of TypeDoc ends the build with exit code 1.
  */
 import {
@@ -18,22 +18,38 @@ import {
 } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { stringify } from 'yaml';
-import { flagsOf } from '../cli/flags.ts';
+import { flagsOf, refuse } from '../cli/flags.ts';
 import { collectLedger } from '../conformance/ledger/collect.ts';
 import type { Ledger } from '../conformance/ledger/model.ts';
+import { writeScripts, writeSearchIndex } from './builder/assets.ts';
 import { crawlSite } from './builder/crawl.ts';
+import { descriptionOf, withHead } from './builder/head.ts';
 import { listingUrl, picturesIn, type Resolver, resolvePlaceholders, rewriteLinks } from './builder/links.ts';
 import { folderPage, listingPage } from './builder/listing.ts';
-import { landingPath, type SitePage, sitePages } from './builder/pages.ts';
+import { landingPath, sitePages } from './builder/pages.ts';
 import { requirementPageForSite } from './builder/requirement-page.ts';
+import { serveSite } from './builder/serve.ts';
+import type { SitePage } from './builder/site-page.ts';
 import { spliced } from './builder/splice.ts';
 import { type DocumentedPlace, documentCode } from './builder/typedoc.ts';
 
 const help = `Builds the site in docs/site, and looks for dead links in it.
 
   npm run docs
+  npm run docs -- --serve               then serves it at http://127.0.0.1:4000; --port takes another port
+  npm run docs -- --without-code        leaves out the documentation of the code, which takes most of the time
 `;
-flagsOf(help, { options: {} });
+const { values: asked } = flagsOf(help, {
+  options: {
+    serve: { type: 'boolean', default: false },
+    port: { type: 'string' },
+    'without-code': { type: 'boolean', default: false },
+  },
+});
+const port = Number(asked.port ?? 4000);
+if (!Number.isInteger(port) || port < 0 || port > 65_535)
+  refuse(help, '--port must be a number from 0 to 65535.');
+if (asked.port !== undefined && !asked.serve) refuse(help, '--port needs --serve.');
 
 const root = join(import.meta.dirname, '..');
 const out = join(root, 'docs/site');
@@ -92,14 +108,18 @@ function resolver(places: ReadonlyMap<string, readonly DocumentedPlace[]>, liste
 }
 
 /** Resolves the placeholders of every page, then writes the listings that were linked to. */
-function finishPages(ledger: Ledger, places: ReadonlyMap<string, readonly DocumentedPlace[]>): number {
+function finishPages(
+  ledger: Ledger,
+  pages: readonly SitePage[],
+  places: ReadonlyMap<string, readonly DocumentedPlace[]>,
+): number {
   const listed = new Set<string>();
   const resolve = resolver(places, listed);
+  const descriptions = new Map(pages.map(({ slug, text }) => [`${slug}.html`, descriptionOf(text)]));
   for (const url of globSync('**/*.html', { cwd: out })) {
     const at = join(out, url);
     const html = readFileSync(at, 'utf8');
-    const done = resolvePlaceholders(html, url, resolve);
-    if (done !== html) writeFileSync(at, done);
+    writeFileSync(at, withHead(resolvePlaceholders(html, url, resolve), url, descriptions.get(url)));
   }
   const ids = new Set(ledger.requirements.keys());
   for (const path of listed) {
@@ -118,9 +138,23 @@ const pages = sitePages(root, ledger);
 const documents = stagePages(ledger, pages);
 say(`${pages.length} pages staged; reading the code …`);
 rmSync(out, { recursive: true, force: true });
-const places = await documentCode(root, documents, join(stage, landingPath), out);
-const listings = finishPages(ledger, places);
+const places = await documentCode({
+  root,
+  documents,
+  readme: join(stage, landingPath),
+  out,
+  hasCode: !asked['without-code'],
+});
+const listings = finishPages(ledger, pages, places);
+await writeScripts(out, ledger, pages);
+await writeSearchIndex(out, pages);
 const dead = crawlSite(out);
 for (const { page, link, why } of dead) say(`${page}: ${link}: ${why}`);
 say(`docs/site/index.html: ${pages.length} pages, ${listings} listings, ${dead.length} dead links.`);
 process.exitCode = dead.length === 0 ? 0 : 1;
+if (asked.serve) {
+  const { url } = await serveSite(out, port).catch((error: Error) =>
+    refuse(help, `${error.message}: choose another --port.`),
+  );
+  say(`The site is at ${url} until you press Ctrl-C.`);
+}

@@ -32,9 +32,17 @@ export function requirementLink(ledger: Ledger, id: string, toRoot = fromLedger(
   return chapter ? `[${id}](${toRoot}${chapter.path}#${id})` : id;
 }
 
+/** A citation of source code links to the file in the cited commit. */
+function citation(source: string): string {
+  const [, project, commit, path] = /^(kafka|zookeeper)@([\w.-]+):([\w./-]+)/.exec(source) ?? [];
+  return path === undefined
+    ? `\`${source}\``
+    : `[\`${source}\`](https://github.com/apache/${project}/blob/${commit}/${path})`;
+}
+
 function sourcesOf(requirement: Requirement): string[] {
   return [
-    ...requirement.source.map((source) => `\`${source}\``),
+    ...requirement.source.map(citation),
     ...(requirement.observed ?? []).map((observed) => `observed: ${flowed(observed)}`),
   ];
 }

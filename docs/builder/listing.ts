@@ -6,7 +6,7 @@
 import { basename, dirname, relative } from 'node:path';
 import { listingUrl } from './links.ts';
 
-const escaped = (text: string): string =>
+export const escaped = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 
 const keyword =

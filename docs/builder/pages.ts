@@ -10,27 +10,14 @@ import { matrixPage } from '../../conformance/ledger/matrix.ts';
 import type { Ledger } from '../../conformance/ledger/model.ts';
 import { productPages } from '../../conformance/ledger/product-page.ts';
 import { ambiguitiesPage, ledgerPages } from '../../conformance/ledger/render.ts';
-import { chapterSlug } from './links.ts';
-
-/** A page before it is written for TypeDoc. */
-export interface SitePage {
-  /** Its path in the clone, which its links are relative to. */
-  readonly path: string;
-  /** Its address on the site, without `.html`. */
-  readonly slug: string;
-  /** Its heading in the navigation. */
-  readonly group: string;
-  readonly title: string;
-  readonly text: string;
-  /** Paths of the pages below it. */
-  readonly children: readonly string[];
-}
+import { chapterPages } from './chapters.ts';
+import { protocolPages } from './protocol-pages.ts';
+import { requirementPath, type SitePage } from './site-page.ts';
 
 /** The start page of the site. */
 export const landingPath = 'docs/index.md';
 
 const titleOf = (text: string, path: string): string => /^# (.+)$/m.exec(text)?.[1] ?? basename(path, '.md');
-const requirementPath = (id: string): string => `docs/generated/requirements/${id}.md`;
 
 /** Reads Markdown files of the clone; a page is titled by its first heading. */
 class PageReader {
@@ -50,16 +37,6 @@ class PageReader {
     const text = readFileSync(join(this.#root, path), 'utf8');
     return { path, slug, group, title: titleOf(text, path), text, children };
   }
-}
-
-function chapters(reader: PageReader, ledger: Ledger): SitePage[] {
-  return ledger.chapters.map((chapter) => {
-    const children = chapter.splices.map(({ id }) => requirementPath(id));
-    const page = reader.page(chapter.path, chapterSlug(chapter.path), 'Specification', children);
-    const number = basename(chapter.path).slice(0, 2);
-    const bare = page.title.replace(/^(Chapter )?\d+\W+/, '');
-    return { ...page, title: `${number} ${bare}` };
-  });
 }
 
 /** The generated pages, rendered again from the clone, so that they are up to date. */
@@ -82,7 +59,9 @@ function results(ledger: Ledger): SitePage[] {
       slug,
       group: 'Results',
       title: titleOf(text, path),
-      text,
+      text:
+        path === matrix.path ? `${text.replace('\n## ', '\n<div class="matrix">\n\n## ')}\n</div>\n` : text,
+      names: [basename(slug)],
       children: below.get(path) ?? [],
     };
   });
@@ -119,7 +98,9 @@ export function sitePages(root: string, ledger: Ledger): SitePage[] {
     reader.page(landingPath, 'index', ''),
     reader.page('docs/kafka-in-ten-minutes.md', 'kafka-in-ten-minutes', 'Introduction'),
     reader.page('docs/misconceptions.md', 'misconceptions', 'Introduction'),
-    ...chapters(reader, ledger),
+    { ...reader.page('docs/simulator.md', 'simulator', 'Introduction'), names: ['simulator', 'scenario'] },
+    ...chapterPages(ledger),
+    ...protocolPages(root, ledger),
     ...rendered,
     // Tables of tests and measurements that need brokers or hours are taken as they were committed.
     ...reader
@@ -128,7 +109,7 @@ export function sitePages(root: string, ledger: Ledger): SitePage[] {
       .map((path) => reader.page(path, basename(path, '.md'), 'Results')),
     ...reader.paths('docs/guides/*.md').map((path) => reader.page(path, slugOf(path), 'Guides')),
     reader.page('docs/verdicts.md', 'verdicts', 'Guides'),
-    reader.page('docs/glossary.md', 'glossary', 'Guides'),
+    { ...reader.page('docs/glossary.md', 'glossary', 'Guides'), names: ['glossary'] },
     { ...reader.page('README.md', 'readme', 'Project'), title: 'README' },
     ...project,
     ...folders,

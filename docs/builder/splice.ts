@@ -34,7 +34,7 @@ export function requirementOnSite(
   from: string,
 ): string {
   const page = relative(dirname(from), `docs/generated/requirements/${id}.md`);
-  const { level, profile } = requirement;
+  const { level, profile, harm } = requirement;
   return `<div class="requirement"><a id="${id}"></a>
 
 [**${id}**](${page}) <span class="tag">${level}</span> <span class="tag">${profile}</span> **${flowed(requirement.title)}**
@@ -43,7 +43,7 @@ ${flowed(requirement.text)}
 
 <details><summary>Reason, code, cases and verdicts</summary>
 
-${flowed(requirement.why)}
+${flowed(requirement.why)} Harm: ${harm}.
 
 ${behind(ledger, id, page)}
 

@@ -1,7 +1,7 @@
 /**
  * TypeDoc with the conventions of this project: module comments with labels, `@requirement` as links, code pages by folder.
  *
- * Shape   `documentCode(root, documents, readme, out)` converts, validates and renders; it answers where each declaration is documented.
+ * Shape   `documentCode` converts, validates and renders; it answers where each declaration is documented.
  * Errors  any warning of TypeDoc (a dead link above all) throws after all of them were printed.
  */
 import { existsSync, readFileSync } from 'node:fs';
@@ -22,6 +22,7 @@ import {
   TSConfigReader,
   TypeDocReader,
 } from 'typedoc';
+import { parts } from './parts.ts';
 
 /** Pages stand under their `slug`, modules under `code/`, as their folders do. */
 class SiteRouter extends StructureRouter {
@@ -131,17 +132,39 @@ function placesOf(app: Application, project: ProjectReflection): Map<string, Doc
   return places;
 }
 
+export interface SiteSources {
+  readonly root: string;
+  readonly documents: readonly string[];
+  readonly readme: string;
+  readonly out: string;
+  /** Without it only one small file is documented. */
+  readonly hasCode: boolean;
+}
+
 /** Converts the code, adds the documents, renders both into `out`. */
-export async function documentCode(
-  root: string,
-  documents: readonly string[],
-  readme: string,
-  out: string,
-): Promise<Map<string, DocumentedPlace[]>> {
+export async function documentCode({
+  root,
+  documents,
+  readme,
+  out,
+  hasCode,
+}: SiteSources): Promise<Map<string, DocumentedPlace[]>> {
   const app = await Application.bootstrapWithPlugins(
     {
       options: join(root, 'typedoc.json'),
-      tsconfig: join(root, 'tsconfig.json'),
+      tsconfig: join(root, hasCode ? 'tsconfig.json' : 'docs/builder/without-code.tsconfig.json'),
+      ...(hasCode ? {} : { entryPoints: [join(root, 'spec/requirements/define.ts')] }),
+      groupOrder: [
+        'Introduction',
+        ...Object.keys(parts),
+        'Protocol',
+        'Guides',
+        'Results',
+        'Project',
+        'Modules',
+        '*',
+      ],
+      displayBasePath: root,
       router: 'kafka-tck',
       theme: 'kafka-tck',
       projectDocuments: [...documents],

@@ -1,0 +1,104 @@
+/**
+ * The search in the toolbar. A page whose id or name is the query comes first; Pagefind finds the rest.
+ *
+ * Errors  Pagefind needs a server. From the disk only names are found, and the list says so.
+ */
+import type { VNode } from 'preact';
+import { useRef, useState } from 'preact/hooks';
+import { h } from '../../conformance/reports/html/element.ts';
+import { type NamedPage, pagesNamed } from '../builder/page-names.ts';
+import { siteUrl } from './addresses.ts';
+
+interface Hit {
+  readonly url: string;
+  readonly title: string;
+  /** HTML from Pagefind, which escapes the text of the pages. */
+  readonly excerpt?: string;
+}
+
+interface Pagefind {
+  search(query: string): Promise<{
+    results: { data(): Promise<{ raw_url: string; meta: { title: string }; excerpt: string }> }[];
+  }>;
+}
+
+interface Found {
+  readonly query: string;
+  readonly hits: readonly Hit[];
+  readonly note: string;
+}
+
+const MOST_HITS = 10;
+
+const names = (): readonly NamedPage[] => (window as { ktckPageNames?: NamedPage[] }).ktckPageNames ?? [];
+
+async function hitsInText(query: string): Promise<Hit[]> {
+  const pagefind = (await import(siteUrl('pagefind/pagefind.js'))) as Pagefind;
+  const { results } = await pagefind.search(query);
+  const pages = await Promise.all(results.slice(0, MOST_HITS).map((result) => result.data()));
+  return pages.map(({ raw_url, meta, excerpt }) => ({
+    url: raw_url.replace(/^\//, ''),
+    title: meta.title,
+    excerpt,
+  }));
+}
+
+async function find(query: string): Promise<Found> {
+  const named: readonly Hit[] = pagesNamed(query, names());
+  if (location.protocol === 'file:')
+    return {
+      query,
+      hits: named,
+      note: 'From the disk only names and ids are found. For all text run: npm run docs -- --serve',
+    };
+  const others = (await hitsInText(query)).filter(({ url }) => !named.some((hit) => hit.url === url));
+  const hits = [...named, ...others].slice(0, MOST_HITS);
+  return { query, hits, note: hits.length === 0 ? 'Nothing was found.' : '' };
+}
+
+export function Search(): VNode {
+  const [found, setFound] = useState<Found | undefined>(undefined);
+  const latest = useRef('');
+  const onInput = async (event: Event): Promise<void> => {
+    const query = (event.target as HTMLInputElement).value.trim();
+    latest.current = query;
+    const next = query === '' ? undefined : await find(query);
+    if (latest.current === query) setFound(next);
+  };
+  const onSubmit = async (event: Event): Promise<void> => {
+    event.preventDefault();
+    const [first] = (await find(latest.current)).hits;
+    if (first) location.href = siteUrl(first.url);
+  };
+  const onKeyDown = (event: KeyboardEvent): void => {
+    const stops = [...(event.currentTarget as HTMLElement).querySelectorAll<HTMLElement>('input, a')];
+    const by = { ArrowDown: 1, ArrowUp: -1 }[event.key];
+    if (event.key === 'Escape') setFound(undefined);
+    if (by === undefined) return;
+    event.preventDefault();
+    stops[stops.indexOf(event.target as HTMLElement) + by]?.focus();
+  };
+  const onFocusOut = ({ currentTarget, relatedTarget }: FocusEvent): void => {
+    if (!(currentTarget as HTMLElement).contains(relatedTarget as Node | null)) setFound(undefined);
+  };
+  return h('form', { role: 'search', onSubmit, onKeyDown, onFocusOut }, [
+    h('input', {
+      type: 'search',
+      placeholder: 'Search, or an id',
+      'aria-label': 'Search the documentation',
+      onInput,
+    }),
+    found && hitList(found),
+  ]);
+}
+
+const hitList = ({ query, hits, note }: Found): VNode =>
+  h('div', { class: 'hits', 'data-query': query, tabIndex: -1 }, [
+    h('p', { role: 'status' }, note),
+    hits.map(({ url, title, excerpt }) =>
+      h('a', { href: siteUrl(url) }, [
+        h('b', {}, title),
+        excerpt && h('span', { dangerouslySetInnerHTML: { __html: excerpt } }),
+      ]),
+    ),
+  ]);

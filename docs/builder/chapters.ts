@@ -1,0 +1,42 @@
+/**
+ * The chapters as pages of the site: in their parts, with their scenarios, and with links to the previous and the next one.
+ *
+ * Shape   a scenario stands before the section that has the first requirement.
+ */
+import { basename } from 'node:path';
+import type { Ledger } from '../../conformance/ledger/model.ts';
+import { scenarios } from '../simulator/scenarios/index.ts';
+import { chapterSlug } from './links.ts';
+import { inReadingOrder } from './parts.ts';
+import { requirementPath, type SitePage } from './site-page.ts';
+
+export function chapterPages(ledger: Ledger): SitePage[] {
+  const chapters = inReadingOrder(ledger.chapters);
+  return chapters.map(({ path, slug, title, part, otherNames, splices }, at) => {
+    const link = (neighbour: number, word: string): string[] => {
+      const chapter = chapters[neighbour];
+      return chapter ? [`[${word}: ${chapter.title}](${basename(chapter.path)})`] : [];
+    };
+    const neighbours = [...link(at - 1, 'Previous'), ...link(at + 1, 'Next')].join('\n\n');
+    return {
+      path,
+      slug: chapterSlug(path),
+      group: part,
+      title,
+      names: [title, slug, ...otherNames],
+      text: `${withScenarios(ledger.source(path)!, slug)}\n<nav class="neighbours" aria-label="Chapters">\n\n${neighbours}\n\n</nav>\n`,
+      children: splices.map(({ id }) => requirementPath(id)),
+    };
+  });
+}
+
+function withScenarios(text: string, chapter: string): string {
+  const own = scenarios.filter((scenario) => scenario.chapter === chapter);
+  if (own.length === 0) return text;
+  const firstRule = text.indexOf('{{');
+  const at = text.lastIndexOf('\n## ', firstRule === -1 ? text.length : firstRule) + 1;
+  const players = own.map(({ id }) => `<div data-scenario="${id}">The scenario needs JavaScript.</div>`);
+  const lead =
+    'This is the reference broker, running in the page. [What the parts show](../../docs/simulator.md#what-you-see).';
+  return `${text.slice(0, at)}## Try it\n${lead}\n\n${players.join('\n\n')}\n\n${text.slice(at)}`;
+}

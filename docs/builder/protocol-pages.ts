@@ -1,0 +1,245 @@
+/**
+ * A page for each API and for each error code, from the message definitions, the fixtures and the requirements.
+ *
+ * Shape   an API and an error belong together where one requirement names both, or where the handler of the API in the reference names the error.
+ */
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import type { Ledger } from '../../conformance/ledger/model.ts';
+import { cell, flowed } from '../../conformance/ledger/render.ts';
+import { type ApiRow, apis } from '../../spec/protocol/api-keys.ts';
+import { type ErrorRow, errorCodes, errorRow } from '../../spec/protocol/errors.ts';
+import type { SitePage } from './site-page.ts';
+
+/** As in spec/protocol/messages. */
+interface Field {
+  readonly name: string;
+  readonly type: string;
+  readonly versions: string;
+  readonly nullableVersions?: string;
+  readonly tag?: number;
+  readonly default?: unknown;
+  readonly fields?: readonly Field[];
+}
+
+interface Fixture {
+  readonly message: string;
+  readonly version: number;
+  readonly case: string;
+  readonly hex: string;
+  readonly value: unknown;
+}
+
+/** A requirement, and what it names. */
+interface Rule {
+  readonly id: string;
+  readonly title: string;
+  readonly text: string;
+  readonly apis: readonly string[];
+}
+
+interface Sources {
+  readonly root: string;
+  readonly rules: readonly Rule[];
+  readonly fixtures: ReadonlyMap<string, Fixture>;
+  /** The files of the reference, with the errors that they name and the APIs that they handle. */
+  readonly code: readonly {
+    readonly path: string;
+    readonly errors: readonly string[];
+    readonly apis: readonly string[];
+  }[];
+}
+
+const errors = Object.values(errorCodes).map((code) => errorRow(code)!);
+const names = (text: string, name: string): boolean => new RegExp(`\\b${name}\\b`).test(text);
+const apiLink = (name: string): string => `[${name}](../apis/${name}.md)`;
+const errorLink = ({ name, code }: ErrorRow): string => `[${name}](../errors/${name}.md) (${code})`;
+/** The API of a chapter whose requirements seldom name it. */
+const apiOfArea: Readonly<Record<string, string>> = {
+  PRD: 'Produce',
+  VAL: 'Produce',
+  IDM: 'Produce',
+  FET: 'Fetch',
+  FSN: 'Fetch',
+  LOF: 'ListOffsets',
+  OLE: 'OffsetForLeaderEpoch',
+  DRC: 'DeleteRecords',
+};
+
+export function protocolPages(root: string, ledger: Ledger): SitePage[] {
+  const sources = { root, rules: rulesOf(ledger), fixtures: fixturesIn(root), code: codeIn(root) };
+  const apiPages = apis.map((api) => page('apis', api.name, apiText(api, sources)));
+  const errorPages = errors.map((error) =>
+    page('errors', error.name, errorText(error, sources), [`error ${error.code}`]),
+  );
+  const apiRows = apis.map(
+    (api) =>
+      `| ${api.key} | ${apiLink(api.name)} | ${versionsIn(api, '4.3.1')} | ${versionsIn(api, '3.9.2')} |`,
+  );
+  const errorRows = errors.map((error) => `| ${errorLink(error)} | ${error.retriable ? 'yes' : ''} |`);
+  return [
+    index(
+      'apis',
+      'APIs',
+      ['| key | API | versions in 4.3.1 | in 3.9.2 |', '|--:|---|---|---|', ...apiRows],
+      apiPages,
+    ),
+    ...apiPages,
+    index('errors', 'Error codes', ['| error | clients try again |', '|---|---|', ...errorRows], errorPages),
+    ...errorPages,
+  ];
+}
+
+function page(folder: string, title: string, body: string, otherNames: readonly string[] = []): SitePage {
+  const slug = `${folder}/${title}`;
+  const text = `# ${title}\n\n${body}\n`;
+  return {
+    path: `docs/generated/${slug}.md`,
+    slug,
+    group: 'Protocol',
+    title,
+    text,
+    children: [],
+    names: [title, ...otherNames],
+  };
+}
+
+function index(folder: string, title: string, rows: readonly string[], below: readonly SitePage[]): SitePage {
+  const text = `# ${title}\n\n${rows.join('\n')}\n`;
+  return {
+    ...page(folder, 'index', ''),
+    title,
+    text,
+    names: [title],
+    children: below.map(({ path }) => path),
+  };
+}
+
+function rulesOf({ requirements }: Ledger): Rule[] {
+  return [...requirements]
+    .filter(([, { status }]) => !status)
+    .map(([id, { title, text }]) => {
+      const named = apis.map(({ name }) => name).filter((name) => names(`${title} ${text}`, name));
+      const usual = apiOfArea[id.split('-')[0]!];
+      return {
+        id,
+        title: flowed(title),
+        text: flowed(text),
+        apis: named.length === 0 && usual ? [usual] : named,
+      };
+    });
+}
+
+/** For each message the shortest fixture of its newest version in which all fields are set. */
+function fixturesIn(root: string): Map<string, Fixture> {
+  const all = globSync('spec/fixtures/wire/re{quests,sponses}-*.ndjson.gz', { cwd: root })
+    .flatMap((path) =>
+      gunzipSync(readFileSync(join(root, path)))
+        .toString()
+        .trim()
+        .split('\n'),
+    )
+    .map((line) => JSON.parse(line) as Fixture)
+    .filter((fixture) => fixture.case.startsWith('full'))
+    .sort((a, b) => a.version - b.version || b.hex.length - a.hex.length);
+  return new Map(all.map((fixture) => [fixture.message, fixture]));
+}
+
+function codeIn(root: string): Sources['code'] {
+  return globSync('reference/**/*.ts', { cwd: root })
+    .filter((path) => !/\.test\.ts$|\/(generated|testing|simulation|hosts)\//.test(path))
+    .sort()
+    .map((path) => {
+      const text = readFileSync(join(root, path), 'utf8');
+      const found = (pattern: RegExp): string[] => [
+        ...new Set([...text.matchAll(pattern)].map(([, name]) => name!)),
+      ];
+      return { path, errors: found(/errorCodes\.([A-Z_]+)/g), apis: found(/Handler<'(\w+)'>/g) };
+    });
+}
+
+function versionsIn({ releases }: ApiRow, release: keyof ApiRow['releases']): string {
+  const range = releases[release];
+  return range === undefined || 'removed' in range ? 'none' : `${range.min} to ${range.maxStable}`;
+}
+
+/** The APIs that are known to return the error. */
+const apisWith = (error: string, { rules, code }: Sources): Set<string> =>
+  new Set([
+    ...rules.filter(({ text }) => names(text, error)).flatMap((rule) => rule.apis),
+    ...code.filter((file) => file.errors.includes(error)).flatMap((file) => file.apis),
+  ]);
+
+function apiText(api: ApiRow, sources: Sources): string {
+  const rules = sources.rules.filter((rule) => rule.apis.includes(api.name));
+  const returned = errors.filter(({ name, code }) => code !== 0 && apisWith(name, sources).has(api.name));
+  const listeners = api.listeners['4.3.1'] ?? api.listeners['3.9.2'] ?? [];
+  return [
+    `API key ${api.key}. Versions in Apache Kafka 4.3.1: ${versionsIn(api, '4.3.1')}; in 3.9.2: ${versionsIn(api, '3.9.2')}. Listeners: ${listeners.join(', ') || 'none'}.`,
+    '## Requirements',
+    rules.map(({ id, title }) => `- ${id} ${title}`).join('\n') ||
+      'The specification has no requirement about this API.',
+    ...(returned.length === 0 ? [] : ['## Errors', returned.map(errorLink).join(', ')]),
+    ...['Request', 'Response'].flatMap((kind) => [`## ${kind}`, messageText(`${api.name}${kind}`, sources)]),
+  ].join('\n\n');
+}
+
+function messageText(message: string, { root, fixtures }: Sources): string {
+  const path = `spec/protocol/messages/${message}.json`;
+  const { fields, flexibleVersions, commonStructs = [] } = JSON.parse(readFileSync(join(root, path), 'utf8'));
+  const structs = new Map<string, Field>(commonStructs.map((struct: Field) => [struct.name, struct]));
+  const rows = (own: readonly Field[], depth: number): string[] =>
+    own.flatMap(
+      ({ name, type, versions, nullableVersions = '', tag = '', default: usual = '', fields: inner }) => [
+        `| ${'&emsp;'.repeat(depth)}${name} | \`${type}\` | ${versions} | ${nullableVersions} | ${tag} | ${cell(String(usual))} |`,
+        ...rows(inner ?? structs.get(type.replace('[]', ''))?.fields ?? [], depth + 1),
+      ],
+    );
+  const table = [
+    '| field | type | versions | nullable in | tag | default |',
+    '|---|---|---|---|---|---|',
+    ...rows(fields, 0),
+  ];
+  const fixture = fixtures.get(message);
+  return [
+    `Flexible versions: ${flexibleVersions}. [Schema of the message](../../../${path}).`,
+    table.join('\n'),
+    ...(fixture ? [fixtureText(fixture)] : []),
+  ].join('\n\n');
+}
+
+const fixtureText = ({ version, value, hex }: Fixture): string =>
+  `<details data-pagefind-ignore><summary>A fixture of version ${version}, with random values, as Apache Kafka's classes encode it</summary>
+
+\`\`\`json
+${JSON.stringify(value, null, 1)}
+\`\`\`
+
+The frame with its header, without its length:
+
+\`\`\`text
+${hex.replace(/.{64}/g, '$&\n').trim()}
+\`\`\`
+
+</details>`;
+
+function errorText(error: ErrorRow, sources: Sources): string {
+  const rows = sources.rules.flatMap(({ id, text, apis: own }) => {
+    const when = text.split(/(?<=\.) (?=[A-Z])/).filter((sentence) => names(sentence, error.name));
+    return when.length === 0 ? [] : [`| ${id} | ${own.map(apiLink).join(', ')} | ${cell(when.join(' '))} |`];
+  });
+  const files = error.code === 0 ? [] : sources.code.filter((file) => file.errors.includes(error.name));
+  const returning = error.code === 0 ? [] : [...apisWith(error.name, sources)].sort();
+  return [
+    `Error code ${error.code}. ${error.exception ? `The Java client throws \`${error.exception.split('.').at(-1)}\`, and ${error.retriable ? 'tries again' : 'does not try again by itself'}.` : 'It means success.'}`,
+    ...(returning.length === 0 ? [] : [`Requests: ${returning.map(apiLink).join(', ')}.`]),
+    '## When',
+    rows.length === 0
+      ? 'No requirement names this error.'
+      : ['| requirement | request | condition |', '|---|---|---|', ...rows].join('\n'),
+    ...(files.length === 0
+      ? []
+      : ['## In the reference', files.map(({ path }) => `- [${path}](../../../${path})`).join('\n')]),
+  ].join('\n\n');
+}

@@ -1,0 +1,48 @@
+/**
+ * Bundles the reference for a browser: as it is, or with the change of one mutant.
+ *
+ * Shape   the three ports that need Node.js are replaced. No scenario compresses or sends a regular expression.
+ * Errors  throws if the mutant does not fit its file, or if anything else imports a module of Node.js.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { build, type Plugin } from 'esbuild';
+import type { MutantEntry } from '../../conformance/ledger/model.ts';
+
+const root = join(import.meta.dirname, '../..');
+
+const withoutNode: Plugin = {
+  name: 'ports without Node.js',
+  setup(bundler) {
+    bundler.onLoad({ filter: /hosts[/\\]node[/\\](compression|digest|expressions)\.ts$/ }, () => ({
+      contents: `export const nodeCompression = undefined, nodeDigest = undefined;
+        export const nodeExpressions = { compile: () => undefined };`,
+    }));
+  },
+};
+
+const mutated = ({ id, file, from, to }: MutantEntry): Plugin => ({
+  name: id,
+  setup(bundler) {
+    bundler.onLoad({ filter: /\.ts$/ }, ({ path }) => {
+      if (path !== join(root, file)) return undefined;
+      const parts = readFileSync(path, 'utf8').split(from);
+      if (parts.length !== 2) throw new Error(`The mutant ${id} does not fit ${file}.`);
+      return { contents: parts.join(to), loader: 'ts' };
+    });
+  },
+});
+
+/** The script of the worker. */
+export async function workerScript(mutant?: MutantEntry): Promise<string> {
+  const { outputFiles } = await build({
+    entryPoints: [join(import.meta.dirname, 'worker.ts')],
+    plugins: [withoutNode, ...(mutant ? [mutated(mutant)] : [])],
+    bundle: true,
+    minify: true,
+    format: 'iife',
+    target: 'es2023',
+    write: false,
+  });
+  return outputFiles[0]!.text;
+}

@@ -1,0 +1,69 @@
+/** Plays each scenario in the bundle that the page loads, with its rule and without, and repeats runs from their links. */
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { readMutants } from '../../conformance/ledger/collect.ts';
+import { requirements } from '../../spec/requirements/index.ts';
+import { workerScript } from './bundle.ts';
+import { type Answer, answerTo } from './commands.ts';
+import { actionsText, parseActions } from './model/actions.ts';
+import { scenarios } from './scenarios/index.ts';
+
+const mutants = await readMutants(join(import.meta.dirname, '../..'));
+
+/** A function that gives the worker a command and returns its answer. */
+async function workerWith(mutant?: string) {
+  let answer: Answer;
+  const scope = Object.assign(Object.create(globalThis), { postMessage: (sent) => (answer = sent) });
+  new Function('globalThis', await workerScript(mutants.find(({ id }) => id === mutant)))(scope);
+  return (data) => {
+    scope.onmessage({ data });
+    expect(answer.failure).toBeUndefined();
+    return answer;
+  };
+}
+
+function played(ask, { id, steps }) {
+  ask({ do: 'open', scenario: id, actions: [], untilMs: 0 });
+  const views = steps.map(() => {
+    ask({ do: 'act', action: ['next'] });
+    return ask({ do: 'finish step' }).view;
+  });
+  return views.at(-1);
+}
+
+const whole = await workerWith();
+
+describe.each(scenarios)('$id', (scenario) => {
+  test('ends with its stated result; every message opens, and every event names a requirement that exists', () => {
+    const { outcome, messages, events } = played(whole, scenario);
+    expect(outcome).toBe('result');
+    const named = messages.filter(({ isRoutine }) => !isRoutine).slice(-30);
+    expect(named.filter(({ id }) => whole({ do: 'show message', id }).fields === undefined)).toEqual([]);
+    expect(events.filter(({ requirement }) => requirement && !(requirement in requirements))).toEqual([]);
+  });
+
+  });
+
+test.each(scenarios.filter(({ rule }) => rule))('$id shows the stated damage without its rule', async (scenario) => {
+  expect(played(await workerWith(scenario.rule.mutant), scenario).outcome).toBe('without rule');
+});
+
+test('a link repeats a run, in the bundle and in the sources alike, however it was played', () => {
+  whole({ do: 'open', scenario: 'follower-lags', actions: [], untilMs: 0 });
+  for (const action of [['next'], ['kill', 2], ['write', 1], ['isolate', 4], ['start', 2], ['kill', 9]]) {
+    whole({ do: 'act', action });
+    for (const way of ['frame', 'step time', 'frame']) whole({ do: way });
+  }
+  const { view } = whole({ do: 'frame' });
+  const actions = parseActions(actionsText(view.actions));
+  expect(answerTo({ do: 'open', scenario: 'follower-lags', actions, untilMs: view.nowMs }).view).toEqual(
+    view,
+  );
+});
+
+test.each(['x', '1.kill', '1.kill.1.2', '1.toString', '1.kill.-1', '1.next_'])(
+  'the link %j is refused',
+  (text) => {
+    expect(parseActions(text)).toBeUndefined();
+  },
+);

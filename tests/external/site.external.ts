@@ -1,0 +1,117 @@
+/**
+ * The site in headless Chromium: search, scenarios, the filter of the matrix, and accessibility.
+ *
+ *     node tests/external/site.external.ts --built --screenshots FOLDER
+ *
+ * Shape   part of `npm run test:external`: the last line on standard error is the result. `--built` takes the site as it is;
+ *         `--screenshots` plays each scenario wide and narrow, light and dark, and keeps a picture of each.
+ * Errors  exit 0 all is well, 1 with the faults, 69 without Chromium.
+ */
+import { execFileSync } from 'node:child_process';
+import { globSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { chromium, type Page } from 'playwright-core';
+import { exitCodes } from '../../cli/exit.ts';
+import { serveSite } from '../../docs/builder/serve.ts';
+import { scenarios } from '../../docs/simulator/scenarios/index.ts';
+import { chromiumFlags, chromiumPath, faultsOfPage, type Look, openPage } from '../site/browser.ts';
+import { faultsOfOwnRun, type Played, play } from '../site/scenarios.ts';
+import { faultsOfSearch, queryCount } from '../site/searches.ts';
+
+const { values: asked } = parseArgs({
+  options: { built: { type: 'boolean' }, screenshots: { type: 'string' } },
+});
+const root = join(import.meta.dirname, '../..');
+const folder = join(root, 'docs/site');
+const looks: readonly Look[] = [
+  { width: 1300, scheme: 'light' },
+  { width: 390, scheme: 'dark' },
+];
+const otherKinds = [
+  'index',
+  'matrix',
+  'apis/Produce',
+  'errors/NOT_COORDINATOR',
+  'requirements/PRD-002',
+  'glossary',
+  'guides/test-your-cluster',
+];
+
+if (chromiumPath === undefined) {
+  process.stderr.write('Chromium is not installed: put it on the PATH, or name it in CHROMIUM.\n');
+  process.exit(exitCodes.unavailable);
+}
+if (!asked.built) execFileSync(process.execPath, ['docs/build.ts'], { cwd: root, stdio: 'inherit' });
+const { url, server } = await serveSite(folder, 0);
+const browser = await chromium.launch({ executablePath: chromiumPath, args: chromiumFlags });
+const faults: string[] = [];
+const played: Played[] = [];
+
+async function playAll(page: Page, { width }: Look, isFirst: boolean): Promise<void> {
+  for (const scenario of scenarios) {
+    const [chapter] = globSync(`chapters/[0-9][0-9]-${scenario.chapter}.html`, { cwd: folder });
+    for (const hasRule of scenario.rule && isFirst ? [true, false] : [true]) {
+      await page.goto(chapter!);
+      played.push(await play(page, scenario, hasRule));
+      if (hasRule) faults.push(...(await faultsOfPage(page)));
+      if (asked.screenshots)
+        await photograph(page, `${scenario.id}${hasRule ? '' : '-without-rule'}-${width}`);
+    }
+  }
+}
+
+async function photograph(page: Page, name: string): Promise<void> {
+  for (const colorScheme of ['dark', 'light'] as const) {
+    await page.emulateMedia({ colorScheme });
+    const path = join(asked.screenshots!, `${name}-${colorScheme}.png`);
+    await page.locator('.player').screenshot({ path, style: '.tsd-page-toolbar { display: none }' });
+  }
+  await page.emulateMedia({
+    colorScheme: looks.find(({ width }) => width === page.viewportSize()!.width)!.scheme,
+  });
+}
+
+async function faultsOfMatrix(page: Page): Promise<string[]> {
+  await page.goto('matrix.html');
+  const rows = async (): Promise<number> => await page.locator('.matrix tbody tr:visible').count();
+  const all = await rows();
+  await page.getByLabel('Chapter').selectOption({ label: 'Produce' });
+  const ofChapter = await rows();
+  await page.getByLabel('only where the verdicts differ').check();
+  const differing = await rows();
+  for (const box of (await page.locator('[name=product]').all()).slice(1)) await box.uncheck();
+  const counts = [all, ofChapter, differing, await rows()];
+  const isFalling = counts.every((count, at) => at === 0 || count < counts[at - 1]!);
+  return isFalling && counts.at(-1) === 0
+    ? []
+    : [`the filters of the matrix leave ${counts.join(', ')} rows`];
+}
+
+try {
+  for (const [at, look] of looks.entries()) {
+    const page = await openPage(browser, url, look, faults);
+    await playAll(page, look, at === 0);
+    for (const name of otherKinds) {
+      await page.goto(`${name}.html`);
+      faults.push(...(await faultsOfPage(page)));
+    }
+    if (at === 0)
+      for (const check of [faultsOfSearch, faultsOfOwnRun, faultsOfMatrix])
+        faults.push(...(await check(page)));
+    await page.close();
+  }
+} catch (error) {
+  faults.push(String(error));
+} finally {
+  await browser.close();
+  server.close();
+}
+
+faults.push(...played.flatMap((each) => each.faults));
+const longest = (of: 'startMs' | 'stepMs'): number => Math.round(Math.max(...played.map((each) => each[of])));
+const summary = `${queryCount} queries and ${scenarios.length} scenarios; the slowest was ready after ${longest('startMs')} ms, the slowest step took ${longest('stepMs')} ms`;
+process.stderr.write(
+  `${[...faults, faults.length === 0 ? summary : `${faults.length} faults`].join('\n')}\n`,
+);
+process.exitCode = faults.length === 0 ? 0 : 1;

@@ -1,0 +1,79 @@
+/** Plays the scenarios in their chapters, by keyboard. */
+import type { Page } from 'playwright-core';
+import type { Scenario } from '../../docs/simulator/model/scenario.ts';
+import { Session } from '../../docs/simulator/model/session.ts';
+
+export interface Played {
+  readonly faults: readonly string[];
+  /** The longest time from opening the page to a cluster that is ready, and from a key to the end of a step. */
+  readonly startMs: number;
+  readonly stepMs: number;
+}
+
+/** The page shows the scenario. With `rule` false its rule is switched off first. */
+export async function play(page: Page, scenario: Scenario, hasRule: boolean): Promise<Played> {
+  const ready = page.locator('.guide[data-steps="0"]');
+  await ready.waitFor();
+  const startMs = await page.evaluate<number>('performance.now()');
+  if (!hasRule) {
+    await page.getByRole('switch').press('Space');
+    await page.locator('.player:has(.rule.off) .guide[data-steps="0"]').waitFor();
+  }
+  let stepMs = 0;
+  await page.locator('button.main').focus();
+  for (let step = 1; step <= scenario.steps.length; step++) {
+    const beganMs = performance.now();
+    await page.keyboard.press('Enter');
+    const guide = page.locator(`.guide[data-steps="${step}"]`);
+    await guide.waitFor();
+    // Stopped time keeps the step from ending just before the key, which would then begin the next one.
+    await page.evaluate(
+      "[...document.querySelectorAll('.clock button')].find((each) => each.textContent === 'Stop time')?.click()",
+    );
+    await page.getByRole('button', { name: 'Play time' }).waitFor();
+    if ((await guide.getAttribute('data-in-step')) === 'true') await page.keyboard.press('Enter');
+    await page.locator(`.guide[data-steps="${step}"][data-in-step="false"]`).waitFor();
+    stepMs = Math.max(stepMs, performance.now() - beganMs);
+  }
+  const outcome = await page.locator('.outcome').getAttribute('data-outcome');
+  const isAsStated = outcome === (hasRule ? 'result' : 'without rule');
+  const faults = isAsStated
+    ? []
+    : [`${scenario.id} ${hasRule ? 'with' : 'without'} its rule ends with: ${outcome}`];
+  const hash = await page.locator('.player').getAttribute('data-trace');
+  if (hasRule && hash !== hashInNode(scenario))
+    faults.push(`${scenario.id} has another trace than in Node.js`);
+  return { faults, startMs, stepMs };
+}
+
+function hashInNode(scenario: Scenario): string {
+  const session = new Session(scenario);
+  for (const _ of scenario.steps) {
+    session.perform(['next']);
+    session.finishStep();
+  }
+  return session.cluster.traceHash;
+}
+
+/** Acts as a reader does, opens a message, and follows the link to the run. */
+export async function faultsOfOwnRun(page: Page): Promise<string[]> {
+  await page.goto('simulator.html#scenario=follower-lags');
+  await page.getByRole('button', { name: 'Write: broker 1' }).press('Enter');
+  await page.locator('.writes .acknowledged').waitFor();
+  await page.getByRole('button', { name: 'Kill: broker 1' }).press('Enter');
+  await page.getByRole('button', { name: 'Start: broker 1' }).waitFor();
+  await page.getByRole('button', { name: 'client → broker 1: Produce' }).press('Enter');
+  const fields = await page.locator('.messages pre').textContent();
+  const hash = await page.locator('.player').getAttribute('data-trace');
+  const link = await page.getByRole('link', { name: 'Link to this run' }).getAttribute('href');
+  await page.locator('.messages a').press('Enter');
+  await page.waitForURL('**/requirements/ISR-020.html');
+  await page.goto(link!);
+  await page.locator('.guide').waitFor();
+  return [
+    ...(fields?.includes('"acks": -1') && fields.includes('"r1"') ? [] : [`the Produce shows ${fields}`]),
+    ...((await page.locator('.player').getAttribute('data-trace')) === hash
+      ? []
+      : [`${link} gives another run`]),
+  ];
+}
