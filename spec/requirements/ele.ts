@@ -220,7 +220,7 @@ export const ele = area('ELE', {
       records MUST be there after all replicas have returned, in whatever order they return, unless unclean elections are
       allowed.`,
     why: 'A replica that left an ISR below the minimum had all records only as long as this minimum held.',
-    profile: 'protocol',
+    profile: 'apache',
     harm: 'data',
     applies: bothModes,
     seenBy: ['wire', 'lifecycle'],

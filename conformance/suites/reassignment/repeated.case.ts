@@ -8,7 +8,7 @@ export default defineCase({
   checks: ['RAS-010'],
   nodes: 3,
   apis: { AlterPartitionReassignments: 0, ListPartitionReassignments: 0 },
-  needs: ['links'],
+  needs: ['pause'],
   destructive: true,
 
   async run({ client, cluster, expect, topicName, untestable }) {
@@ -16,10 +16,12 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic, { replicas: [old] });
     await (await SteadyProducer.open(client, topic)).write(1, 'a');
-    await cluster.cut(old, added); // The new replica gets no records, so the reassignment cannot end.
+    await cluster.pause(added); // The new replica gets no records, so the reassignment cannot end.
     if ((await errorOfReassignment(client, topic, [old, added])) !== 0)
       untestable('the reassignment was refused');
-    await untilPartition(client, topic, ({ replicas }) => replicas.length === 2);
+    const during = await untilPartition(client, topic, ({ replicas }) => replicas.length === 2);
+    if (during.replicas.length !== 2 || during.isr.includes(added))
+      untestable('a new replica needs no copy, so no reassignment stays in progress');
 
     await errorOfReassignment(client, topic, [old, added]);
     expect('RAS-010', await inProgress(client, topic), 'replicas in ListPartitionReassignments').equals(
@@ -30,5 +32,6 @@ export default defineCase({
       .orStop();
     const { replicas } = await untilPartition(client, topic, (state) => state.replicas.length === 1);
     expect('RAS-010', replicas, 'replicas after the cancellation').equals([old]);
+    await cluster.resume(added);
   },
 });
