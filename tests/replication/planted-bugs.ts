@@ -18,7 +18,7 @@ export interface PlantedBug extends Replacement {
   readonly also?: Replacement;
   /** What shows it soonest. */
   readonly kinds: readonly FaultKind[];
-  /** Seeds without this client are passed over, but count. */
+  /** Seeds without this client are passed over, but count. If none is named, the clients of groups are left out, which saves half of the time. */
   readonly client?: ClientName;
   /** One that finds it at once: for `npm test`. */
   readonly seed?: number;
@@ -81,7 +81,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     from: "fenced('currentLeaderEpoch', currentLeaderEpoch, this.#leaderEpoch)",
     to: "fenced('currentLeaderEpoch', -1, this.#leaderEpoch)",
     kinds: ['late'],
-    seed: 15,
+    seed: 20,
     within: 100,
     killedBy: 'fetch/leader-epochs',
   },
@@ -109,7 +109,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     from: 'fetchOffset >= log.highWatermark && fetchOffset >= this.startOffset;',
     to: 'fetchOffset >= log.highWatermark;',
     kinds: ['late', 'pause', 'cut'],
-    seed: 9,
+    seed: 23,
     within: 100,
     model: 'expand-without-waiting',
     killedBy: 'isr/joining-follower',
@@ -149,7 +149,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     from: 'return isClean ||',
     to: 'return true ||',
     kinds: ['crash', 'pause', 'cut'],
-    seed: 2,
+    seed: 6,
     within: 40,
   },
   // KAFKA-13916: a fenced broker that still fetched came back in sync (before KIP-841).
@@ -201,7 +201,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     mode: 'quorum',
     within: 100,
     kinds: ['crash', 'cut'],
-    seed: 34,
+    seed: 37,
   },
   'high-watermark-of-one-voter-less': {
     file: `${QUORUM}/leader-state.ts`,
@@ -210,7 +210,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     mode: 'quorum',
     within: 100,
     kinds: ['crash', 'cut', 'pause'],
-    seed: 1,
+    seed: 2,
   },
   // A lower min.insync.replicas left replicas eligible that lacked what was committed after it.
   'eligible-after-lower-minimum': {
@@ -232,6 +232,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
       to: 'of body.ungroupedPartitionStates ?? [])',
     },
     kinds: ['pause'],
+    seed: 1460,
     within: 40,
     mode: 'zk',
   },
@@ -266,6 +267,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
 
 const DURATION_MS = 30_000;
 const MOST_SEEDS = 100;
+const OF_GROUPS = /^(member|consumer|offset-keeper|committer)/;
 
 async function main(name = '', first?: string): Promise<void> {
   const bug = plantedBugs[name];
@@ -279,7 +281,8 @@ async function main(name = '', first?: string): Promise<void> {
     const nodes = mode === 'quorum' ? { brokers: 0, controllers: 3 } : { brokers: 3 };
     const plan = planRun({ ...nodes, seed, durationMs: DURATION_MS, kinds, mode });
     if (client !== undefined && !plan.clients.includes(client)) continue;
-    const { violation } = simulate(plan);
+    const clients = plan.clients.filter((one) => client !== undefined || !OF_GROUPS.test(one));
+    const { violation } = simulate({ ...plan, clients });
     if (violation === undefined) continue;
     process.stdout.write(`Seed ${seed}: ${violation.message}\n`);
     return;

@@ -12,6 +12,7 @@ import { LASTING_TOPIC } from './client.ts';
 import { type Script, ScriptedClient } from './scripted-client.ts';
 
 const SET = 0;
+const MIN_ISR_AT_FIRST = 2;
 const MOST_PAUSE_MS = 500;
 
 export class MinIsrOperator extends ScriptedClient {
@@ -19,7 +20,7 @@ export class MinIsrOperator extends ScriptedClient {
     const lowered = new Set<string>();
     while (!this.isFinishing) {
       const found = this.partitions.find(
-        ({ topic, topicId, isr }) => topic !== LASTING_TOPIC && !lowered.has(topicId) && isr.length < 3,
+        ({ topic, topicId, isr }) => topic !== LASTING_TOPIC && !lowered.has(topicId) && isr.length < MIN_ISR_AT_FIRST,
       );
       if (found !== undefined && (yield* this.#lower(found.topic))) lowered.add(found.topicId);
       yield* this.refresh(1 + this.draw('pause', MOST_PAUSE_MS));
