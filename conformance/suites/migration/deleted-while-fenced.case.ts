@@ -1,7 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
+import type { Tree } from '../../wire/tree.ts';
 import { migrates, restartWith, untilCopied } from '../support/migration.ts';
-import { eventually, listedBrokers, partitionState, untilInSync } from '../support/replicas.ts';
+import { eventually, partitionState, untilInSync } from '../support/replicas.ts';
 
 export default defineCase({
   id: 'migration/deleted-while-fenced',
@@ -25,16 +26,21 @@ export default defineCase({
     for (const node of cluster.nodes) await restartWith(context, node, migrates);
     await untilCopied(both);
     await untilInSync(client, topic, [first, absent]);
+    // Metadata can name any broker as the controller, also the one that is paused.
+    const running = await client.connect(first);
     const untilListed = async (isListed: boolean) =>
       await eventually(
         client,
-        async () => await listedBrokers(client),
-        (ids) => ids.includes(absent) === isListed,
+        async () => await running.request('Metadata', client.version('Metadata', 12), { topics: [] }),
+        ({ brokers }) => (brokers as readonly Tree[]).some(({ nodeId }) => nodeId === absent) === isListed,
       );
 
     await cluster.pause(absent);
     await untilListed(false);
-    await client.deleteTopic(topic);
+    await running.request('DeleteTopics', client.version('DeleteTopics', 5), {
+      topicNames: [topic],
+      timeoutMs: 30_000,
+    });
     await cluster.resume(absent);
     await untilListed(true);
     await cluster.restart(kraft, 'clean');
