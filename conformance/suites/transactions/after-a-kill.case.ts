@@ -41,6 +41,14 @@ export default defineCase({
       producer = next;
       evidence('restarts');
     };
+    // A marker for a partition without a leader is the subject of TXN-020, and Apache Kafka loses it (AMB-TXN-1).
+    const moveCoordinatorOffLeader = async (): Promise<void> => {
+      const isOnLeader = async (): Promise<boolean> =>
+        (await client.coordinatorOf('transaction', producer.transactionalId)) === leader;
+      if (await isOnLeader()) await crash();
+      if (await isOnLeader())
+        context.untestable('the coordinator stays on the broker that leads the partitions');
+    };
     const writeAll = async (value: string): Promise<void> => {
       for (const partition of partitions) await producer.write(topic, value, { partition });
     };
@@ -49,6 +57,7 @@ export default defineCase({
       ['a', true],
       ['b', false],
     ] as const) {
+      await moveCoordinatorOffLeader();
       await producer.add(topic, ...partitions);
       await writeAll(value);
       await untilDone(client, 'EndTxn', async () => await producer.tryEnd(committed));
