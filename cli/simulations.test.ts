@@ -14,7 +14,10 @@ import { runAll } from './simulations.ts';
 const folder = mkdtempSync(join(tmpdir(), 'ktck-sim-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const planOf = (seed: number) => planRun({ brokers: 3, seed, durationMs: 1_000, kinds: [] });
+const planOf = (seed: number) => ({
+  ...planRun({ brokers: 3, seed, durationMs: 1_000, kinds: [] }),
+  clients: ['plain', 'administrator'] as const,
+});
 
 test('threads run the same simulations', async () => {
   const plans = [1, 2, 3].map(planOf);

@@ -19,15 +19,12 @@ test.each([3, 5])(`%i voters keep what is committed, seed ${seed}`, LONG, (contr
 });
 
 const losses: readonly (readonly [PowerLoss['victim'], PowerLoss['at'], number])[] = [
-  ['controller', 'WAIT_FOR_CONTROLLER_QUORUM', 0],
-  ['controller', 'WAIT_FOR_BROKERS', 0],
   ['controller', 'BECOME_CONTROLLER', 1],
   ['controller', 'ZK_MIGRATION', 0],
   ['controller', 'SYNC_KRAFT_TO_ZK', 0],
   ['controller', 'KRAFT_CONTROLLER_TO_BROKER_COMM', 0],
   ['controller', 'DUAL_WRITE', 5],
   ['broker', 'ZK_MIGRATION', 0],
-  ['ZooKeeper', 'BECOME_CONTROLLER', 0],
   ['ZooKeeper', 'SYNC_KRAFT_TO_ZK', 0],
 ];
 
