@@ -51,9 +51,11 @@ export class Administrator extends Client {
 
   #create(name: string, partitions: number): void {
     const configs = [...configsOf(this.context.isZk), ...this.#drawSettings()];
+    // With two replicas the loss of one is enough to fall below min.insync.replicas.
+    const replicas = name === LASTING_TOPIC ? REPLICAS : REPLICAS - this.draw('fewer replicas', 2);
     const assignments = Array.from({ length: partitions }, (_, partitionIndex) => ({
       partitionIndex,
-      brokerIds: this.someBrokers(REPLICAS),
+      brokerIds: this.someBrokers(replicas),
     }));
     const topic = { name, numPartitions: -1, replicationFactor: -1, assignments, configs };
     this.ask(
