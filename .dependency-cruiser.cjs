@@ -71,19 +71,19 @@ module.exports = {
       name: 'spec-imports-nothing',
       severity: 'error',
       from: { path: '^spec/', pathNot: `${test}|^spec/.*/generate[^/]*\\.ts$` },
-      to: { path: '^(reference|conformance|adapters|cli|bench|docs|tests)/' },
+      to: { path: '^(reference|conformance|adapters|cli|tools|bench|docs|tests)/' },
     },
     {
       name: 'reference-reads-only-protocol-data',
       severity: 'error',
       from: { path: '^reference/', pathNot: test },
-      to: { path: '^(spec/(?!protocol/)|conformance/|adapters/|cli/|bench/|docs/|tests/)' },
+      to: { path: '^(spec/(?!protocol/)|conformance/|adapters/|cli/|tools/|bench/|docs/|tests/)' },
     },
     {
       name: 'runner-shares-no-code-with-the-reference',
       severity: 'error',
       from: { path: '^conformance/' },
-      to: { path: '^(reference|adapters|cli|bench|docs|tests)/' },
+      to: { path: '^(reference|adapters|cli|tools|bench|docs|tests)/' },
     },
     {
       name: 'models-import-nothing',
@@ -98,10 +98,16 @@ module.exports = {
       severity: 'error',
       from: { path: '^adapters/', pathNot: test },
       to: {
-        path: '^(conformance|reference|cli|bench|docs|tests)/',
+        path: '^(conformance|reference|cli|tools|bench|docs|tests)/',
         pathNot:
           '^(conformance/(driver|wire|self|mutants)/|reference/(hosts|core/(base|ports|config)|node/server)/)',
       },
+    },
+    {
+      name: 'cli-holds-only-ktck',
+      severity: 'error',
+      from: { path: '^cli/', pathNot: test },
+      to: { path: '^(tools|bench|docs|tests)/' },
     },
     {
       name: 'only-hosts-touch-node',

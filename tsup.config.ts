@@ -14,7 +14,7 @@ rmSync('dist', { recursive: true, force: true });
 export default defineConfig([
   {
     ...shared,
-    entry: { ...library, ktck: 'cli/ktck.ts', 'sim-worker': 'cli/sim-worker.ts' },
+    entry: { ...library, ktck: 'cli/ktck.ts', 'sim-worker': 'cli/sim/sim-worker.ts' },
     format: ['esm'],
     splitting: true,
     onSuccess: async () => {

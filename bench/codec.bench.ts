@@ -9,7 +9,6 @@
  * Errors  an assertion stops a codec that decodes wrong values.
  */
 import { writeFileSync } from 'node:fs';
-import { flagsOf } from '../cli/flags.ts';
 import { assert } from '../reference/core/base/assert.ts';
 import type { Digest } from '../reference/core/ports/codecs.ts';
 import { codec } from '../reference/core/protocol/codec.ts';
@@ -20,6 +19,7 @@ import { readRecords } from '../reference/core/records/read-batch.ts';
 import { recordCursor } from '../reference/core/records/record-cursor.ts';
 import { nodeCompression } from '../reference/hosts/node/compression.ts';
 import { nodeDigest } from '../reference/hosts/node/digest.ts';
+import { flagsOf } from '../tools/flags.ts';
 import { type ClientCodec, kafkajs, platformatic, type Sample } from './codec-clients.ts';
 import { type Contestant, race, type Speed } from './lib/measure.ts';
 import { machine, machineLine, speedTable } from './lib/report.ts';

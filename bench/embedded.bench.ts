@@ -9,8 +9,8 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { join } from 'node:path';
-import { flagsOf } from '../cli/flags.ts';
 import { startCluster } from '../index.ts';
+import { flagsOf } from '../tools/flags.ts';
 import { median } from './lib/measure.ts';
 
 const help = `npm run bench:embedded [-- --write]

@@ -8,7 +8,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { flagsOf } from '../cli/flags.ts';
+import { flagsOf } from '../tools/flags.ts';
 import { choice, conclude } from './lib/ending.ts';
 import { startApacheQuorum, startReferenceQuorum } from './lib/quorum-clusters.ts';
 import { machineLine, rate, table } from './lib/report.ts';

@@ -8,7 +8,6 @@
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { flagsOf } from '../cli/flags.ts';
 import { checkReplication, smallBounds } from '../conformance/model/replication/model.ts';
 import { variants } from '../conformance/model/replication/variants.ts';
 import { simClusterOf } from '../reference/hosts/sim/sim-brokers.ts';
@@ -16,6 +15,7 @@ import { type FaultKind, faultKinds } from '../reference/simulation/planned-faul
 import { planRun } from '../reference/simulation/run-plan.ts';
 import { simulate } from '../reference/simulation/simulation.ts';
 import { ask } from '../reference/testing/sim-client.ts';
+import { flagsOf } from '../tools/flags.ts';
 import { choice, conclude } from './lib/ending.ts';
 import { machineLine, table } from './lib/report.ts';
 

@@ -9,7 +9,7 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { flagsOf } from '../cli/flags.ts';
+import { flagsOf } from '../tools/flags.ts';
 import { conclude } from './lib/ending.ts';
 import { machineLine, table } from './lib/report.ts';
 import { sessionTimeoutMs, withRecordedCluster, withZkClusters } from './lib/zk-clusters.ts';

@@ -9,8 +9,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Parser } from 'tap-parser';
 import { afterAll, expect, test } from 'vitest';
-import { readBaseline } from './baseline-file.ts';
-import { readReport } from './read-report.ts';
+import { readBaseline } from './io/baseline-file.ts';
+import { readReport } from './io/read-report.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-baseline-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

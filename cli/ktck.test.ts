@@ -5,7 +5,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { parseSubjectFile } from './subject-file.ts';
+import { parseSubjectFile } from './subjects/subject-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-cli-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

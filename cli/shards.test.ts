@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { caseName } from '../conformance/runner/case-result.ts';
-import { readReport } from './read-report.ts';
+import { readReport } from './io/read-report.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-shards-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

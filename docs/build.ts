@@ -18,9 +18,9 @@ import {
 } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { stringify } from 'yaml';
-import { flagsOf, refuse } from '../cli/flags.ts';
 import { collectLedger } from '../conformance/ledger/collect.ts';
 import type { Ledger } from '../conformance/ledger/model.ts';
+import { flagsOf, refuse } from '../tools/flags.ts';
 import { writeScripts, writeSearchIndex } from './builder/assets.ts';
 import { crawlSite } from './builder/crawl.ts';
 import { descriptionOf, withHead } from './builder/head.ts';

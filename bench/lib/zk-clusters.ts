@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { apacheKafkaWith } from '../../adapters/apache-kafka/apache-kafka-adapter.ts';
 import { ManagedProcess } from '../../adapters/common/processes.ts';
-import { withSubject } from '../../cli/own-subject.ts';
+import { withSubject } from '../../cli/subjects/own-subject.ts';
 import type { LinkFrame, NodeAddress, Subject } from '../../conformance/driver/operations.ts';
 import { perform } from '../../conformance/driver/perform.ts';
 import { referenceCommand } from './brokers.ts';

@@ -5,9 +5,9 @@ import { type Baseline, changed, keyOf, linesOf } from '../../conformance/report
 import { harmless } from '../../conformance/reports/harmless.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
-import { defaultBaseline, emptyBaseline, readBaseline, writeBaseline } from '../baseline-file.ts';
 import { helpText } from '../help.ts';
-import { readReport } from '../read-report.ts';
+import { defaultBaseline, emptyBaseline, readBaseline, writeBaseline } from '../io/baseline-file.ts';
+import { readReport } from '../io/read-report.ts';
 
 interface BaselineFlags {
   readonly baseline: string;

@@ -15,7 +15,7 @@ import type { Json } from '../../conformance/wire/json.ts';
 import { WireError } from '../../conformance/wire/wire-error.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
-import { readBytes, textLines, textOf } from '../text-input.ts';
+import { readBytes, textLines, textOf } from '../io/text-input.ts';
 
 interface CodecFlags {
   file?: string;

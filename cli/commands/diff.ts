@@ -5,7 +5,7 @@ import { differencesOf, exitCodeOfDifferences } from '../../conformance/reports/
 import { differencesText } from '../../conformance/reports/diff/differences-text.ts';
 import { harmlessLines } from '../../conformance/reports/harmless.ts';
 import { helpText } from '../help.ts';
-import { readReport } from '../read-report.ts';
+import { readReport } from '../io/read-report.ts';
 
 const examples = `
 Examples:

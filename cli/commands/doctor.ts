@@ -21,12 +21,12 @@ import { startCluster } from '../../conformance/runner/cluster-host.ts';
 import { refusalOf } from '../../conformance/runner/plan.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import type { Claims } from '../../conformance/runner/verdicts.ts';
-import { reachOf, stepsFor } from '../additions.ts';
-import { chosenAdapter } from '../chosen-adapter.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
-import { claimsOf } from '../run-subject.ts';
-import { addSubject, choiceOf, type SubjectFlags } from '../subject-flags.ts';
+import { claimsOf } from '../run/run-subject.ts';
+import { reachOf, stepsFor } from '../subjects/additions.ts';
+import { chosenAdapter } from '../subjects/chosen-adapter.ts';
+import { addSubject, choiceOf, type SubjectFlags } from '../subjects/subject-flags.ts';
 
 const examples = `
 Examples:

@@ -10,7 +10,7 @@ import { harmlessLines } from '../../conformance/reports/harmless.ts';
 import schema from '../../spec/schemas/history.schema.json' with { type: 'json' };
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
-import { textLines } from '../text-input.ts';
+import { textLines } from '../io/text-input.ts';
 
 const widest = Math.max(...Object.keys(anomalies).map(({ length }) => length));
 

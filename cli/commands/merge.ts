@@ -5,16 +5,16 @@ import { faultIn, merged } from '../../conformance/reports/merge/merge.ts';
 import { standardScreen } from '../../conformance/reports/terminal.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
-import { readEvidence, readReport } from '../read-report.ts';
-import { endingText } from '../run-ending.ts';
-import { writeReport } from '../run-report.ts';
+import { readEvidence, readReport } from '../io/read-report.ts';
 import {
   type FormatTarget,
   formatHelp,
   formatOption,
   prepareTargets,
   writeTargets,
-} from '../write-formats.ts';
+} from '../io/write-formats.ts';
+import { endingText } from '../run/run-ending.ts';
+import { writeReport } from '../run/run-report.ts';
 
 const examples = `
 Examples:

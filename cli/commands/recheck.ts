@@ -14,18 +14,18 @@ import type { CaseResult } from '../../conformance/runner/result.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
-import { readEvidence, readReport } from '../read-report.ts';
-import { endingText } from '../run-ending.ts';
-import { writeReport } from '../run-report.ts';
-import { referenceFor } from '../subjects.ts';
-import { toolFacts } from '../tool.ts';
+import { readEvidence, readReport } from '../io/read-report.ts';
 import {
   type FormatTarget,
   formatHelp,
   formatOption,
   prepareTargets,
   writeTargets,
-} from '../write-formats.ts';
+} from '../io/write-formats.ts';
+import { endingText } from '../run/run-ending.ts';
+import { writeReport } from '../run/run-report.ts';
+import { referenceFor } from '../subjects/subjects.ts';
+import { toolFacts } from '../tool.ts';
 
 const examples = `
 Examples:

@@ -7,7 +7,7 @@ import { diagramOf, stepsOf } from '../../conformance/recording/steps.ts';
 import { transcriptText } from '../../conformance/recording/transcript-text.ts';
 import { zkScenarios } from '../../conformance/recording/zk-scenarios.ts';
 import { helpText } from '../help.ts';
-import { withSubject } from '../own-subject.ts';
+import { withSubject } from '../subjects/own-subject.ts';
 
 const listed = (some: Readonly<Record<string, Scenario>>): string =>
   Object.entries(some)

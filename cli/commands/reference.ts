@@ -148,7 +148,7 @@ export function referenceCommand(): Command {
 
 /** The options of the file, and over them those of the command line. */
 async function withFile(path: string, asked: AskedFlags, command: Command): Promise<AskedFlags> {
-  const { optionsOfFile } = await import('../server-properties.ts');
+  const { optionsOfFile } = await import('../io/server-properties.ts');
   const { warnOnce } = await import('../../reference/hosts/node/prepare-node.ts');
   const given = Object.entries(asked).filter(([name]) => command.getOptionValueSource(name) === 'cli');
   const { config, ...options } = optionsOfFile(path, asked.config, warnOnce);

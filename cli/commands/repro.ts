@@ -10,7 +10,7 @@ import type { CaseResult } from '../../conformance/runner/result.ts';
 import { renderFrame } from '../../conformance/wire/hexdump.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { helpText } from '../help.ts';
-import { runSubject } from '../run-subject.ts';
+import { runSubject } from '../run/run-subject.ts';
 
 const examples = `
 Examples:

@@ -8,26 +8,26 @@ import { durationsOf } from '../../conformance/runner/durations.ts';
 import type { Selection } from '../../conformance/runner/plan.ts';
 import { parseShard, type Shard } from '../../conformance/runner/shards.ts';
 import { type Level, type Profile, profiles } from '../../spec/requirements/define.ts';
-import { readBaseline } from '../baseline-file.ts';
-import { chosenAdapter } from '../chosen-adapter.ts';
-import { continuedRun } from '../continued-run.ts';
 import { duration } from '../duration.ts';
 import { exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
-import { readReport, readReportSoFar } from '../read-report.ts';
-import { unknownRelease } from '../releases.ts';
-import { endingText } from '../run-ending.ts';
-import { type RunRequest, runSubject } from '../run-subject.ts';
-import { choiceOf } from '../subject-flags.ts';
-import { addressHelp } from '../subjects.ts';
-import { readText } from '../text-input.ts';
+import { readBaseline } from '../io/baseline-file.ts';
+import { readReport, readReportSoFar } from '../io/read-report.ts';
+import { readText } from '../io/text-input.ts';
 import {
   type FormatTarget,
   formatHelp,
   formatOption,
   prepareTargets,
   writeTargets,
-} from '../write-formats.ts';
+} from '../io/write-formats.ts';
+import { continuedRun } from '../run/continued-run.ts';
+import { endingText } from '../run/run-ending.ts';
+import { type RunRequest, runSubject } from '../run/run-subject.ts';
+import { chosenAdapter } from '../subjects/chosen-adapter.ts';
+import { unknownRelease } from '../subjects/releases.ts';
+import { choiceOf } from '../subjects/subject-flags.ts';
+import { addressHelp } from '../subjects/subjects.ts';
 
 interface RunFlags {
   select: string[];

@@ -15,8 +15,8 @@ import { type SimulationResult, simulate } from '../../reference/simulation/simu
 import { duration } from '../duration.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
-import { notOverTcp, replayOverTcp } from '../replay-over-tcp.ts';
-import { readSimulation, saveSimulation } from '../saved-simulation.ts';
+import { notOverTcp, replayOverTcp } from '../sim/replay-over-tcp.ts';
+import { readSimulation, saveSimulation } from '../sim/saved-simulation.ts';
 import {
   countsText,
   coverageText,
@@ -25,8 +25,8 @@ import {
   powerLossText,
   sumOf,
   verdictText,
-} from '../simulation-text.ts';
-import { runAll } from '../simulations.ts';
+} from '../sim/simulation-text.ts';
+import { runAll } from '../sim/simulations.ts';
 import { positiveInteger } from './run.ts';
 
 interface SimFlags {

@@ -5,11 +5,11 @@ import { Progress, standardScreen } from '../../conformance/reports/terminal.ts'
 import { caseName } from '../../conformance/runner/case-result.ts';
 import type { CaseResult } from '../../conformance/runner/result.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
-import { chosenAdapter } from '../chosen-adapter.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
-import { runSubject } from '../run-subject.ts';
-import { addSubject, choiceOf, type SubjectFlags } from '../subject-flags.ts';
+import { runSubject } from '../run/run-subject.ts';
+import { chosenAdapter } from '../subjects/chosen-adapter.ts';
+import { addSubject, choiceOf, type SubjectFlags } from '../subjects/subject-flags.ts';
 
 /** Cases that every broker should pass, from the first answer to a record that is written and read. */
 const brokerCases = [

@@ -7,14 +7,14 @@ import { asTyped, quoted } from '../../conformance/reports/command-line.ts';
 import { harmlessLines } from '../../conformance/reports/harmless.ts';
 import { soak } from '../../conformance/soak/soak.ts';
 import { fewestForFailover } from '../../conformance/soak/soak-topics.ts';
-import { chosenAdapter } from '../chosen-adapter.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
-import { withSubject } from '../own-subject.ts';
-import { claimsOf } from '../run-subject.ts';
+import { claimsOf } from '../run/run-subject.ts';
 import { soakSummary } from '../soak-summary.ts';
-import { addSubject, choiceOf, type SubjectFlags } from '../subject-flags.ts';
-import type { AnySubject } from '../subjects.ts';
+import { chosenAdapter } from '../subjects/chosen-adapter.ts';
+import { withSubject } from '../subjects/own-subject.ts';
+import { addSubject, choiceOf, type SubjectFlags } from '../subjects/subject-flags.ts';
+import type { AnySubject } from '../subjects/subjects.ts';
 import { positiveInteger, positiveNumber } from './run.ts';
 
 interface SoakFlags extends SubjectFlags {

@@ -13,7 +13,7 @@ import type { NodeAddress, Subject } from '../../conformance/driver/operations.t
 import { perform } from '../../conformance/driver/perform.ts';
 import { openSession, type Session } from '../../conformance/driver/session.ts';
 import { Transcript } from '../../conformance/driver/transcript.ts';
-import { adapterFor } from '../subjects.ts';
+import { adapterFor } from '../subjects/subjects.ts';
 
 /** How a node ends. */
 export type Stop = 'clean' | 'kill';

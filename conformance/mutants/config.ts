@@ -173,8 +173,8 @@ export const configMutants: readonly Mutant[] = [
     id: 'CFG-016-a',
     requirement: 'CFG-016',
     file: describing,
-    from: 'configurationKeys.includes(name)',
-    to: 'configurationKeys.includes(name) || true',
+    from: 'wanted.has(name)',
+    to: 'wanted.has(name) || true',
     killedBy: 'config/what-a-topic-has',
   },
   {

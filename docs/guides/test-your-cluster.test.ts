@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { parseSubjectFile } from '../../cli/subject-file.ts';
-import { launchOf } from '../../cli/subject-settings.ts';
+import { parseSubjectFile } from '../../cli/subjects/subject-file.ts';
+import { launchOf } from '../../cli/subjects/subject-settings.ts';
 import type { Report } from '../../conformance/runner/result.ts';
 import { endAll, start } from '../../tests/support/children.ts';
 

@@ -11,7 +11,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
-import { flagsOf, wholeNumber } from '../../cli/flags.ts';
+import { flagsOf, wholeNumber } from '../../tools/flags.ts';
 import { STEPS } from './history.ts';
 import type { Counts, Share } from './share.ts';
 

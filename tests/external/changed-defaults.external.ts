@@ -7,15 +7,15 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { exitCodes } from '../../cli/exit.ts';
-import { flagsOf, refuse } from '../../cli/flags.ts';
-import { unknownRelease } from '../../cli/releases.ts';
-import { runSubject } from '../../cli/run-subject.ts';
-import { adapterFor } from '../../cli/subjects.ts';
+import { runSubject } from '../../cli/run/run-subject.ts';
+import { unknownRelease } from '../../cli/subjects/releases.ts';
+import { adapterFor } from '../../cli/subjects/subjects.ts';
 import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
 import { caseName } from '../../conformance/runner/case-result.ts';
 import type { CaseResult, Verdict } from '../../conformance/runner/result.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
+import { flagsOf, refuse } from '../../tools/flags.ts';
 import {
   attachedWith,
   changedDefaults,

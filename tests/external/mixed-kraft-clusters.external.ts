@@ -17,4 +17,4 @@ process.argv.splice(
   '--kills',
   '4',
 );
-await import('../../cli/test-mixed.ts');
+await import('../../tools/test-mixed.ts');

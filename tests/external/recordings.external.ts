@@ -3,4 +3,4 @@
  *
  * Shape   part of `npm run test:external`: the last line on standard error is the verdict, with the exit codes of `npm run recordings`.
  */
-import '../../cli/recordings.ts';
+import '../../tools/recordings.ts';

@@ -6,7 +6,7 @@
  */
 
 import { exitCodes } from '../../cli/exit.ts';
-import { withSubject } from '../../cli/own-subject.ts';
+import { withSubject } from '../../cli/subjects/own-subject.ts';
 import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
 import { soak } from '../../conformance/soak/soak.ts';
 

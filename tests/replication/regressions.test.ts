@@ -5,7 +5,7 @@
  */
 import { globSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { readSimulation } from '../../cli/saved-simulation.ts';
+import { readSimulation } from '../../cli/sim/saved-simulation.ts';
 import { simulate } from '../../reference/simulation/simulation.ts';
 
 const files = globSync('regressions/*.json', { cwd: import.meta.dirname }).sort();

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { runSubject } from '../../cli/run-subject.ts';
+import { runSubject } from '../../cli/run/run-subject.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-adapters-'));

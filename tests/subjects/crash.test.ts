@@ -4,8 +4,8 @@
  */
 import { expect, test } from 'vitest';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
-import { tryMutant } from '../../cli/kill.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
+import { tryMutant } from '../../tools/mutants/kill.ts';
 
 const crashing = ['protocol/null-is-not-empty', 'protocol/varints-too-long'];
 const harmless = ['protocol/correlation-ids', 'requests/effects-in-order', 'requests/one-at-a-time'];

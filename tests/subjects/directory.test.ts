@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { runSubject } from '../../cli/run-subject.ts';
+import { runSubject } from '../../cli/run/run-subject.ts';
 import { imageFiles, imageReleases, images } from '../../conformance/inspect/archive.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { execAdapter } from '../../adapters/exec/exec-adapter.ts';
 import type { Control } from '../../adapters/launch/launch-options.ts';
-import { runSubject } from '../../cli/run-subject.ts';
+import { runSubject } from '../../cli/run/run-subject.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ktck-exec-'));

@@ -7,9 +7,9 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
-import { digestOf, selectChanged } from '../../cli/mutant-selection.ts';
+import { digestOf, selectChanged } from '../../tools/mutants/mutant-selection.ts';
 
-const command = join(import.meta.dirname, '../../cli/mutants.ts');
+const command = join(import.meta.dirname, '../../tools/mutants.ts');
 
 test('mutants that changed, and a sample of the others, fail their own case', {
   timeout: 540_000,

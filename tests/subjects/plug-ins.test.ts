@@ -10,7 +10,7 @@ import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { loadAdapter } from '../../adapters/plug-in/load-adapter.ts';
 import { exitCodeOfError, sentenceOf } from '../../cli/exit.ts';
-import { runSubject } from '../../cli/run-subject.ts';
+import { runSubject } from '../../cli/run/run-subject.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
 import { endAll, start, startReference } from '../support/children.ts';
 

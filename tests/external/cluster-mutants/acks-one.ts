@@ -1,6 +1,6 @@
 /** A plug-in for the example cluster that turns acks=−1 into acks=1, so that records are acknowledged before they are replicated. */
 import { join } from 'node:path';
-import { adapterOfFile } from '../../../cli/file-adapter.ts';
+import { adapterOfFile } from '../../../cli/subjects/file-adapter.ts';
 import type { Subject } from '../../../conformance/driver/operations.ts';
 import { fromBase64, toBase64 } from '../../../conformance/driver/perform.ts';
 import { defineAdapter } from '../../../conformance/driver/plug-in.ts';

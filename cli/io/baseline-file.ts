@@ -1,0 +1,45 @@
+/**
+ * Reads and writes baselines (`ktck.baseline.yaml`).
+ *
+ * Errors  `CommandError` 65 with one sentence that names the file and what was expected.
+ * Source  spec/schemas/baseline.schema.json
+ */
+import { existsSync, statSync, writeFileSync } from 'node:fs';
+import { stringify } from 'yaml';
+import type { Baseline } from '../../conformance/reports/baseline/baseline.ts';
+import baselineSchema from '../../spec/schemas/baseline.schema.json' with { type: 'json' };
+import { CommandError, exitCodes } from '../exit.ts';
+import { checked, contentOf } from './schema-check.ts';
+import { readText } from './text-input.ts';
+import { parseYaml } from './yaml-file.ts';
+
+export const defaultBaseline = 'ktck.baseline.yaml';
+export const emptyBaseline: Baseline = { schemaVersion: 1, failures: [] };
+
+/** Reads and checks a baseline. */
+export function readBaseline(path: string): Baseline {
+  const expected = 'expected a file that ktck baseline update has written';
+  if (!existsSync(path)) throw new CommandError(exitCodes.badData, `${path} does not exist: ${expected}.`);
+  if (statSync(path).isDirectory())
+    throw new CommandError(exitCodes.badData, `${path} is a folder: ${expected}.`);
+  const { document } = parseYaml(path, readText(path, 'The baseline'));
+  const refuse = (why: string): CommandError =>
+    new CommandError(exitCodes.badData, `${path} is no baseline of this version of ktck: ${why}.`);
+
+  return checked<Baseline>(
+    baselineSchema,
+    contentOf(() => document.toJS(), refuse),
+    refuse,
+  );
+}
+
+/** Writes a baseline with a comment that explains it. */
+export function writeBaseline(path: string, baseline: Baseline): void {
+  const comment =
+    '# Known failures for `ktck run --baseline`. Edit "reason" and "issue"; `ktck baseline update` writes the rest.\n';
+  try {
+    writeFileSync(path, `${comment}${stringify(baseline, { lineWidth: 0 })}`);
+  } catch (error) {
+    throw new CommandError(exitCodes.usage, `${path} cannot be written: ${(error as Error).message}.`);
+  }
+}

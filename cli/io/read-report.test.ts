@@ -1,0 +1,69 @@
+/**
+ * Goal    reports are compared by `ktck diff`, and a folder or file that holds none is refused with a sentence that names it.
+ * Method  a real run of one case; its report is damaged as an interrupted copy or another version would be.
+ */
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { readReport } from './read-report.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'ktck-reports-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const [good, bad] = [join(folder, 'good'), join(folder, 'bad')];
+
+function ktck(...args: string[]) {
+  const all = [join(import.meta.dirname, '../ktck.ts'), ...args];
+  return spawnSync(process.execPath, all, { encoding: 'utf8', cwd: folder });
+}
+
+beforeAll(() => {
+  ktck('run', 'builtin:self/out-of-order', '--select', 'protocol/answers-in-order', '--out', good);
+  cpSync(good, bad, { recursive: true });
+  mkdirSync(join(folder, 'empty'));
+});
+const text = (): string => readFileSync(join(good, 'report.json'), 'utf8');
+
+test.each<[string, () => string, string]>([
+  ['a cut file', () => text().slice(0, 5000), 'expected a whole JSON document, but it is cut off'],
+  [
+    'another version',
+    () => text().replace('"schemaVersion": 1', '"schemaVersion": 2'),
+    'expected schemaVersion 1, found 2',
+  ],
+  ['an empty file', () => '\n', 'expected JSON, but the file is empty'],
+  ['a baseline', () => 'schemaVersion: 1', 'expected JSON: Unexpected token'],
+  ['other JSON', () => '{}', "the file must have required property 'header'"],
+])('refuses %s', (_, content, why) => {
+  writeFileSync(join(bad, 'report.json'), content());
+  const message = `${join(bad, 'report.json')} is no report of this version of ktck: ${why}`;
+  expect(() => readReport(bad)).toThrow(
+    expect.objectContaining({ exitCode: 65, message: expect.stringContaining(message) }),
+  );
+});
+
+test('refuses a folder without a report, and one of a run that has not ended', () => {
+  const expected = 'expected a folder that ktck run has written, or its report.json';
+  expect(() => readReport(join(folder, 'empty'))).toThrow(`empty has no report: ${expected}`);
+  expect(() => readReport(join(folder, 'none'))).toThrow(`none does not exist: ${expected}`);
+  rmSync(join(bad, 'report.json'));
+  expect(() => readReport(bad)).toThrow(
+    `bad is the folder of a run that has not ended. If it was killed, ktck run --continue ${bad} runs the rest.`,
+  );
+});
+
+test('diff tells the differences by its exit code, as text and as JSON', () => {
+  const same = ktck('diff', good, good, '--json');
+  expect([same.status, JSON.parse(same.stdout)]).toEqual([
+    0,
+    { schemaVersion: 1, exitCode: 0, notes: [], failures: [], onlyOld: [], onlyNew: [] },
+  ]);
+  const passed = readReport(good);
+  const cases = passed.cases.map((result) => ({ ...result, verdict: 'pass', checks: [] }));
+  writeFileSync(join(folder, 'passed.json'), JSON.stringify({ ...passed, cases }));
+  const worse = ktck('diff', 'passed.json', 'good');
+  expect([worse.status, worse.stdout]).toEqual([1, expect.stringMatching(/^Failures: \d new, .*\n {2}new/s)]);
+  const refused = ktck('diff', 'empty', 'good');
+  expect([refused.status, refused.stderr.split('\n')]).toEqual([65, [expect.stringMatching(/^empty /), '']]);
+});

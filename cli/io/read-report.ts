@@ -1,0 +1,99 @@
+/**
+ * Reads the report of an earlier run by its folder or its `report.json`, and the bytes of its evidence.
+ *
+ * Errors  `CommandError` 65 with one sentence that names the file and what was expected.
+ * Source  spec/schemas/result.schema.json
+ */
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { digest } from '../../conformance/runner/chance.ts';
+import type { Report } from '../../conformance/runner/result.ts';
+import challengeSchema from '../../spec/schemas/challenge.schema.json' with { type: 'json' };
+import resultSchema from '../../spec/schemas/result.schema.json' with { type: 'json' };
+import { CommandError, exitCodes } from '../exit.ts';
+import { readUnendedRun } from '../run/unended-run.ts';
+import { checked, contentOf } from './schema-check.ts';
+import { readText } from './text-input.ts';
+
+const refusalOf =
+  (file: string) =>
+  (why: string): CommandError =>
+    new CommandError(exitCodes.badData, `${file} is no report of this version of ktck: ${why}.`);
+
+const schemaChecked = (file: string, content: unknown): Report =>
+  checked<Report>(resultSchema, content, refusalOf(file), [challengeSchema]);
+
+/** The same, or what a run had written when it was killed. */
+export function readReportSoFar(path: string): Report {
+  const events = eventsOfUnended(path);
+  if (events === undefined) return readReport(path);
+  const report = readUnendedRun(events);
+  if (report === undefined)
+    throw new CommandError(
+      exitCodes.badData,
+      `${path} has no results: the run was killed before its subject had answered. Run it again without --continue.`,
+    );
+  return schemaChecked(events, report);
+}
+
+/** Reads and checks a report. */
+export function readReport(path: string): Report {
+  const file = reportFile(path);
+  const refuse = refusalOf(file);
+  const text = readText(file, 'The report');
+  if (text.startsWith('{') && !text.trimEnd().endsWith('}'))
+    throw refuse('expected a whole JSON document, but it is cut off');
+  if (text.trim() === '') throw refuse('expected JSON, but the file is empty');
+  const content = contentOf(
+    () => JSON.parse(text) as unknown,
+    (why) => refuse(`expected JSON: ${why}`),
+  );
+  return schemaChecked(file, content);
+}
+
+/**
+ * The frames of a report by their path in its folder. Files that were not copied with it are left out; a file whose digest is another one
+ * is refused.
+ */
+export function readEvidence(
+  path: string,
+  { cases }: Pick<Report, 'cases'>,
+): ReadonlyMap<string, Uint8Array> {
+  const folder = dirname(eventsOfUnended(path) ?? reportFile(path));
+  const frames = new Map<string, Uint8Array>();
+  for (const { path: name, sha256 } of cases.flatMap(({ evidence }) => evidence)) {
+    const file = join(folder, name);
+    if (frames.has(name) || !/^evidence\/\w+\.bin$/.test(name) || !existsSync(file)) continue;
+    const bytes = readFileSync(file);
+    if (digest(bytes) !== sha256)
+      throw new CommandError(
+        exitCodes.badData,
+        `${file} is damaged: expected the evidence with the SHA-256 ${sha256}.`,
+      );
+    frames.set(name, bytes);
+  }
+  return frames;
+}
+
+/** The events in the folder of a run that has not ended. */
+function eventsOfUnended(path: string): string | undefined {
+  const events = join(path, 'events.ndjson');
+  return existsSync(events) && !existsSync(join(path, 'report.json')) ? events : undefined;
+}
+
+function reportFile(path: string): string {
+  const refuse = (why: string): CommandError =>
+    new CommandError(
+      exitCodes.badData,
+      `${path} ${why}: expected a folder that ktck run has written, or its report.json.`,
+    );
+  if (!existsSync(path)) throw refuse('does not exist');
+  if (!statSync(path).isDirectory()) return path;
+  const file = join(path, 'report.json');
+  if (existsSync(file)) return file;
+  if (eventsOfUnended(path) === undefined) throw refuse('has no report');
+  throw new CommandError(
+    exitCodes.badData,
+    `${path} is the folder of a run that has not ended. If it was killed, ktck run --continue ${path} runs the rest.`,
+  );
+}

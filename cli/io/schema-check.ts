@@ -1,0 +1,54 @@
+/**
+ * Checks files that a user names against their JSON Schema.
+ *
+ * Errors  what `refuse` makes of one clause that says what was expected.
+ */
+import { Ajv2020, type ErrorObject } from 'ajv/dist/2020.js';
+import { CommandError } from '../exit.ts';
+
+type Refuse = (why: string) => CommandError;
+
+/** The parsed content; a syntax error is refused. */
+export function contentOf(read: () => unknown, refuse: Refuse): unknown {
+  try {
+    return read();
+  } catch (error) {
+    throw error instanceof CommandError ? error : refuse(oneLine((error as Error).message));
+  }
+}
+
+/** The content, if it matches the schema; `others` are those that it refers to. */
+export function checked<Content>(
+  schema: object,
+  content: unknown,
+  refuse: Refuse,
+  others: object[] = [],
+): Content {
+  const ajv = new Ajv2020({ strict: true, strictRequired: false }).addSchema(others);
+  const validate = ajv.compile<Content>(schema);
+  if (validate(content)) return content;
+  throw refuse(expectedBy(validate.errors![0]!, content));
+}
+
+function expectedBy({ instancePath, message, params }: ErrorObject, content: unknown): string {
+  const version = versionOf(content);
+  if (version !== undefined && version !== 1)
+    return `expected schemaVersion 1, found ${JSON.stringify(version)}`;
+  const extra = (params as { additionalProperty?: string }).additionalProperty;
+  const where = instancePath.slice(1).replaceAll('/', '.') || 'the file';
+  return extra === undefined
+    ? `${where} ${message}`
+    : `${where} has the unknown key ${JSON.stringify(extra)}`;
+}
+
+/** A baseline has its version at the top, a report in its header. */
+function versionOf(content: unknown): unknown {
+  const { schemaVersion, header } = (content ?? {}) as {
+    schemaVersion?: unknown;
+    header?: { schemaVersion?: unknown } | null;
+  };
+  return schemaVersion ?? header?.schemaVersion;
+}
+
+/** Text of a parser as the end of a sentence. */
+export const oneLine = (text: string): string => text.replace(/\s+/g, ' ').replace(/\.$/, '');

@@ -1,0 +1,225 @@
+/**
+ * Kafka's `server.properties` as options of `ktck reference`.
+ *
+ * Shape   settings that say where a node stands become options; all others stay settings. The reference has one listener for clients and
+ *         one for controllers, both on 127.0.0.1.
+ * Errors  `CommandError` (64) for a file that cannot be read or honoured; a warning where the node differs from the file without harm.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/Kafka.scala#getPropsFromArgs, server/KafkaConfig.scala#listeners
+ */
+import { readFileSync } from 'node:fs';
+import { VoterSet } from '../../reference/cluster/quorum/voter-set.ts';
+import { reasonOf } from '../../reference/hosts/node/start-refused.ts';
+import type { ControllerAddress } from '../../reference/node/server/node.ts';
+import { parseProperties } from '../../reference/storage/directories/properties-file.ts';
+import { CommandError, exitCodes } from '../exit.ts';
+
+/** The options that a file can give. */
+export interface FileOptions {
+  mode?: string;
+  nodeId?: number;
+  port?: number;
+  data?: string[];
+  zookeeper?: string;
+  controller?: ControllerAddress[];
+  combined?: boolean;
+  standalone?: boolean;
+  release?: '3.9.2';
+  config: Record<string, string>;
+}
+
+interface Listener {
+  readonly name: string;
+  readonly host: string;
+  readonly port: number;
+}
+
+type Warn = (warning: string) => void;
+
+const HOST = '127.0.0.1';
+const LOCAL_HOSTS = ['', HOST, 'localhost'];
+const BOOTSTRAP_SERVERS = 'controller.quorum.bootstrap.servers';
+
+function refuse(words: string): never {
+  throw new CommandError(exitCodes.usage, words);
+}
+
+/** The settings of the file that no option has taken yet. */
+class Settings {
+  readonly rest: Map<string, string>;
+
+  constructor(settings: Iterable<[string, string]>) {
+    this.rest = new Map(settings);
+  }
+
+  peek(name: string): string | undefined {
+    return this.rest.get(name)?.trim() || undefined;
+  }
+
+  take(name: string): string | undefined {
+    const value = this.peek(name);
+    this.rest.delete(name);
+    return value;
+  }
+
+  takeList(name: string): string[] {
+    return itemsOf(this.take(name));
+  }
+}
+
+const itemsOf = (list = ''): string[] =>
+  list
+    .split(',')
+    .map((item) => item.trim())
+    .filter((item) => item !== '');
+
+/** `overrides` are those of `--config`, which count before the file as Kafka's `--override` does. */
+export function optionsOfFile(
+  path: string,
+  overrides: Readonly<Record<string, string>>,
+  warn: Warn,
+): FileOptions {
+  const settings = new Settings([...parseProperties(readFile(path)), ...Object.entries(overrides)]);
+  const roles = settings.takeList('process.roles');
+  if (roles.some((role) => role !== 'broker' && role !== 'controller'))
+    refuse(`process.roles can have broker and controller, not ${roles.join(',')}.`);
+  const migrates = /^true$/i.test(settings.peek('zookeeper.metadata.migration.enable') ?? '');
+  const zookeeper = roles.length === 0 || migrates ? settings.take('zookeeper.connect') : undefined;
+  const isZk = roles.length === 0 && zookeeper !== undefined;
+  const nodeId = nodeIdOf(settings, isZk);
+  const { client, controller } = listenersOf(settings, roles.join() !== 'controller', warn);
+  const [several, one] = [settings.takeList('log.dirs'), settings.takeList('log.dir')];
+  const data = [several, one, itemsOf(settings.peek('metadata.log.dir'))].find(({ length }) => length > 0);
+  const quorum =
+    roles.length > 0 || migrates ? quorumOf(settings, { roles, nodeId, listener: controller }) : {};
+  const port = (client ?? controller)?.port;
+  return {
+    ...quorum,
+    ...(isZk && { mode: 'zk' }),
+    ...(zookeeper !== undefined && { zookeeper, release: '3.9.2' }),
+    ...(nodeId !== undefined && { nodeId }),
+    ...(port !== undefined && { port }),
+    ...(data !== undefined && { data }),
+    config: Object.fromEntries(settings.rest),
+  };
+}
+
+function readFile(path: string): string {
+  try {
+    return readFileSync(path, 'latin1'); // As Java reads it: other characters are written as \uXXXX.
+  } catch (error) {
+    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
+    return refuse(`${path} cannot be read: ${isMissing ? 'there is no such file' : reasonOf(error)}.`);
+  }
+}
+
+function nodeIdOf(settings: Settings, isZk: boolean): number | undefined {
+  const [node, broker] = [settings.take('node.id'), settings.take('broker.id')];
+  if (node !== undefined && broker !== undefined && Number(node) !== Number(broker))
+    refuse(`node.id (${node}) and broker.id (${broker}) must be equal.`);
+  const id = node ?? broker ?? '-1';
+  if (/^\+?\d{1,9}$/.test(id)) return Number(id);
+  if (id !== '-1') refuse(`node.id must be a whole number, not ${id}.`);
+  if (isZk) settings.rest.set('broker.id', id); // The log directory or ZooKeeper gives the id.
+  return undefined;
+}
+
+function parseListener(text: string): Listener {
+  const [, name, host, port] = /^(.+):\/\/\[?([\w.%:-]*?)\]?:(\d{1,5})$/.exec(text) ?? [];
+  if (name === undefined || host === undefined || Number(port) > 65_535)
+    refuse(`${text} is no listener: write it as NAME://host:port.`);
+  return { name: name.toUpperCase(), host, port: Number(port) };
+}
+
+/** The two listeners that the node opens. */
+function listenersOf(
+  settings: Settings,
+  isBroker: boolean,
+  warn: Warn,
+): { readonly client: Listener | undefined; readonly controller: Listener | undefined } {
+  const all = itemsOf(settings.take('listeners') ?? 'PLAINTEXT://:9092').map(parseListener);
+  const advertised = settings.takeList('advertised.listeners').map(parseListener);
+  const ofControllers = settings.takeList('controller.listener.names').map((name) => name.toUpperCase());
+  const between = settings.take('inter.broker.listener.name')?.toUpperCase();
+  const names = [...all, ...advertised].map(({ name }) => name);
+  refuseSecured(settings.takeList('listener.security.protocol.map'), [
+    ...names,
+    ...ofControllers,
+    between ?? 'PLAINTEXT',
+  ]);
+  const forClients = isBroker ? all.filter(({ name }) => !ofControllers.includes(name)) : [];
+  const client = forClients.find(({ name }) => name !== between) ?? forClients[0];
+  const controller = all.find(({ name }) => ofControllers.includes(name));
+  if (isBroker && client === undefined) refuse('listeners has no listener for clients.');
+  const opened = [client, controller].filter((listener) => listener !== undefined);
+  const isKept = ({ name, host, port }: Listener): boolean =>
+    LOCAL_HOSTS.includes(host) && opened.some((one) => one.name === name && one.port === port);
+  const others = new Set(
+    [...all, ...advertised]
+      .filter((one) => !isKept(one))
+      .map(({ name, host, port }) => `${name}://${host}:${port}`),
+  );
+  if (others.size > 0)
+    warn(
+      `The reference listens on and advertises only ${opened.map(({ port }) => `${HOST}:${port}`).join(' and ')}, not ${[...others].join(', ')}`,
+    );
+  return { client, controller };
+}
+
+function refuseSecured(map: readonly string[], listeners: readonly string[]): void {
+  const protocols = new Map(map.map((entry) => entry.toUpperCase().split(/\s*:\s*/, 2) as [string, string]));
+  for (const name of listeners) {
+    const protocol = protocols.get(name) ?? name;
+    if (/^(SSL|SASL_PLAINTEXT|SASL_SSL)$/.test(protocol))
+      refuse(
+        `The listener ${name} uses ${protocol}. The reference has neither SASL nor TLS, and would serve everybody in plain text. Remove the listener, or use Apache Kafka.`,
+      );
+  }
+}
+
+interface Member {
+  readonly roles: readonly string[];
+  readonly nodeId: number | undefined;
+  /** That of `controller.listener.names`. */
+  readonly listener: Listener | undefined;
+}
+
+function quorumOf(
+  settings: Settings,
+  { roles, nodeId, listener }: Member,
+): Pick<FileOptions, 'controller' | 'combined' | 'standalone'> {
+  if (roles.length > 0 && nodeId === undefined) refuse('process.roles needs node.id.');
+  const isController = roles.includes('controller');
+  const combined = isController && roles.includes('broker');
+  const voters = settings.take('controller.quorum.voters');
+  if (voters !== undefined) {
+    const controller = votersIn(voters);
+    if (controller.some(({ id }) => id === nodeId) !== isController)
+      refuse(
+        `Node ${nodeId} must be in controller.quorum.voters if process.roles has controller, and only then.`,
+      );
+    settings.take(BOOTSTRAP_SERVERS);
+    return { controller, combined };
+  }
+  const servers = itemsOf(settings.peek(BOOTSTRAP_SERVERS));
+  if (servers.length === 0) refuse(`The file needs controller.quorum.voters or ${BOOTSTRAP_SERVERS}.`);
+  if (!isController) return {};
+  if (listener === undefined) refuse('A controller needs one of its listeners in controller.listener.names.');
+  // A controller that knows only its own address is the first voter, as after `kafka-storage format --standalone`.
+  const standalone = servers.every((server) =>
+    LOCAL_HOSTS.some((host) => server === `${host}:${listener.port}`),
+  );
+  return { controller: [{ id: nodeId!, host: HOST, port: listener.port }], combined, standalone };
+}
+
+function votersIn(text: string): ControllerAddress[] {
+  const set = VoterSet.parse(itemsOf(text).join());
+  if ('refused' in set) refuse(`${set.refused}.`);
+  return set.ids.map((id) => {
+    const { host, port } = set.address(id)!;
+    if (!LOCAL_HOSTS.includes(host))
+      refuse(
+        `The controllers must run on this machine: write ${HOST} in controller.quorum.voters, not ${host}.`,
+      );
+    return { id, host: HOST, port };
+  });
+}

@@ -1,0 +1,93 @@
+/**
+ * The flag `--format NAME=FILE`: writes the results of a run for other tools.
+ *
+ * Shape   `prepareTargets` runs before the first case: it removes files of earlier runs, so that no run is judged by the results of another.
+ * Errors  `InvalidArgumentError` for a malformed value, `CommandError` 64 for a file that cannot be written.
+ */
+import { appendFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { InvalidArgumentError, Option } from 'commander';
+import { type FormatName, formats } from '../../conformance/reports/formats/formats.ts';
+import type { Report } from '../../conformance/runner/result.ts';
+import { CommandError, exitCodes } from '../exit.ts';
+import { makeDirectories } from '../run/report-folder.ts';
+
+/** A format and the file for it. */
+export interface FormatTarget {
+  readonly name: FormatName;
+  readonly file: string;
+}
+
+const readers: Readonly<Record<FormatName, string>> = {
+  junit: 'JUnit XML, for GitLab, Jenkins and other CI servers',
+  ctrf: 'CTRF, a JSON format for test reports',
+  tap: 'TAP 14, for example for prove',
+  markdown: 'a summary for the page of a GitHub workflow',
+  badge: 'the data of an endpoint badge of shields.io',
+};
+
+/** The formats for the help, one a line. */
+export const formatHelp: string = Object.entries(readers)
+  .map(([name, reader]) => `  ${name.padEnd(10)}${reader}`)
+  .join('\n');
+
+const standardOutput = '-';
+
+/** Reads one value of the flag. */
+function collectTarget(value: string, previous: FormatTarget[]): FormatTarget[] {
+  const [, name = value, file = ''] = /^([^=]*)=(.*)$/s.exec(value) ?? [];
+  if (!Object.hasOwn(formats, name))
+    throw new InvalidArgumentError(`Formats: ${Object.keys(formats).join(', ')}.`);
+  if (file === '') throw new InvalidArgumentError(`A file is missing: write it like ${name}=FILE.`);
+  if (previous.some((other) => resolve(other.file) === resolve(file)))
+    throw new InvalidArgumentError(`${file} is already used by another format.`);
+  return [...previous, { name: name as FormatName, file }];
+}
+
+/** `--format` of every command that writes a report. */
+export const formatOption = (): Option =>
+  new Option(
+    '--format <name=file>',
+    'also write the results as junit, ctrf, tap, markdown or badge (repeatable)',
+  )
+    .argParser(collectTarget)
+    .default([]);
+
+/** Makes the folders of the files and removes files of an earlier run. */
+export function prepareTargets(targets: readonly FormatTarget[]): void {
+  for (const { file } of targets) {
+    if (file === standardOutput) continue;
+    writing(file, () => {
+      makeDirectories(dirname(resolve(file)));
+      appendFileSync(file, '');
+      if (!isStepSummary(file) && statSync(file).isFile()) rmSync(file);
+    });
+  }
+}
+
+/** Writes the report to each file. */
+export function writeTargets(targets: readonly FormatTarget[], report: Report): void {
+  for (const { name, file } of targets) {
+    const text = formats[name](report);
+    if (file === standardOutput) process.stdout.write(text);
+    else if (isStepSummary(file)) writing(file, () => appendFileSync(file, text));
+    else writing(file, () => writeFileSync(file, text));
+  }
+}
+
+/** Other commands of the same step of a GitHub workflow write to this file too. */
+const isStepSummary = (file: string): boolean => {
+  const summary = process.env.GITHUB_STEP_SUMMARY;
+  return summary !== undefined && summary !== '' && resolve(summary) === resolve(file);
+};
+
+function writing(file: string, write: () => void): void {
+  try {
+    write();
+  } catch (error) {
+    throw new CommandError(
+      exitCodes.usage,
+      `The results cannot be written to ${file}: ${(error as Error).message}. Choose another file with --format.`,
+    );
+  }
+}

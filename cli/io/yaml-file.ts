@@ -1,0 +1,38 @@
+/**
+ * Parses a YAML file that a user wrote.
+ *
+ * Errors  `CommandError` 65 with file, line and cause.
+ */
+import { type Document, LineCounter, parseDocument } from 'yaml';
+import { CommandError, exitCodes } from '../exit.ts';
+import { oneLine } from './schema-check.ts';
+
+/** A document, and what finds the lines of its nodes. */
+export interface YamlFile {
+  readonly document: Document;
+  readonly lines: LineCounter;
+}
+
+export function parseYaml(path: string, text: string): YamlFile {
+  const lines = new LineCounter();
+  const unix = text.replace(/\r\n?/g, '\n');
+  if (unix.trim() === '') throw refusalAt(path, 1, 'the file is empty');
+  const document = parseDocument(unix, { lineCounter: lines, prettyErrors: false });
+  const rows = unix.split('\n');
+  const broken = document.errors[0];
+  // A pasted character can also leave a valid document with other keys, or break a later line.
+  const pastedAt = rows.findIndex((row) => /^```|^[ -]*\u00a0|^[ \w-]+:\u00a0/.test(row));
+  if (pastedAt !== -1) throw refusalAt(path, pastedAt + 1, pasted(rows[pastedAt]!)!);
+  if (broken === undefined) return { document, lines };
+  const { line } = lines.linePos(broken.pos[0]);
+  throw refusalAt(path, line, pasted(rows[line - 1] ?? '') ?? oneLine(broken.message));
+}
+
+/** What text copied from a page may bring along, which YAML does not name. */
+function pasted(line: string): string | undefined {
+  if (line.startsWith('```')) return 'this line is a Markdown fence: delete it';
+  return line.includes('\u00a0') ? 'the line has a no-break space: replace it by a blank' : undefined;
+}
+
+export const refusalAt = (path: string, line: number, reason: string): CommandError =>
+  new CommandError(exitCodes.badData, `${path}:${line}: ${reason}.`);

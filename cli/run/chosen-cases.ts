@@ -1,0 +1,32 @@
+/** The cases of a run: those that the flags select, or one shard of them. */
+import type { CaseFacts } from '../../conformance/case.ts';
+import { type Durations, recordedDurations } from '../../conformance/runner/durations.ts';
+import type { Invocation } from '../../conformance/runner/header.ts';
+import { type Selection, selectCases } from '../../conformance/runner/plan.ts';
+import { casesOfShard, planDigest, type Shard, shardText } from '../../conformance/runner/shards.ts';
+
+/** What a command line says about the cases. */
+export interface CaseRequest {
+  readonly selection: Selection;
+  readonly shard?: Shard;
+  /** How long each case takes; by default as recorded. */
+  readonly durations?: Durations;
+}
+
+/** The cases, and what the report says about their choice. */
+export interface ChosenCases<Case> {
+  readonly cases: readonly Case[];
+  readonly facts: Pick<Invocation, 'shard' | 'shardPlan'>;
+}
+
+export function chosenCases<Case extends CaseFacts>(
+  all: readonly Case[],
+  { selection, shard, durations = recordedDurations }: CaseRequest,
+): ChosenCases<Case> {
+  const selected = selectCases(all, selection);
+  if (shard === undefined) return { cases: selected, facts: {} };
+  return {
+    cases: casesOfShard(selected, shard, durations),
+    facts: { shard: shardText(shard), shardPlan: planDigest(selected, durations) },
+  };
+}

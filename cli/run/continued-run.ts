@@ -1,0 +1,118 @@
+/**
+ * Continues an earlier run: the cases that its report lacks, that have changed since, or that did not pass run now, and one report has the
+ * results of both.
+ *
+ * Shape   the rest has a folder of its own until both are joined, so that a process that is killed leaves the earlier report as it was.
+ * Errors  `CommandError` 65 for the report of one shard, and for one of another subject; the folder of the rest then stays.
+ */
+import { rmSync } from 'node:fs';
+import type { CaseDefinition, CaseFacts } from '../../conformance/case.ts';
+import { libraryCases } from '../../conformance/library/library-cases.ts';
+import { type Baseline, marked } from '../../conformance/reports/baseline/baseline.ts';
+import { merged, subjectDifference } from '../../conformance/reports/merge/merge.ts';
+import { caseDigest } from '../../conformance/runner/case-result.ts';
+import { selectCases } from '../../conformance/runner/plan.ts';
+import { type CaseResult, type Report, type Verdict, verdicts } from '../../conformance/runner/result.ts';
+import { loadSuite } from '../../conformance/runner/suite.ts';
+import { CommandError, exitCodes } from '../exit.ts';
+import { readEvidence, readReportSoFar } from '../io/read-report.ts';
+import { reportPath, type SubjectRun, writeReport } from './run-report.ts';
+import { type RunRequest, runSubject } from './run-subject.ts';
+
+type AnyCase = CaseFacts & Pick<CaseDefinition, 'axes'>;
+
+const sound: readonly Verdict[] = ['pass', 'warn', 'inapplicable', 'untestable'];
+/** The verdicts that stay as they are. A released product would fail again. */
+export const settledVerdicts = {
+  sound,
+  ofReleased: [...sound, 'fail', 'timeout'],
+  all: verdicts,
+} as const satisfies Record<string, readonly Verdict[]>;
+
+/** Runs what the report at `path` leaves open of the selection: cases without a settled verdict. */
+export async function continuedRun(
+  request: RunRequest,
+  path: string,
+  settled: readonly Verdict[] = settledVerdicts.sound,
+): Promise<SubjectRun> {
+  const earlier = readReportSoFar(path);
+  const { subject, invocation } = earlier.header;
+  if (invocation.shard !== undefined)
+    throw new CommandError(
+      exitCodes.badData,
+      `${path} is shard ${invocation.shard} of a run: run it again with --shard, or continue the report of ktck merge.`,
+    );
+  const frames = readEvidence(path, earlier);
+  const all: readonly AnyCase[] = subject.kind === 'library' ? libraryCases : await loadSuite();
+  const { selection, strict = false } = request;
+  const selected = selectCases(all, selection);
+  const kept = new Set(selected.filter((one) => isSettled(one, earlier, settled)).map(({ id }) => id));
+  // One case always runs: it shows whether the subject is still the same.
+  if (kept.size === selected.length) kept.delete(quickest(earlier, kept));
+  const known = resultsOf(earlier, kept, request.known?.baseline);
+  const out = reportPath(request);
+  request.progress.note(
+    `${kept.size} cases have their results in ${path}; ${selected.length - kept.size} run now.`,
+  );
+  const rest = await runSubject({
+    ...request,
+    seed: invocation.seed,
+    selection: { ...selection, skip: [...selection.skip, ...kept] },
+    out: `${out}-rest`,
+  });
+  if (!rest.report) return rest;
+  const other = subjectDifference(rest.report.header, earlier.header);
+  if (other !== undefined)
+    throw new CommandError(
+      exitCodes.badData,
+      `${path} and this run differ in ${other}, so they were not joined: the results of this run are in ${rest.folder}.`,
+    );
+  const both = merged([{ report: rest.report }, { report: known }]);
+  const { select, skip } = selection;
+  const header = { ...both.header, invocation: { ...both.header.invocation, select, skip } };
+  const evidence = new Map([...frames, ...rest.frames]);
+  const written = writeReport(out, { ...both, header }, { frames: evidence, strict });
+  rmSync(rest.folder, { recursive: true, force: true });
+  return written;
+}
+
+function quickest({ cases }: Report, among: ReadonlySet<string>): string {
+  const ran = cases.filter(({ caseId, verdict }) => verdict === 'pass' && among.has(caseId));
+  return (ran.length > 0 ? ran : cases).reduce((a, b) => (a.durationMs <= b.durationMs ? a : b)).caseId;
+}
+
+/** The report with these cases only, compared with today's known failures, and without a word about the cases that it lacks. */
+function resultsOf(report: Report, kept: ReadonlySet<string>, baseline: Baseline | undefined): Report {
+  const { header, summary, footer } = report;
+  const cases = report.cases.filter(({ caseId }) => kept.has(caseId));
+  const { notRun: _notRun, leftOut: _leftOut, ...rest } = summary;
+  const { stoppedEarly: _stoppedEarly, ...end } = footer;
+  return {
+    header,
+    cases: baseline ? cases.map((result) => marked(baseline, result)) : cases,
+    summary: rest,
+    footer: end,
+  };
+}
+
+/** Whether the report has all results of the case as it is now, and none of them is worth a repetition. */
+function isSettled(
+  definition: AnyCase,
+  { cases, footer, summary }: Report,
+  settled: readonly Verdict[],
+): boolean {
+  const results = cases.filter(({ caseId }) => caseId === definition.id);
+  const digest = caseDigest(definition);
+  return (
+    results.length > 0 &&
+    !summary.leftOut?.partly.includes(definition.id) &&
+    results.every((result) => result.caseDigest === digest && settled.includes(result.verdict)) &&
+    (footer.complete || hasEveryAxis(definition, results))
+  );
+}
+
+/** An interrupted run may have ended within a case. Which versions a broker has is not known here: a case with an axis of versions runs again. */
+function hasEveryAxis({ axes = {} }: AnyCase, results: readonly CaseResult[]): boolean {
+  const sizes = Object.values(axes).map((axis) => ('api' in axis ? Number.NaN : axis.length));
+  return results.length === sizes.reduce((product, size) => product * size, 1);
+}

@@ -1,0 +1,48 @@
+/**
+ * How many cases run at the same time unless `--jobs` says it: as many as the processors and the free memory allow, fewer on a busy machine.
+ *
+ * Units   bytes; shares are between 0 and 1.
+ */
+import { availableParallelism, cpus, freemem } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Subject } from '../../conformance/driver/operations.ts';
+
+/** Memory of one broker that a case may need for itself. */
+const brokerBytes = 512 * 1024 * 1024;
+/** Most cases wait most of the time: for a timer, for a start, for the end of a session. */
+const casesPerCore = 4;
+/** A broker that serves all cases alone must not be overloaded by them. */
+const mostOnOneCluster = 8;
+const sampleMs = 300;
+
+/** What a machine has to offer. */
+export interface Machine {
+  readonly cores: number;
+  /** The share of processor time that nobody uses. */
+  readonly idleShare: number;
+  readonly freeBytes: number;
+}
+
+/** At least one case, and one for each processor where the memory is there. */
+export function jobsFor({ cores, idleShare, freeBytes }: Machine): number {
+  const byProcessor = Math.round(cores * (1 + (casesPerCore - 1) * idleShare));
+  return Math.max(1, Math.min(byProcessor, Math.floor(freeBytes / brokerBytes)));
+}
+
+/** The number for this machine, as it is now, and for this subject. */
+export async function defaultJobs({ clock, openAnother }: Subject): Promise<number> {
+  if (clock === 'virtual') return 1;
+  const before = processorTimes();
+  await sleep(sampleMs);
+  const after = processorTimes();
+  const all = after.all - before.all;
+  const idleShare = all > 0 ? (after.idle - before.idle) / all : 1;
+  const jobs = jobsFor({ cores: availableParallelism(), idleShare, freeBytes: freemem() });
+  return openAnother ? jobs : Math.min(jobs, mostOnOneCluster);
+}
+
+function processorTimes(): { idle: number; all: number } {
+  const times = cpus().map((cpu) => cpu.times);
+  const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
+  return { idle: sum(times.map(({ idle }) => idle)), all: sum(times.flatMap((each) => Object.values(each))) };
+}

@@ -1,0 +1,104 @@
+/**
+ * The reference broker has both modes and two releases. `builtin:reference` without a release runs each case in the first of them that
+ * the case applies to.
+ *
+ * Shape   the runs of all variants go into one report, whose header describes the first; the other results have `testedAs`.
+ */
+import { capabilitiesOf, referenceAdapter } from '../../adapters/reference/reference-adapter.ts';
+import type { CaseDefinition } from '../../conformance/case.ts';
+import type { AdapterOptions } from '../../conformance/driver/operations.ts';
+import { commonRange, specifiedRange } from '../../conformance/driver/ranges.ts';
+import { appliesTo } from '../../conformance/driver/releases.ts';
+import type { CaseResult } from '../../conformance/runner/result.ts';
+import { Run, type RunOutcome } from '../../conformance/runner/run.ts';
+import type { RunOptions } from '../../conformance/runner/run-options.ts';
+import type { Mode } from '../../spec/requirements/define.ts';
+import { requirements } from '../../spec/requirements/index.ts';
+
+/** One way to run the reference broker. */
+interface Variant {
+  readonly address: string;
+  readonly release: string;
+  readonly mode: Mode;
+}
+
+const variants: readonly Variant[] = [
+  { address: 'builtin:reference', release: '4.3.1', mode: 'kraft' },
+  { address: 'builtin:reference', release: '3.9.2', mode: 'kraft' },
+  { address: 'builtin:reference?mode=zk', release: '3.9.2', mode: 'zk' },
+];
+
+type Share = Variant & { readonly cases: readonly CaseDefinition[] };
+
+/** Runs the variants one after the other. `options.subject` is the first; `forRelease` may leave out axis values. */
+export async function runInVariants(
+  options: RunOptions,
+  opening: AdapterOptions,
+  forRelease: (cases: readonly CaseDefinition[], release: string) => readonly CaseDefinition[],
+): Promise<RunOutcome> {
+  const [first, ...others] = sharesOf(options.cases).map((share) => ({
+    ...share,
+    cases: forRelease(share.cases, share.release),
+  }));
+  let whole = await new Run({ ...options, cases: first!.cases }).go();
+  for (const share of others) {
+    const { stoppedEarly } = whole;
+    const part: RunOutcome =
+      stoppedEarly === undefined
+        ? await runShare(share, options, opening)
+        : {
+            results: [],
+            leftovers: [],
+            notRun: { cases: share.cases.length + (whole.notRun?.cases ?? 0), reason: stoppedEarly },
+          };
+    whole = { ...whole, ...part, results: [...whole.results, ...part.results] };
+  }
+  return whole;
+}
+
+async function runShare(
+  { cases, ...testedAs }: Share,
+  options: RunOptions,
+  opening: AdapterOptions,
+): Promise<RunOutcome> {
+  const { address, release, mode } = testedAs;
+  const subject = await referenceAdapter.open(address, { ...opening, release });
+  const marked = (result: CaseResult): CaseResult => ({ ...result, testedAs });
+  const listener = {
+    ...options.listener,
+    opened: () => undefined,
+    judged: (result: CaseResult) => options.listener.judged(marked(result)),
+  };
+  try {
+    const claims = { ...options.claims, release, mode };
+    const outcome = await new Run({ ...options, subject, cases, claims, listener }).go();
+    return { ...outcome, results: outcome.results.map(marked) };
+  } finally {
+    await subject.stop();
+  }
+}
+
+/** The variants with their cases. The first is always there, and has the cases that apply to none. */
+function sharesOf(cases: readonly CaseDefinition[]): Share[] {
+  const homeOf = (definition: CaseDefinition): Variant =>
+    variants.find((variant) => applies(definition, variant)) ?? variants[0]!;
+  return variants
+    .map((variant) => ({ ...variant, cases: cases.filter((each) => homeOf(each) === variant) }))
+    .filter((variant, at) => at === 0 || variant.cases.length > 0);
+}
+
+function applies(definition: CaseDefinition, { release, mode }: Variant): boolean {
+  const { since, until, checks, needs = [], apis = {}, axes = {} } = definition;
+  const offered = capabilitiesOf({ isZk: mode === 'zk' });
+  const serves = (api: string, min = 0, max = Number.POSITIVE_INFINITY): boolean =>
+    commonRange(specifiedRange(api, release), { min, max }) !== undefined;
+  return (
+    appliesTo(release, since, until) &&
+    needs.every((need) => offered.includes(need)) &&
+    Object.entries(apis).every(([api, lowest]) => serves(api, lowest)) &&
+    Object.values(axes).every((axis) => !('api' in axis) || serves(axis.api, axis.from, axis.to)) &&
+    checks
+      .map((id) => requirements[id].applies)
+      .some((span) => span.modes.includes(mode) && appliesTo(release, span.since, span.until))
+  );
+}

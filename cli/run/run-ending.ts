@@ -1,0 +1,30 @@
+/** What stands on the terminal after the last case of a run, or after a merge. */
+import { harmless } from '../../conformance/reports/harmless.ts';
+import { leftOutText, nothingAppliesText, notRunNotice } from '../../conformance/reports/not-run.ts';
+import {
+  findingsText,
+  mechanismTable,
+  paint,
+  type Screen,
+  summaryLine,
+} from '../../conformance/reports/terminal.ts';
+import type { SubjectRun } from './run-report.ts';
+
+const shownLeftovers = 5;
+
+/** A table, the ranked list of what is wrong, what did not run, and the summary as the last line. */
+export function endingText({ summary, report, folder }: SubjectRun, screen: Screen): string {
+  const parts = [`\n${mechanismTable(summary, screen)}\n`, findingsText(report?.cases ?? [], screen)];
+  const notRun = report && notRunNotice(summary, report.header.subject);
+  if (notRun) parts.push(`${paint(screen, 'yellow', notRun.text)}\n`);
+  if (notRun?.command) parts.push(`  ${notRun.command}\n`);
+  for (const notice of [leftOutText(summary), nothingAppliesText(report?.cases ?? [])])
+    if (notice) parts.push(`${paint(screen, 'yellow', harmless(notice))}\n`);
+  const { leftovers } = summary;
+  if (leftovers.length > 0) {
+    const hidden = leftovers.length - shownLeftovers;
+    const more = hidden > 0 ? ` and ${hidden} more (see the report)` : '';
+    parts.push(`Topics that could not be deleted: ${leftovers.slice(0, shownLeftovers).join(', ')}${more}\n`);
+  }
+  return `${parts.join('')}${summaryLine(summary, `${folder}/report.html`)}\n`;
+}

@@ -1,0 +1,139 @@
+/**
+ * Writes the report of a run while it goes on: the folder, the progress on the terminal, and the comparison with known failures.
+ *
+ * Shape   `opened` once, `judged` for each result, `finish` at the end.
+ */
+import { join } from 'node:path';
+import type { CaseFacts } from '../../conformance/case.ts';
+import { type Baseline, marked } from '../../conformance/reports/baseline/baseline.ts';
+import { canonical } from '../../conformance/reports/canonical.ts';
+import { renderHtml } from '../../conformance/reports/html/html.ts';
+import type { ReportFolder } from '../../conformance/reports/report-folder.ts';
+import type { Progress } from '../../conformance/reports/terminal.ts';
+import { digest } from '../../conformance/runner/chance.ts';
+import { headerOf, type Invocation, type SubjectFacts } from '../../conformance/runner/header.ts';
+import { timeIsUp } from '../../conformance/runner/left-out.ts';
+import type { CaseResult, Header, Report, Summary } from '../../conformance/runner/result.ts';
+import type { RunOutcome } from '../../conformance/runner/run.ts';
+import { summarise } from '../../conformance/runner/summary.ts';
+import type { Claims } from '../../conformance/runner/verdicts.ts';
+import { exitCodes } from '../exit.ts';
+import { toolFacts } from '../tool.ts';
+import type { CaseRequest } from './chosen-cases.ts';
+import { openReportFolder } from './report-folder.ts';
+
+/** The options of a run that its report needs. */
+export interface ReportRequest extends CaseRequest {
+  readonly address: string;
+  readonly out?: string;
+  readonly strict?: boolean;
+  readonly timeoutScale?: number;
+  /** Known failures, which do not count. */
+  readonly known?: { readonly path: string; readonly baseline: Baseline };
+  readonly progress: Progress;
+  readonly argv: readonly string[];
+}
+
+/** What came of it. */
+export interface SubjectRun {
+  readonly report: Report | undefined;
+  readonly summary: Summary;
+  readonly folder: string;
+  /** The frames of the evidence, by their path in the folder. */
+  readonly frames: ReadonlyMap<string, Uint8Array>;
+  readonly exitCode: number;
+}
+
+const undecided = 2;
+const longestName = 100;
+
+/** Where the report is written. */
+export const reportPath = ({ out, address }: Pick<ReportRequest, 'out' | 'address'>): string =>
+  out ?? join('.ktck', address.replace(/[^A-Za-z0-9.-]+/g, '-').slice(0, longestName));
+
+/** Writes the end of a report. */
+function closed(folder: ReportFolder, outcome: RunOutcome, strict: boolean, claims?: Claims): SubjectRun {
+  const { results, leftovers, notRun, leftOut, stoppedEarly } = outcome;
+  const judged = summarise(results, leftovers, strict, notRun, leftOut, claims);
+  const summary = { ...judged, exitCode: exitCodeOfEnd(judged.exitCode, stoppedEarly) };
+  const report = folder.finish(summary, stoppedEarly);
+  const { path, frames } = folder;
+  if (report) folder.html(renderHtml(report, frames));
+  return { report, summary, folder: path, frames, exitCode: summary.exitCode };
+}
+
+/** A run whose time was up before any case had a result is undecided. */
+function exitCodeOfEnd(exitCode: number, stoppedEarly: string | undefined): number {
+  if (stoppedEarly === 'interrupted') return exitCodes.interrupted;
+  return stoppedEarly === timeIsUp ? exitCode || undecided : exitCode;
+}
+
+/** Writes a report from results that are there already. */
+export function writeReport(
+  path: string,
+  { header, ...outcome }: RunOutcome & { readonly header: Header },
+  { frames, strict }: { readonly frames: ReadonlyMap<string, Uint8Array>; readonly strict: boolean },
+): SubjectRun & { readonly report: Report } {
+  const folder = openReportFolder(path);
+  for (const bytes of frames.values()) folder.store(bytes);
+  folder.header(header);
+  for (const result of outcome.results) folder.case(result);
+  const written = closed(folder, outcome, strict, header.subject.claims);
+  return { ...written, report: written.report! };
+}
+
+/** The report of one run. */
+export class RunReport {
+  readonly folder: ReportFolder;
+  readonly #request: ReportRequest;
+  #claims: Claims | undefined;
+
+  constructor(request: ReportRequest) {
+    this.#request = request;
+    const { out, address } = request;
+    this.folder = openReportFolder(
+      out ?? join('.ktck', address.replace(/[^A-Za-z0-9.-]+/g, '-').slice(0, 100)),
+    );
+  }
+
+  /** Writes the header. */
+  opened(
+    subject: SubjectFacts,
+    suite: readonly CaseFacts[],
+    claims: Claims,
+    plan: Pick<Invocation, 'seed' | 'jobs' | 'shard' | 'shardPlan'>,
+  ): void {
+    const { argv, selection, timeoutScale = 1 } = this.#request;
+    const { select, skip } = selection;
+    this.#claims = claims;
+    const invocation = { argv, select, skip, timeoutScale, ...plan };
+    this.folder.header({
+      ...headerOf(subject, suite, claims, invocation, toolFacts()),
+      ...this.#baselineFacts(),
+    });
+  }
+
+  readonly judged = (judgement: CaseResult): void => {
+    const result = this.#compared(judgement);
+    this.folder.case(result);
+    this.#request.progress.judged(result);
+  };
+
+  finish(outcome: RunOutcome): SubjectRun {
+    this.#request.progress.end();
+    const results = outcome.results.map((result) => this.#compared(result));
+    return closed(this.folder, { ...outcome, results }, this.#request.strict ?? false, this.#claims);
+  }
+
+  #compared(result: CaseResult): CaseResult {
+    const { known } = this.#request;
+    return known ? marked(known.baseline, result) : result;
+  }
+
+  #baselineFacts(): Pick<Header, 'baseline'> {
+    const { known } = this.#request;
+    if (known === undefined) return {};
+    const { path, baseline } = known;
+    return { baseline: { path, sha256: digest(canonical(baseline)), rows: baseline.failures.length } };
+  }
+}

@@ -1,0 +1,216 @@
+/**
+ * Runs the cases on the subject at an address and writes the report; used by `ktck run`, `npm start` and the external tests.
+ *
+ * Shape   `runSubject(request)` opens the subject, runs the selection, writes the folder, stops the subject, returns the report. A broker
+ *         gets the suite, a library the cases for libraries.
+ * Errors  a subject that cannot be opened is thrown as `SubjectUnavailable`; an interrupted run still has its footer.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseApacheAddress } from '../../adapters/apache-kafka/address.ts';
+import type { CaseDefinition } from '../../conformance/case.ts';
+import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
+import type { Adapter, AdapterOptions, Subject } from '../../conformance/driver/operations.ts';
+import { libraryCases } from '../../conformance/library/library-cases.ts';
+import { lackingFor, runLibrary } from '../../conformance/library/run-library.ts';
+import { evidenceOf } from '../../conformance/reports/evidence.ts';
+import { historyOf } from '../../conformance/reports/evidence-history.ts';
+import { caseName } from '../../conformance/runner/case-result.ts';
+import { recordedDurations } from '../../conformance/runner/durations.ts';
+import { brokerFacts } from '../../conformance/runner/header.ts';
+import { endedInTime } from '../../conformance/runner/left-out.ts';
+import { firstOfEachAxis, selectCases } from '../../conformance/runner/plan.ts';
+import { mostRequirementsFirst, roundsOf } from '../../conformance/runner/rounds.ts';
+import { Run } from '../../conformance/runner/run.ts';
+import type { RunListener, RunOptions } from '../../conformance/runner/run-options.ts';
+import { loadCases, loadSuite } from '../../conformance/runner/suite.ts';
+import type { Claims } from '../../conformance/runner/verdicts.ts';
+import type { Profile } from '../../spec/requirements/define.ts';
+import { type AnySubject, anyAdapterFor, referenceFor } from '../subjects/subjects.ts';
+import { chosenCases } from './chosen-cases.ts';
+import { defaultJobs } from './default-jobs.ts';
+import { runOnDirectory } from './run-directory.ts';
+import { type ReportRequest, RunReport, type SubjectRun } from './run-report.ts';
+import { type StopSignal, stopSignal } from './stop-signal.ts';
+
+/** Everything a run is asked for. */
+export interface RunRequest extends ReportRequest {
+  /** Opens the subject in place of the adapter that belongs to the address. */
+  readonly adapter?: Adapter<AnySubject>;
+  readonly profiles?: readonly Profile[];
+  /** What the subject calls itself, where a subject file says so. */
+  readonly name?: string;
+  readonly version?: string;
+  readonly release?: string;
+  readonly jobs?: number;
+  readonly seed?: number;
+  readonly allowRemote?: readonly string[];
+  readonly allowCrash?: boolean;
+  readonly failFast?: boolean;
+  /** Empty topics for cases whose topic the subject does not create. */
+  readonly topic?: readonly string[];
+  /** The process ends within this time, and leaves out what does not fit. */
+  readonly budget?: number;
+  /** Keep the frames of every case, not only of those that fail. */
+  readonly keepEveryFrame?: boolean;
+  /** `all`: keep what `ktck recheck` needs of cases that pass too. */
+  readonly evidence?: 'failures' | 'all';
+  /** Only the first value of each axis. */
+  readonly briefly?: boolean;
+  /** Only a few quick cases: these of a broker, or as many of a library. */
+  readonly few?: readonly string[];
+  readonly signal?: AbortSignal;
+}
+
+/** The newest release that the specification covers. Subjects are tested as this release unless they name another. */
+export const newestRelease = '4.3.1';
+
+/** The last release with ZooKeeper mode. */
+const lastZooKeeperRelease = '3.9.2';
+
+/** The default profiles: `protocol` for brokers, all for the reference, Apache Kafka and directories. */
+export function claimsOf(request: Pick<RunRequest, 'address' | 'profiles' | 'release'>): Claims {
+  const { address } = request;
+  const known = /^(apache-kafka@|builtin:reference|builtin:mutant\/|reference-process|dir:)/.test(address);
+  const profiles =
+    request.profiles ?? (known ? (['protocol', 'disk', 'apache'] as const) : (['protocol'] as const));
+  const apache = parseApacheAddress(address);
+  const named = typeof apache === 'string' ? undefined : apache;
+  const isZk = named?.mode === 'zk' || named?.mode === 'mixed' || address.endsWith('?mode=zk');
+  const release = request.release ?? named?.release ?? (isZk ? lastZooKeeperRelease : newestRelease);
+  return { profiles, release, ...(isZk ? { mode: 'zk' } : {}) };
+}
+
+/** Opens the subject and runs the selected cases on it. */
+export async function runSubject(request: RunRequest): Promise<SubjectRun> {
+  if (request.address.startsWith('dir:'))
+    return runOnDirectory(request, claimsOf(request), request.seed ?? 1);
+  // Reports a wrong pattern before anything starts.
+  if (!request.few) selectCases([...(await loadSuite()), ...libraryCases], request.selection);
+  const adapter = request.adapter ?? (await anyAdapterFor(request.address));
+  const workDirectory = mkdtempSync(join(tmpdir(), 'ktck-'));
+  const removeFiles = (): void => rmSync(workDirectory, { recursive: true, force: true, maxRetries: 5 });
+  process.once('exit', removeFiles); // After the handlers of the adapter, which kill its processes.
+  const options: AdapterOptions = {
+    seed: request.seed ?? 1,
+    release: claimsOf(request).release,
+    allowRemote: request.allowRemote ?? [],
+    timeoutScale: request.timeoutScale ?? 1,
+    workDirectory,
+    progress: (line) => request.progress.note(line),
+  };
+  try {
+    const subject = await adapter.open(request.address, options);
+    const { name = subject.name, version = subject.version } = request;
+    try {
+      if ('operations' in subject) return await runOnLibrary(request, { ...subject, name, version }, options);
+      return await runOnBroker(request, { ...subject, name, version }, options);
+    } finally {
+      await subject.stop();
+    }
+  } finally {
+    process.off('exit', removeFiles);
+    removeFiles();
+  }
+}
+
+async function runOnBroker(
+  request: RunRequest,
+  subject: Subject,
+  opening: AdapterOptions,
+): Promise<SubjectRun> {
+  const { selection, budget, durations = recordedDurations } = request;
+  const { seed } = opening;
+  const stop = stopSignal(request.signal, budget);
+  const claims = claimsOf(request);
+  const suite = await (request.few ? loadCases(request.few) : loadSuite());
+  const { cases: selected, facts } = chosenCases(suite, request);
+  const shortened = (all: readonly CaseDefinition[], release: string): readonly CaseDefinition[] =>
+    request.briefly ? all.map((each) => firstOfEachAxis(each, release)) : all;
+  const cases = shortened(selected, claims.release);
+  const report = new RunReport(request);
+  const jobs = request.jobs ?? (await defaultJobs(subject));
+  const options: RunOptions = {
+    subject,
+    cases,
+    select: selection.select,
+    claims,
+    allowCrash: request.allowCrash ?? false,
+    jobs,
+    seed,
+    timeoutScale: request.timeoutScale ?? 1,
+    failFast: request.failFast ?? false,
+    existingTopics: request.topic ?? [],
+    openReference: referenceFor(request.address),
+    listener: listenerOf({ ...request, stop }, report, suite, { seed, jobs, ...facts }),
+    ...(budget ? { plan: (runnable) => roundsOf(runnable, durations, claims.release) } : {}),
+    signal: stop.signal,
+  };
+  const hasVariants = request.address === 'builtin:reference' && request.release === undefined && !budget;
+  const outcome = await (hasVariants
+    ? (await import('./reference-variants.ts')).runInVariants(
+        { ...options, cases: selected },
+        opening,
+        shortened,
+      )
+    : new Run(options).go());
+  return report.finish(budget ? endedInTime(outcome, cases, budget) : outcome);
+}
+
+function listenerOf(
+  request: RunRequest & { readonly stop: StopSignal },
+  report: RunReport,
+  suite: readonly CaseDefinition[],
+  plan: Parameters<RunReport['opened']>[3],
+): RunListener {
+  const { progress, stop, evidence, keepEveryFrame = false } = request;
+  return {
+    opened: (session, rtt) => report.opened(brokerFacts(session, rtt), suite, claimsOf(request), plan),
+    started: (definition, axis) => {
+      stop.check();
+      progress.started(caseName(definition.id, axis));
+    },
+    judged: report.judged,
+    note: (line) => progress.note(line),
+    keepEvidence: (judged) => [
+      ...evidenceOf(judged.executed, judged.judgement, report.folder, keepEveryFrame),
+      ...historyOf(judged, report.folder, keepEveryFrame || evidence === 'all'),
+    ],
+  };
+}
+
+async function runOnLibrary(
+  request: RunRequest,
+  subject: LibrarySubject,
+  { seed, workDirectory }: AdapterOptions,
+): Promise<SubjectRun> {
+  const { selection, progress, budget, failFast = false, durations = recordedDurations } = request;
+  // A library claims the requirements of the operations that it offers.
+  const claims = claimsOf({ profiles: ['protocol', 'disk', 'apache'], ...request });
+  const stop = stopSignal(request.signal, budget);
+  const { cases: selected, facts } = chosenCases(libraryCases, request);
+  const quick = selected.filter((each) => !each.kills && lackingFor(each, subject).length === 0);
+  const all = request.few ? quick.slice(0, request.few.length) : selected;
+  const cases = budget ? mostRequirementsFirst(all, ({ id }) => durations.of(id)) : all;
+  const report = new RunReport(request);
+  const described = { ...subject, kind: 'library', capabilities: [...subject.operations] };
+  report.opened(described, libraryCases, claims, { seed, jobs: 1, ...facts });
+  const outcome = await runLibrary({
+    subject,
+    cases,
+    select: selection.select,
+    claims,
+    seed,
+    failFast,
+    workDirectory,
+    signal: stop.signal,
+    started: (definition, axis) => {
+      stop.check();
+      progress.started(caseName(definition.id, axis));
+    },
+    judged: report.judged,
+    store: (bytes) => report.folder.store(bytes),
+  });
+  return report.finish(budget ? endedInTime(outcome, cases, budget) : outcome);
+}

@@ -1,0 +1,25 @@
+/** Ends a run when it is interrupted, or when its time is up. */
+import { timeIsUp } from '../../conformance/runner/left-out.ts';
+
+/** The time that closing the subject and writing the report takes, at least and as a share of the whole. */
+const [closingMs, closingShare] = [1_000, 0.1];
+
+/** `check` ends it too: a subject in this process may leave no time for timers. */
+export interface StopSignal {
+  readonly signal: AbortSignal;
+  check(): void;
+}
+
+/** `budgetMs` counts from the start of the process. */
+export function stopSignal(interruption: AbortSignal | undefined, budgetMs: number | undefined): StopSignal {
+  const limit = new AbortController();
+  const signal = AbortSignal.any([...(interruption ? [interruption] : []), limit.signal]);
+  if (budgetMs === undefined) return { signal, check: () => undefined };
+  const endMs = budgetMs - Math.max(closingMs, budgetMs * closingShare);
+  const check = (): void => {
+    if (performance.now() >= endMs) limit.abort(timeIsUp);
+  };
+  check();
+  setTimeout(() => limit.abort(timeIsUp), Math.max(0, endMs - performance.now())).unref();
+  return { signal, check };
+}

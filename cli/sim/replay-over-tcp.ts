@@ -1,0 +1,78 @@
+/**
+ * `ktck sim --replay FILE --over tcp`: the faults of a saved simulation on reference brokers as processes, with real sockets and files.
+ *
+ * Shape   the faults come at the same times, and the clients are those of `ktck soak`. The messages take other ways than in the simulation, so
+ *         that a violation may need several attempts.
+ */
+import type { Cluster } from '../../conformance/driver/cluster.ts';
+import type { ScriptedFault } from '../../conformance/soak/scripted-faults.ts';
+import { type SoakResult, soak } from '../../conformance/soak/soak.ts';
+import type { PlannedFault } from '../../reference/simulation/planned-fault.ts';
+import type { RunPlan } from '../../reference/simulation/run-plan.ts';
+import { withSubject } from '../subjects/own-subject.ts';
+
+const RECORDS = 5_000;
+
+export async function replayOverTcp(
+  plan: RunPlan,
+  faults: readonly PlannedFault[],
+  progress: (line: string) => void,
+): Promise<SoakResult> {
+  const { mode, controllers = 1, brokers, seed, config } = plan;
+  const query = mode === 'zk' ? '?mode=zk' : controllers > 1 ? `?controllers=${controllers}` : '';
+  let result: SoakResult | undefined;
+  await withSubject({ address: `reference-process${query}`, seed, progress }, async (subject, release) => {
+    const load = { kills: Math.max(1, faults.length), records: RECORDS, seed, progress };
+    const script = (cluster: Cluster): ScriptedFault[] =>
+      faults.flatMap((fault) => scripted(fault, nodesOf(cluster)));
+    result = await soak(subject, { ...load, brokers, release, config, script });
+  });
+  return result!;
+}
+
+/** In the order of the simulation, whose nodes are numbered from 1. */
+const nodesOf = ({ nodes, controllers, zookeeper }: Cluster): readonly number[] =>
+  [...nodes, ...controllers, zookeeper].filter((node) => node !== undefined);
+
+/** Nothing for faults that only a simulation can have. */
+function scripted(fault: PlannedFault, nodes: readonly number[]): ScriptedFault[] {
+  const { fromMs, untilMs } = fault;
+  if (fault.kind === 'cut' || fault.kind === 'slow')
+    return fault.links.flatMap((link) => {
+      const [from, to] = link.split('→').map((id) => nodes[Number(id) - 1]);
+      if (from === undefined || to === undefined) return [];
+      const span = { fromMs, untilMs, from, to };
+      return fault.kind === 'cut'
+        ? { ...span, kind: fault.kind }
+        : { ...span, kind: fault.kind, delayMs: fault.delayMs };
+    });
+  if (fault.kind !== 'pause' && fault.kind !== 'crash') return [];
+  const node = nodes[fault.node - 1];
+  if (node === undefined) return [];
+  const how = fault.kind === 'crash' && fault.how === 'clean' ? 'clean' : 'kill';
+  return fault.kind === 'pause'
+    ? [{ kind: 'pause', node, fromMs, untilMs }]
+    : [{ kind: 'stop', how, node, fromMs, untilMs }];
+}
+
+/** Why the cluster of processes does not meet all faults of the plan. */
+export function notOverTcp({ brokers, controllers = 1 }: RunPlan, faults: readonly PlannedFault[]): string[] {
+  const clients = brokers + controllers + 1;
+  const isAtClients = (link: string): boolean => link.split('→').includes(String(clients));
+  const whys: [string, (fault: PlannedFault) => boolean][] = [
+    ['errors of disks', ({ kind }) => kind === 'disk'],
+    ['late messages of one API', ({ kind }) => kind === 'late'],
+    [
+      'loss of unflushed bytes: the process is killed, and they stay',
+      (fault) => fault.kind === 'crash' && fault.how === 'crash',
+    ],
+    [
+      'links of the clients',
+      (fault) => (fault.kind === 'cut' || fault.kind === 'slow') && fault.links.some(isAtClients),
+    ],
+  ];
+  return whys.flatMap(([why, isMet]) => {
+    const count = faults.filter(isMet).length;
+    return count === 0 ? [] : `${why} (${count})`;
+  });
+}

@@ -1,0 +1,103 @@
+/** Results of simulations in words. */
+
+import { type CountName, type Counts, countNames } from '../../reference/simulation/counts.ts';
+import { countOfFault } from '../../reference/simulation/faults.ts';
+import type { Mode } from '../../reference/simulation/layout.ts';
+import type { PowerLoss } from '../../reference/simulation/migration.ts';
+import type { FaultKind } from '../../reference/simulation/planned-fault.ts';
+import type { RunPlan } from '../../reference/simulation/run-plan.ts';
+import type { SimulationResult } from '../../reference/simulation/simulation.ts';
+import type { StateCoverage } from '../../reference/simulation/state-coverage.ts';
+
+/** Without what has not happened. */
+export const countsText = (counts: Counts): string =>
+  (Object.entries(counts) as [CountName, number][])
+    .filter(([, count]) => count > 0)
+    .map(([name, count]) => `${count.toLocaleString('en-US')} ${countNames[name]}`)
+    .join(', ');
+
+const EQUAL_LOGS = 'Every acknowledged record is there once and in order, and all replicas have equal logs.';
+const successes: Readonly<Record<Mode, string>> = {
+  kraft: EQUAL_LOGS,
+  zk: EQUAL_LOGS,
+  quorum: 'Each epoch had one leader, and all controllers have every committed record.',
+  migration: 'The cluster has come to KRaft mode with all acknowledged records and topics.',
+};
+
+export function powerLossText({ victim, at, afterChanges }: PowerLoss): string {
+  const later = afterChanges === 0 ? '' : `, znode changes since then: ${afterChanges}`;
+  return `${victim === 'ZooKeeper' ? victim : `a ${victim}`} loses its power in ${at}${later}`;
+}
+
+export function planText({ faults, clients, durationMs, powerLoss }: RunPlan): string {
+  const parts = [
+    `${Math.ceil(durationMs / 1_000)} s`,
+    `${faults.length} ${faults.length === 1 ? 'fault' : 'faults'}`,
+  ];
+  if (powerLoss !== undefined) parts.push(powerLossText(powerLoss));
+  if (clients.length > 0) parts.push(clients.length > 5 ? `${clients.length} clients` : clients.join(', '));
+  return parts.join('; ');
+}
+
+export function verdictText(
+  mode: Mode,
+  violation: SimulationResult['violation'],
+  missing: readonly string[] = [],
+): string {
+  if (violation !== undefined) {
+    const { message, atMs, events } = violation;
+    const lines = events.map((entry) => `  ${String(entry.atMs).padStart(8)} ms  ${entry.event}`);
+    return `Broken after ${atMs} virtual ms: ${message}\nWhat happened before:\n${lines.join('\n')}`;
+  }
+  if (missing.length > 0) return `Undecided, since too little happened: ${missing.join(', ')}.`;
+  return successes[mode];
+}
+
+/** What each kind of fault has to cause among brokers; a run without it shows nothing. */
+const effects: Readonly<Record<FaultKind, readonly CountName[]>> = {
+  crash: ['elections', 'isrShrinks', 'isrExpands'],
+  pause: ['elections', 'isrShrinks', 'isrExpands', 'truncations'],
+  cut: ['elections', 'isrShrinks', 'isrExpands', 'truncations'],
+  slow: [],
+  late: [],
+  disk: ['isrShrinks', 'isrExpands'],
+};
+
+/** Each effect is wanted once for every two virtual minutes, and at least once. */
+export function missingIn(
+  counts: Counts,
+  mode: Mode,
+  kinds: readonly FaultKind[],
+  durationMs: number,
+): string[] {
+  if (mode === 'quorum') return counts.leaders < 2 && kinds.length > 0 ? ['one leader led all the time'] : [];
+  const least = Math.max(1, Math.floor(durationMs / 120_000));
+  const wanted = new Set<CountName>([
+    'acknowledged',
+    'batchesRead',
+    'offsetCommits',
+    'transactions',
+    ...(mode === 'migration' ? (['powerFailures'] as const) : []),
+    ...kinds.flatMap((kind) => [countOfFault[kind], ...effects[kind]]),
+  ]);
+  return [...wanted]
+    .filter((name) => counts[name] < (name === 'powerFailures' ? 1 : least))
+    .map((name) => `${counts[name]} ${countNames[name]}, not ${least}`);
+}
+
+/** How many transitions of each state table were taken, and which were not. */
+export function coverageText(coverage: StateCoverage): string {
+  const lines = Object.entries(coverage).map(([table, counts]) => {
+    const all = Object.entries(counts);
+    const missed = all.flatMap(([name, count]) => (count === 0 ? name : []));
+    const rest = missed.length === 0 ? '' : `; not ${missed.join(', ')}`;
+    return `  ${table}: ${all.length - missed.length} of ${all.length}${rest}`;
+  });
+  return `Transitions of the state tables:\n${lines.join('\n')}`;
+}
+
+/** The counts of several simulations together. */
+export const sumOf = (one: Counts, other: Counts): Counts =>
+  Object.fromEntries(
+    Object.entries(other).map(([name, count]) => [name, count + one[name as CountName]]),
+  ) as Counts;

@@ -1,0 +1,88 @@
+/**
+ * The adapter that the flags `--adapter` and `--subject` choose for an address.
+ *
+ * Shape   the command line wins over the subject file; a note names the settings of the file that it leaves without effect.
+ * Errors  `BadAdapter` for a file that is no adapter; `CommandError` 64 if nothing names the subject.
+ */
+import { execAdapter } from '../../adapters/exec/exec-adapter.ts';
+import { launchAdapter } from '../../adapters/launch/launch-adapter.ts';
+import { loadAdapter } from '../../adapters/plug-in/load-adapter.ts';
+import type { Adapter } from '../../conformance/driver/operations.ts';
+import { CommandError, exitCodes } from '../exit.ts';
+import { fileScheme, startingAdapter } from './file-adapter.ts';
+import { withStatedFacts } from './stated-facts.ts';
+import type { SubjectFile } from './subject-file.ts';
+import { execOptionsOf, launchOf } from './subject-settings.ts';
+import { type AnySubject, anyAdapterFor } from './subjects.ts';
+
+/** A subject file, with its path. */
+export interface Described {
+  readonly path: string;
+  readonly file: SubjectFile;
+  /** The command line does not name it: it lies beside the program. */
+  readonly isFound?: boolean;
+}
+
+/** What the command line says about the subject. */
+export interface Choice {
+  readonly address: string | undefined;
+  /** The file of `--adapter`. */
+  readonly adapter?: string | undefined;
+  readonly described?: Described | undefined;
+}
+
+interface Chosen {
+  readonly address: string;
+  readonly adapter: Adapter<AnySubject>;
+}
+
+/** The adapter with the address that it opens. A plug-in needs none, nor does a subject file that starts the broker. */
+export async function chosenAdapter(choice: Choice): Promise<Chosen> {
+  const { described } = choice;
+  const { address, adapter, unused } = await plainAdapter(choice);
+  if (described === undefined) return { address, adapter };
+  const { path, file, isFound } = described;
+  const without = unused.filter((key) => file[key] !== undefined);
+  const notes = [
+    ...(isFound ? [`Using the subject file ${path}.`] : []),
+    ...(without.length > 0
+      ? [`Not used from ${path} for the subject ${address}: ${without.join(', ')}.`]
+      : []),
+  ];
+  const { scheme, open } = withStatedFacts(adapter, file);
+  const noting: Adapter<AnySubject>['open'] = async (opened, options) => {
+    for (const note of notes) options.progress(note);
+    return await open(opened, options);
+  };
+  return { address, adapter: { scheme, open: noting } };
+}
+
+/** The settings that have an effect only where the runner starts the nodes by the file. */
+const ofStartedNodes = ['launch', 'commands', 'control', 'config'] as const;
+const ofBrokers = [...ofStartedNodes, 'topology', 'limits', 'waits'] as const;
+
+async function plainAdapter(choice: Choice): Promise<Chosen & { unused: readonly (keyof SubjectFile)[] }> {
+  const { adapter: plugIn, described } = choice;
+  if (plugIn !== undefined) {
+    const adapter = await loadAdapter(plugIn);
+    return { address: choice.address ?? adapter.scheme, adapter, unused: ofStartedNodes };
+  }
+  const address = choice.address ?? (described && `${fileScheme}${described.path}`);
+  if (address === undefined) {
+    const next = 'name an address, a subject file with --subject, or an adapter with --adapter';
+    throw new CommandError(exitCodes.usage, `The subject is missing: ${next}.`);
+  }
+  if (described && address.startsWith(fileScheme))
+    return { address, adapter: startingAdapter(described.path, described.file), unused: [] };
+  const launch = described && launchOf(described.path, described.file);
+  const adapter = await anyAdapterFor(address);
+  if (described && address.startsWith('exec:'))
+    return { address, adapter: execAdapter(execOptionsOf(described.file)), unused: ['commands'] };
+  if (launch && address.startsWith('tcp:')) return { address, adapter: launchAdapter(launch), unused: [] };
+  if (address.startsWith('stdio:')) return { address, adapter, unused: ofBrokers };
+  return {
+    address,
+    adapter,
+    unused: address.startsWith('tcp:') ? [...ofStartedNodes, 'topology'] : ofStartedNodes,
+  };
+}

@@ -1,0 +1,27 @@
+/**
+ * `file:<path>`: the broker or cluster that a subject file starts.
+ *
+ * Errors  those of reading the file; `CommandError` 64 if it does not say how the broker starts.
+ */
+import { launchAdapter } from '../../adapters/launch/launch-adapter.ts';
+import type { Adapter } from '../../conformance/driver/operations.ts';
+import { CommandError, exitCodes } from '../exit.ts';
+import { withStatedFacts } from './stated-facts.ts';
+import { readSubjectFile, type SubjectFile } from './subject-file.ts';
+import { launchOf } from './subject-settings.ts';
+
+export const fileScheme = 'file:';
+
+export function adapterOfFile(address: string): Adapter {
+  const path = address.slice(fileScheme.length);
+  const file = readSubjectFile(path);
+  return withStatedFacts(startingAdapter(path, file), file);
+}
+
+/** The adapter that starts the nodes, without what else the file states. */
+export function startingAdapter(path: string, file: SubjectFile): Adapter {
+  const launch = launchOf(path, file);
+  if (launch) return launchAdapter(launch);
+  const next = 'add "launch" or "commands" to it, or name an address such as tcp:127.0.0.1:9092';
+  throw new CommandError(exitCodes.usage, `${path} does not say how the broker starts: ${next}.`);
+}

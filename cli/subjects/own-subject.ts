@@ -1,0 +1,65 @@
+/**
+ * Opens a subject for a command that runs no cases, and stops it and removes its files afterwards, also after a signal.
+ *
+ * Errors  those of the adapter; a case ending that reaches the command becomes `SubjectUnavailable` with its reason.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { CaseEnded } from '../../conformance/driver/endings.ts';
+import { type Adapter, type Subject, SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { exitCodes } from '../exit.ts';
+import { claimsOf } from '../run/run-subject.ts';
+import { adapterFor } from './subjects.ts';
+
+interface Wanted {
+  readonly address: string;
+  /** In place of the one that belongs to the address. */
+  readonly adapter?: Adapter;
+  readonly seed?: number;
+  /** In place of the one that belongs to the address. */
+  readonly release?: string;
+  readonly allowRemote?: readonly string[];
+  readonly timeoutScale?: number;
+  readonly progress: (line: string) => void;
+}
+
+const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
+export async function withSubject(
+  { address, adapter: wanted, seed = 1, allowRemote = [], timeoutScale = 1, progress, ...claimed }: Wanted,
+  work: (subject: Subject, release: string) => Promise<void>,
+): Promise<void> {
+  const { release } = claimsOf({ address, ...claimed });
+  const adapter = wanted ?? (await adapterFor(address));
+  const open = async (workDirectory: string): Promise<Subject> =>
+    await adapter.open(address, { seed, release, allowRemote, timeoutScale, workDirectory, progress });
+  await withOpened(open, async (subject) => await work(subject, release));
+}
+
+/** The same for a subject that `open` makes in a temporary directory. */
+export async function withOpened(
+  open: (workDirectory: string) => Promise<Subject>,
+  work: (subject: Subject) => Promise<void>,
+): Promise<void> {
+  const workDirectory = mkdtempSync(join(tmpdir(), 'ktck-'));
+  const removeFiles = (): void => rmSync(workDirectory, { recursive: true, force: true, maxRetries: 5 });
+  const interrupt = (): void => {
+    process.on('exit', removeFiles); // After the handler that kills the nodes.
+    process.exit(exitCodes.interrupted);
+  };
+  for (const signal of signals) process.once(signal, interrupt);
+  try {
+    const subject = await open(workDirectory);
+    try {
+      await work(subject);
+    } finally {
+      await subject.stop();
+    }
+  } catch (error) {
+    throw error instanceof CaseEnded ? new SubjectUnavailable(error.message) : error;
+  } finally {
+    for (const signal of signals) process.off(signal, interrupt);
+    removeFiles();
+  }
+}

@@ -1,0 +1,43 @@
+/** Adds what a subject file states about a broker to the subject, whichever adapter opens it: waiting times, limits and cluster sizes. */
+import { withLimits } from '../../adapters/common/limits.ts';
+import { sizeFor } from '../../adapters/launch/launch-options.ts';
+import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
+import type { Adapter, Subject } from '../../conformance/driver/operations.ts';
+import type { SubjectFile } from './subject-file.ts';
+
+export const withStatedFacts = <Opened extends Subject | LibrarySubject>(
+  adapter: Adapter<Opened>,
+  file: SubjectFile,
+): Adapter<Opened | Subject> => ({
+  scheme: adapter.scheme,
+  open: async (address, options) => {
+    const subject = await adapter.open(address, options);
+    const isLibrary = 'operations' in subject;
+    if (isLibrary === (file.kind === 'broker'))
+      options.progress(
+        `The subject file says "kind: ${file.kind}", but ${address} is tested as a ${isLibrary ? 'library' : 'broker'}.`,
+      );
+    return isLibrary ? subject : described(subject as Subject, file);
+  },
+});
+
+function described(subject: Subject, file: SubjectFile): Subject {
+  const { topology, limits, waits } = file;
+  const sized = topology ? withSizes(subject, topology.nodes) : subject;
+  const { openAnother } = subject;
+  return {
+    ...(limits ? withLimits(sized, limits) : sized),
+    ...(waits && { waits: { ...subject.waits, ...waits } }),
+    ...(openAnother && { openAnother: async () => described(await openAnother(), file) }),
+  };
+}
+
+/** Asks only for clusters of these sizes. */
+function withSizes(subject: Subject, sizes: readonly number[]): Subject {
+  const call: Subject['call'] = async (operation, args) => {
+    if (operation !== 'cluster.start') return await subject.call(operation, args);
+    const nodes = sizeFor((args as { readonly nodes?: number }).nodes ?? 1, sizes);
+    return await subject.call(operation, { ...args, nodes });
+  };
+  return { ...subject, call };
+}

@@ -1,0 +1,126 @@
+/**
+ * Reads `ktck.subject.yaml`, which describes a subject and the command that starts it. An unknown key is an error with its line.
+ *
+ * Errors  `CommandError` 65 with file, line and reason.
+ * Source  spec/schemas/subject.schema.json
+ */
+import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
+import { type Document, isMap, isNode, isScalar, isSeq, type LineCounter } from 'yaml';
+import type { Limits } from '../../adapters/common/limits.ts';
+import type { ConfigNames, LaunchCommand, NodeCommands } from '../../adapters/launch/launch-options.ts';
+import type { Waits } from '../../conformance/driver/operations.ts';
+import type { Profile } from '../../spec/requirements/define.ts';
+import schema from '../../spec/schemas/subject.schema.json' with { type: 'json' };
+import type { CommandError } from '../exit.ts';
+import { readText } from '../io/text-input.ts';
+import { parseYaml, refusalAt } from '../io/yaml-file.ts';
+import { settingFault } from './subject-settings.ts';
+
+/** The part of the file that decides a run. */
+export interface SubjectFile {
+  readonly name: string;
+  readonly version: string;
+  readonly kind: 'broker' | 'engine' | 'datadir' | 'codec';
+  readonly claims?: {
+    readonly profiles: readonly Profile[];
+    readonly release?: string;
+    /** Another name for `release`. */
+    readonly revision?: string;
+    readonly features?: readonly string[];
+  };
+  readonly launch?: InAnyFolder<LaunchCommand>;
+  readonly commands?: InAnyFolder<NodeCommands>;
+  readonly topology?: {
+    readonly nodes: readonly number[];
+    readonly reuse?: boolean;
+    readonly externalMetadata?: boolean;
+  };
+  readonly config?: ConfigNames;
+  readonly control?: readonly string[];
+  readonly limits?: Limits;
+  readonly waits?: Waits;
+}
+
+type InAnyFolder<Settings> = Omit<Settings, 'cwd'> & { readonly cwd?: string };
+
+/** Reads and checks the file. */
+export const readSubjectFile = (path: string): SubjectFile =>
+  parseSubjectFile(path, readText(path, 'The subject file'));
+
+let validate: ValidateFunction<SubjectFile> | undefined;
+
+/** The same as `readSubjectFile`, from text. */
+export function parseSubjectFile(path: string, text: string): SubjectFile {
+  const { document, lines } = parseYaml(path, text);
+  keepAsWritten(document);
+  const content = contentOf(path, document);
+  validate ??= new Ajv2020({ strict: true, strictRequired: false }).compile<SubjectFile>(schema);
+  if (!validate(content)) throw schemaRefusal(path, document, lines, validate.errors![0]!);
+  const fault = settingFault(content);
+  if (fault !== undefined) throw refusalAt(path, lineOf(document, fault.place, lines), fault.reason);
+  const { claims } = content;
+  return claims?.revision === undefined
+    ? content
+    : { ...content, claims: { ...claims, release: claims.revision } };
+}
+
+/** The places of texts that may look like numbers, alone or as the entries of a list or a map. */
+const texts = ['version', 'claims.release', 'claims.revision', 'launch.argv', 'launch.env', 'commands.env'];
+
+/** Reads `3.9` and `4.0` as the texts that were written. */
+function keepAsWritten(document: Document): void {
+  for (const place of texts) {
+    const found = document.getIn(place.split('.'), true);
+    const nodes = isMap(found) ? found.items.map(({ value }) => value) : isSeq(found) ? found.items : [found];
+    for (const node of nodes) if (isScalar(node) && node.value !== null) node.value = node.source;
+  }
+}
+
+/** The parts of a schema error that are shown. */
+interface SchemaError {
+  readonly instancePath: string;
+  readonly message?: string;
+  readonly params: object;
+}
+
+function schemaRefusal(
+  path: string,
+  document: Document,
+  lines: LineCounter,
+  { instancePath, message, params }: SchemaError,
+): CommandError {
+  const where = instancePath.split('/').slice(1);
+  const given = params as {
+    additionalProperty?: string;
+    allowedValues?: readonly string[];
+    allowedValue?: unknown;
+  };
+  const extra = given.additionalProperty;
+  const allowed = given.allowedValues ?? ('allowedValue' in given ? [given.allowedValue] : undefined);
+  const line = lineOf(document, extra === undefined ? where : [...where, extra], lines);
+  const key = [...where, ...(extra === undefined ? [] : [extra])].join('.') || 'the file';
+  const reason = allowed === undefined ? message : `must be ${allowed.join(' or ')}`;
+  return refusalAt(path, line, `${key} ${extra === undefined ? reason : 'is not a known key'}`);
+}
+
+/** An alias may name nothing, or so much that it is refused. */
+function contentOf(path: string, document: Document): unknown {
+  try {
+    return document.toJS();
+  } catch (error) {
+    throw refusalAt(path, 1, (error as Error).message);
+  }
+}
+
+/** The line of the key at a place in the document, or of the nearest place above it. */
+function lineOf(document: Document, path: readonly string[], lines: LineCounter): number {
+  for (let depth = path.length; depth > 0; depth--) {
+    const parent = depth === 1 ? document.contents : document.getIn(path.slice(0, depth - 1), true);
+    const pair = isMap(parent)
+      ? parent.items.find((item) => String(item.key) === path[depth - 1])
+      : undefined;
+    const node = pair?.key ?? document.getIn(path.slice(0, depth), true);
+    if (isNode(node) && node.range) return lines.linePos(node.range[0]).line;
+  }
+  return 1;
+}

@@ -1,0 +1,61 @@
+/** The argument and flags with which `ktck doctor`, `ktck smoke` and `ktck soak` name a subject, as `ktck run` does. */
+import { statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import type { Command } from 'commander';
+import { CommandError, exitCodes } from '../exit.ts';
+import type { Choice } from './chosen-adapter.ts';
+import { fileScheme } from './file-adapter.ts';
+import { readSubjectFile } from './subject-file.ts';
+
+export interface SubjectFlags {
+  readonly adapter?: string;
+  readonly subject?: string;
+  readonly allowRemote: string[];
+}
+
+export const addSubject = (command: Command): Command =>
+  command
+    .argument('[subject]', 'what to test, for example tcp:127.0.0.1:9092')
+    .option('--adapter <file>', 'JavaScript or TypeScript file that connects ktck with the subject')
+    .option('--subject <file>', 'file that describes the broker (ktck.subject.yaml)')
+    .option(
+      '--allow-remote <host>',
+      'allow a host other than this machine (repeatable)',
+      (value: string, all: string[]) => [...all, value],
+      [],
+    );
+
+const usualName = 'ktck.subject.yaml';
+
+/** The subject that the command line names. Its file may also be named by the address, or lie beside the program. */
+export function choiceOf(
+  address: string | undefined,
+  { adapter, subject }: Pick<SubjectFlags, 'adapter' | 'subject'>,
+): Choice {
+  const inAddress = address?.startsWith(fileScheme) ? address.slice(fileScheme.length) : undefined;
+  if (inAddress !== undefined && subject !== undefined && resolve(subject) !== resolve(inAddress))
+    throw new CommandError(exitCodes.usage, `${address} names another subject file: leave out --subject.`);
+  const named = subject ?? inAddress;
+  const path = named ?? (adapter === undefined ? usualPlaces(address).find(isFile) : undefined);
+  if (path === undefined) return { address, adapter };
+  return { address, adapter, described: { path, file: readSubjectFile(path), isFound: named === undefined } };
+}
+
+/** Without an address the working directory; for `exec:` the folder of the program, which may follow an interpreter. */
+function usualPlaces(address: string | undefined): string[] {
+  if (address === undefined) return [usualName];
+  if (!address.startsWith('exec:')) return [];
+  const words = address.slice('exec:'.length).match(/"[^"]*"|'[^']*'|\S+/g) ?? [];
+  const option = words.findIndex((word) => word.startsWith('-'));
+  const beforeOptions = option < 0 ? words : words.slice(0, option);
+  const programs = beforeOptions.map((word) => word.replace(/^["']|["']$/g, '')).filter(isFile);
+  return programs.map((program) => join(dirname(program), usualName));
+}
+
+function isFile(path: string): boolean {
+  try {
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
+}

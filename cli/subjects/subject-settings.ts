@@ -1,0 +1,106 @@
+/** What the settings of a subject file mean: those that cannot be honoured, and how the others start the nodes. */
+import { dirname, resolve } from 'node:path';
+import type { ExecOptions } from '../../adapters/exec/exec-adapter.ts';
+import {
+  type Control,
+  defaultControl,
+  type LaunchOptions,
+  type NodeCommands,
+} from '../../adapters/launch/launch-options.ts';
+import { tcpAddressFault } from '../../adapters/tcp/tcp-address.ts';
+import { unknownRelease } from './releases.ts';
+import type { SubjectFile } from './subject-file.ts';
+
+/** A setting that cannot be honoured: its place in the file, and the reason with the next step. */
+export interface SettingFault {
+  readonly place: readonly string[];
+  readonly reason: string;
+}
+
+/** The command that each control needs under `commands`. */
+const commandOf = { kill: 'kill', restart: 'stop', pause: 'pause', wipe: 'wipe' } as const;
+
+const withoutOperation: Readonly<Record<string, string>> = {
+  flush: 'no case asks a broker to flush other than by topic settings',
+  clock: 'ktck cannot set a broker\'s clock and waits in real time (see "waits")',
+};
+
+export function settingFault(file: SubjectFile): SettingFault | undefined {
+  return controlFault(file) ?? commandsFault(file) ?? claimsFault(file);
+}
+
+function controlFault({ control = [] }: SubjectFile): SettingFault | undefined {
+  const found = control.find((name) => name in withoutOperation);
+  if (found === undefined) return undefined;
+  return { place: ['control'], reason: `${withoutOperation[found]}: delete "${found}" from control` };
+}
+
+function commandsFault({ commands, launch, control = [], topology }: SubjectFile): SettingFault | undefined {
+  if (commands === undefined) return undefined;
+  const at = (reason: string, ...place: string[]): SettingFault => ({
+    place: ['commands', ...place],
+    reason,
+  });
+  if (launch !== undefined) return at('launch and commands both start the nodes: delete one of them');
+  if (commands.stop === undefined && commands.kill === undefined)
+    return at('no command ends a node: add commands.stop or commands.kill');
+  for (const [name, command] of Object.entries(commandOf)) {
+    if (control.includes(name) && commands[command] === undefined)
+      return at(`control lists "${name}": add commands.${command}, or delete it there`);
+  }
+  const { addresses } = commands;
+  if (addresses === undefined) return undefined;
+  const wrong = addresses.find((each) => each.includes(',') || tcpAddressFault(`tcp:${each}`) !== undefined);
+  if (wrong !== undefined) return at(`"${wrong}" is no address: write it like 127.0.0.1:9092`, 'addresses');
+  const largest = Math.max(...(topology?.nodes ?? [addresses.length]));
+  if (largest === addresses.length) return undefined;
+  return at(`the largest cluster has ${largest} nodes: name one address for each`, 'addresses');
+}
+
+function claimsFault({ claims }: SubjectFile): SettingFault | undefined {
+  if (claims === undefined) return undefined;
+  const { release, revision, features = [] } = claims;
+  const unknown = release === undefined ? undefined : unknownRelease(release);
+  if (unknown !== undefined) return { place: ['claims', 'release'], reason: unknown.slice(0, -1) };
+  if (
+    revision !== undefined &&
+    (revision !== (release ?? revision) || unknownRelease(revision) !== undefined)
+  ) {
+    const reason = 'a revision of the specification is a release of Kafka: name it once, as claims.release';
+    return { place: ['claims', 'revision'], reason };
+  }
+  if (features.length === 0) return undefined;
+  const reason = 'ktck takes the features of a broker from its answer to ApiVersions: delete claims.features';
+  return { place: ['claims', 'features'], reason };
+}
+
+/** How the file at `path` has its nodes started, if it does; its folder is where a relative `cwd` begins. */
+export function launchOf(path: string, file: SubjectFile): LaunchOptions | undefined {
+  const { launch, commands } = file;
+  const cwd = resolve(dirname(path), (launch ?? commands)?.cwd ?? '.');
+  if (launch !== undefined) return { launch: { ...launch, cwd }, ...supportOf(file) };
+  if (commands === undefined) return undefined;
+  return {
+    commands: { ...commands, cwd },
+    ...(commands.addresses && { sizes: [commands.addresses.length] }),
+    ...supportOf(file),
+    control: [...((file.control ?? []) as Control[]), ...controlOf(commands)],
+  };
+}
+
+/** What the file says about a broker whose command stands in an `exec:` address. */
+export function execOptionsOf(file: SubjectFile): ExecOptions {
+  const { argv: _argv, cwd: _cwd, ...settings } = file.launch ?? {};
+  return { ...supportOf(file), settings };
+}
+
+const supportOf = ({ control = defaultControl, topology, config }: SubjectFile): ExecOptions => ({
+  control: control as readonly Control[],
+  ...(topology && { sizes: topology.nodes }),
+  ...(topology?.reuse && { reuse: true }),
+  ...(topology?.externalMetadata && { externalMetadata: true }),
+  ...(config && { configNames: config }),
+});
+
+const controlOf = (commands: Omit<NodeCommands, 'cwd'>): Control[] =>
+  Object.entries(commandOf).flatMap(([name, command]) => (commands[command] ? [name as Control] : []));

@@ -1,0 +1,114 @@
+/**
+ * The addresses of subjects, and the adapter for each.
+ *
+ * Shape   `addressForms` lists them.
+ * Errors  `CommandError` 64 for an unknown or malformed address, before anything is started. Adapters are loaded when they are needed.
+ */
+import { parseApacheAddress } from '../../adapters/apache-kafka/address.ts';
+import { tcpAddressFault } from '../../adapters/tcp/tcp-address.ts';
+import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
+import type { Adapter, Subject } from '../../conformance/driver/operations.ts';
+import type { OpenReference } from '../../conformance/runner/unusable-answers.ts';
+import { CommandError, exitCodes } from '../exit.ts';
+import { unknownRelease } from './releases.ts';
+
+/** The forms of an address, each with what it means. */
+const addressForms: Readonly<Record<string, string>> = {
+  'tcp:<host>:<port>': 'a running broker, or a bootstrap list with commas',
+  'exec:<command>': 'a broker that ktck starts, for example exec:./my-broker',
+  'file:<path>': 'a broker or cluster that its subject file starts',
+  'stdio:<command>': 'a codec, index or log in any language, without a broker',
+  'dir:<path>': 'a data directory, without a broker',
+  'builtin:reference':
+    'the reference broker, in a simulator; ?mode=zk adds ZooKeeper, ?controllers=3 that many controllers, ?brokers=3 that many brokers',
+  'reference-process': 'the same as processes with sockets and files; with ?mode=zk or ?controllers=3',
+  'apache-kafka@<release>':
+    'Apache Kafka; needs JDK 17 and Maven. ?mode=zk adds ZooKeeper, ?controllers=3 that many controllers',
+  'librdkafka-mock': "librdkafka's mock cluster; needs its headers and a C compiler",
+  'builtin:mutant/<id>': 'the reference with one fault (in a clone)',
+  'builtin:self/<name>': 'a faulty broker that tests ktck (in a clone)',
+};
+
+/** The forms for help texts, one a line. */
+export const addressHelp: string = Object.entries(addressForms)
+  .map(([form, meaning]) => `  ${form.padEnd(24)}${meaning}`)
+  .join('\n');
+
+const loaders: readonly [RegExp, () => Promise<Adapter>][] = [
+  [
+    /^builtin:reference(\?(mode=zk|controllers=[1-9]|brokers=[1-9]))?$/,
+    async () => (await import('../../adapters/reference/reference-adapter.ts')).referenceAdapter,
+  ],
+  [
+    /^builtin:mutant\//,
+    async () => (await import('../../adapters/reference/mutant-adapter.ts')).mutantAdapter,
+  ],
+  [/^builtin:self\//, async () => (await import('../../adapters/self/self-adapter.ts')).selfAdapter],
+  [/^tcp:/, async () => (await import('../../adapters/tcp/tcp-adapter.ts')).tcpAdapter],
+  [/^exec:/, async () => (await import('../../adapters/exec/exec-adapter.ts')).execAdapter()],
+  [
+    /^apache-kafka@/,
+    async () => (await import('../../adapters/apache-kafka/apache-kafka-adapter.ts')).apacheKafkaAdapter,
+  ],
+  [
+    /^librdkafka-mock$/,
+    async () =>
+      (await import('../../adapters/librdkafka-mock/librdkafka-mock-adapter.ts')).librdkafkaMockAdapter,
+  ],
+  [
+    /^reference-process(\?(mode=zk|controllers=[1-9]))?$/,
+    async () =>
+      (await import('../../adapters/reference/reference-process-adapter.ts')).referenceProcessAdapter,
+  ],
+];
+
+/** The broker with which the runner tells a bug of a case from wrong answers. On the reference itself a case must not throw at all. */
+export const referenceFor = (address: string): OpenReference | undefined =>
+  /^(builtin:reference|reference-process)/.test(address)
+    ? undefined
+    : async (claims) =>
+        await (await import('../../adapters/reference/reference-adapter.ts')).openSimulated(claims);
+
+/** A broker, or a library that is tested without one. */
+export type AnySubject = Subject | LibrarySubject;
+
+/** The adapter of a broker's address. */
+export async function adapterFor(address: string): Promise<Adapter> {
+  if (address.startsWith('file:')) return await (await import('./file-adapter.ts')).adapterOfFile(address);
+  if (/^(stdio|dir):/.test(address))
+    throw new CommandError(exitCodes.usage, `${address} is no broker, and this command needs one.`);
+  const fault = addressFault(address);
+  if (fault !== undefined) throw new CommandError(exitCodes.usage, fault);
+  return await loaders.find(([form]) => form.test(address))![1]();
+}
+
+/** The adapter of any address. */
+export async function anyAdapterFor(address: string): Promise<Adapter<AnySubject>> {
+  if (!address.startsWith('stdio:')) return await adapterFor(address);
+  if (address.slice('stdio:'.length).trim() === '')
+    throw new CommandError(
+      exitCodes.usage,
+      "The command is missing: write it like 'stdio:python3 adapter.py'.",
+    );
+  return (await import('../../adapters/stdio/stdio-adapter.ts')).stdioAdapter;
+}
+
+const commandExamples: Readonly<Record<string, string>> = {
+  'exec:': "'exec:./my-broker --listen $KTCK_LISTEN'",
+  'stdio:': "'stdio:python3 adapter.py'",
+};
+
+/** Why an address cannot be used, as far as its text shows it. */
+function addressFault(address: string): string | undefined {
+  if (address.startsWith('tcp:')) return tcpAddressFault(address);
+  if (/^(exec|stdio):\s*$/.test(address))
+    return `"${address}" lacks the command: write it like ${commandExamples[address.trim()]}.`;
+  if (address.startsWith('stdio:')) return undefined;
+  if (address.startsWith('apache-kafka@')) {
+    const parsed = parseApacheAddress(address);
+    return typeof parsed === 'string' ? parsed : unknownRelease(parsed.release);
+  }
+  if (loaders.some(([form]) => form.test(address))) return undefined;
+  if (/^[^:/]+:\d+$/.test(address)) return tcpAddressFault(address);
+  return `"${address}" is no subject address: use one of ${Object.keys(addressForms).join(', ')}.`;
+}

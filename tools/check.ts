@@ -1,0 +1,55 @@
+/**
+ * `npm run check`: format, types, import rules, dead code, the ledger and generated files. All steps run; the exit code is 1 if one failed.
+ */
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { collectLedger } from '../conformance/ledger/collect.ts';
+import { audit } from '../conformance/ledger/gates.ts';
+import { flagsOf } from './flags.ts';
+
+const help = `Checks format, types, import rules, dead code, generated files and the ledger. Changes no file.
+
+  npm run check
+`;
+flagsOf(help, { options: {} });
+
+const root = join(import.meta.dirname, '..');
+const commands: readonly (readonly [step: string, command: string, ...args: string[]])[] = [
+  ['format and lint', 'biome', 'check', '--error-on-warnings', '.'],
+  ['types', 'tsc', '--noEmit'],
+  ['types of the scripts of the site', 'tsc', '--noEmit', '--project', 'docs/browser'],
+  [
+    'import rules',
+    'depcruise',
+    '--config',
+    '.dependency-cruiser.cjs',
+    'spec',
+    'reference',
+    'conformance',
+    'adapters',
+    'cli',
+    'tools',
+    'bench',
+    'docs',
+    'tests',
+  ],
+  ['dead code', 'knip', '--no-progress'],
+  ['generated files', process.execPath, 'tools/update.ts', '--check'],
+];
+
+let failed = 0;
+function conclude(step: string, passed: boolean, output: string): void {
+  process.stdout.write(`${passed ? 'ok    ' : 'FAILED'} ${step}\n`);
+  if (passed) return;
+  failed += 1;
+  process.stdout.write(`${output.trimEnd()}\n`);
+}
+
+for (const [step, command, ...args] of commands) {
+  const path = `${join(root, 'node_modules/.bin')}:${process.env.PATH ?? ''}`;
+  const run = spawnSync(command, args, { cwd: root, encoding: 'utf8', env: { ...process.env, PATH: path } });
+  conclude(step, run.status === 0, run.error ? run.error.message : `${run.stdout}${run.stderr}`);
+}
+const findings = audit(await collectLedger(root));
+conclude('ledger', findings.length === 0, findings.map((one) => `  ${one.gate}: ${one.message}`).join('\n'));
+process.exitCode = failed === 0 ? 0 : 1;

@@ -1,0 +1,198 @@
+/**
+ * `npm run mutants`: the whole kill matrix, every mutant against every case, with precision: its own case on all values of its axes, the
+ * others on the first of each. `--own` runs each mutant against its own case only; `--changed` takes the mutants that changed since they
+ * were last seen killed, and a sample; `--only PATTERN` those whose id contains it; `--write` renews the committed record.
+ *
+ * Shape   the mutants are divided into shares. Each share runs in a process of its own, which prints its results as lines of JSON: one
+ *         process cannot load all mutants, because memory of ended threads is freed late.
+ * Errors  for a share whose process fails, the command that repeats it is printed, and the exit code is 1.
+ */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { loadMutants, type Mutant } from '../adapters/reference/mutant-adapter.ts';
+import { newestRelease } from '../cli/run/run-subject.ts';
+import { firstOfEachAxis } from '../conformance/runner/plan.ts';
+import { loadSuite } from '../conformance/runner/suite.ts';
+import { withCompileCache } from './compile-cache.ts';
+import { flagsOf, refuse, wholeNumber } from './flags.ts';
+import { inParallel, tryMutant } from './mutants/kill.ts';
+import { isKilledByVectors } from './mutants/kill-by-vectors.ts';
+import { matrix, type Outcome, summary } from './mutants/kill-matrix.ts';
+import type { KillResult } from './mutants/kill-result.ts';
+import { recordKilled, selectChanged } from './mutants/mutant-selection.ts';
+
+const help = `Runs mutants (the reference with one fault each) against the cases that must fail on them.
+
+  npm run mutants                         the whole kill matrix (about three quarters of an hour)
+  npm run mutants -- --own                each mutant against its own case only (some minutes)
+  npm run mutants -- --own --write        also records which of them are killed as everything stands now
+  npm run mutants -- --own --changed      only what changed since that record, and a sample of the rest; also with --write
+  npm run mutants -- --only PRD-002       mutants whose id contains PRD-002
+  npm run mutants -- --write              also renews docs/generated/kill-matrix.md and the record
+  npm run mutants -- --jobs 4             four processes side by side instead of two
+  npm run mutants -- --own --share 2/4    the second of four shares, in this process
+  npm run mutants -- --share 2/4 --ndjson its outcomes as lines of JSON
+`;
+
+const { values } = flagsOf(help, {
+  options: {
+    own: { type: 'boolean', default: false },
+    changed: { type: 'boolean', default: false },
+    only: { type: 'string' },
+    write: { type: 'boolean', default: false },
+    jobs: { type: 'string', default: '2' },
+    share: { type: 'string' },
+    ndjson: { type: 'boolean', default: false },
+  },
+});
+
+const jobs = wholeNumber(help, 'jobs', values.jobs);
+const isPart = values.changed || values.only !== undefined;
+if (values.write && (values.share !== undefined || (isPart && !values.own)))
+  refuse(
+    help,
+    '--write renews the kill matrix as a whole: with --own it can record some mutants, but no share.',
+  );
+if (!isShare(values.share ?? '1/1')) refuse(help, `--share takes one like 2/4, not '${values.share}'.`);
+
+/** The first of four is `1/4`, the last `4/4`. */
+function isShare(share: string): boolean {
+  const [, number, of] = /^(\d{1,4})\/(\d{1,4})$/.exec(share)?.map(Number) ?? [];
+  return number !== undefined && of !== undefined && number >= 1 && number <= of;
+}
+
+/** How many mutants one process loads at the most. */
+const perProcess = 40;
+
+/** The mutants of share `1/1`, `2/4` … */
+function ofShare(mutants: readonly Mutant[], share: string): Mutant[] {
+  const [number, of] = share.split('/').map(Number) as [number, number];
+  return mutants.filter((_, at) => at % of === number - 1);
+}
+
+/** Tries mutants one after another in this process. */
+async function tryHere(mutants: readonly Mutant[], report: (outcome: Outcome) => void): Promise<void> {
+  const suite = await loadSuite();
+  for (const mutant of mutants) {
+    const own = suite.filter((one) => one.id === mutant.killedBy);
+    const release = mutant.release ?? newestRelease;
+    const others = suite
+      .filter((one) => one.id !== mutant.killedBy)
+      .map((one) => firstOfEachAxis(one, release));
+    const cases = values.own ? own : [...own, ...others];
+    report({ mutant, result: await tryMutant(mutant, cases, { untilKilled: values.own }) });
+  }
+}
+
+/** Tries a share in a process of its own. Returns false when that process failed. */
+async function tryShare(
+  share: string,
+  mutants: readonly Mutant[],
+  report: (outcome: Outcome) => void,
+): Promise<boolean> {
+  const flags = ['--share', share, '--ndjson', ...(values.own ? ['--own'] : [])];
+  const more = [...(values.only ? ['--only', values.only] : []), ...(values.changed ? ['--changed'] : [])];
+  const child = spawn(process.execPath, [import.meta.filename, ...flags, ...more], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+    env: withCompileCache(),
+  });
+  const closed = once(child, 'close');
+  for await (const line of createInterface({ input: child.stdout })) {
+    const { id, ...result } = JSON.parse(line) as KillResult & { readonly id: string };
+    report({ mutant: mutants.find((mutant) => mutant.id === id)!, result });
+  }
+  const [status, signal] = (await closed) as [number | null, NodeJS.Signals | null];
+  if (status === 0 || status === 1) return true;
+  process.stderr.write(
+    `share ${share} ended with ${signal ?? status}: npm run mutants -- ${[...flags, ...more].join(' ')}\n`,
+  );
+  return false;
+}
+
+/** Prints each result on standard error. */
+function progress(total: number): (outcome: Outcome) => void {
+  let done = 0;
+  return ({ mutant, result }) => {
+    done += 1;
+    const seconds = (result.elapsedMs / 1000).toFixed(1);
+    const verdict = result.killed ? 'killed' : 'SURVIVED';
+    process.stderr.write(
+      `${done}/${total} ${mutant.id} ${verdict} in ${seconds} s, ${result.disturbed} others notice\n`,
+    );
+    for (const fault of result.kitFaults) process.stderr.write(`  kit fault: ${fault}\n`);
+  };
+}
+
+/** Tries all mutants; returns null when the process of a share failed. */
+async function tryAll(mutants: readonly Mutant[]): Promise<Outcome[] | null> {
+  const outcomes: Outcome[] = [];
+  const say = values.ndjson
+    ? ({ mutant, result }: Outcome) =>
+        process.stdout.write(`${JSON.stringify({ id: mutant.id, ...result })}\n`)
+    : progress(mutants.length);
+  const report = (outcome: Outcome): void => {
+    outcomes.push(outcome);
+    say(outcome);
+  };
+  if (values.share !== undefined) {
+    await tryHere(mutants, report);
+  } else {
+    const count = Math.ceil(mutants.length / perProcess);
+    const shares = Array.from({ length: count }, (_, at) => `${at + 1}/${count}`);
+    const whole = await inParallel(shares, jobs, (share) => tryShare(share, mutants, report));
+    if (whole.includes(false)) return null;
+  }
+  return outcomes.sort((a, b) => mutants.indexOf(a.mutant) - mutants.indexOf(b.mutant));
+}
+
+function say(outcomes: readonly Outcome[]): void {
+  process.stdout.write(`${summary(outcomes).join('\n')}\n`);
+  for (const { mutant } of outcomes.filter(({ result }) => !result.killed))
+    process.stdout.write(`survived: ${mutant.id} (${mutant.killedBy}): ${repeating(mutant)}\n`);
+}
+
+/** The command that runs a mutant on its own case again. */
+function repeating(mutant: Mutant): string {
+  if (isKilledByVectors(mutant)) return `npm run mutants -- --own --only ${mutant.id}`;
+  const release = mutant.release === undefined ? '' : ` --release ${mutant.release}`;
+  return `npm run ktck -- run builtin:mutant/${mutant.id} --select ${mutant.killedBy}${release}`;
+}
+
+/** With `--changed` only those that must run again; prints how many are left out. */
+function selected(mutants: readonly Mutant[]): readonly Mutant[] {
+  if (!values.changed) return mutants;
+  const selection = selectChanged(mutants);
+  if (values.share === undefined)
+    process.stdout.write(
+      `${selection.changed} mutants changed since they were last seen killed; ${selection.leftOut} others are left out (npm run mutants -- --own runs all).\n`,
+    );
+  return selection.selected;
+}
+
+async function main(): Promise<number> {
+  const all = await loadMutants();
+  const known = selected(all.filter((mutant) => !values.only || mutant.id.includes(values.only)));
+  const mutants = ofShare(known, values.share ?? '1/1');
+  if (mutants.length === 0) {
+    const share = values.share === undefined ? '' : `, --share ${values.share}`;
+    process.stderr.write(`No mutant is in this selection (--only ${values.only ?? ''}${share}).\n`);
+    return 64;
+  }
+  const outcomes = await tryAll(mutants);
+  if (outcomes === null) return 1;
+  if (!values.ndjson) say(outcomes);
+  const survived = outcomes.some(({ result }) => !result.killed);
+  const killed = outcomes.filter(({ result }) => result.killed).map(({ mutant }) => mutant);
+  if (values.write) recordKilled(killed, all);
+  if (values.write && !values.own) {
+    const path = join(import.meta.dirname, '../docs/generated/kill-matrix.md');
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, matrix(outcomes));
+  }
+  return survived ? 1 : 0;
+}
+
+process.exitCode = await main();

@@ -1,0 +1,88 @@
+/**
+ * Runs cases on a mutant and finds out which of them notice its fault.
+ *
+ * Shape   `tryMutant(mutant, cases)` runs the cases on a fresh thread with the mutant loaded and returns the ids of those that fail.
+ * Units   `elapsedMs` is real time.
+ * Errors  a mutant that cannot be loaded throws; a bug in ktck is not counted as a kill.
+ */
+import { type Mutant, openMutant } from '../../adapters/reference/mutant-adapter.ts';
+import { newestRelease } from '../../cli/run/run-subject.ts';
+import type { CaseDefinition } from '../../conformance/case.ts';
+import type { CaseResult } from '../../conformance/runner/result.ts';
+import { Run } from '../../conformance/runner/run.ts';
+import type { RunListener } from '../../conformance/runner/run-options.ts';
+import { isKilledByVectors, tryOnVectors } from './kill-by-vectors.ts';
+import type { KillResult } from './kill-result.ts';
+
+const silent: RunListener = {
+  opened: () => {},
+  started: () => {},
+  judged: () => {},
+  note: () => {},
+  keepEvidence: () => [],
+};
+
+const isFailure = (result: CaseResult): boolean =>
+  ['fail', 'warn', 'crash', 'timeout'].includes(result.verdict);
+
+/** A crash or timeout counts whatever the case asserts; otherwise the requirement of the mutant must have failed. */
+function isKill(result: CaseResult, requirement: string): boolean {
+  if (result.verdict === 'crash' || result.verdict === 'timeout') return true;
+  return result.checks.some((check) => check.req === requirement && ['fail', 'warn'].includes(check.verdict));
+}
+
+/** Runs `cases` on the mutant. With `untilKilled` the first failure ends it. */
+export async function tryMutant(
+  mutant: Mutant,
+  cases: readonly CaseDefinition[],
+  options: { readonly untilKilled: boolean; readonly seed?: number },
+): Promise<KillResult> {
+  if (isKilledByVectors(mutant)) return await tryOnVectors(mutant);
+  const beganMs = performance.now();
+  const seed = options.seed ?? 1;
+  const subject = await openMutant(mutant, `builtin:mutant/${mutant.id}`, seed);
+  try {
+    const run = new Run({
+      subject,
+      cases,
+      select: [],
+      claims: { profiles: ['protocol', 'disk', 'apache'], release: mutant.release ?? newestRelease },
+      allowCrash: true,
+      jobs: 1,
+      seed,
+      timeoutScale: 1,
+      failFast: options.untilKilled,
+      listener: silent,
+    });
+    const { results } = await run.go();
+    const failed = results.filter(isFailure);
+    const killers = [...new Set(failed.map((result) => result.caseId))];
+    const own = failed.filter((result) => result.caseId === mutant.killedBy);
+    return {
+      killers,
+      killed: own.some((result) => isKill(result, mutant.requirement)),
+      disturbed: killers.filter((id) => id !== mutant.killedBy).length,
+      kitFaults: results
+        .filter((r) => r.verdict === 'kit-fault')
+        .map((r) => `${r.caseId}: ${r.reason ?? ''}`),
+      elapsedMs: performance.now() - beganMs,
+    };
+  } finally {
+    await subject.stop();
+  }
+}
+
+/** Runs `work` on every item, at most `width` at a time, keeping the order. */
+export async function inParallel<Item, Result>(
+  items: readonly Item[],
+  width: number,
+  work: (item: Item) => Promise<Result>,
+): Promise<Result[]> {
+  const results = new Array<Result>(items.length);
+  let next = 0;
+  const lane = async (): Promise<void> => {
+    for (let at = next++; at < items.length; at = next++) results[at] = await work(items[at]!);
+  };
+  await Promise.all(Array.from({ length: width }, lane));
+  return results;
+}

@@ -1,0 +1,86 @@
+/**
+ * Which mutants have to run again: those whose file, case, shared helper or requirement changed since they were last seen killed, plus a
+ * sample of the others, drawn from the commit.
+ *
+ * Shape   `selectChanged(mutants, cases)`; the record `docs/generated/killed-mutants.json` maps the id of a mutant to the digest of
+ *         everything that decides whether its case fails on it, apart from the runner itself.
+ */
+import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, normalize } from 'node:path';
+import type { Mutant } from '../../adapters/reference/mutant-adapter.ts';
+import { chanceOf } from '../../conformance/runner/chance.ts';
+import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
+import { isKilledByVectors } from './kill-by-vectors.ts';
+
+const root = join(import.meta.dirname, '../..');
+const recordPath = join(root, 'docs/generated/killed-mutants.json');
+const sampleSize = 40;
+
+/** The selected mutants, and how many were left out. */
+export interface Selection {
+  readonly selected: readonly Mutant[];
+  readonly changed: number;
+  readonly leftOut: number;
+}
+
+const read = (path: string): string =>
+  existsSync(join(root, path)) ? readFileSync(join(root, path), 'utf8') : '';
+
+/** The text of a case and of the helpers in `conformance/suites` that it imports, directly or not. */
+function caseTexts(path: string, seen = new Map<string, string>()): Map<string, string> {
+  if (seen.has(path)) return seen;
+  const text = read(path);
+  seen.set(path, text);
+  for (const [, specifier] of text.matchAll(/from '(\.[^']+\.ts)'/g)) {
+    const imported = normalize(join(dirname(path), specifier!));
+    if (imported.startsWith('conformance/suites/')) caseTexts(imported, seen);
+  }
+  return seen;
+}
+
+/** Changes whenever the mutant might meet another verdict. */
+export function digestOf(mutant: Mutant): string {
+  const { level, text } = requirements[mutant.requirement as RequirementId];
+  const killer = isKilledByVectors(mutant)
+    ? mutant.killedBy
+    : `conformance/suites/${mutant.killedBy}.case.ts`;
+  const helpers = [...caseTexts(killer)].sort();
+  const parts = [mutant, level, text, read(mutant.file), helpers];
+  return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16);
+}
+
+const readRecord = (): Readonly<Record<string, string>> =>
+  existsSync(recordPath) ? JSON.parse(readFileSync(recordPath, 'utf8')) : {};
+
+/** Notes that these mutants of `all` are killed as everything stands now. The others keep what was noted before. */
+export function recordKilled(killed: readonly Mutant[], all: readonly Mutant[]): void {
+  const earlier = readRecord();
+  const rows = all.flatMap((mutant) => {
+    const digest = killed.includes(mutant) ? digestOf(mutant) : earlier[mutant.id];
+    return digest === undefined ? [] : [[mutant.id, digest] as const];
+  });
+  writeFileSync(recordPath, `${JSON.stringify(Object.fromEntries(rows.sort()), null, 1)}\n`);
+}
+
+/** Everything that changed since the record was written, and a sample of the rest. */
+export function selectChanged(
+  mutants: readonly Mutant[],
+  record = readRecord(),
+  seed: string = commit(),
+): Selection {
+  const changed = mutants.filter((mutant) => record[mutant.id] !== digestOf(mutant));
+  const rest = mutants.filter((mutant) => !changed.includes(mutant));
+  const random = chanceOf(1, seed);
+  const drawn = new Set<Mutant>();
+  while (drawn.size < Math.min(sampleSize, rest.length)) drawn.add(rest[random(rest.length)]!);
+  const selected = mutants.filter((mutant) => changed.includes(mutant) || drawn.has(mutant));
+  return { selected, changed: changed.length, leftOut: mutants.length - selected.length };
+}
+
+/** The commit of the clone; outside a clone always the same sample is drawn. */
+function commit(): string {
+  const asked = spawnSync('git', ['rev-parse', 'HEAD'], { cwd: root, encoding: 'utf8' });
+  return asked.status === 0 ? asked.stdout.trim() : 'no commit';
+}

@@ -1,0 +1,76 @@
+/**
+ * The products of the external tests: those with an adapter of their own, and each folder of `tests/products`, whose subject file says how the
+ * product starts.
+ *
+ * Errors  a product without its tools is `SubjectUnavailable` when it is opened.
+ */
+import { globSync } from 'node:fs';
+import { basename, dirname, join, relative } from 'node:path';
+import type { RunRequest } from '../../cli/run/run-subject.ts';
+import { adapterOfFile, fileScheme } from '../../cli/subjects/file-adapter.ts';
+import { readSubjectFile } from '../../cli/subjects/subject-file.ts';
+import { adapterFor } from '../../cli/subjects/subjects.ts';
+import type { Adapter } from '../../conformance/driver/operations.ts';
+
+/** How a run reaches the product. */
+export type Connection = Pick<
+  RunRequest,
+  'address' | 'name' | 'version' | 'profiles' | 'release' | 'jobs'
+> & {
+  readonly adapter: Adapter;
+};
+
+export interface ExternalSubject {
+  /** Its address, or the name of its folder. */
+  readonly name: string;
+  /** The name of its verdict file, without `.json`. */
+  readonly file: string;
+  /** Other products may fail, but only as committed. */
+  readonly mayFail: boolean;
+  readonly isQuick?: boolean;
+  connect(): Promise<Connection>;
+}
+
+const known = (name: string, file: string, more: Partial<ExternalSubject> = {}): ExternalSubject => ({
+  name,
+  file,
+  mayFail: false,
+  connect: async () => ({ address: name, adapter: await adapterFor(name) }),
+  ...more,
+});
+
+/** All of them, Apache Kafka first. */
+export const externalSubjects = (root: string): readonly ExternalSubject[] => [
+  known('apache-kafka@4.3.1', 'apache-kafka-4.3.1', { isQuick: true }),
+  known('apache-kafka@4.4.0', 'apache-kafka-4.4.0'),
+  known('apache-kafka@3.9.2', 'apache-kafka-3.9.2'),
+  known('apache-kafka@3.9.2?mode=zk', 'apache-kafka-3.9.2-zookeeper'),
+  known('apache-kafka@2.8.2', 'apache-kafka-2.8.2'),
+  known('librdkafka-mock', 'librdkafka-mock', { mayFail: true }),
+  known('builtin:reference', 'reference'),
+  ...globSync('tests/products/*/ktck.subject.yaml', { cwd: root })
+    .sort()
+    .map((path) => productIn(join(root, path))),
+];
+
+function productIn(path: string): ExternalSubject {
+  const name = basename(dirname(path));
+  const isApacheKafka = name.startsWith('apache-kafka');
+  return {
+    name,
+    file: name,
+    mayFail: !isApacheKafka,
+    connect: async () => {
+      const file = readSubjectFile(path);
+      const address = `${fileScheme}${relative(process.cwd(), path)}`;
+      return {
+        address,
+        adapter: adapterOfFile(address),
+        name: file.name,
+        version: file.version,
+        ...(isApacheKafka ? {} : { jobs: 1 }),
+        ...file.claims,
+      };
+    },
+  };
+}

@@ -1,0 +1,214 @@
+/**
+ * `npm run test:external`: the tests that need more than npm: the suite on Apache Kafka and on other products, and every script
+ * `tests/external/*.external.ts`. `--quick` is a short run for continuous integration, `--brief` takes the first value of each axis.
+ *
+ * Shape   each step is `passed`, `failed`, or `skipped` with the missing tool. `--write` renews the committed verdicts; without it the
+ *         failures of other products are compared with the committed ones and must be the same.
+ * Errors  exit 1 when a step failed, 64 for invalid flags, 130 when interrupted, else 0; a skipped step does not fail the run.
+ */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, globSync } from 'node:fs';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { duration } from '../cli/duration.ts';
+import { exitCodes, exitWhenInterrupted } from '../cli/exit.ts';
+import { continuedRun, settledVerdicts } from '../cli/run/continued-run.ts';
+import type { SubjectRun } from '../cli/run/run-report.ts';
+import { type RunRequest, runSubject } from '../cli/run/run-subject.ts';
+import { SubjectUnavailable } from '../conformance/driver/operations.ts';
+import {
+  type CommittedVerdicts,
+  committedVerdicts,
+  differences,
+} from '../conformance/ledger/verdict-file.ts';
+import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
+import { caseName } from '../conformance/runner/case-result.ts';
+import type { Verdict } from '../conformance/runner/result.ts';
+import { loadSuite } from '../conformance/runner/suite.ts';
+import type { Profile } from '../spec/requirements/define.ts';
+import { type RequirementId, requirements } from '../spec/requirements/index.ts';
+import { flagsOf, refuse } from './flags.ts';
+import { type ExternalSubject, externalSubjects } from './products/external-subjects.ts';
+import { versionsServedBy } from './products/served-versions.ts';
+import { readVerdicts, verdictsFolder, writeVerdicts } from './products/verdict-files.ts';
+
+const root = join(import.meta.dirname, '..');
+const folder = verdictsFolder(root);
+const screen = standardScreen();
+const help = `Runs the suite on Apache Kafka, the products of tests/products and the reference, and the scripts of tests/external.
+
+  npm run test:external                          everything, every value of every axis (about an hour)
+  npm run test:external -- --brief               everything, the first value of each axis
+  npm run test:external -- --quick               Apache Kafka 4.3.1 alone, briefly, without restarts; a case that fails runs once more
+  npm run test:external -- --only 3.9.2          steps whose name contains 3.9.2
+  npm run test:external -- --write               also renews docs/generated/verdicts
+  npm run test:external -- --only 3.9.2 --continue      only cases that the last run lacks, that changed or did not pass
+  npm run test:external -- --only kfake --budget 20m     what checks most comes first, for 20 minutes
+`;
+
+const { values: asked } = flagsOf(help, {
+  options: {
+    quick: { type: 'boolean', default: false },
+    brief: { type: 'boolean', default: false },
+    only: { type: 'string' },
+    write: { type: 'boolean', default: false },
+    budget: { type: 'string' },
+    continue: { type: 'boolean', default: false },
+  },
+});
+const budget = asked.budget === undefined ? {} : { budget: milliseconds(asked.budget) };
+const quick = asked.quick;
+/** The first value of each axis alone: every case once or a few times. */
+const brief = asked.brief || quick;
+const write = asked.write;
+if (asked.continue && (brief || asked.budget !== undefined))
+  refuse(help, '--continue completes a whole run: not with --quick, --brief or --budget.');
+if (write && quick)
+  refuse(help, '--write commits what all cases say: not with --quick, which leaves some out.');
+
+exitWhenInterrupted();
+
+function milliseconds(text: string): number {
+  try {
+    return duration(text);
+  } catch (error) {
+    return refuse(help, `--budget: ${(error as Error).message}`);
+  }
+}
+
+type Ending = { readonly passed: string } | { readonly failed: string } | { readonly skipped: string };
+
+/**
+ * The quick run leaves out cases that stop or kill a broker: each of them needs several starts of a JVM. A product is spared cases that cannot
+ * fail, because it claims no profile of theirs; some of them wait for minutes.
+ */
+async function skippedCases(profiles: readonly Profile[] | undefined): Promise<string[]> {
+  const isClaimed = (id: RequirementId): boolean => !profiles || profiles.includes(requirements[id].profile);
+  return (await loadSuite())
+    .filter((one) => (quick && one.destructive) || !one.checks.some(isClaimed))
+    .map((one) => one.id);
+}
+
+async function runSuite(subject: ExternalSubject): Promise<Ending> {
+  const { name, file, mayFail } = subject;
+  try {
+    const connection = await subject.connect();
+    // A short run must not be taken for the beginning of a whole one.
+    const out = join('.ktck', brief ? `${file}-brief` : file);
+    const request: RunRequest = {
+      ...connection,
+      out,
+      selection: { select: [], skip: await skippedCases(connection.profiles), reqs: [], levels: [] },
+      briefly: brief,
+      ...budget,
+      progress: new Progress(screen),
+      argv: ['run', connection.address],
+    };
+    const goesOn =
+      asked.continue && ['report.json', 'events.ndjson'].some((file) => existsSync(join(out, file)));
+    const first = await (goesOn
+      ? continuedRun(request, out, mayFail ? settledVerdicts.ofReleased : settledVerdicts.sound)
+      : runSubject(request));
+    const outcome = quick && first.report && first.exitCode !== 0 ? await onceMore(request, first) : first;
+    if (!outcome.report) return { failed: 'no report was written' };
+    const committed = readVerdicts(folder, file);
+    const apis = write
+      ? await versionsServedBy(connection, (line) => screen.write(`${line}\n`))
+      : committed?.apis;
+    const found = committedVerdicts(outcome.report, (path) => outcome.frames.get(path)!, apis);
+    if (write) {
+      const asked = { ...found.subject, address: name };
+      writeVerdicts(folder, file, {
+        ...found,
+        subject: asked,
+        ...(brief ? { limits: 'Each case ran with one value of its axes.' } : {}),
+      });
+    }
+    const verdict = `exit ${outcome.exitCode}, ${outcome.folder}/report.html`;
+    if (!mayFail) return outcome.exitCode === 0 ? { passed: verdict } : { failed: verdict };
+    if (outcome.exitCode === exitCodes.kitFault) return { failed: `the kit is at fault (${verdict})` };
+    if (write) return { passed: `committed anew (${verdict})` };
+    return compared(committed, found, verdict);
+  } catch (error) {
+    if (error instanceof SubjectUnavailable) return { skipped: error.message };
+    throw error;
+  }
+}
+
+/**
+ * Repeats the cases of a short run that did not pass. One that passes then depends on chance or on a busy machine: it does not fail the
+ * change that is being checked, but it is named, because the case has a fault. `npm run flakiness` looks for such cases.
+ */
+async function onceMore(request: RunRequest, first: SubjectRun): Promise<SubjectRun> {
+  const settled: readonly Verdict[] = settledVerdicts.sound;
+  const failed = first.report!.cases.filter(({ verdict }) => !settled.includes(verdict));
+  if (failed.length === 0) return first;
+  const select = failed.map(({ caseId, axes }) => caseName(caseId, axes));
+  screen.write(`\nOnce more, because they did not pass: ${select.join(', ')}\n`);
+  return await runSubject({
+    ...request,
+    selection: { ...request.selection, select },
+    out: `${first.folder}-again`,
+    progress: new Progress(screen),
+  });
+}
+
+function compared(
+  committed: CommittedVerdicts | undefined,
+  found: CommittedVerdicts,
+  verdict: string,
+): Ending {
+  if (!committed) return { failed: 'no verdicts are committed; run with --write' };
+  const changed = differences(committed, found);
+  return changed.length === 0
+    ? { passed: `fails as committed (${verdict})` }
+    : { failed: changed.join('; ') };
+}
+
+/** A script of tests/external: exit 0 is passed, 69 is a missing tool, named on standard error. */
+async function runScript(path: string): Promise<Ending> {
+  const script = spawn(process.execPath, [join(root, path)], {
+    cwd: root,
+    stdio: ['ignore', 'inherit', 'pipe'],
+  });
+  const end = (): void => void script.kill();
+  process.once('exit', end);
+  const [errors, [status]] = await Promise.all([text(script.stderr), once(script, 'exit')]);
+  process.off('exit', end);
+  const last = errors.trim().split('\n').at(-1) ?? '';
+  if (status === exitCodes.unavailable) return { skipped: last };
+  return status === 0 ? { passed: last } : { failed: `exit ${status}: ${last}` };
+}
+
+/** The step of this name, or all whose names contain the text. */
+function chosen<Step>(steps: ReadonlyMap<string, Step>, only = ''): [string, Step][] {
+  const exact = steps.get(only);
+  return exact ? [[only, exact]] : [...steps].filter(([name]) => name.includes(only));
+}
+
+async function main(): Promise<void> {
+  const subjects = externalSubjects(root).filter(({ isQuick }) => !quick || isQuick);
+  const scripts = quick ? [] : globSync('tests/external/*.external.ts', { cwd: root }).sort();
+  const steps = new Map([
+    ...subjects.map((subject) => [subject.name, async () => await runSuite(subject)] as const),
+    ...scripts.map((path) => [path, async () => await runScript(path)] as const),
+  ]);
+  const wanted = chosen(steps, asked.only);
+  if (wanted.length === 0) refuse(help, `No step has a name that contains '${asked.only}'.`);
+  const endings: (readonly [string, Ending])[] = [];
+  for (const [name, run] of wanted) {
+    screen.write(`\n${name}\n`);
+    endings.push([name, await run()]);
+  }
+  screen.write('\n');
+  for (const [name, ending] of endings) {
+    const [[kind, text]] = Object.entries(ending) as [[string, string]];
+    screen.write(`${kind}: ${name}: ${text}\n`);
+  }
+  const count = (kind: string): number => endings.filter(([, ending]) => kind in ending).length;
+  screen.write(`${count('passed')} passed, ${count('failed')} failed, ${count('skipped')} skipped\n`);
+  process.exitCode = count('failed') > 0 ? 1 : 0;
+}
+
+await main();
