@@ -20,8 +20,8 @@ export const metadataMutants: readonly Mutant[] = [
     id: 'META-001-b',
     requirement: 'META-001',
     file: parse,
-    from: 'const answers = { name, apiKey, apiVersion, bodyVersion: 0, correlationId };',
-    to: 'const answers = { name, apiKey, apiVersion, bodyVersion: 3, correlationId };',
+    from: 'bodyVersion: 0,',
+    to: 'bodyVersion: 3,',
     killedBy: 'metadata/unsupported-apiversions',
   },
   {
