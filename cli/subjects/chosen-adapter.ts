@@ -11,7 +11,7 @@ import type { Adapter } from '../../conformance/driver/operations.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { fileScheme, startingAdapter } from './file-adapter.ts';
 import { withStatedFacts } from './stated-facts.ts';
-import type { SubjectFile } from './subject-file.ts';
+import type { SubjectFile } from './subject-keys.ts';
 import { execOptionsOf, launchOf } from './subject-settings.ts';
 import { type AnySubject, anyAdapterFor } from './subjects.ts';
 

@@ -7,7 +7,8 @@ import { launchAdapter } from '../../adapters/launch/launch-adapter.ts';
 import type { Adapter } from '../../conformance/driver/operations.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { withStatedFacts } from './stated-facts.ts';
-import { readSubjectFile, type SubjectFile } from './subject-file.ts';
+import { readSubjectFile } from './subject-file.ts';
+import type { SubjectFile } from './subject-keys.ts';
 import { launchOf } from './subject-settings.ts';
 
 export const fileScheme = 'file:';

@@ -3,7 +3,7 @@ import { withLimits } from '../../adapters/common/limits.ts';
 import { sizeFor } from '../../adapters/launch/launch-options.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
 import type { Adapter, Subject } from '../../conformance/driver/operations.ts';
-import type { SubjectFile } from './subject-file.ts';
+import type { SubjectFile } from './subject-keys.ts';
 
 export const withStatedFacts = <Opened extends Subject | LibrarySubject>(
   adapter: Adapter<Opened>,

@@ -6,42 +6,12 @@
  */
 import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
 import { type Document, isMap, isNode, isScalar, isSeq, type LineCounter } from 'yaml';
-import type { Limits } from '../../adapters/common/limits.ts';
-import type { ConfigNames, LaunchCommand, NodeCommands } from '../../adapters/launch/launch-options.ts';
-import type { Waits } from '../../conformance/driver/operations.ts';
-import type { Profile } from '../../spec/requirements/define.ts';
 import schema from '../../spec/schemas/subject.schema.json' with { type: 'json' };
 import type { CommandError } from '../exit.ts';
 import { readText } from '../io/text-input.ts';
 import { parseYaml, refusalAt } from '../io/yaml-file.ts';
+import type { SubjectFile } from './subject-keys.ts';
 import { settingFault } from './subject-settings.ts';
-
-/** The part of the file that decides a run. */
-export interface SubjectFile {
-  readonly name: string;
-  readonly version: string;
-  readonly kind: 'broker' | 'engine' | 'datadir' | 'codec';
-  readonly claims?: {
-    readonly profiles: readonly Profile[];
-    readonly release?: string;
-    /** Another name for `release`. */
-    readonly revision?: string;
-    readonly features?: readonly string[];
-  };
-  readonly launch?: InAnyFolder<LaunchCommand>;
-  readonly commands?: InAnyFolder<NodeCommands>;
-  readonly topology?: {
-    readonly nodes: readonly number[];
-    readonly reuse?: boolean;
-    readonly externalMetadata?: boolean;
-  };
-  readonly config?: ConfigNames;
-  readonly control?: readonly string[];
-  readonly limits?: Limits;
-  readonly waits?: Waits;
-}
-
-type InAnyFolder<Settings> = Omit<Settings, 'cwd'> & { readonly cwd?: string };
 
 /** Reads and checks the file. */
 export const readSubjectFile = (path: string): SubjectFile =>

@@ -9,7 +9,7 @@ import {
 } from '../../adapters/launch/launch-options.ts';
 import { tcpAddressFault } from '../../adapters/tcp/tcp-address.ts';
 import { unknownRelease } from './releases.ts';
-import type { SubjectFile } from './subject-file.ts';
+import type { SubjectFile } from './subject-keys.ts';
 
 /** A setting that cannot be honoured: its place in the file, and the reason with the next step. */
 export interface SettingFault {

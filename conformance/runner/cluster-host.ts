@@ -12,14 +12,17 @@ import { perform } from '../driver/perform.ts';
 import { measureRoundTrip, openSession, type Session } from '../driver/session.ts';
 import { CaseSubject } from './case-subject.ts';
 import { withControllerFirst } from './controller-first.ts';
-import type { RunOptions } from './run-options.ts';
+import type { Claims } from './verdicts.ts';
 
 type Config = Readonly<Record<string, string>>;
 
 /** How long a subject that the runner cannot start may take to come back by itself, in steps. */
 const [returnMs, returnStepMs] = [10_000, 500];
 
-type HostOptions = Pick<RunOptions, 'timeoutScale' | 'claims'>;
+interface HostOptions {
+  readonly timeoutScale: number;
+  readonly claims: Claims;
+}
 
 /** A subject with at most one running cluster. */
 export class ClusterHost {

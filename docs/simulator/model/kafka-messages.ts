@@ -7,7 +7,7 @@ import { codec, type Messages } from '../../../reference/core/protocol/codec.ts'
 import { decodeRequestHeader, decodeResponseHeader } from '../../../reference/core/protocol/headers.ts';
 import { apiName } from '../../../spec/protocol/api-keys.ts';
 import { errorName } from '../../../spec/protocol/errors.ts';
-import type { Decoded, Protocol } from './messages.ts';
+import type { Decoded, Protocol } from './protocol.ts';
 
 /** They come all the time. A Fetch counts only if it brings records or tells a follower to truncate. */
 const routine = new Set(['BrokerHeartbeat', 'ApiVersions', 'Fetch']);

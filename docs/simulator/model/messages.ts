@@ -5,19 +5,10 @@
  */
 import type { SentBytes } from '../../../reference/hosts/sim/sim-wires.ts';
 import { KafkaMessages } from './kafka-messages.ts';
+import type { Protocol } from './protocol.ts';
 import { recordsIn } from './records.ts';
 import { CLIENT, type MessageView } from './view.ts';
 import { ZooKeeperMessages } from './zookeeper-messages.ts';
-
-export interface Decoded extends Pick<MessageView, 'api' | 'error' | 'isRoutine'> {
-  readonly fields: object;
-}
-
-/** Reads frames without their length. `connection` names the two nodes, the sender of requests first. */
-export interface Protocol {
-  request(frame: Uint8Array, connection: string): Decoded;
-  response(frame: Uint8Array, connection: string, apiKey: number): Decoded;
-}
 
 const LENGTH_BYTES = 4;
 /** Of each kind, routine or not, so many are kept. */

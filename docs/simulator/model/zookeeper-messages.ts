@@ -8,7 +8,7 @@ import { errorOf } from '../../../reference/zookeeper/wire/error-codes.ts';
 import type { Field } from '../../../reference/zookeeper/wire/jute.ts';
 import * as wire from '../../../reference/zookeeper/wire/messages.ts';
 import { readOperation } from '../../../reference/zookeeper/wire/operations.ts';
-import type { Decoded, Protocol } from './messages.ts';
+import type { Decoded, Protocol } from './protocol.ts';
 
 const names = new Map<number, string>(Object.entries(wire.opCodes).map(([name, code]) => [code, name]));
 const reads = ['exists', 'getData', 'getChildren', 'getChildren2'];

@@ -1,0 +1,32 @@
+/** The keys of a subject file, as spec/schemas/subject.schema.json describes them. */
+import type { Limits } from '../../adapters/common/limits.ts';
+import type { ConfigNames, LaunchCommand, NodeCommands } from '../../adapters/launch/launch-options.ts';
+import type { Waits } from '../../conformance/driver/operations.ts';
+import type { Profile } from '../../spec/requirements/define.ts';
+
+/** The part of the file that decides a run. */
+export interface SubjectFile {
+  readonly name: string;
+  readonly version: string;
+  readonly kind: 'broker' | 'engine' | 'datadir' | 'codec';
+  readonly claims?: {
+    readonly profiles: readonly Profile[];
+    readonly release?: string;
+    /** Another name for `release`. */
+    readonly revision?: string;
+    readonly features?: readonly string[];
+  };
+  readonly launch?: InAnyFolder<LaunchCommand>;
+  readonly commands?: InAnyFolder<NodeCommands>;
+  readonly topology?: {
+    readonly nodes: readonly number[];
+    readonly reuse?: boolean;
+    readonly externalMetadata?: boolean;
+  };
+  readonly config?: ConfigNames;
+  readonly control?: readonly string[];
+  readonly limits?: Limits;
+  readonly waits?: Waits;
+}
+
+type InAnyFolder<Settings> = Omit<Settings, 'cwd'> & { readonly cwd?: string };
