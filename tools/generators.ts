@@ -17,6 +17,7 @@ import {
   withDiagrams,
   zkRecordingsFolder,
 } from '../conformance/recording/page.ts';
+import { pictureFiles } from '../docs/pictures/index.ts';
 import { libraryExamples, libraryLineSchema, operationsPage, requirementsJson } from './operations-page.ts';
 
 export interface Generator {
@@ -70,7 +71,9 @@ const recordings: Generator = {
   },
 };
 
-export const generators: readonly Generator[] = [ledger, operations, recordings];
+const pictures: Generator = { name: 'pictures', generate: async () => pictureFiles() };
+
+export const generators: readonly Generator[] = [ledger, operations, recordings, pictures];
 
 /** Generators that are programs of their own; each writes its files, or with `--check` ends with 1 when they are out of date. */
 export const generatorPrograms: readonly string[] = [
