@@ -93,4 +93,15 @@ export const reassignmentMutants: readonly Mutant[] = [
     to: 'target',
     killedBy: 'reassignment/replica-that-is-down',
   },
+  {
+    id: 'RAS-012-a',
+    requirement: 'RAS-012',
+    file: 'reference/cluster/controller/partition-changes.ts',
+    from: 'const isFit: IsFit = (id) => id === broker || view.isActive(id);',
+    to: `const isFit: IsFit = (id) => id === broker || view.isActive(id);
+      const [moved] = [...view.image.brokers.keys()].flatMap((id) => [...view.partitionsOf(id)]);
+      if (moved !== undefined && [...view.partitionsOf(broker)].length === 0)
+        return partitionChange(view, moved, { replicas: [...moved.partition.replicas, broker] });`,
+    killedBy: 'reassignment/joining-broker',
+  },
 ];

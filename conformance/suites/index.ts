@@ -507,6 +507,7 @@ import quorumStandbyControllers from './quorum/standby-controllers.case.ts';
 import quorumStaticVoters from './quorum/static-voters.case.ts';
 import reassignmentAddAndRemove from './reassignment/add-and-remove.case.ts';
 import reassignmentImpossibleReplicas from './reassignment/impossible-replicas.case.ts';
+import reassignmentJoiningBroker from './reassignment/joining-broker.case.ts';
 import reassignmentRepeated from './reassignment/repeated.case.ts';
 import reassignmentReplicaThatIsDown from './reassignment/replica-that-is-down.case.ts';
 import reassignmentThrottledInSync from './reassignment/throttled-in-sync.case.ts';
@@ -1125,6 +1126,7 @@ export const cases: readonly CaseDefinition[] = [
   quorumStaticVoters,
   reassignmentAddAndRemove,
   reassignmentImpossibleReplicas,
+  reassignmentJoiningBroker,
   reassignmentRepeated,
   reassignmentReplicaThatIsDown,
   reassignmentThrottledInSync,

@@ -154,4 +154,15 @@ export const ras = area('RAS', {
       'KAFKA-19975',
     ],
   }),
+  'RAS-012': must({
+    title: 'A broker that joins gets no replica of an existing partition',
+    text: `When a broker joins an Apache cluster, the replicas of the existing partitions MUST stay as they are, also if this
+      broker has none of them.`,
+    why: 'A move copies a whole log. Operators choose its time and its speed, and their tools rely on the assignment.',
+    profile: 'apache',
+    harm: 'other',
+    applies: bothModes,
+    seenBy: ['wire', 'lifecycle'],
+    source: [`${REPLICATION}#handleBrokerUnfenced`],
+  }),
 });

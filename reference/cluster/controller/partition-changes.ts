@@ -67,7 +67,7 @@ export function withoutBroker(
   return records;
 }
 
-/** The broker is back: it leads what has no leader and knows it as in sync. */
+/** The broker is back: it leads what has no leader and knows it as in sync. It gets no further replicas. @requirement RAS-012 */
 export function electedAgain(view: ClusterView, broker: number): MetadataRecord[] {
   const isFit: IsFit = (id) => id === broker || view.isActive(id);
   const records: MetadataRecord[] = [];
