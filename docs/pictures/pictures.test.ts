@@ -8,7 +8,8 @@ import { pictureFiles } from './index.ts';
 const folder = new URL('../../spec/text/', import.meta.url);
 const chapters = readdirSync(folder).filter((name) => name.endsWith('.md'));
 const textOf = (chapter) => readFileSync(new URL(chapter, folder), 'utf8');
-const picturesIn = (text) => [...text.matchAll(/!\[[^\]]{20,}\]\(pictures\/([^)]+)\)/g)].map(([, name]) => name);
+const picturesIn = (text) =>
+  [...text.matchAll(/!\[[^\]]{20,}\]\(pictures\/([^)]+)\)/g)].map(([, name]) => name);
 
 test.each(chapters)('%s has a described picture and an example before its first requirement', (chapter) => {
   const [beginning] = textOf(chapter).split('{{');

@@ -13,7 +13,9 @@ import type { Drawing } from './drawing/svg.ts';
 const read = (path: string): Buffer => readFileSync(new URL(`../../${path}`, import.meta.url));
 
 export function fixture(file: string, id: string): Buffer {
-  const lines = gunzipSync(read(`spec/fixtures/${file}.ndjson.gz`)).toString().split('\n');
+  const lines = gunzipSync(read(`spec/fixtures/${file}.ndjson.gz`))
+    .toString()
+    .split('\n');
   const line = lines.find((one) => one.includes(`"id":"${id}"`));
   if (line === undefined) throw new Error(`${file} has no fixture ${id}`);
   return Buffer.from((JSON.parse(line) as { hex: string }).hex, 'hex');

@@ -3,7 +3,18 @@
  *
  * Units   a mark at n stands before the cell n, as an offset that ends a range does.
  */
-import { box, type Drawing, LINE_HEIGHT, line, MARGIN, type Tone, text, WIDTH, widestOf, wrapped } from './svg.ts';
+import {
+  box,
+  type Drawing,
+  LINE_HEIGHT,
+  line,
+  MARGIN,
+  type Tone,
+  text,
+  WIDTH,
+  widestOf,
+  wrapped,
+} from './svg.ts';
 
 export interface Cell {
   readonly says: string;

@@ -5,7 +5,8 @@ import type { Picture } from '../drawing/svg.ts';
 
 export const administration: Readonly<Record<string, Picture>> = {
   topics: {
-    title: 'A broker forwards CreateTopics to the controller, and the brokers learn of the topic from the metadata log',
+    title:
+      'A broker forwards CreateTopics to the controller, and the brokers learn of the topic from the metadata log',
     drawing: sequence(
       ['client', 'broker 1', 'controller', 'broker 2'],
       [
@@ -26,8 +27,18 @@ export const administration: Readonly<Record<string, Picture>> = {
     drawing: logs({
       head: ['', 'topic', 'this broker', 'all brokers', 'file', 'default'],
       rows: [
-        ['orders', ...cells('green', '1 hour'), ...cells('absent', ''), ...cells('plain', '1 day', '3 days', '7 days')],
-        ['payments', ...cells('absent', '', ''), ...cells('green', '1 day'), ...cells('plain', '3 days', '7 days')],
+        [
+          'orders',
+          ...cells('green', '1 hour'),
+          ...cells('absent', ''),
+          ...cells('plain', '1 day', '3 days', '7 days'),
+        ],
+        [
+          'payments',
+          ...cells('absent', '', ''),
+          ...cells('green', '1 day'),
+          ...cells('plain', '3 days', '7 days'),
+        ],
       ],
     }),
     legend: { green: 'applies', plain: 'overridden', absent: 'not set' },

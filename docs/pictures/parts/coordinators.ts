@@ -60,7 +60,14 @@ export const coordinators: Readonly<Record<string, Picture>> = {
     title: 'A consumer has read beyond its committed offset, so its successor reads three records again',
     drawing: logs({
       head: ['offset', 2, 3, 4, 5, 6, 7, 8, 9],
-      rows: [['orders-0', ...cells('green', 'c', 'd', 'e'), ...cells('yellow', 'f', 'g', 'h'), ...cells('plain', 'i', 'j')]],
+      rows: [
+        [
+          'orders-0',
+          ...cells('green', 'c', 'd', 'e'),
+          ...cells('yellow', 'f', 'g', 'h'),
+          ...cells('plain', 'i', 'j'),
+        ],
+      ],
       marks: [
         [3, 'committed offset 5'],
         [6, 'position of A: 8'],
@@ -69,7 +76,8 @@ export const coordinators: Readonly<Record<string, Picture>> = {
     legend: { green: 'done', yellow: 'read again if A crashes now', plain: 'not read yet' },
   },
   idempotence: {
-    title: 'A leader recognises a repeated batch by its sequence numbers and returns the offset of the first attempt',
+    title:
+      'A leader recognises a repeated batch by its sequence numbers and returns the offset of the first attempt',
     drawing: sequence(
       ['producer 7', 'leader'],
       [
@@ -85,7 +93,8 @@ export const coordinators: Readonly<Record<string, Picture>> = {
     ),
   },
   transactions: {
-    title: 'The coordinator stores the decision to commit, answers the producer, and then has a marker written to each partition',
+    title:
+      'The coordinator stores the decision to commit, answers the producer, and then has a marker written to each partition',
     drawing: sequence(
       ['producer', 'coordinator', 'orders-0', 'payments-3'],
       [
@@ -104,7 +113,8 @@ export const coordinators: Readonly<Record<string, Picture>> = {
     ),
   },
   markers: {
-    title: 'Three producers write to one partition, and the last stable offset waits for the earliest open transaction',
+    title:
+      'Three producers write to one partition, and the last stable offset waits for the earliest open transaction',
     drawing: logs({
       head: ['offset', 0, 1, 2, 3, 4, 5, 6, 7, 8],
       rows: [

@@ -38,7 +38,8 @@ export const kraft: Readonly<Record<string, Picture>> = {
       },
       edgesOfEvents(roleChanges).filter(([, , event]) => electionEvents.includes(event)),
     ),
-    caption: 'In every role, a voter that learns of a new leader becomes a Follower. The table has all events.',
+    caption:
+      'In every role, a voter that learns of a new leader becomes a Follower. The table has all events.',
   },
   membership: {
     title: 'A broker reads the metadata log, registers, and is unfenced by a heartbeat',
@@ -63,7 +64,11 @@ export const kraft: Readonly<Record<string, Picture>> = {
     drawing: logs({
       head: ['offsets', '0–397', '398–741', '742–818', 'from 819'],
       rows: [
-        ['log', ...cells('absent', 'first segment', 'second segment'), ...cells('green', 'second segment', 'third segment')],
+        [
+          'log',
+          ...cells('absent', 'first segment', 'second segment'),
+          ...cells('green', 'second segment', 'third segment'),
+        ],
         ['snapshot', ...gaps(1), ...cells('green', 'the state before 742')],
       ],
       marks: [[2, 'end offset of the snapshot']],
@@ -76,7 +81,11 @@ export const kraft: Readonly<Record<string, Picture>> = {
       head: ['after', 'step 1', 'step 2', 'step 3', 'step 4'],
       rows: [
         ['controller', ...cells('yellow', 'a broker'), ...cells('blue', 'quorum', 'quorum', 'quorum')],
-        ['brokers', ...cells('yellow', 'ZooKeeper mode', 'ZooKeeper mode'), ...cells('blue', 'KRaft mode', 'KRaft mode')],
+        [
+          'brokers',
+          ...cells('yellow', 'ZooKeeper mode', 'ZooKeeper mode'),
+          ...cells('blue', 'KRaft mode', 'KRaft mode'),
+        ],
         ['ZooKeeper', ...cells('yellow', 'decides', 'is a copy', 'is a copy'), ...cells('absent', 'unused')],
         ['metadata log', ...cells('absent', 'no topics'), ...cells('blue', 'decides', 'decides', 'decides')],
       ],

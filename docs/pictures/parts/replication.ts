@@ -7,7 +7,8 @@ import { firstStepOf } from '../sources.ts';
 
 export const replication: Readonly<Record<string, Picture>> = {
   replication: {
-    title: 'A former leader removes two records that the new leader does not have, and copies the record of the new epoch',
+    title:
+      'A former leader removes two records that the new leader does not have, and copies the record of the new epoch',
     drawing: logs({
       head: ['offset', 0, 1, 2],
       rows: [
@@ -58,7 +59,8 @@ export const replication: Readonly<Record<string, Picture>> = {
     legend: { green: 'the high watermark waits for the follower' },
   },
   election: {
-    title: 'After the loss of the leader, the in-sync replica has all acknowledged records and the other replica lacks two',
+    title:
+      'After the loss of the leader, the in-sync replica has all acknowledged records and the other replica lacks two',
     drawing: logs({
       head: ['offset', 0, 1, 2, 3, 4],
       rows: [
@@ -76,14 +78,19 @@ export const replication: Readonly<Record<string, Picture>> = {
       head: ['', 'broker 1', 'broker 2', 'broker 3'],
       rows: [
         ['before', ...cells('green', 'leader', 'follower'), ...gaps(1)],
-        ['during', ...cells('green', 'leader, to be removed', 'follower'), ...cells('yellow', 'copies the log')],
+        [
+          'during',
+          ...cells('green', 'leader, to be removed', 'follower'),
+          ...cells('yellow', 'copies the log'),
+        ],
         ['after', ...cells('absent', 'deleted'), ...cells('green', 'leader', 'follower')],
       ],
     }),
     legend: { green: 'in the ISR', yellow: 'not in sync yet' },
   },
   fencing: {
-    title: 'A paused controller is replaced, and a broker and ZooKeeper refuse what it sends when it continues',
+    title:
+      'A paused controller is replaced, and a broker and ZooKeeper refuse what it sends when it continues',
     drawing: sequence(
       ['broker 1', 'broker 2', 'broker 3', 'ZooKeeper'],
       [

@@ -28,7 +28,8 @@ export const requests: Readonly<Record<string, Picture>> = {
     caption: 'Encoded by Apache Kafka 4.3.1.',
   },
   requests: {
-    title: 'A Produce request passes a network thread, the request queue, a handler, the purgatory and a response queue',
+    title:
+      'A Produce request passes a network thread, the request queue, a handler, the purgatory and a response queue',
     drawing: graph(
       { columns: 3, rowHeight: 100 },
       {
@@ -100,7 +101,8 @@ export const requests: Readonly<Record<string, Picture>> = {
     ),
   },
   fetch: {
-    title: 'Log start offset, last stable offset, high watermark and log end offset limit what each reader gets',
+    title:
+      'Log start offset, last stable offset, high watermark and log end offset limit what each reader gets',
     drawing: logs({
       head: ['offset', 2, 3, 4, 5, 6, 7, 8, 9],
       rows: [
@@ -126,7 +128,8 @@ export const requests: Readonly<Record<string, Picture>> = {
     legend: { yellow: 'in an open transaction', green: 'readable' },
   },
   'zero-copy': {
-    title: 'With zero copy, records go from the page cache to the socket without passing the memory of the broker',
+    title:
+      'With zero copy, records go from the page cache to the socket without passing the memory of the broker',
     drawing: graph(
       { columns: 3, rowHeight: 80, gap: 70 },
       {
@@ -149,7 +152,12 @@ export const requests: Readonly<Record<string, Picture>> = {
     drawing: logs({
       head: ['offset', 38, 39, 40, 41, 42],
       rows: [
-        ['timestamp', ...cells('plain', '1000'), ...cells('green', '1030'), ...cells('plain', '1020', '1040', '1050')],
+        [
+          'timestamp',
+          ...cells('plain', '1000'),
+          ...cells('green', '1030'),
+          ...cells('plain', '1020', '1040', '1050'),
+        ],
         ['leader epoch', ...cells('blue', '0', '0'), ...cells('yellow', '2', '2', '2')],
       ],
       marks: [

@@ -36,7 +36,8 @@ export const storage: Readonly<Record<string, Picture>> = {
     caption: 'Encoded by Apache Kafka.',
   },
   validation: {
-    title: 'A leader rejects a batch as a whole, stores it as it came, or builds it again with the codec of the topic',
+    title:
+      'A leader rejects a batch as a whole, stores it as it came, or builds it again with the codec of the topic',
     drawing: graph(
       { columns: 2, rowHeight: 84, gap: 50 },
       {
@@ -58,12 +59,21 @@ export const storage: Readonly<Record<string, Picture>> = {
     ),
   },
   log: {
-    title: 'A log of three segments before a power failure and after the recovery, which removes an incomplete batch',
+    title:
+      'A log of three segments before a power failure and after the recovery, which removes an incomplete batch',
     drawing: logs({
       head: ['segment', '0.log', '', '20.log', '', '40.log', ''],
       rows: [
-        ['written', ...cells('green', '0–9', '10–19', '20–29', '30–39'), ...cells('yellow', '40–49', '50–59')],
-        ['after a power\nfailure', ...cells('green', '0–9', '10–19', '20–29', '30–39', '40–49'), ...cells('red', '50–')],
+        [
+          'written',
+          ...cells('green', '0–9', '10–19', '20–29', '30–39'),
+          ...cells('yellow', '40–49', '50–59'),
+        ],
+        [
+          'after a power\nfailure',
+          ...cells('green', '0–9', '10–19', '20–29', '30–39', '40–49'),
+          ...cells('red', '50–'),
+        ],
         ['after the\nrecovery', ...cells('green', '0–9', '10–19', '20–29', '30–39', '40–49')],
       ],
       marks: [[4, 'recovery point 40']],
@@ -76,20 +86,48 @@ export const storage: Readonly<Record<string, Picture>> = {
     drawing: logs({
       head: ['position', 0, 131, 289, 386, 519, 672, 879],
       rows: [
-        ['.log', ...cells('plain', '0–1', '2–4', '5', '6–7'), ...cells('yellow', '8–9'), ...cells('green', '10–13'), ...cells('plain', '14–16')],
-        ['.index', ...gaps(2), ...cells('blue', '5 at\n289'), ...gaps(1), ...cells('blue', '9 at\n519'), ...gaps(1), ...cells('blue', '16 at\n879')],
-        ['.timeindex', ...gaps(2), ...cells('blue', '3 s\n→ 5'), ...gaps(1), ...cells('blue', '5 s\n→ 9'), ...gaps(1), ...cells('blue', '8 s\n→ 16')],
+        [
+          '.log',
+          ...cells('plain', '0–1', '2–4', '5', '6–7'),
+          ...cells('yellow', '8–9'),
+          ...cells('green', '10–13'),
+          ...cells('plain', '14–16'),
+        ],
+        [
+          '.index',
+          ...gaps(2),
+          ...cells('blue', '5 at\n289'),
+          ...gaps(1),
+          ...cells('blue', '9 at\n519'),
+          ...gaps(1),
+          ...cells('blue', '16 at\n879'),
+        ],
+        [
+          '.timeindex',
+          ...gaps(2),
+          ...cells('blue', '3 s\n→ 5'),
+          ...gaps(1),
+          ...cells('blue', '5 s\n→ 9'),
+          ...gaps(1),
+          ...cells('blue', '8 s\n→ 16'),
+        ],
       ],
     }),
     legend: { blue: 'entry', yellow: 'the search for offset 12 begins', green: 'it ends' },
     caption: 'Written by Apache Kafka 4.3.1. Times are seconds after 22:30:00.',
   },
   retention: {
-    title: 'A retention check deletes one segment below the log start offset and one because of the size of the log',
+    title:
+      'A retention check deletes one segment below the log start offset and one because of the size of the log',
     drawing: logs({
       head: ['segment', 0, 120, 245, 370, '480, active'],
       rows: [
-        ['before', ...cells('red', '400 bytes'), ...cells('yellow', '400 bytes'), ...cells('green', '400 bytes', '400 bytes', '400 bytes')],
+        [
+          'before',
+          ...cells('red', '400 bytes'),
+          ...cells('yellow', '400 bytes'),
+          ...cells('green', '400 bytes', '400 bytes', '400 bytes'),
+        ],
         ['after', ...cells('absent', '', ''), ...cells('green', '400 bytes', '400 bytes', '400 bytes')],
       ],
       marks: [[2, 'new log start offset 245']],
@@ -97,13 +135,28 @@ export const storage: Readonly<Record<string, Picture>> = {
     legend: { red: 'below the log start offset 150', yellow: 'beyond retention.bytes=1200', green: 'kept' },
   },
   compaction: {
-    title: 'A cleaning removes the records whose key has a later offset in the offset map, and moves no record',
+    title:
+      'A cleaning removes the records whose key has a later offset in the offset map, and moves no record',
     drawing: logs({
       head: ['offset', 0, 1, 2, 3, 4, 5, 6, 7, 8, 9],
       rows: [
-        ['before', ...cells('red', 'a', 'b'), ...cells('green', 'c', 'd'), ...cells('red', 'a'), ...cells('green', 'b ∅', 'a', 'e'), ...cells('plain', 'c', 'a')],
+        [
+          'before',
+          ...cells('red', 'a', 'b'),
+          ...cells('green', 'c', 'd'),
+          ...cells('red', 'a'),
+          ...cells('green', 'b ∅', 'a', 'e'),
+          ...cells('plain', 'c', 'a'),
+        ],
         ['offset map', ...gaps(5), ...cells('blue', 'b: 5', 'a: 6', 'e: 7')],
-        ['after', ...gaps(2), ...cells('green', 'c', 'd'), ...gaps(1), ...cells('green', 'b ∅', 'a', 'e'), ...cells('plain', 'c', 'a')],
+        [
+          'after',
+          ...gaps(2),
+          ...cells('green', 'c', 'd'),
+          ...gaps(1),
+          ...cells('green', 'b ∅', 'a', 'e'),
+          ...cells('plain', 'c', 'a'),
+        ],
       ],
       marks: [
         [4, 'the dirty part\nbegins'],
