@@ -299,7 +299,7 @@ test.each([-1, Number.POSITIVE_INFINITY])('closes no connection with an idle lim
   expect(network.take()).toEqual(['send 1 #4 true']);
 });
 
-test('shortens an error message that is too long; any other long text closes the connection', () => {
+test('shortens an error message that is too long; any other long text gets a refusal', () => {
   const { network, pipeline, parked, deliver } = bench();
   const long = 'x'.repeat(40_000);
   pipeline.server.opened(1, '');
@@ -310,5 +310,5 @@ test('shortens an error message that is too long; any other long text closes the
   parked.get('host')!.answer({ ...answer, host: long });
   pipeline.server.opened(2, '');
   deliver(2, versions(3));
-  expect(network.take()).toEqual(['send 1 #1 true', 'close 1', 'send 2 #3 true']);
+  expect(network.take()).toEqual(['send 1 #1 true', 'send 1 #2 true', 'send 2 #3 true']);
 });
