@@ -12,6 +12,9 @@ const symbol: Readonly<Record<string, string>> = {
   'not-selected': '·',
 };
 
+/** The title of these chapters was their slug. Links to its anchor stay valid. */
+const formerAnchors: readonly string[] = ['controller', 'markers', 'legacy', 'groups'];
+
 /** `docs/generated/matrix.md`. */
 export function matrixPage(ledger: Ledger): Page {
   const subjects = ledger.products.map(
@@ -36,6 +39,7 @@ export function matrixPage(ledger: Ledger): Page {
     parts.push(
       `## ${chapter.title}`,
       '',
+      ...(formerAnchors.includes(chapter.slug) ? [`<a id="${chapter.slug}"></a>`, ''] : []),
       `| requirement | ${subjects.join(' | ')} |`,
       `|---|${subjects.map(() => ':-:').join('|')}|`,
     );
