@@ -55,3 +55,8 @@ test('a reassignment must not end before its new replica is in sync', () => {
   expect(() => check(moving, later)).toThrow('the reassignment ends before broker 3 is in sync');
   expect(() => check(moving, { ...later, replicas: [1, 2] })).not.toThrow();
 });
+
+test('a broker may have come in sync and been fenced in changes that were committed together', () => {
+  const afterBoth = { leader: -1, isr: [3], leaderEpoch: leaderEpoch(6), partitionEpoch: partitionEpoch(12) };
+  expect(() => check(healthy, { ...healthy, ...afterBoth })).not.toThrow();
+});

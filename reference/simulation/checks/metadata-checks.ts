@@ -35,12 +35,10 @@ export class MetadataChecks {
     if (before !== undefined && isSame(before, partition)) return;
     this.#seen.set(key, partition);
     this.#journal.note(`${topic.name}-${partition.partition}: ${stateOf(partition)}`);
-    const fault =
-      faultOf(partition, this.#isZk) ??
-      (before &&
-        (stepFaultOf(before, partition) ??
-          joinFaultOf(before, partition, brokers) ??
-          (this.#isZk ? undefined : reassignmentFaultOf(before, partition))));
+    let fault = faultOf(partition, this.#isZk) ?? (before && stepFaultOf(before, partition));
+    // A quorum can commit several changes at once, and these rules are about one.
+    if (!this.#isZk && before !== undefined && partition.partitionEpoch === before.partitionEpoch + 1)
+      fault ??= joinFaultOf(before, partition, brokers) ?? reassignmentFaultOf(before, partition);
     if (fault !== undefined) throw new Violation(`${topic.name}-${partition.partition}: ${fault}`);
     if (before === undefined) return;
     if (partition.leader !== before.leader && partition.leader >= 0) this.elections++;
@@ -92,9 +90,9 @@ function joinFaultOf(
 /** A reassignment ends when its new replicas are in sync, or is cancelled, which removes them. */
 function reassignmentFaultOf(
   before: PartitionImage,
-  { replicas, isr, addingReplicas = [], partitionEpoch }: PartitionImage,
+  { replicas, isr, addingReplicas = [] }: PartitionImage,
 ): string | undefined {
-  if (addingReplicas.length > 0 || partitionEpoch !== before.partitionEpoch + 1) return undefined;
+  if (addingReplicas.length > 0) return undefined;
   const behind = before.addingReplicas?.find((id) => replicas.includes(id) && !isr.includes(id));
   return behind === undefined ? undefined : `the reassignment ends before broker ${behind} is in sync`;
 }
