@@ -15,6 +15,12 @@ const JOINS = 0;
 const LEAVES = -1;
 /** A heartbeat without an answer can still arrive and undo a later one, so that the next ones have all fields. */
 const FULL_AFTER_SILENCE = 10;
+/** It has to join again. The group is not found if it has become a classic one without this member. */
+const NO_MEMBER: ReadonlySet<number | undefined> = new Set([
+  errorCodes.UNKNOWN_MEMBER_ID,
+  errorCodes.FENCED_MEMBER_EPOCH,
+  errorCodes.GROUP_ID_NOT_FOUND,
+]);
 
 export class ConsumerMembership implements Membership {
   readonly #client: ScriptedClient;
@@ -66,8 +72,7 @@ export class ConsumerMembership implements Membership {
       throw new Violation(`the coordinator calls a heartbeat of ${this.#memberId} invalid`);
     this.#told = undefined;
     if (errorCode === undefined) this.#fullLeft = FULL_AFTER_SILENCE;
-    if (errorCode !== errorCodes.UNKNOWN_MEMBER_ID && errorCode !== errorCodes.FENCED_MEMBER_EPOCH)
-      return false;
+    if (!NO_MEMBER.has(errorCode)) return false;
     this.#epoch = JOINS;
     this.#owned = [];
     return true;
