@@ -3,8 +3,8 @@
 import { type CountName, type Counts, countNames } from '../../reference/simulation/counts.ts';
 import { countOfFault } from '../../reference/simulation/faults.ts';
 import type { Mode } from '../../reference/simulation/layout.ts';
-import type { PowerLoss } from '../../reference/simulation/migration.ts';
 import type { FaultKind } from '../../reference/simulation/planned-fault.ts';
+import type { PowerLoss } from '../../reference/simulation/power-loss.ts';
 import type { RunPlan } from '../../reference/simulation/run-plan.ts';
 import type { SimulationResult } from '../../reference/simulation/simulation.ts';
 import type { StateCoverage } from '../../reference/simulation/state-coverage.ts';

@@ -15,13 +15,21 @@
 import { apiKeys } from '../../spec/protocol/api-keys.ts';
 import type { LinkName } from '../hosts/sim/faults.ts';
 import type { SimCluster } from '../hosts/sim/sim-cluster.ts';
-import type { CountName } from './counts.ts';
+import type { CountName, Counts } from './counts.ts';
+import type { Journal } from './journal.ts';
 import type { FaultKind, PlannedFault } from './planned-fault.ts';
 import type { RunPlan } from './run-plan.ts';
-import type { ScenarioContext } from './scenario.ts';
+import type { Survivors } from './survivors.ts';
 import { Violation } from './violation.ts';
 
-type FaultContext = Omit<ScenarioContext, 'faults'>;
+export interface FaultContext {
+  readonly plan: RunPlan;
+  readonly cluster: SimCluster;
+  readonly survivors: Survivors;
+  readonly journal: Journal;
+  readonly counts: Counts;
+}
+
 type Settings = Readonly<Record<string, string>>;
 
 interface Active {

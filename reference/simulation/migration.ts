@@ -12,36 +12,9 @@ import { IN_KRAFT_MODE, MIGRATES } from '../hosts/sim/sim-migration.ts';
 import { ZnodeImage } from './checks/znode-image.ts';
 import { type Layout, layoutOf } from './layout.ts';
 import type { Members } from './members.ts';
+import type { PowerLoss } from './power-loss.ts';
 import type { ScenarioContext } from './scenario.ts';
 import { Violation } from './violation.ts';
-
-const STEPS = [
-  'WAIT_FOR_CONTROLLER_QUORUM',
-  'WAIT_FOR_BROKERS',
-  'BECOME_CONTROLLER',
-  'ZK_MIGRATION',
-  'SYNC_KRAFT_TO_ZK',
-  'KRAFT_CONTROLLER_TO_BROKER_COMM',
-  'DUAL_WRITE',
-] as const;
-const VICTIMS = ['controller', 'broker', 'ZooKeeper'] as const;
-/** After more changes the migration may be over. */
-const MOST_CHANGES = 10;
-
-export interface PowerLoss {
-  readonly victim: (typeof VICTIMS)[number];
-  /** The node fails when the driver of the active controller has entered this state … */
-  readonly at: (typeof STEPS)[number];
-  /** … and ZooKeeper has carried out so many changes since then. */
-  readonly afterChanges: number;
-}
-
-/** Every 21 seeds in a row have each node fail at each step, and later in it than the 21 seeds before. */
-export const powerLossOf = (seed: number): PowerLoss => ({
-  at: STEPS[seed % STEPS.length]!,
-  victim: VICTIMS[Math.floor(seed / STEPS.length) % VICTIMS.length]!,
-  afterChanges: Math.floor(seed / (STEPS.length * VICTIMS.length)) % MOST_CHANGES,
-});
 
 const WITHOUT_POWER_MS = 5_000;
 const REST_MS = 1_000;

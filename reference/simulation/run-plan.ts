@@ -12,8 +12,8 @@ import { ownedBy, SimRandom } from '../hosts/sim/sim-random.ts';
 import { type ClientName, clientKinds, clientNames } from './clients/client-node.ts';
 import { configOfRun } from './config-of-run.ts';
 import type { Mode, Size } from './layout.ts';
-import { type PowerLoss, powerLossOf } from './migration.ts';
 import { type FaultKind, type PlannedFault, planFaults } from './planned-fault.ts';
+import { type PowerLoss, powerLossOf } from './power-loss.ts';
 
 export interface RunPlan extends Size {
   readonly seed: number;

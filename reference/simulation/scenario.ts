@@ -1,21 +1,11 @@
 /** What differs between the modes of a simulation: the nodes, and the rules that they must keep. A broken rule is a `Violation`. */
 import type { MetadataImage } from '../cluster/metadata/image.ts';
-import type { SimCluster } from '../hosts/sim/sim-cluster.ts';
 import type { AnyNodeMaker } from '../hosts/sim/sim-node.ts';
-import type { Counts } from './counts.ts';
-import type { Faults } from './faults.ts';
-import type { Journal } from './journal.ts';
-import type { RunPlan } from './run-plan.ts';
-import type { Survivors } from './survivors.ts';
+import type { FaultContext, Faults } from './faults.ts';
 
 /** What the simulation gives to its scenario. */
-export interface ScenarioContext {
-  readonly plan: RunPlan;
-  readonly cluster: SimCluster;
+export interface ScenarioContext extends FaultContext {
   readonly faults: Faults;
-  readonly survivors: Survivors;
-  readonly journal: Journal;
-  readonly counts: Counts;
 }
 
 export interface Scenario {

@@ -3,8 +3,8 @@
  * Method: short simulations with few clients. KTCK_SEED tries another seed; `tests/replication` has the modes with all clients.
  */
 import { expect, test } from 'vitest';
-import type { PowerLoss } from './migration.ts';
 import { faultKinds } from './planned-fault.ts';
+import type { PowerLoss } from './power-loss.ts';
 import { planRun } from './run-plan.ts';
 import { simulate } from './simulation.ts';
 

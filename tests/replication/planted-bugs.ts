@@ -81,7 +81,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     from: "fenced('currentLeaderEpoch', currentLeaderEpoch, this.#leaderEpoch)",
     to: "fenced('currentLeaderEpoch', -1, this.#leaderEpoch)",
     kinds: ['late'],
-    seed: 20,
+    seed: 22,
     within: 100,
     killedBy: 'fetch/leader-epochs',
   },
@@ -149,7 +149,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     from: 'return isClean ||',
     to: 'return true ||',
     kinds: ['crash', 'pause', 'cut'],
-    seed: 6,
+    seed: 11,
     within: 40,
   },
   // KAFKA-13916: a fenced broker that still fetched came back in sync (before KIP-841).
