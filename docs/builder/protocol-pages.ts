@@ -9,7 +9,7 @@ import { gunzipSync } from 'node:zlib';
 import type { Ledger } from '../../conformance/ledger/model.ts';
 import { cell, flowed } from '../../conformance/ledger/render.ts';
 import { type ApiRow, apis } from '../../spec/protocol/api-keys.ts';
-import { type ErrorRow, errorCodes, errorRow } from '../../spec/protocol/errors.ts';
+import { type ErrorRow, errorCodes, errorRow, isErrorName } from '../../spec/protocol/errors.ts';
 import type { SitePage } from './site-page.ts';
 
 /** As in spec/protocol/messages. */
@@ -37,6 +37,7 @@ interface Rule {
   readonly title: string;
   readonly text: string;
   readonly apis: readonly string[];
+  readonly errors: readonly string[];
 }
 
 interface Sources {
@@ -52,7 +53,7 @@ interface Sources {
 }
 
 const errors = Object.values(errorCodes).map((code) => errorRow(code)!);
-const names = (text: string, name: string): boolean => new RegExp(`\\b${name}\\b`).test(text);
+const wordsOf = (text: string): Set<string> => new Set(text.match(/\w+/g));
 const apiLink = (name: string): string => `[${name}](../apis/${name}.md)`;
 const errorLink = ({ name, code }: ErrorRow): string => `[${name}](../errors/${name}.md) (${code})`;
 /** The API of a chapter whose requirements seldom name it. */
@@ -120,13 +121,15 @@ function rulesOf({ requirements }: Ledger): Rule[] {
   return [...requirements]
     .filter(([, { status }]) => !status)
     .map(([id, { title, text }]) => {
-      const named = apis.map(({ name }) => name).filter((name) => names(`${title} ${text}`, name));
+      const words = wordsOf(`${title} ${text}`);
+      const named = apis.map(({ name }) => name).filter((name) => words.has(name));
       const usual = apiOfArea[id.split('-')[0]!];
       return {
         id,
         title: flowed(title),
         text: flowed(text),
         apis: named.length === 0 && usual ? [usual] : named,
+        errors: [...words].filter(isErrorName),
       };
     });
 }
@@ -164,16 +167,13 @@ function versionsIn({ releases }: ApiRow, release: keyof ApiRow['releases']): st
   return range === undefined || 'removed' in range ? 'none' : `${range.min} to ${range.maxStable}`;
 }
 
-/** The APIs that are known to return the error. */
-const apisWith = (error: string, { rules, code }: Sources): Set<string> =>
-  new Set([
-    ...rules.filter(({ text }) => names(text, error)).flatMap((rule) => rule.apis),
-    ...code.filter((file) => file.errors.includes(error)).flatMap((file) => file.apis),
-  ]);
+/** Requirements and files of the reference, each with the APIs and errors that it names together. */
+const witnessesOf = ({ rules, code }: Sources): Pick<Rule, 'apis' | 'errors'>[] => [...rules, ...code];
 
 function apiText(api: ApiRow, sources: Sources): string {
   const rules = sources.rules.filter((rule) => rule.apis.includes(api.name));
-  const returned = errors.filter(({ name, code }) => code !== 0 && apisWith(name, sources).has(api.name));
+  const named = witnessesOf(sources).flatMap((each) => (each.apis.includes(api.name) ? each.errors : []));
+  const returned = errors.filter(({ name, code }) => code !== 0 && named.includes(name));
   const listeners = api.listeners['4.3.1'] ?? api.listeners['3.9.2'] ?? [];
   return [
     `API key ${api.key}. Versions in Apache Kafka 4.3.1: ${versionsIn(api, '4.3.1')}; in 3.9.2: ${versionsIn(api, '3.9.2')}. Listeners: ${listeners.join(', ') || 'none'}.`,
@@ -225,12 +225,14 @@ ${hex.replace(/.{64}/g, '$&\n').trim()}
 </details>`;
 
 function errorText(error: ErrorRow, sources: Sources): string {
-  const rows = sources.rules.flatMap(({ id, text, apis: own }) => {
-    const when = text.split(/(?<=\.) (?=[A-Z])/).filter((sentence) => names(sentence, error.name));
+  const rules = sources.rules.filter((rule) => rule.errors.includes(error.name));
+  const rows = rules.flatMap(({ id, text, apis: own }) => {
+    const when = text.split(/(?<=\.) (?=[A-Z])/).filter((sentence) => wordsOf(sentence).has(error.name));
     return when.length === 0 ? [] : [`| ${id} | ${own.map(apiLink).join(', ')} | ${cell(when.join(' '))} |`];
   });
   const files = error.code === 0 ? [] : sources.code.filter((file) => file.errors.includes(error.name));
-  const returning = error.code === 0 ? [] : [...apisWith(error.name, sources)].sort();
+  const named = witnessesOf(sources).flatMap((each) => (each.errors.includes(error.name) ? each.apis : []));
+  const returning = error.code === 0 ? [] : [...new Set(named)].sort();
   return [
     `Error code ${error.code}. ${error.exception ? `The Java client throws \`${error.exception.split('.').at(-1)}\`, and ${error.retriable ? 'tries again' : 'does not try again by itself'}.` : 'It means success.'}`,
     ...(returning.length === 0 ? [] : [`Requests: ${returning.map(apiLink).join(', ')}.`]),
