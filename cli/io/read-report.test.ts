@@ -28,6 +28,11 @@ const text = (): string => readFileSync(join(good, 'report.json'), 'utf8');
 test.each<[string, () => string, string]>([
   ['a cut file', () => text().slice(0, 5000), 'expected a whole JSON document, but it is cut off'],
   [
+    'a file that is cut behind a brace',
+    () => text().slice(0, text().indexOf('}') + 1),
+    'expected a whole JSON document',
+  ],
+  [
     'another version',
     () => text().replace('"schemaVersion": 1', '"schemaVersion": 2'),
     'expected schemaVersion 1, found 2',

@@ -36,17 +36,24 @@ export function readReportSoFar(path: string): Report {
   return schemaChecked(events, report);
 }
 
+/** Whether the parser came to the end of the text. A text that is cut behind an inner object also ends with a brace. */
+const isCutOff = (text: string, why: string): boolean =>
+  text.startsWith('{') &&
+  (!text.trimEnd().endsWith('}') || Number(/position (\d+)/.exec(why)?.[1]) >= text.trimEnd().length);
+
 /** Reads and checks a report. */
 export function readReport(path: string): Report {
   const file = reportFile(path);
   const refuse = refusalOf(file);
   const text = readText(file, 'The report');
-  if (text.startsWith('{') && !text.trimEnd().endsWith('}'))
-    throw refuse('expected a whole JSON document, but it is cut off');
+
   if (text.trim() === '') throw refuse('expected JSON, but the file is empty');
   const content = contentOf(
     () => JSON.parse(text) as unknown,
-    (why) => refuse(`expected JSON: ${why}`),
+    (why) =>
+      refuse(
+        isCutOff(text, why) ? 'expected a whole JSON document, but it is cut off' : `expected JSON: ${why}`,
+      ),
   );
   return schemaChecked(file, content);
 }
