@@ -12,7 +12,7 @@ export function changesOf(before: Look, after: Look, isZk: boolean): Change[] {
   return [
     ...after.nodes.flatMap((node, at) => [...ofNode(before.nodes[at]!, node, isZk)]),
     ...ofBrokers(before.metadata, after.metadata, isZk),
-    ...ofPartition(before.metadata, after.metadata),
+    ...ofPartition(before.metadata, after.metadata, isZk),
   ];
 }
 
@@ -63,12 +63,15 @@ function* ofBrokers(before: MetadataView, after: MetadataView, isZk: boolean): G
       yield [`The znode /brokers/ids/${id} is gone.`, 'ZKT-006'];
 }
 
-function* ofPartition(before: MetadataView, after: MetadataView): Generator<Change> {
+function* ofPartition(before: MetadataView, after: MetadataView, isZk: boolean): Generator<Change> {
   const { leader, leaderEpoch, isr } = after;
   if (leader !== before.leader)
     yield leader === -1
       ? ['The partition has no leader.', 'ELE-002']
       : [`The controller elects broker ${leader} with leader epoch ${leaderEpoch}.`, 'ELE-001'];
-  if (isr.join() !== before.isr.join())
-    yield [`The ISR is [${isr.join(', ')}].`, isr.length < before.isr.length ? 'ISR-001' : 'ISR-003'];
+  if (isr.join() === before.isr.join()) return;
+  const removed = before.isr.find((id) => !isr.includes(id));
+  const isLive = after.brokers.some(({ id, isFenced }) => id === removed && !isFenced);
+  const ofRemoval = isLive ? 'ISR-001' : isZk ? 'FAI-002' : 'REG-005';
+  yield [`The ISR is [${isr.join(', ')}].`, removed === undefined ? 'ISR-003' : ofRemoval];
 }

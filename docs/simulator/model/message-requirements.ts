@@ -43,5 +43,7 @@ const ofApis: Readonly<Record<string, RequirementId>> = {
 
 export function requirementOfMessage({ api, error = '', from, to }: MessageView): RequirementId {
   if (api === 'Fetch' && [from, to].includes(CLIENT)) return 'FET-003';
+  // Kafka also gives this error to a partition whose leader epoch the broker has already.
+  if (api === 'LeaderAndIsr' && error === 'STALE_CONTROLLER_EPOCH') return 'CTL-012';
   return ofErrors[error] ?? ofApis[api] ?? 'WIRE-019';
 }

@@ -106,7 +106,8 @@ export const zombieController: Scenario = {
   result: {
     text: 'Broker 2 refused the request with STALE_CONTROLLER_EPOCH, and names the current controller.',
     holds: ({ messages, client }) =>
-      client.namedController === 2 && messages.some(({ error }) => error === 'STALE_CONTROLLER_EPOCH'),
+      client.namedController === 2 &&
+      messages.some(({ api, error }) => api === 'UpdateMetadata' && error === 'STALE_CONTROLLER_EPOCH'),
   },
   rule: {
     text: 'A broker remembers the highest controller epoch',
