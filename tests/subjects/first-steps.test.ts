@@ -47,7 +47,9 @@ test('the quick cases of a broker are five', limits, () => {
 });
 
 test('says what is missing on the command line', limits, () => {
-  expect(ktck('smoke').stderr).toBe('The subject is missing: name an address, or a file with --adapter.\n');
+  expect(ktck('smoke').stderr).toBe(
+    'The subject is missing: name an address, a subject file with --subject, or an adapter with --adapter.\n',
+  );
   expect(ktck('doctor', 'dir:.').status).toBe(64);
   expect(ktck('init', '--lang', 'cobol').stderr).toContain('Allowed choices are python, go, java, rust');
   expect(existsSync(join(folder, 'adapter.go'))).toBe(false);
