@@ -23,5 +23,8 @@ const matrix = document.querySelector<HTMLElement>('.matrix');
 if (matrix) addMatrixFilter(matrix);
 
 // What scrolls sideways must be reachable by keyboard.
-for (const each of document.querySelectorAll<HTMLElement>('.tsd-typography :is(pre, table)'))
-  if (each.scrollWidth > each.clientWidth) each.tabIndex = 0;
+const resized = new ResizeObserver((entries) => {
+  for (const { target } of entries)
+    if (target.scrollWidth > target.clientWidth) target.setAttribute('tabindex', '0');
+});
+for (const each of document.querySelectorAll('.tsd-typography :is(pre, table)')) resized.observe(each);

@@ -55,14 +55,18 @@ function inFolders(modules: Navigation): Navigation {
   return top;
 }
 
+/** An entry is a link or a folder, never both, because a screen reader cannot tell the two apart. A page links to those below it. */
+const asLinksOrFolders = (entries: Navigation): Navigation =>
+  entries.map(({ children, ...entry }) =>
+    entry.path === undefined && children ? { ...entry, children: asLinksOrFolders(children) } : entry,
+  );
+
 /** TypeDoc's theme; in its navigation the code is grouped by folder. */
 class SiteTheme extends DefaultTheme {
   override buildNavigation(project: ProjectReflection): Navigation {
-    return super
-      .buildNavigation(project)
-      .map((entry) =>
-        entry.text === 'Modules' ? { text: 'Code', children: inFolders(entry.children ?? []) } : entry,
-      );
+    return asLinksOrFolders(super.buildNavigation(project)).map((entry) =>
+      entry.text === 'Modules' ? { text: 'Code', children: inFolders(entry.children ?? []) } : entry,
+    );
   }
 }
 
