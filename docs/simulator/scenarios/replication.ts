@@ -143,7 +143,7 @@ export const uncleanElection: Scenario = {
     },
   ],
   result: {
-    text: 'Both logs are equal again. r2 was acknowledged and is lost: that is the price of an unclean election.',
+    text: 'Both logs are equal again. r2 was acknowledged and is lost, which an unclean election permits.',
     holds: (view) => valuesOn(view, 1) === 'r1 r3' && valuesOn(view, 2) === 'r1 r3',
   },
   rule: {
