@@ -110,9 +110,9 @@ export const fetchMutants: readonly Mutant[] = [
   {
     id: 'FET-014-a',
     requirement: 'FET-014',
-    file: 'reference/partitions/replication/replica-manager.ts',
-    from: 'this.#byId.delete(hosted.id);',
-    to: '',
+    file: 'reference/partitions/fetch/fetch.ts',
+    from: 'failed(target, errorCodes.UNKNOWN_TOPIC_ID)',
+    to: 'failed(target, errorCodes.NONE)',
     killedBy: 'fetch/topic-ids',
   },
   {
