@@ -41,12 +41,14 @@ describe.each(scenarios)('$id', (scenario) => {
     expect(named.filter(({ id }) => whole({ do: 'show message', id }).fields === undefined)).toEqual([]);
     expect(events.filter(({ requirement }) => requirement && !(requirement in requirements))).toEqual([]);
   });
-
-  });
-
-test.each(scenarios.filter(({ rule }) => rule))('$id shows the stated damage without its rule', async (scenario) => {
-  expect(played(await workerWith(scenario.rule.mutant), scenario).outcome).toBe('without rule');
 });
+
+test.each(scenarios.filter(({ rule }) => rule))(
+  '$id shows the stated damage without its rule',
+  async (scenario) => {
+    expect(played(await workerWith(scenario.rule.mutant), scenario).outcome).toBe('without rule');
+  },
+);
 
 test('a link repeats a run, in the bundle and in the sources alike, however it was played', () => {
   whole({ do: 'open', scenario: 'follower-lags', actions: [], untilMs: 0 });

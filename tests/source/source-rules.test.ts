@@ -44,7 +44,8 @@ test('the reference decides on parsed settings, never on their text', () => {
   expect("settings.get('unclean.leader.election.enable')").toMatch(byText);
   const deciding = sources.filter(
     (path) =>
-      /^reference\/(?!core\/(config|protocol)\/|testing\/|simulation\/)/.test(path) && !path.endsWith('.test.ts'),
+      /^reference\/(?!core\/(config|protocol)\/|testing\/|simulation\/)/.test(path) &&
+      !path.endsWith('.test.ts'),
   );
   expect(deciding.flatMap((path) => hits(path, withoutComments(read(path)), byText))).toEqual([]);
 });

@@ -20,7 +20,8 @@ export class MinIsrOperator extends ScriptedClient {
     const lowered = new Set<string>();
     while (!this.isFinishing) {
       const found = this.partitions.find(
-        ({ topic, topicId, isr }) => topic !== LASTING_TOPIC && !lowered.has(topicId) && isr.length < MIN_ISR_AT_FIRST,
+        ({ topic, topicId, isr }) =>
+          topic !== LASTING_TOPIC && !lowered.has(topicId) && isr.length < MIN_ISR_AT_FIRST,
       );
       if (found !== undefined && (yield* this.#lower(found.topic))) lowered.add(found.topicId);
       yield* this.refresh(1 + this.draw('pause', MOST_PAUSE_MS));
