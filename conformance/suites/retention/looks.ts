@@ -10,22 +10,25 @@ import type { Client } from '../../driver/client.ts';
 import { sizedBatch } from '../support/batches.ts';
 import { patienceFor } from '../support/patience.ts';
 import { wallClock } from '../support/refusal.ts';
-import { createInSeveralSegments, segmentSetting } from '../support/segments.ts';
+import { segmentSetting } from '../support/segments.ts';
 
 export const dayMs = 86_400_000n;
 const smallSegmentBytes = 600;
+const regularSegmentBytes = 1_048_576;
 const pollMs = 50;
 
-const batchSizes = new WeakMap<Client, number>();
+/** Asked once for each run of a case, so that its batches fit its segments also if a new cluster refuses one request. */
+const settings = new WeakMap<Client, ReturnType<typeof segmentSetting>>();
+
+function smallSegments({ client, topicName }: CaseContext): ReturnType<typeof segmentSetting> {
+  const setting = settings.get(client) ?? segmentSetting(client, topicName('probe'), smallSegmentBytes);
+  settings.set(client, setting);
+  return setting;
+}
 
 /** The size of a batch from `produceAged`. Two of them do not fit into the smallest segment that the subject accepts. */
-export async function batchBytesOf({ client, topicName }: CaseContext): Promise<number> {
-  if (!batchSizes.has(client)) {
-    const small = await segmentSetting(client, topicName('probe'), smallSegmentBytes);
-    batchSizes.set(client, small === undefined ? 600_000 : 400);
-  }
-  return batchSizes.get(client)!;
-}
+export const batchBytesOf = async (context: CaseContext): Promise<number> =>
+  (await smallSegments(context)) === undefined ? 600_000 : 400;
 
 /** Creates a topic whose segments have room for one such batch each. */
 export async function createSegmented(
@@ -34,8 +37,9 @@ export async function createSegmented(
   configs: Readonly<Record<string, string>>,
   place: { readonly replicas?: readonly number[] } = {},
 ): Promise<void> {
-  await createInSeveralSegments(context, topic, smallSegmentBytes, {
-    configs: { 'segment.ms': '315360000000', ...configs },
+  const size = (await smallSegments(context)) ?? { 'segment.bytes': String(regularSegmentBytes) };
+  await context.client.createTopic(topic, {
+    configs: { 'segment.ms': '315360000000', ...configs, ...size },
     ...place,
   });
 }
