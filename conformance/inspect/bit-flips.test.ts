@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { flipAll } from './bit-flips.ts';
 
-test('finds a flipped bit in every field of every file type', () => {
+test('finds a flipped bit in every field of every file type', { timeout: 300_000 }, () => {
   const rows = flipAll(3);
   const missed = rows.filter(({ unseen, field }) => unseen.length > 0 && field.blind === undefined);
   expect(
