@@ -1,0 +1,81 @@
+/**
+ * The flags of `ktck reference`, and how the value of each is read.
+ *
+ * Errors  `InvalidArgumentError` says how to write the value.
+ */
+import { InvalidArgumentError } from 'commander';
+import type { ControllerAddress } from '../../reference/node/server/node.ts';
+import type { ReleaseName } from '../../spec/protocol/api-keys.ts';
+
+export interface ReferenceFlags {
+  mode: string;
+  brokers: number;
+  controllers: number;
+  combined?: boolean;
+  port: number;
+  nodeId: number;
+  data: string[];
+  release?: ReleaseName;
+  zookeeper?: string;
+  clusterId?: string;
+  config: Record<string, string>;
+  controller?: readonly ControllerAddress[];
+  standalone?: boolean;
+  peerPort?: number;
+}
+
+export const BOOTSTRAP_SERVERS = 'controller.quorum.bootstrap.servers';
+
+/** The quorum keeps its voters in the log, and this node finds it by the addresses of other controllers. */
+export const joins = ({ config }: ReferenceFlags): boolean => Boolean(config[BOOTSTRAP_SERVERS]?.trim());
+
+/** Kafka's setting for the controllers, and for the brokers in ZooKeeper mode, of a migration to KRaft. */
+export const MIGRATION = 'zookeeper.metadata.migration.enable';
+export const migrates = ({ config }: ReferenceFlags): boolean =>
+  /^\s*true\s*$/i.test(config[MIGRATION] ?? '');
+
+export const paths = (path: string, before: string[] = []): string[] => [...before, path];
+
+const RELEASES: Readonly<Record<string, ReleaseName>> = {
+  '4.3': '4.3.1',
+  '4.3.1': '4.3.1',
+  '3.9': '3.9.2',
+  '3.9.2': '3.9.2',
+};
+
+export function releaseName(text: string): ReleaseName {
+  const release = RELEASES[text];
+  if (release === undefined) throw new InvalidArgumentError('Use 4.3 or 3.9.');
+  return release;
+}
+
+export function wholeNumber(text: string): number {
+  if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError('It must be a whole number.');
+  return Number(text);
+}
+
+export function portNumber(text: string): number {
+  const port = wholeNumber(text);
+  if (port > 65_535) throw new InvalidArgumentError('A port is at most 65535.');
+  return port;
+}
+
+export function addresses(text: string, before: readonly ControllerAddress[] = []): ControllerAddress[] {
+  const [, id, host, port] = /^(\d{1,9})@(.+):(\d{1,5})$/.exec(text) ?? [];
+  if (id === undefined || host === undefined || port === undefined)
+    throw new InvalidArgumentError('Write it as id@host:port, for example 4@127.0.0.1:9095.');
+  return [...before, { id: Number(id), host, port: portNumber(port) }];
+}
+
+export function clusterId(text: string): string {
+  if (!/^[A-Za-z0-9_][A-Za-z0-9_-]{21}$/.test(text)) {
+    throw new InvalidArgumentError('It must be 22 characters of base64url that do not begin with a hyphen.');
+  }
+  return text;
+}
+
+export function setting(text: string, settings: Record<string, string>): Record<string, string> {
+  const equals = text.indexOf('=');
+  if (equals < 1) throw new InvalidArgumentError('Write it as name=value.');
+  return { ...settings, [text.slice(0, equals)]: text.slice(equals + 1) };
+}
