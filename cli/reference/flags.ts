@@ -44,7 +44,7 @@ const RELEASES: Readonly<Record<string, ReleaseName>> = {
 };
 
 export function releaseName(text: string): ReleaseName {
-  const release = RELEASES[text];
+  const release = Object.hasOwn(RELEASES, text) ? RELEASES[text] : undefined;
   if (release === undefined) throw new InvalidArgumentError('Use 4.3 or 3.9.');
   return release;
 }
