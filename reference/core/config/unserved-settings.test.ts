@@ -41,12 +41,24 @@ test('accepts the values that protect nothing, and warns once of all settings wi
 const COMPOSED =
   /replication\.quota\.window\.|^group\.consumer\.(min|max|assignment|heartbeat|session)\.|^zookeeper\.metadata\.migration\.enable$/;
 
-test('every setting of a broker is read by the code, or is known to have no effect', () => {
+function namesIn(pattern) {
   const root = join(import.meta.dirname, '../..');
-  const code = globSync('**/*.ts', { cwd: root })
+  const code = globSync(pattern, { cwd: root })
     .filter((path) => !/\.test\.ts$|generated|^(testing|simulation|hosts\/sim)\//.test(path))
     .map((path) => readFileSync(join(root, path), 'utf8'));
-  const named = new Set(code.flatMap((text) => text.match(/(?<=')[a-z][\w.]+(?=')/g) ?? []));
+  return new Set(code.flatMap((text) => text.match(/(?<=')[a-z][\w.]+(?=')/g) ?? []));
+}
+
+test('no setting that a mechanism reads is said to have no effect', () => {
+  const named = namesIn('{cluster,coordinators,network,partitions,storage,zookeeper}/**/*.ts');
+  expect([...brokerConfigNames('4.3.1')].filter((name) => named.has(name) && isWithoutEffect(name))).toEqual(
+    [],
+  );
+});
+
+test('every setting of a broker is read by the code, or is known to have no effect', () => {
+  const named = namesIn('**/*.ts');
+
   for (const release of ['4.3.1', '3.9.2'] as const) {
     for (const { name, server } of topicDefinitions(release).values())
       if (server && named.has(name)) named.add(server);

@@ -65,7 +65,7 @@ const WITHOUT_EFFECT: readonly RegExp[] = [
   // Threads, buffers and batching.
   /\.(threads|fetchers|threads\.per\.data\.dir)$(?<!^(num\.io|log\.cleaner)\.threads)/,
   /\.(purge\.interval\.requests|append\.linger\.ms|load\.buffer\.size|cached\.buffer\.max\.bytes)$/,
-  /^(socket\.(send|receive|connection)|replica\.socket\.receive|internal\.metadata|add\.partitions\.to\.txn|unstable)\./,
+  /^(socket\.(send|receive|connection)|replica\.socket\.receive|internal\.metadata|unstable)\./,
   /^(queued\.max\.request\.bytes|max\.connection\.creation\.rate|controller\.quorum\.fetch\.max\.bytes)$/,
   /^zookeeper\.(clientCnxnSocket|max\.in\.flight\.requests|metadata\.migration\.min\.batch\.size)$/,
   // Options of the command take their place.
