@@ -17,16 +17,25 @@ export const isConsumerProtocolEnabled = (config: BrokerConfig, image: MetadataI
   (image.features.get(GROUP_VERSION) ?? 0) > 0 &&
   listOf(config, 'group.coordinator.rebalance.protocols').includes('consumer');
 
-/**
- * The assignors of this broker; the first is for members that ask for none. OURS: classes that are not Apache Kafka's own are left out, because
- * they need a JVM.
- */
-export function offeredAssignors(config: BrokerConfig): readonly string[] {
-  const names = listOf(config, 'group.consumer.assignors').map((name) =>
+const namedAssignors = (config: BrokerConfig): readonly string[] =>
+  listOf(config, 'group.consumer.assignors').map((name) =>
     name.replace(CLASS_NAME, (_, short: string) => short.toLowerCase()),
   );
-  const known = names.filter((name) => ASSIGNORS.has(name));
+
+/** The assignors of this broker; the first is for members that ask for none. */
+export function offeredAssignors(config: BrokerConfig): readonly string[] {
+  const known = namedAssignors(config).filter((name) => ASSIGNORS.has(name));
   return known.length > 0 ? known : [...ASSIGNORS.keys()];
+}
+
+/** OURS: classes that are not Apache Kafka's own are left out, because they need a JVM. */
+export function warnOfUnknownAssignors(config: BrokerConfig): void {
+  const unknown = namedAssignors(config).filter((name) => !ASSIGNORS.has(name));
+  if (unknown.length === 0) return;
+  const offered = offeredAssignors(config).join(', ');
+  config.layers.warn?.(
+    `group.consumer.assignors: the reference lacks ${unknown.join(', ')}, and offers ${offered}`,
+  );
 }
 
 /** Whether a group with members may change from one protocol to the other while it works. */

@@ -21,6 +21,7 @@ import type { BatchPorts } from '../../core/records/build-batch.ts';
 import type { ReplicaManager } from '../../partitions/replication/replica-manager.ts';
 import { ConsumerGroup } from '../consumer-groups/consumer-group.ts';
 import type { HeartbeatAnswer, HeartbeatCommand } from '../consumer-groups/heartbeat.ts';
+import { warnOfUnknownAssignors } from '../consumer-groups/settings.ts';
 import { TopicHashes } from '../consumer-groups/topic-hashes.ts';
 import { CoordinatorLog } from '../log/coordinator-log.ts';
 import { Timers } from '../log/timers.ts';
@@ -53,7 +54,9 @@ export class GroupCoordinator implements Actor {
   #nextExpiry: MonotonicMs;
 
   constructor({ replicas, ports, config, image }: GroupCoordinatorOptions, now: Now) {
+    warnOfUnknownAssignors(config());
     this.#config = config;
+
     this.#timers = new Timers(now.monotonicMs);
     const { random, expressions } = ports;
     this.#random = random;
