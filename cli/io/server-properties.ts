@@ -12,6 +12,7 @@ import { reasonOf } from '../../reference/hosts/node/start-refused.ts';
 import type { ControllerAddress } from '../../reference/node/server/node.ts';
 import { parseProperties } from '../../reference/storage/directories/properties-file.ts';
 import { CommandError, exitCodes } from '../exit.ts';
+import { BOOTSTRAP_SERVERS, MIGRATION } from '../reference/flags.ts';
 
 /** The options that a file can give. */
 export interface FileOptions {
@@ -37,7 +38,6 @@ type Warn = (warning: string) => void;
 
 const HOST = '127.0.0.1';
 const LOCAL_HOSTS = ['', HOST, 'localhost'];
-const BOOTSTRAP_SERVERS = 'controller.quorum.bootstrap.servers';
 
 function refuse(words: string): never {
   throw new CommandError(exitCodes.usage, words);
@@ -82,7 +82,7 @@ export function optionsOfFile(
   const roles = settings.takeList('process.roles');
   if (roles.some((role) => role !== 'broker' && role !== 'controller'))
     refuse(`process.roles can have broker and controller, not ${roles.join(',')}.`);
-  const migrates = /^true$/i.test(settings.peek('zookeeper.metadata.migration.enable') ?? '');
+  const migrates = /^true$/i.test(settings.peek(MIGRATION) ?? '');
   const zookeeper = roles.length === 0 || migrates ? settings.take('zookeeper.connect') : undefined;
   const isZk = roles.length === 0 && zookeeper !== undefined;
   const nodeId = nodeIdOf(settings, isZk);

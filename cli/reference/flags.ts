@@ -5,7 +5,7 @@
  */
 import { InvalidArgumentError } from 'commander';
 import type { ControllerAddress } from '../../reference/node/server/node.ts';
-import type { ReleaseName } from '../../spec/protocol/api-keys.ts';
+import { type ReleaseName, releasesByName } from '../../spec/protocol/api-keys.ts';
 
 export interface ReferenceFlags {
   mode: string;
@@ -36,15 +36,8 @@ export const migrates = ({ config }: ReferenceFlags): boolean =>
 
 export const paths = (path: string, before: string[] = []): string[] => [...before, path];
 
-const RELEASES: Readonly<Record<string, ReleaseName>> = {
-  '4.3': '4.3.1',
-  '4.3.1': '4.3.1',
-  '3.9': '3.9.2',
-  '3.9.2': '3.9.2',
-};
-
 export function releaseName(text: string): ReleaseName {
-  const release = Object.hasOwn(RELEASES, text) ? RELEASES[text] : undefined;
+  const release = releasesByName.get(text);
   if (release === undefined) throw new InvalidArgumentError('Use 4.3 or 3.9.');
   return release;
 }

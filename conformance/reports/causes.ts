@@ -5,6 +5,7 @@
  */
 import type { Requirement } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
+import { noTopic } from '../driver/topics.ts';
 import type { CaseResult, CheckResult } from '../runner/result.ts';
 
 /** A case that ended without an answer fails for this cause, whichever requirement it was about to check. */
@@ -55,10 +56,8 @@ function ruleFor({ path = '', expected = '' }: CheckResult, { text, level }: Req
   return rule.replace(/\.$/, '');
 }
 
-const noTopic = /^the topic that the case needs could not be created: (.*)$/s;
-
 /** Whether the case could not begin, because the subject did not create its topic. */
-export const lacksTopic = (reason = ''): boolean => noTopic.test(reason);
+export const lacksTopic = (reason = ''): boolean => reason.startsWith(noTopic);
 
 /** What to do about a case that ended in another way. */
 export function remedy({ verdict, caseId, reason = 'no reason was given' }: CaseResult): string {
@@ -75,7 +74,7 @@ export function remedy({ verdict, caseId, reason = 'no reason was given' }: Case
       return `Report this bug in ktck: ${reason}`;
     default:
       return lacksTopic(reason)
-        ? `No topic can be created (${noTopic.exec(reason)![1]}). Correct CreateTopics, or create empty topics yourself and name each with --topic`
+        ? `No topic can be created (${reason.replace(`${noTopic}: `, '')}). Correct CreateTopics, or create empty topics yourself and name each with --topic`
         : `Make the preparation of the case work: ${reason}`;
   }
 }

@@ -10,6 +10,14 @@ import { advertisedJson } from './generated/api-versions.ts';
 
 export type ApiName = (typeof apiRows)[number]['name'];
 export type ReleaseName = '3.9.2' | '4.3.1';
+/** Each release by the names that users may write. */
+export const releasesByName: ReadonlyMap<string, ReleaseName> = new Map([
+  ['3.9', '3.9.2'],
+  ['3.9.2', '3.9.2'],
+  ['4.3', '4.3.1'],
+  ['4.3.1', '4.3.1'],
+]);
+
 /** Which real node was asked: `4.3.1-kraft` is a broker, `4.3.1-kraft-controller` a controller. */
 export type AdvertisedBy = keyof typeof advertisedJson;
 

@@ -4,7 +4,7 @@
  * Errors  `StartRefused` that names the option or the setting.
  */
 import { inspect } from 'node:util';
-import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
+import { type ReleaseName, releasesByName } from '../../../spec/protocol/api-keys.ts';
 import { StartRefused } from './start-refused.ts';
 import type { ClusterOptions } from './started-cluster.ts';
 
@@ -19,12 +19,6 @@ export interface CheckedOptions extends ClusterOptions {
 
 /** More do not help to test a client. */
 const MOST_NODES = 9;
-const RELEASES: ReadonlyMap<string, ReleaseName> = new Map([
-  ['3.9', '3.9.2'],
-  ['3.9.2', '3.9.2'],
-  ['4.3', '4.3.1'],
-  ['4.3.1', '4.3.1'],
-]);
 
 function refuse(sentence: string): never {
   throw new StartRefused('config', sentence);
@@ -44,7 +38,8 @@ export function checkedOptions(options: ClusterOptions): CheckedOptions {
     controllers,
     config: Object.fromEntries(settings),
     release:
-      RELEASES.get(String(release)) ?? refuse(`The release must be '4.3' or '3.9', not ${inspect(release)}.`),
+      releasesByName.get(String(release)) ??
+      refuse(`The release must be '4.3' or '3.9', not ${inspect(release)}.`),
   };
 }
 

@@ -1,7 +1,10 @@
-/** Where the files of one node of a cluster are. */
+/** The ids of the nodes of a cluster, and where the files of each are. */
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { META_PROPERTIES } from '../../storage/directories/meta-properties.ts';
+
+export const nodeIds = (length: number, after = 0): number[] =>
+  Array.from({ length }, (_, at) => after + at + 1);
 
 export const nodeDirectory = (directory: string, nodeId: number): string => join(directory, `node-${nodeId}`);
 

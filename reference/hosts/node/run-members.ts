@@ -14,7 +14,7 @@ import { awaitReady } from './await-ready.ts';
 import { commandAgain, endChild, startChild } from './child-node.ts';
 import { checkKRaftDirectory } from './cluster-directory.ts';
 import { freePort } from './free-port.ts';
-import { nodeDirectory } from './node-directory.ts';
+import { nodeDirectory, nodeIds } from './node-directory.ts';
 import { nodeDisk } from './node-disk.ts';
 import { nodeRandom } from './node-random.ts';
 import { startTogether } from './start-together.ts';
@@ -82,12 +82,10 @@ async function stopAll(
   for (const child of between(brokers, Number.POSITIVE_INFINITY)) await endChild(child);
 }
 
-const numbered = (length: number, after = 0): number[] => Array.from({ length }, (_, at) => after + at + 1);
-
 /** The port of each controller, by its id. */
 async function voterPorts(options: RunMembersOptions): Promise<ReadonlyMap<number, number>> {
   const { brokers, controllers, isCombined, port, dataDirectory, config } = options;
-  const ids = numbered(controllers, isCombined ? 0 : brokers);
+  const ids = nodeIds(controllers, isCombined ? 0 : brokers);
   const stored = checkKRaftDirectory(dataDirectory, ids, config);
   const portOf = async (id: number, at: number): Promise<[number, number]> => [
     id,
@@ -99,7 +97,7 @@ async function voterPorts(options: RunMembersOptions): Promise<ReadonlyMap<numbe
 /** Those of each node, in the order of the ids. */
 function nodeArguments(options: RunMembersOptions, voters: ReadonlyMap<number, number>): string[][] {
   const { brokers, controllers, isCombined, port, shared } = options;
-  const ids = numbered(isCombined ? Math.max(brokers, controllers) : brokers + controllers);
+  const ids = nodeIds(isCombined ? Math.max(brokers, controllers) : brokers + controllers);
   const directories = ids.map((id) => nodeDirectory(resolve(options.dataDirectory), id));
   const clusterId = options.clusterId ?? clusterIdOf(nodeDisk('/'), directories, nodeRandom());
   const quorum = [...voters].flatMap(([id, voterPort]) => ['--controller', `${id}@${HOST}:${voterPort}`]);

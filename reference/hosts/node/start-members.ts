@@ -10,7 +10,7 @@ import { checkKRaftDirectory } from './cluster-directory.ts';
 import type { CheckedOptions } from './cluster-options.ts';
 import { type EmbeddedBroker, EmbeddedBrokers } from './embedded-brokers.ts';
 import { freePort } from './free-port.ts';
-import { nodeDirectory } from './node-directory.ts';
+import { nodeDirectory, nodeIds } from './node-directory.ts';
 import { nodeDisk } from './node-disk.ts';
 import { parseConfig } from './prepare-node.ts';
 import { processDisk } from './process-disk.ts';
@@ -20,12 +20,10 @@ import type { StartedCluster, StartedNode } from './started-cluster.ts';
 
 type EmbeddedMember = Member & EmbeddedBroker;
 
-const numbered = (length: number, after = 0): number[] => Array.from({ length }, (_, at) => after + at + 1);
-
 /** The controllers have the ids and ports after those of the brokers. */
 async function controllerAddresses(directory: string, options: CheckedOptions): Promise<ControllerAddress[]> {
   const { brokers, controllers, host, port, config, release } = options;
-  const ids = numbered(controllers, brokers);
+  const ids = nodeIds(controllers, brokers);
   const stored = checkKRaftDirectory(directory, ids, parseConfig(config, release));
   const portOf = async (id: number): Promise<number> =>
     stored.get(id) ?? (port === 0 ? await freePort(host) : port + id - 1);
@@ -67,7 +65,7 @@ export async function startMembers(directory: string, options: CheckedOptions): 
   clusterId = members[0]!.clusterId;
   const portOf = (nodeId: number): number =>
     options.port === 0 || !isBroker({ nodeId }) ? 0 : options.port + nodeId - 1;
-  const starts = [...numbered(options.brokers), ...others].map(
+  const starts = [...nodeIds(options.brokers), ...others].map(
     (id) => (signal: AbortSignal) => start(id, portOf(id), signal),
   );
   const stop = async (): Promise<void> => {
