@@ -46,7 +46,7 @@ const nothing = join(folder, 'nothing');
 mkdirSync(nothing);
 writeFileSync(join(nothing, 'notes.txt'), 'hello');
 
-const cluster = join(folder, 'cluster');
+const cluster = join(folder, 'a cluster');
 for (const node of ['node-1', 'node-2']) {
   mkdirSync(join(cluster, node), { recursive: true });
   copyFileSync(join(clean, 'meta.properties'), join(cluster, node, 'meta.properties'));
@@ -73,6 +73,8 @@ describe('ktck check', () => {
     [64, 'cannot be written', [clean, '--out', join(folder, 'no/such/file')]],
     [64, 'to which nothing is written', [clean, '--out', join(clean, 'findings.txt')]],
     [64, 'holds 2 nodes of a cluster', [cluster]],
+    [64, `ktck check '${cluster}/`, [cluster]],
+
     [65, 'no such file', [join(folder, 'absent')]],
     [65, 'It has no files of Kafka', [nothing]],
     [65, 'is a file', [join(clean, 'meta.properties')]],

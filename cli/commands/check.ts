@@ -8,6 +8,7 @@ import type { Severity } from '../../conformance/inspect/finding.ts';
 import type { Stop } from '../../conformance/inspect/partition-view.ts';
 import { inspectionText } from '../../conformance/inspect/report-text.ts';
 import { inspectionSarif } from '../../conformance/inspect/sarif.ts';
+import { quoted } from '../../conformance/reports/command-line.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { inspected, refuseInside } from '../inspect.ts';
@@ -77,7 +78,7 @@ function refuseCluster(directory: string): void {
     /^(node|broker|controller)[-_]?\d+$/.test(name) && existsSync(join(directory, name, 'meta.properties'));
   const nodes = namesIn(directory).filter(isNode);
   if (nodes.length < 2) return;
-  const commands = nodes.map((name) => `\n  ktck check ${join(directory, name)}`).join('');
+  const commands = nodes.map((name) => `\n  ktck check ${quoted(join(directory, name))}`).join('');
   throw new CommandError(
     exitCodes.usage,
     `${directory} holds ${nodes.length} nodes of a cluster. Check each of them:${commands}`,

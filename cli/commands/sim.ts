@@ -1,6 +1,6 @@
 /** `ktck sim`: runs the reference brokers in virtual time under faults, and checks replication all the time. */
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { asTyped } from '../../conformance/reports/command-line.ts';
+import { asTyped, quoted } from '../../conformance/reports/command-line.ts';
 import { type Counts, noCounts } from '../../reference/simulation/counts.ts';
 import { type Mode, modes, type Size } from '../../reference/simulation/layout.ts';
 import {
@@ -231,7 +231,7 @@ function explain(plan: RunPlan, found: SimulationResult, { out, trials }: SimFla
   say(`After ${shrunk.trials} simulations: ${planText(shrunk.plan)}`);
   say(`${verdictText(plan.mode, shrunk.result.violation)}\n`);
   const [file, diagram] = saveSimulation(out, shrunk.plan, shrunk.result);
-  const command = asTyped(`ktck sim --replay ${file}`);
+  const command = asTyped(`ktck sim --replay ${quoted(file)}`);
   say(`Diagram: ${diagram}\nSaved: ${command}`);
   if (!shrunk.isComplete) say(`It may need less. Look further: ${command} --trials ${defaultTrials}`);
 }

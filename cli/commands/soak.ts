@@ -124,12 +124,13 @@ const ofBroker = ({ scheme, open }: Adapter<AnySubject>): Adapter => ({
 
 /** The command that repeats the soak. */
 function commandOf(address: string | undefined, flags: SoakFlags): string {
-  const { subject, adapter, allowRemote, brokers, kills, records, seed } = flags;
+  const { subject, adapter, allowRemote, brokers, kills, records, seed, timeoutScale = 1 } = flags;
   const words = [
     ...(address === undefined ? [] : [quoted(address)]),
     ...(subject === undefined ? [] : ['--subject', quoted(subject)]),
     ...(adapter === undefined ? [] : ['--adapter', quoted(adapter)]),
     ...allowRemote.flatMap((host) => ['--allow-remote', quoted(host)]),
+    ...(timeoutScale === 1 ? [] : [`--timeout-scale ${timeoutScale}`]),
   ];
   return [
     'ktck soak',

@@ -6,6 +6,7 @@
  */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { quoted } from '../../conformance/reports/command-line.ts';
 import { digest } from '../../conformance/runner/chance.ts';
 import type { Report } from '../../conformance/runner/result.ts';
 import challengeSchema from '../../spec/schemas/challenge.schema.json' with { type: 'json' };
@@ -101,6 +102,6 @@ function reportFile(path: string): string {
   if (eventsOfUnended(path) === undefined) throw refuse('has no report');
   throw new CommandError(
     exitCodes.badData,
-    `${path} is the folder of a run that has not ended. If it was killed, ktck run --continue ${path} runs the rest.`,
+    `${path} is the folder of a run that has not ended. If it was killed, ktck run --continue ${quoted(path)} runs the rest.`,
   );
 }

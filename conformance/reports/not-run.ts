@@ -1,7 +1,7 @@
 /** What a report says about cases that did not run: how many, why, and how to run them. */
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import type { CaseResult, Header, Summary } from '../runner/result.ts';
-import { asTyped } from './command-line.ts';
+import { asTyped, quoted } from './command-line.ts';
 
 /** A sentence, and the command that helps where there is one. */
 export interface NotRunNotice {
@@ -18,7 +18,7 @@ export function notRunNotice({ notRun }: Summary, subject: Header['subject']): N
   if (subject.kind !== 'attached' || !notRun.reason.includes('did not come back')) return { text };
   return {
     text: `${text} With the command that starts the subject under "launch" in a subject file, the run goes on after a crash:`,
-    command: asTyped(`ktck run ${subject.address} --subject FILE`),
+    command: asTyped(`ktck run ${quoted(subject.address)} --subject FILE`),
   };
 }
 
