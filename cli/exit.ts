@@ -40,16 +40,22 @@ export function exitCodeOfError(error: unknown): number {
   if (error instanceof CommandError) return error.exitCode;
   if (error instanceof Error && error.name === 'BadSelection') return exitCodes.usage;
   if (error instanceof Error && error.name === 'BadAdapter') return exitCodes.badData;
+  if (isDiskFull(error)) return exitCodes.usage;
   if (error instanceof SubjectUnavailable || isAdapterFault(error)) return exitCodes.unavailable;
   return exitCodes.kitFault;
 }
 
 const isAdapterFault = (error: unknown): boolean => error instanceof Error && error.name === 'AdapterFault';
 
+const isDiskFull = (error: unknown): boolean =>
+  error instanceof Error && 'code' in error && ['ENOSPC', 'EDQUOT', 'EFBIG'].includes(String(error.code));
+
 /** The message for an error. Only a bug in ktck is shown with its place in the code. */
 export function sentenceOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if (sentences.has(error.name)) return error.message;
+  if (isDiskFull(error))
+    return `A file cannot be written: ${error.message}. Make room, or choose another place for the output and for TMPDIR.`;
   const where = error.stack
     ?.split('\n')
     .find((line) => line.includes('.ts:') || line.includes('.js:'))
