@@ -10,6 +10,9 @@ export type Control = 'kill' | 'restart' | 'pause' | 'wipe' | 'partition' | 'dat
 /** What a process that the runner starts supports, unless the file says it. */
 export const defaultControl: readonly Control[] = ['kill', 'restart', 'pause'];
 
+/** The largest cluster that the runner starts. */
+export const mostNodes = 32;
+
 export type Config = Readonly<Record<string, string>>;
 
 /** For each broker configuration of Kafka the subject's own name, or why it has none. */

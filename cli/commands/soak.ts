@@ -1,6 +1,8 @@
 /** `ktck soak <subject>`: kills, pauses and cuts off nodes under load, and checks that nothing that was acknowledged is lost. */
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { Command, InvalidArgumentError } from 'commander';
+import { mostNodes } from '../../adapters/launch/launch-options.ts';
+
 import type { Adapter } from '../../conformance/driver/operations.ts';
 import type { Operation } from '../../conformance/history/operations.ts';
 import { asTyped, quoted } from '../../conformance/reports/command-line.ts';
@@ -59,7 +61,7 @@ Exit codes:
 export function soakCommand(): Command {
   return addSubject(new Command('soak'))
     .description('kill and cut off brokers under load, and check that no acknowledged record is lost')
-    .option('--brokers <n>', 'number of brokers, at least 3', brokerCount, 3)
+    .option('--brokers <n>', `number of brokers, ${fewestForFailover} to ${mostNodes}`, brokerCount, 3)
     .option('--kills <n>', 'number of kills; every second one hits a leader', positiveInteger, 5)
     .option('--records <n>', 'least number of acknowledged records', positiveInteger, 20_000)
     .option('--seed <n>', 'random seed, which chooses the faults (default: a new one)', positiveInteger)
@@ -72,6 +74,8 @@ export function soakCommand(): Command {
 function brokerCount(value: string): number {
   const count = positiveInteger(value);
   if (count < fewestForFailover) throw new InvalidArgumentError(`At least ${fewestForFailover} are needed.`);
+  if (count > mostNodes) throw new InvalidArgumentError(`ktck starts at most ${mostNodes}.`);
+
   return count;
 }
 

@@ -5,6 +5,7 @@ import {
   type Control,
   defaultControl,
   type LaunchOptions,
+  mostNodes,
   type NodeCommands,
 } from '../../adapters/launch/launch-options.ts';
 import { tcpAddressFault } from '../../adapters/tcp/tcp-address.ts';
@@ -26,7 +27,30 @@ const withoutOperation: Readonly<Record<string, string>> = {
 };
 
 export function settingFault(file: SubjectFile): SettingFault | undefined {
-  return controlFault(file) ?? commandsFault(file) ?? claimsFault(file);
+  return (
+    sizeFault(file) ?? processFault(file) ?? controlFault(file) ?? commandsFault(file) ?? claimsFault(file)
+  );
+}
+
+function sizeFault({ topology }: SubjectFile): SettingFault | undefined {
+  if (!topology?.nodes.some((size) => size > mostNodes)) return undefined;
+  return {
+    place: ['topology', 'nodes'],
+    reason: `ktck starts at most ${mostNodes} nodes; most cases need 3`,
+  };
+}
+
+const hasNul = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null
+    ? Object.entries(value).flat().some(hasNul)
+    : String(value).includes('\0');
+
+/** What the operating system starts no process with. */
+function processFault(file: SubjectFile): SettingFault | undefined {
+  if (file.launch?.argv[0] === '')
+    return { place: ['launch', 'argv'], reason: 'the name of the program is empty' };
+  const key = (['launch', 'commands'] as const).find((each) => hasNul(file[each]));
+  return key && { place: [key], reason: `${key} has a NUL character (\\0): delete it` };
 }
 
 function controlFault({ control = [] }: SubjectFile): SettingFault | undefined {
