@@ -41,7 +41,7 @@ export function saveSimulation(
   folder: string,
   plan: RunPlan,
   { violation, hash }: SimulationResult,
-): string[] {
+): readonly [file: string, diagram: string] {
   const { message, atMs } = violation!;
   const saved: SavedSimulation = { schemaVersion: 1, violation: message, trace: hash, plan };
   const name = join(folder, `${plan.mode}-${plan.seed}`);
