@@ -76,7 +76,8 @@ export class Committer {
   }
 
   async #offsetOf(group: CoordinatorClient): Promise<number | undefined> {
-    const body = { groupId: group.key, topics: [{ name: this.#topic, partitionIndexes: [partition] }] };
+    const topics = [{ name: this.#topic, partitionIndexes: [partition] }];
+    const body = { groupId: group.key, topics, requireStable: true }; // AMB-GOF-2
     const { answer, errorCode } = await group.ask('OffsetFetch', 7, body, errorOfPartition);
     return errorCode === 0 ? Number(firstPartition(answer!.topics)!.committedOffset) : undefined;
   }

@@ -14,4 +14,23 @@ export const gofAmbiguities = [
       versions whose clients know it.`,
     requirements: ['GOF-006'] satisfies readonly RequirementId[],
   },
+  {
+    id: 'AMB-GOF-2',
+    question:
+      'What does a new coordinator return to OffsetFetch without RequireStable, just after a failover?',
+    observed: [
+      {
+        product: 'Apache Kafka',
+        release: '4.3.1',
+        answer: 'sometimes the offset before the last acknowledged one',
+      },
+    ],
+    permitted: [
+      'the last acknowledged offset',
+      'an earlier one, until the high watermark of the new coordinator has caught up',
+    ],
+    rationale: `The coordinator of Apache Kafka 4.x reads at its high watermark, which a new leader knows only as far as it has heard it.
+      With RequireStable it waits for the end of its log. The Java consumer always sets RequireStable.`,
+    requirements: ['GUA-030'] satisfies readonly RequirementId[],
+  },
 ];

@@ -339,7 +339,8 @@ export const gua = area('GUA', {
   'GUA-030': must({
     title: 'Committed offsets survive the loss of their coordinator',
     text: `A new coordinator MUST answer OffsetFetch with the last offset whose commit was acknowledged, or with one whose commit got no
-      answer or an error.`,
+      answer or an error. From version 7 on this holds for requests with RequireStable.`,
+    ambiguity: 'AMB-GOF-2',
     why: 'With an older offset consumers process records again. Without one they jump to the start or the end of the log.',
     profile: 'protocol',
     harm: 'data',

@@ -13,6 +13,8 @@ import type { Request } from './partition-requests.ts';
 export const commitApis = { ...topicApis, FindCoordinator: 0, OffsetCommit: 2, OffsetFetch: 2 };
 
 const noOffset = -1n;
+/** The first version of OffsetFetch with RequireStable. */
+const stableSince = 7;
 
 interface Commit {
   readonly partition: number;
@@ -78,7 +80,14 @@ export class Commits {
     }
   }
 
+  /** With RequireStable, as consumers send it. Without it a new coordinator of Apache Kafka 4.x answers from its high watermark, which may lag. */
   get fetchRequest(): Request {
+    const [api, version, body] = this.unstableFetchRequest;
+    return [api, version, version < stableSince ? body : { ...body, requireStable: true }];
+  }
+
+  /** Also gets an answer while a transaction has offsets pending. */
+  get unstableFetchRequest(): Request {
     const topics = [{ name: this.#topic, partitionIndexes: [...this.#partitions] }];
     const version = this.#brokers.client.version('OffsetFetch', 7);
     return ['OffsetFetch', version, { groupId: this.#coordinator.key, topics }];

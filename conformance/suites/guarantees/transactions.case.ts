@@ -24,9 +24,9 @@ async function visibleIn(
 
 /** The offsets of the group, once that of this partition is there or the wait is over. */
 async function offsetsAt(group: Coordinator, topic: string, awaited: number): Promise<unknown[]> {
-  const { fetchRequest } = new Commits(group, topic, partitionCount);
+  const { unstableFetchRequest } = new Commits(group, topic, partitionCount);
   const look = async (): Promise<unknown[]> => {
-    const answer = await group.ask(fetchRequest, errorOfFetch);
+    const answer = await group.ask(unstableFetchRequest, errorOfFetch);
     return [committed, aborted, open].map((partition) => offsetIn(answer, partition));
   };
   return (await group.brokers.settled(look, (offsets) => offsets[awaited] === offset)) ?? [];
