@@ -37,10 +37,11 @@ function countBefore(table: Readonly<Record<string, readonly string[]>>): Counts
     const known = new Set(before);
     for (const from of before) counts[`${from} → ${state}`] = 0;
     const watched = [...before];
-    watched.includes = (from) => {
+    const includes = (from: string): boolean => {
       if (known.has(from)) counts[`${from} → ${state}`]!++;
       return known.has(from);
     };
+    Object.defineProperty(watched, 'includes', { value: includes });
     Object.assign(table, { [state]: watched });
   }
   return counts;

@@ -11,16 +11,13 @@
 import { parseArgs } from 'node:util';
 import fc from 'fast-check';
 import { shrink } from '../../conformance/properties/shrink.ts';
-import { parseBrokerConfig } from '../../reference/core/config/broker-config.ts';
-import { isConfigError } from '../../reference/core/config/config-value.ts';
 import { codec } from '../../reference/core/protocol/codec.ts';
 import { decodeResponseHeader, encodeRequest } from '../../reference/core/protocol/headers.ts';
 import { nodeCompression } from '../../reference/hosts/node/compression.ts';
 import { nodeDigest } from '../../reference/hosts/node/digest.ts';
-import { SIM_HOST, SIM_LOG_DIRECTORY, simPort } from '../../reference/hosts/sim/sim-broker.ts';
 import { SimCluster } from '../../reference/hosts/sim/sim-cluster.ts';
 import type { NodeMaker, RunningNode } from '../../reference/hosts/sim/sim-node.ts';
-import { BrokerServer } from '../../reference/node/server/broker-server.ts';
+import { nodeMaker } from '../../reference/hosts/sim/start-simulated.ts';
 import type { ReleaseName } from '../../spec/protocol/api-keys.ts';
 import { type Damage, damaged, someDamage, TOPIC, type WellFormed, wellFormed } from './frames.ts';
 
@@ -32,7 +29,9 @@ const CHECK_EVERY = 10;
 const ANSWER_WAIT_MS = 40;
 const CHECK_WAIT_MS = 2_000;
 /** The memory limit of the process, which needs about 150 MB. A frame with a length of 100 MB must not take as much memory. */
-const MEMORY_CEILING_BYTES = 512 * 1024 * 1024;
+const MOST_GROWTH_BYTES = 384 * 1024 * 1024;
+/** Other tests may have run in this process. */
+const bytesBefore = process.memoryUsage.rss();
 const CREATE_TOPICS = 19;
 
 /** A violation by the broker. */
@@ -99,16 +98,6 @@ export interface Endings {
   waiting: number;
 }
 
-/** The reference as that release. */
-const brokerOf =
-  (release: ReleaseName): NodeMaker =>
-  (node, ports, config, now) => {
-    const parsed = parseBrokerConfig(config, release);
-    if (isConfigError(parsed)) return { refused: parsed.message };
-    const place = { host: SIM_HOST, port: simPort(node), directories: [SIM_LOG_DIRECTORY] };
-    return BrokerServer.start({ nodeId: node, ports, config: parsed, ...place }, now);
-  };
-
 /** The options of a run. */
 export interface Campaign {
   /** The least number of frames; each broker gets a few hundred. */
@@ -143,8 +132,9 @@ function feed(rig: Rig, damages: readonly Damage[], requests: readonly WellForme
   rig.cluster.stopNode(NODE, damages.length % 2 === 0 ? 'kill' : 'clean');
   rig.start(); // The restart reads again what the damaged frames wrote.
   rig.ask(question());
-  const { rss } = process.memoryUsage();
-  if (rss > MEMORY_CEILING_BYTES) throw new Hurt(`the process holds ${Math.round(rss / 1024 / 1024)} MB`);
+  const grown = process.memoryUsage.rss() - bytesBefore;
+  if (grown > MOST_GROWTH_BYTES)
+    throw new Hurt(`the process has grown by ${Math.round(grown / 1024 / 1024)} MB`);
 }
 
 const total = ({ answered, closed, waiting }: Endings): number => answered + closed + waiting;
@@ -168,7 +158,7 @@ function hurtOf(
 /** Runs all brokers. A violation is thrown with the fewest frames that cause it and the command that repeats it. */
 export async function campaign(asked: Campaign): Promise<Endings> {
   const { frames, seed, release = '4.3.1', tell } = asked;
-  const maker = asked.maker ?? brokerOf(release);
+  const maker = asked.maker ?? nodeMaker({ brokers: 1 }, { release: release });
   const endings = noEndings();
   const lives = fc.array(someDamage, { minLength: FRAMES_A_LIFE, maxLength: FRAMES_A_LIFE });
   for (let life = seed; total(endings) < frames; life += 1) {
