@@ -10,7 +10,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkReplication, smallBounds } from '../conformance/model/replication/model.ts';
 import { variants } from '../conformance/model/replication/variants.ts';
-import { simClusterOf } from '../reference/hosts/sim/sim-brokers.ts';
+import { startSimulated } from '../reference/hosts/sim/start-simulated.ts';
 import { type FaultKind, faultKinds } from '../reference/simulation/planned-fault.ts';
 import { planRun } from '../reference/simulation/run-plan.ts';
 import { simulate } from '../reference/simulation/simulation.ts';
@@ -93,7 +93,7 @@ function idleText(): string {
   const idleSeconds = 60;
   const brokers = 3;
   const partitionsOfTopic = 500;
-  const cluster = simClusterOf(brokers, { seed: 1 });
+  const cluster = startSimulated({ brokers, controllers: 1 }, { seed: 1 });
   const idle = (): number => cpuSecondsOf(() => cluster.advance(idleSeconds * 1_000));
   idle();
   const without = idle();

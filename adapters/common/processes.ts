@@ -72,6 +72,13 @@ export class ManagedProcess {
     });
   }
 
+  /** Resolves when its standard error output has this text, and otherwise never. */
+  hasSaid(text: string): Promise<void> {
+    return new Promise((resolve) => {
+      this.child.stderr!.on('data', () => this.#output.includes(text) && resolve());
+    });
+  }
+
   /** The first line of standard output. */
   firstLine(timeoutMs: number): Promise<string> {
     return new Promise((resolve, reject) => {

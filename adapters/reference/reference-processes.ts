@@ -14,6 +14,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { type NodeAddress, SubjectUnavailable } from '../../conformance/driver/operations.ts';
 import { knownRelease } from '../../conformance/driver/ranges.ts';
+import { clusterLayout } from '../../reference/hosts/cluster-layout.ts';
+import { NO_CONTROLLER_YET } from '../../reference/hosts/node/until-asked.ts';
 import { directoryNames } from '../common/files.ts';
 import { Links } from '../common/links.ts';
 import { freePorts, ManagedProcess } from '../common/processes.ts';
@@ -83,7 +85,8 @@ export class ReferenceProcess {
     const started = new ManagedProcess(process.execPath, args, { cwd: this.home });
     this.#process = started;
     try {
-      await started.firstLine(readyTimeoutMs);
+      // A case may have paused the controller, or play it.
+      await Promise.race([started.firstLine(readyTimeoutMs), started.hasSaid(NO_CONTROLLER_YET)]);
       this.#wasKilled = false;
     } catch (error) {
       const ended = started.exit !== undefined;
@@ -234,9 +237,10 @@ export class ReferenceProcesses {
   static async #ofSeveral(parts: ClusterParts): Promise<ReferenceProcesses> {
     const { home, brokers, controllers: count = 1, config, release } = parts;
     const links = new Links();
-    const ports = await freePorts(brokers + count);
+    const { controllers, servers } = clusterLayout({ brokers, controllers: count });
+    const ports = await freePorts(servers.length);
     const proxies = await Promise.all(ports.map(async (port, at) => await links.before(at + 1, port)));
-    const controllers = ports.slice(brokers).map((_, at) => brokers + at + 1);
+
     const voters = controllers.flatMap((id) => ['--controller', `${id}@${host}:${proxies[id - 1]}`]);
     const clusterId = freshId();
     const nodes = ports.map((port, at) => {
@@ -259,7 +263,8 @@ export class ReferenceProcesses {
   static async #withZooKeeper(parts: ClusterParts): Promise<ReferenceProcesses> {
     const { home, brokers, controllers: count = 0, config } = parts;
     const links = new Links();
-    const id = brokers + 1;
+    const layout = clusterLayout({ brokers, controllers: count, hasZooKeeper: true });
+    const id = layout.zookeeper!;
     const [port, ...controllerPorts] = await freePorts(1 + count);
     const server = new ReferenceProcess({
       address: { id, host, port: port! },
@@ -267,7 +272,7 @@ export class ReferenceProcesses {
       config: {},
       identity: ['--mode', 'zk', '--brokers', '0'],
     });
-    const addresses = controllerPorts.map((own, at) => ({ id: id + 1 + at, host, port: own }));
+    const addresses = layout.controllers.map((own, at) => ({ id: own, host, port: controllerPorts[at]! }));
     const voters = addresses.map((one) => `${one.id}@${host}:${one.port}`);
     const kraft = { clusterId: freshId(), voters: () => voters };
     const controllers = addresses.map((address) =>
@@ -275,12 +280,14 @@ export class ReferenceProcesses {
     );
     const isAlone = brokers === 1;
     const around = { links, zookeeper: server.address, isAlone, ...(count === 0 ? {} : { kraft }) };
-    const nodes = Array.from({ length: brokers }, async (_, at) => {
-      const place = { id: at + 1, home: join(home, `node-${at + 1}`), config };
+    const nodes = layout.brokers.map(async (broker) => {
+      const place = { id: broker, home: join(home, `node-${broker}`), config };
       return await zkBrokerProcess(place, around);
     });
     return new ReferenceProcesses(home, [...(await Promise.all(nodes)), server, ...controllers], {
-      ...{ zookeeper: id, links, controllers: addresses.map((address) => address.id) },
+      zookeeper: id,
+      links,
+      controllers: layout.controllers,
     });
   }
 

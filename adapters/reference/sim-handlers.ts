@@ -8,26 +8,13 @@
  */
 import { setImmediate as breathe } from 'node:timers/promises';
 import type { DiskPath, NodeAddress } from '../../conformance/driver/operations.ts';
-import type { Now } from '../../reference/core/base/actor.ts';
-import { parseBrokerConfig } from '../../reference/core/config/broker-config.ts';
-import { isConfigError } from '../../reference/core/config/config-value.ts';
 import type { Disk } from '../../reference/core/ports/disk.ts';
 import { DiskFault } from '../../reference/core/ports/disk.ts';
-import { nodeCompression } from '../../reference/hosts/node/compression.ts';
-import { nodeDigest } from '../../reference/hosts/node/digest.ts';
-import { memberMaker } from '../../reference/hosts/sim/sim-brokers.ts';
-import { SimCluster } from '../../reference/hosts/sim/sim-cluster.ts';
+import { clusterLayout } from '../../reference/hosts/cluster-layout.ts';
+import type { SimCluster } from '../../reference/hosts/sim/sim-cluster.ts';
 import type { SimDisk } from '../../reference/hosts/sim/sim-disk.ts';
-import { migrationMaker } from '../../reference/hosts/sim/sim-migration.ts';
-import {
-  type AnyNodeMaker,
-  type NodePorts,
-  type RunningNode,
-  SIM_HOST,
-  simPort,
-} from '../../reference/hosts/sim/sim-node.ts';
-import { zkMemberMaker } from '../../reference/hosts/sim/sim-zk-brokers.ts';
-import { BrokerServer } from '../../reference/node/server/broker-server.ts';
+import { SIM_HOST, simPort } from '../../reference/hosts/sim/sim-node.ts';
+import { simulated } from '../../reference/hosts/sim/start-simulated.ts';
 import type { ReleaseName } from '../../spec/protocol/api-keys.ts';
 import { directoryNames } from '../common/files.ts';
 import { type Handlers, Refused } from '../common/subject.ts';
@@ -38,6 +25,8 @@ import { awaitKnown, endedItself, startAgain } from './sim-zookeeper.ts';
 const addressOf = (id: number): NodeAddress => ({ id, host: SIM_HOST, port: simPort(id) });
 /** The time after which the simulator lets the thread handle timers and signals. */
 const breathEveryMs = 25;
+/** Of the ZooKeeper of a cluster that migrates. */
+const migrationTickMs = 500;
 
 /** The handlers of one subject. */
 export function simHandlers(
@@ -80,17 +69,18 @@ export function simHandlers(
     'cluster.start': async ({ config, nodes: asked = 1, controllers = usual }) => {
       const brokers = Math.max(asked, least);
       const isOne = brokers === 1 && !isZk && controllers === undefined;
-      const others = isZk ? 1 : (controllers ?? 1);
-      const make = isZk
-        ? zkClusterMaker(brokers, controllers)
-        : isOne
-          ? nodesOf(release)
-          : memberMaker(brokers, others);
+      const size = { brokers, hasZooKeeper: isZk, controllers: controllers ?? (isOne || isZk ? 0 : 1) };
+      const layout = clusterLayout(size);
       brokerCount = brokers;
       killed.clear();
       configs.clear();
-      world = new SimCluster({ seed, make, compression: nodeCompression(), digest: nodeDigest() });
-      const ids = Array.from({ length: isOne ? 1 : brokers + others }, (_, at) => at + 1);
+      world = simulated(size, {
+        seed,
+        release,
+        tickMs: controllers === undefined ? undefined : migrationTickMs,
+      });
+      // Beside ZooKeeper a case starts the controllers when its migration begins.
+      const ids = layout.servers.filter((id) => !isZk || !layout.controllers.includes(id));
       // Brokers wait for their controllers or for ZooKeeper, which are the last.
       for (const id of ids.toReversed()) {
         configs.set(id, { ...config });
@@ -106,8 +96,7 @@ export function simHandlers(
           const { exit } = here().alive(id);
           if (exit !== undefined) throw new Refused('START_REFUSED', exit);
         }
-        const later = Array.from({ length: controllers ?? 0 }, (_, at) => brokers + 2 + at);
-        return { nodes, zookeeper: addressOf(brokers + 1), controllers: later };
+        return { nodes, zookeeper: addressOf(brokers + 1), controllers: [...layout.controllers] };
       }
       return isOne ? { nodes } : { nodes, controller: brokers + 1, controllers: ids.slice(brokers) };
     },
@@ -195,26 +184,6 @@ export function simHandlers(
       const { monotonicMs, wallMs } = here().now();
       return { monotonicMs, wallMs };
     },
-  };
-}
-
-/** With KRaft controllers it can migrate. */
-const zkClusterMaker = (brokers: number, controllers: number | undefined): AnyNodeMaker =>
-  controllers === undefined ? zkMemberMaker(brokers) : migrationMaker(brokers, controllers);
-
-/** Creates a node of this release on the simulator's ports. */
-function nodesOf(release: ReleaseName | undefined) {
-  return (
-    nodeId: number,
-    ports: NodePorts,
-    texts: Readonly<Record<string, string>>,
-    now: Now,
-  ): RunningNode | { readonly refused: string } => {
-    const config = parseBrokerConfig(texts, release);
-    if (isConfigError(config)) return { refused: config.message };
-    const { host, port } = addressOf(nodeId);
-    const directories = directoryNames(texts);
-    return BrokerServer.start({ nodeId, ports, config, host, port, directories }, now);
   };
 }
 

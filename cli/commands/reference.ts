@@ -30,19 +30,22 @@ Examples:
   ktck reference --data /tmp/disk-1 --data /tmp/disk-2
   ktck reference --data /tmp/kafka --release 3.9
   ktck reference --data /tmp/kafka --port 9092 --config num.partitions=3 --config auto.create.topics.enable=false
+  ktck reference --config listeners=INSIDE://:9092,OUTSIDE://0.0.0.0:9094 \\
+    --config advertised.listeners=INSIDE://:9092,OUTSIDE://kafka.example:9094
   ktck reference --data /tmp/cluster --brokers 3 --port 9092
   ktck reference --data /tmp/cluster --brokers 3 --controllers 3
   ktck reference --data /tmp/cluster --brokers 3 --controllers 3 --combined
   ktck reference --data /tmp/c1 --controller 1@127.0.0.1:9093 --standalone
-  ktck reference --data /tmp/c2 --node-id 2 --controller 2@127.0.0.1:9094 --cluster-id <id> \
+  ktck reference --data /tmp/c2 --node-id 2 --controller 2@127.0.0.1:9094 --cluster-id <id> \\
     --config controller.quorum.bootstrap.servers=127.0.0.1:9093
   ktck reference --data /tmp/cluster --mode zk --brokers 3
   ktck reference --data /tmp/kafka --mode zk --node-id 4 --zookeeper 127.0.0.1:2181/kafka
-  ktck reference --data /tmp/controller --release 3.9 --node-id 9 --controller 9@127.0.0.1:9099 --zookeeper 127.0.0.1:2181 \
+  ktck reference --data /tmp/controller --release 3.9 --node-id 9 --controller 9@127.0.0.1:9099 --zookeeper 127.0.0.1:2181 \\
     --cluster-id ZnJvbS16ay10by1rcmFmdA --config zookeeper.metadata.migration.enable=true
 
-A server.properties of Apache Kafka gives the settings, and with log.dirs, node.id, process.roles, listeners, controller.quorum.voters
-and zookeeper.connect also the options; the command line counts before it. The node listens on 127.0.0.1 only.
+A server.properties of Apache Kafka gives the settings, and with log.dirs, node.id, process.roles, controller.quorum.voters
+and zookeeper.connect also the options; the command line counts before it. A node listens on 127.0.0.1, unless listeners names other
+addresses; it can have several, and advertised.listeners says how clients reach each.
 An authorizer, SASL, TLS, stored ACLs or credentials, and tiered topics stop the start. Other settings without effect get a warning.
 
 Prints one line of JSON when it is ready, that is when there is a controller and all brokers know each other:
@@ -132,9 +135,9 @@ export function referenceCommand(): Command {
 /** The options of the file, and over them those of the command line. */
 async function withFile(path: string, asked: AskedFlags, command: Command): Promise<AskedFlags> {
   const { optionsOfFile } = await import('../io/server-properties.ts');
-  const { warnOnce } = await import('../../reference/hosts/node/prepare-node.ts');
+
   const given = Object.entries(asked).filter(([name]) => command.getOptionValueSource(name) === 'cli');
-  const { config, ...options } = optionsOfFile(path, asked.config, warnOnce);
+  const { config, ...options } = optionsOfFile(path, asked.config);
   const flags: AskedFlags = { ...asked, ...options, ...Object.fromEntries(given), config };
   const hasPeers = flags.mode === 'kraft' && (flags.controller ?? []).some(({ id }) => id !== flags.nodeId);
   const isFormatted = flags.data?.some((directory) => existsSync(join(directory, 'meta.properties')));

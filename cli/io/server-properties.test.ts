@@ -11,8 +11,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 function read(text: string, overrides = {}) {
   const path = join(directory, 'server.properties');
   writeFileSync(path, text, 'latin1');
-  const warnings: string[] = [];
-  return { ...optionsOfFile(path, overrides, (warning) => warnings.push(warning)), warnings };
+  return optionsOfFile(path, overrides);
 }
 
 const host = '127.0.0.1';
@@ -27,10 +26,8 @@ test('reads the syntax of Java properties, and lets --config count before the fi
   const text =
     '! comment\r\n  log.dirs : /a, \\\n   /b\nnum.partitions 2\nnum.partitions=3\nbroker.rack=\\u0041\\t\xe4\nx=1';
   expect(read(text, { x: '2' })).toEqual({
-    port: 9092,
     data: ['/a', '/b'],
-    config: { 'num.partitions': '3', 'broker.rack': 'A\tä', x: '2' },
-    warnings: [],
+    config: { 'num.partitions': '3', 'broker.rack': 'A\tä', x: '2', listeners: 'PLAINTEXT://:9092' },
   });
 });
 
@@ -38,24 +35,24 @@ test.each([
   [
     'the only node',
     COMBINED,
-    { port: 9092, combined: true, standalone: true, controller: [{ id: 1, host, port: 9093 }] },
+    { combined: true, standalone: true, controller: [{ id: 1, host, port: 9093 }] },
   ],
   [
     'a broker',
-    `${KRAFT}process.roles=broker\ncontroller.quorum.voters=4@localhost:9094, 5@127.0.0.1:9095`,
+    `${KRAFT}process.roles=broker\ncontroller.quorum.voters=4@localhost:9094, 5@kafka-5:9095`,
     {
       nodeId: 1,
       combined: false,
       controller: [
         { id: 4, host, port: 9094 },
-        { id: 5, host, port: 9095 },
+        { id: 5, host: 'kafka-5', port: 9095 },
       ],
     },
   ],
   [
     'a controller',
     `${KRAFT}process.roles=controller\ncontroller.quorum.voters=1@localhost:9093`,
-    { port: 9093, combined: false },
+    { combined: false },
   ],
   [
     'a broker in ZooKeeper mode',
@@ -67,22 +64,11 @@ test.each([
   expect(read(text)).toMatchObject(options);
 });
 
-test('warns once of the addresses that it does not use', () => {
-  const { port, warnings } = read('listeners=A://0.0.0.0:1,B://:2\nadvertised.listeners=A://kafka:1');
-  expect(port).toBe(1);
-  expect(warnings).toEqual([
-    'The reference listens on and advertises only 127.0.0.1:1, not A://0.0.0.0:1, B://:2, A://kafka:1',
-  ]);
-});
-
 test.each([
-  ['listeners=SASL_SSL://:9092', /SASL_SSL/],
-  ['listeners=PLAINTEXT://:1,outer://:2\nlistener.security.protocol.map=OUTER:ssl', /OUTER uses SSL/],
   ['listeners=9092', /no listener/],
   ['node.id=one', /whole number/],
   ['process.roles=broker\nnode.id=1', /needs controller.quorum.voters/],
   [`${KRAFT}process.roles=broker\ncontroller.quorum.voters=1@localhost:9093`, /only then/],
-  [`${KRAFT}process.roles=broker\ncontroller.quorum.voters=2@elsewhere:9093`, /on this machine/],
 ])('refuses %j', (text, reason) => {
   expect(() => read(text)).toThrow(reason);
 });

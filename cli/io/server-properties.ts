@@ -1,13 +1,13 @@
 /**
  * Kafka's `server.properties` as options of `ktck reference`.
  *
- * Shape   settings that say where a node stands become options; all others stay settings. The reference has one listener for clients and
- *         one for controllers, both on 127.0.0.1.
- * Errors  `CommandError` (64) for a file that cannot be read or honoured; a warning where the node differs from the file without harm.
+ * Shape   settings that say where a node stands become options; all others stay settings, the listeners among them.
+ * Errors  `CommandError` (64) for a file that cannot be read or honoured.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/Kafka.scala#getPropsFromArgs, server/KafkaConfig.scala#listeners
  */
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { VoterSet } from '../../reference/cluster/quorum/voter-set.ts';
+import { type Listener, parseListeners } from '../../reference/core/config/listeners.ts';
 import { reasonOf } from '../../reference/hosts/node/start-refused.ts';
 import type { ControllerAddress } from '../../reference/node/server/node.ts';
 import { parseProperties } from '../../reference/storage/directories/properties-file.ts';
@@ -18,7 +18,6 @@ import { BOOTSTRAP_SERVERS, MIGRATION } from '../reference/flags.ts';
 export interface FileOptions {
   mode?: string;
   nodeId?: number;
-  port?: number;
   data?: string[];
   zookeeper?: string;
   controller?: ControllerAddress[];
@@ -28,16 +27,11 @@ export interface FileOptions {
   config: Record<string, string>;
 }
 
-interface Listener {
-  readonly name: string;
-  readonly host: string;
-  readonly port: number;
-}
-
-type Warn = (warning: string) => void;
-
+const KAFKA_LISTENERS = 'PLAINTEXT://:9092';
 const HOST = '127.0.0.1';
 const LOCAL_HOSTS = ['', HOST, 'localhost'];
+
+const hostOf = (host: string): string => (LOCAL_HOSTS.includes(host) ? HOST : host);
 
 function refuse(words: string): never {
   throw new CommandError(exitCodes.usage, words);
@@ -73,11 +67,7 @@ const itemsOf = (list = ''): string[] =>
     .filter((item) => item !== '');
 
 /** `overrides` are those of `--config`, which count before the file as Kafka's `--override` does. */
-export function optionsOfFile(
-  path: string,
-  overrides: Readonly<Record<string, string>>,
-  warn: Warn,
-): FileOptions {
+export function optionsOfFile(path: string, overrides: Readonly<Record<string, string>>): FileOptions {
   const settings = new Settings([...parseProperties(readFile(path)), ...Object.entries(overrides)]);
   const roles = settings.takeList('process.roles');
   if (roles.some((role) => role !== 'broker' && role !== 'controller'))
@@ -86,18 +76,16 @@ export function optionsOfFile(
   const zookeeper = roles.length === 0 || migrates ? settings.take('zookeeper.connect') : undefined;
   const isZk = roles.length === 0 && zookeeper !== undefined;
   const nodeId = nodeIdOf(settings, isZk);
-  const { client, controller } = listenersOf(settings, roles.join() !== 'controller', warn);
+  const listener = controllerListener(settings);
+  if (settings.peek('listeners') === undefined) settings.rest.set('listeners', KAFKA_LISTENERS);
   const [several, one] = [settings.takeList('log.dirs'), settings.takeList('log.dir')];
   const data = [several, one, itemsOf(settings.peek('metadata.log.dir'))].find(({ length }) => length > 0);
-  const quorum =
-    roles.length > 0 || migrates ? quorumOf(settings, { roles, nodeId, listener: controller }) : {};
-  const port = (client ?? controller)?.port;
+  const quorum = roles.length > 0 || migrates ? quorumOf(settings, { roles, nodeId, listener }) : {};
   return {
     ...quorum,
     ...(isZk && { mode: 'zk' }),
     ...(zookeeper !== undefined && { zookeeper, release: '3.9.2' }),
     ...(nodeId !== undefined && { nodeId }),
-    ...(port !== undefined && { port }),
     ...(data !== undefined && { data }),
     config: Object.fromEntries(settings.rest),
   };
@@ -105,6 +93,7 @@ export function optionsOfFile(
 
 function readFile(path: string): string {
   try {
+    if (statSync(path).isCharacterDevice()) throw new Error('it is a device');
     return readFileSync(path, 'latin1'); // As Java reads it: other characters are written as \uXXXX.
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
@@ -123,57 +112,14 @@ function nodeIdOf(settings: Settings, isZk: boolean): number | undefined {
   return undefined;
 }
 
-function parseListener(text: string): Listener {
-  const [, name, host, port] = /^(.+):\/\/\[?([\w.%:-]*?)\]?:(\d{1,5})$/.exec(text) ?? [];
-  if (name === undefined || host === undefined || Number(port) > 65_535)
-    refuse(`${text} is no listener: write it as NAME://host:port.`);
-  return { name: name.toUpperCase(), host, port: Number(port) };
-}
-
-/** The two listeners that the node opens. */
-function listenersOf(
-  settings: Settings,
-  isBroker: boolean,
-  warn: Warn,
-): { readonly client: Listener | undefined; readonly controller: Listener | undefined } {
-  const all = itemsOf(settings.take('listeners') ?? 'PLAINTEXT://:9092').map(parseListener);
-  const advertised = settings.takeList('advertised.listeners').map(parseListener);
-  const ofControllers = settings.takeList('controller.listener.names').map((name) => name.toUpperCase());
-  const between = settings.take('inter.broker.listener.name')?.toUpperCase();
-  const names = [...all, ...advertised].map(({ name }) => name);
-  refuseSecured(settings.takeList('listener.security.protocol.map'), [
-    ...names,
-    ...ofControllers,
-    between ?? 'PLAINTEXT',
-  ]);
-  const forClients = isBroker ? all.filter(({ name }) => !ofControllers.includes(name)) : [];
-  const client = forClients.find(({ name }) => name !== between) ?? forClients[0];
-  const controller = all.find(({ name }) => ofControllers.includes(name));
-  if (isBroker && client === undefined) refuse('listeners has no listener for clients.');
-  const opened = [client, controller].filter((listener) => listener !== undefined);
-  const isKept = ({ name, host, port }: Listener): boolean =>
-    LOCAL_HOSTS.includes(host) && opened.some((one) => one.name === name && one.port === port);
-  const others = new Set(
-    [...all, ...advertised]
-      .filter((one) => !isKept(one))
-      .map(({ name, host, port }) => `${name}://${host}:${port}`),
-  );
-  if (others.size > 0)
-    warn(
-      `The reference listens on and advertises only ${opened.map(({ port }) => `${HOST}:${port}`).join(' and ')}, not ${[...others].join(', ')}`,
-    );
-  return { client, controller };
-}
-
-function refuseSecured(map: readonly string[], listeners: readonly string[]): void {
-  const protocols = new Map(map.map((entry) => entry.toUpperCase().split(/\s*:\s*/, 2) as [string, string]));
-  for (const name of listeners) {
-    const protocol = protocols.get(name) ?? name;
-    if (/^(SSL|SASL_PLAINTEXT|SASL_SSL)$/.test(protocol))
-      refuse(
-        `The listener ${name} uses ${protocol}. The reference has neither SASL nor TLS, and would serve everybody in plain text. Remove the listener, or use Apache Kafka.`,
-      );
-  }
+/** Where other nodes reach the controller of this node. */
+function controllerListener(settings: Settings): Listener | undefined {
+  const names = itemsOf(settings.peek('controller.listener.names')).map((name) => name.toUpperCase());
+  const all = ['advertised.listeners', 'listeners'].flatMap((setting) => {
+    const listeners = parseListeners(setting, settings.peek(setting) ?? '');
+    return 'refused' in listeners ? refuse(`The entry ${listeners.refused}.`) : listeners;
+  });
+  return all.find(({ name }) => names.includes(name));
 }
 
 interface Member {
@@ -206,9 +152,13 @@ function quorumOf(
   if (listener === undefined) refuse('A controller needs one of its listeners in controller.listener.names.');
   // A controller that knows only its own address is the first voter, as after `kafka-storage format --standalone`.
   const standalone = servers.every((server) =>
-    LOCAL_HOSTS.some((host) => server === `${host}:${listener.port}`),
+    [listener.host, ...LOCAL_HOSTS].some((host) => server === `${host}:${listener.port}`),
   );
-  return { controller: [{ id: nodeId!, host: HOST, port: listener.port }], combined, standalone };
+  return {
+    controller: [{ id: nodeId!, host: hostOf(listener.host), port: listener.port }],
+    combined,
+    standalone,
+  };
 }
 
 function votersIn(text: string): ControllerAddress[] {
@@ -216,10 +166,6 @@ function votersIn(text: string): ControllerAddress[] {
   if ('refused' in set) refuse(`${set.refused}.`);
   return set.ids.map((id) => {
     const { host, port } = set.address(id)!;
-    if (!LOCAL_HOSTS.includes(host))
-      refuse(
-        `The controllers must run on this machine: write ${HOST} in controller.quorum.voters, not ${host}.`,
-      );
-    return { id, host: HOST, port };
+    return { id, host: hostOf(host), port };
   });
 }

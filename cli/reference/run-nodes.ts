@@ -4,7 +4,9 @@
  * Shape   each way to run is loaded when it is needed, so that one broker does not wait for the code of clusters.
  * Errors  `StartRefused`.
  */
-import type { BrokerConfig } from '../../reference/core/config/broker-config.ts';
+import { clusterLayout } from '../../reference/hosts/cluster-layout.ts';
+import { parseClusterConfig, parseConfig } from '../../reference/hosts/node/settings.ts';
+import type { HostedNodeOptions } from '../../reference/hosts/node/start-node.ts';
 import type { End } from '../../reference/hosts/node/until-asked.ts';
 import type { ReleaseName } from '../../spec/protocol/api-keys.ts';
 import { joins, type ReferenceFlags } from './flags.ts';
@@ -17,96 +19,58 @@ const ONE_REPLICA =
   'Note: with one broker internal topics such as __consumer_offsets have one replica, not the three of a cluster.\n';
 
 export async function runNodes(flags: ReferenceFlags): Promise<End> {
-  if (flags.mode === 'zk') return await runInZooKeeperMode(flags);
-  const { brokers, controllers, controller, combined } = flags;
-  const isOne =
-    brokers === 1 && controllers === 1 && controller === undefined && combined !== true && !joins(flags);
-  return await (isOne ? runOne(flags) : runInCluster(flags));
-}
-
-async function runOne({
-  port,
-  nodeId,
-  data,
-  config,
-  release = NEWEST,
-  ...flags
-}: ReferenceFlags): Promise<End> {
-  const { runReference } = await import('../../reference/hosts/node/run-reference.ts');
-  const identity = flags.clusterId === undefined ? {} : { clusterId: flags.clusterId };
-  const options = { dataDirectory: data, port, nodeId, config, release, ...identity };
-  return await runReference(options, (line) => {
-    process.stdout.write(line);
+  const { mode, brokers, controllers, controller, combined, zookeeper, data, port, config } = flags;
+  if (mode === 'zk' && brokers === 0) {
+    const { runZooKeeper } = await import('../../reference/hosts/node/run-zookeeper.ts');
+    return await runZooKeeper({ dataDirectory: data[0]!, port }, parseConfig(config, '3.9.2'), write);
+  }
+  const isMember =
+    mode === 'zk' ? brokers === 1 && zookeeper !== undefined : controller !== undefined || joins(flags);
+  if (isMember) return await runThisNode(flags, write);
+  if (mode === 'zk' || brokers > 1 || controllers > 1 || combined) return await runChildren(flags);
+  return await runThisNode(flags, (line) => {
+    write(line);
     if (config[INTERNAL_REPLICAS] !== '1') process.stderr.write(ONE_REPLICA);
   });
 }
 
-/** All nodes, each in a process; or this process as one of them. */
-async function runInCluster(flags: ReferenceFlags): Promise<End> {
-  const { port, nodeId, config, release = NEWEST, brokers, controllers, clusterId: id, peerPort } = flags;
-  const { zookeeper } = flags;
-  const isCombined = flags.combined === true;
-  const shared = { dataDirectory: flags.data[0]!, port, ...(id === undefined ? {} : { clusterId: id }) };
-  if (flags.controller !== undefined || joins(flags)) {
-    const { runMember } = await import('../../reference/hosts/node/run-member.ts');
-    const peer = peerPort === undefined ? {} : { peerPort };
-    const place = { controllers: flags.controller ?? [], isCombined, isNewQuorum: flags.standalone === true };
-    const migrationEntered = (state: string): void => void process.stderr.write(`Migration: ${state}\n`);
-    const migration = { zookeeper, migrationEntered };
-    const member = { ...shared, ...place, dataDirectory: flags.data, nodeId, config, release, ...peer };
-    return await runMember({ ...member, ...migration }, write);
-  }
-  const { runMembers } = await import('../../reference/hosts/node/run-members.ts');
-  const command = thisCommand();
-  return await runMembers(
-    {
-      ...shared,
-      brokers,
-      controllers,
-      isCombined,
-      config: await parsed(config, release),
-      command,
-      shared: ['--release', release, ...settingArgs(config)],
-    },
-    write,
-  );
+async function runThisNode(flags: ReferenceFlags, ready: (line: string) => void): Promise<End> {
+  const { runNode } = await import('../../reference/hosts/node/run-node.ts');
+  const { nodeId, clusterId, port, peerPort, zookeeper, config, release = NEWEST } = flags;
+  const isZk = flags.mode === 'zk';
+  const options: HostedNodeOptions = {
+    nodeId,
+    clusterId,
+    port,
+    peerPort,
+    zookeeper,
+    config,
+    release,
+    isZk,
+    directories: flags.data,
+    controllers: flags.controller ?? (joins(flags) && !isZk ? [] : undefined),
+    isCombined: flags.combined,
+    isNewQuorum: flags.standalone,
+    migrationEntered: (state) => void process.stderr.write(`Migration: ${state}\n`),
+  };
+  return await runNode(options, ready);
 }
 
-/** One broker of a ZooKeeper that runs already, ZooKeeper alone, or a cluster whose nodes are processes. */
-async function runInZooKeeperMode(flags: ReferenceFlags): Promise<End> {
-  const { port, nodeId, config, brokers, zookeeper, clusterId: id, peerPort, data } = flags;
-  const { controller: kraftControllers } = flags;
-  const { runZkBroker, runZkCluster, runZooKeeper } = await import(
-    '../../reference/hosts/node/run-zk-cluster.ts'
-  );
-  const dataDirectory = data[0]!;
-  const identity = id === undefined ? {} : { clusterId: id };
-  if (brokers === 0)
-    return await runZooKeeper({ dataDirectory, port, config: await parsed(config, '3.9.2') }, write);
-  if (brokers === 1 && zookeeper !== undefined)
-    return await runZkBroker(
-      { nodeId, directories: data, port, zookeeper, kraftControllers, config, peerPort, ...identity },
-      write,
-    );
+/** Wrong settings are refused before any node has started. */
+async function runChildren(flags: ReferenceFlags): Promise<End> {
+  const { runCluster } = await import('../../reference/hosts/node/run-cluster.ts');
+  const { brokers, controllers, combined, port, clusterId, zookeeper, config, release = NEWEST } = flags;
+  const place = { directory: flags.data[0]!, host: '127.0.0.1', port, clusterId, zookeeper };
+  if (flags.mode === 'kraft') {
+    const shared = ['--release', release, ...settingArgs(config)];
+    const options = { ...place, command: thisCommand(), shared, config: parseClusterConfig(config, release) };
+    return await runCluster(clusterLayout({ brokers, controllers, isCombined: combined }), options, write);
+  }
+  const { 'broker.id': _, ...ofAll } = config; // Each broker checks its id.
   const command = [...thisCommand(), '--mode', 'zk'];
   const shared = settingArgs({ ...QUICK_STOP, ...config });
-  const { 'broker.id': _, ...ofAll } = config; // Each broker checks its id.
-  const cluster = {
-    brokers,
-    dataDirectory,
-    port,
-    zookeeper,
-    command,
-    shared,
-    config: await parsed(ofAll, '3.9.2'),
-  };
-  return await runZkCluster({ ...cluster, ...identity }, write);
-}
-
-/** Refuses wrong settings before any node of a cluster has started. */
-async function parsed(config: Readonly<Record<string, string>>, release: ReleaseName): Promise<BrokerConfig> {
-  const { parseConfig } = await import('../../reference/hosts/node/prepare-node.ts');
-  return parseConfig(config, release);
+  const options = { ...place, command, shared, config: parseClusterConfig(ofAll, '3.9.2') };
+  return await runCluster(clusterLayout({ brokers, hasZooKeeper: true }), options, write);
 }
 
 const write = (line: string): void => void process.stdout.write(line);

@@ -164,8 +164,8 @@ export const configMutants: readonly Mutant[] = [
   {
     id: 'CFG-015-a',
     requirement: 'CFG-015',
-    file: 'reference/node/server/broker-server.ts',
-    from: 'current.follow(metadata.image);',
+    file: 'reference/node/server/kraft-broker.ts',
+    from: 'this.#parts.current.follow(this.#metadata.image);',
     to: '',
     killedBy: 'config/survives',
   },

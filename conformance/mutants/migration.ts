@@ -97,9 +97,9 @@ const onTheWay: readonly Omit<Mutant, 'mode' | 'release'>[] = [
   {
     id: 'MIG-018-a',
     requirement: 'MIG-018',
-    file: 'reference/hosts/sim/sim-migration.ts',
-    from: '...(migrates ? { zookeeper: connect() } : {})',
-    to: 'zookeeper: connect()',
+    file: 'reference/hosts/sim/start-simulated.ts',
+    from: 'const client = migrates ? zooKeeperClient(options, zookeeper) : undefined;',
+    to: 'const client = zooKeeperClient(options, zookeeper);',
     killedBy: 'migration/kraft-mode',
   },
   {

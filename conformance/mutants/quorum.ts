@@ -229,7 +229,7 @@ export const quorumMutants: readonly Mutant[] = [
   {
     id: 'QUO-071-a',
     requirement: 'QUO-071',
-    file: 'reference/node/server/cluster-broker.ts',
+    file: 'reference/node/server/kraft-broker.ts',
     from: "link.open('forwarding', options.config.number('request.timeout.ms'))",
     to: "link.open('forwarding')",
     killedBy: 'quorum/slow-controller',

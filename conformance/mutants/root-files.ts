@@ -78,7 +78,7 @@ export const rootFileMutants: readonly Mutant[] = [
   {
     id: 'RCV-029-a',
     requirement: 'RCV-029',
-    file: 'reference/node/server/open-replicas.ts',
+    file: 'reference/node/server/load-logs.ts',
     from: 'else if (!isWanted) logs',
     to: 'else if (!isWanted && topicId === undefined) logs',
     killedBy: 'log/images-metadata-flip',
@@ -86,7 +86,7 @@ export const rootFileMutants: readonly Mutant[] = [
   {
     id: 'RCV-029-b',
     requirement: 'RCV-029',
-    file: 'reference/node/server/open-replicas.ts',
+    file: 'reference/node/server/load-logs.ts',
     from: 'logs.deleteLog(topic, partition, now, true);',
     to: 'logs.deleteLog(topic, partition, now);',
     killedBy: 'log/images-metadata-loss',

@@ -1,4 +1,5 @@
-/** The numbers of the nodes in a simulation: from 1 the brokers, then ZooKeeper, the controllers, and the node of all clients. */
+/** The nodes of a simulation: those of its cluster, then the node of all clients. */
+import { type ClusterLayout, type ClusterSize, clusterLayout } from '../hosts/cluster-layout.ts';
 
 /** `quorum`: controllers without brokers. `migration`: from ZooKeeper to KRaft. */
 export const modes = ['kraft', 'zk', 'quorum', 'migration'] as const;
@@ -11,30 +12,19 @@ export interface Size {
   readonly controllers?: number;
 }
 
-export interface Layout {
-  readonly brokers: readonly number[];
-  readonly zookeeper: number | undefined;
-  readonly controllers: readonly number[];
-  /** All of these. */
-  readonly servers: readonly number[];
+export interface Layout extends ClusterLayout {
   readonly clients: number | undefined;
   readonly nodes: readonly number[];
 }
 
-const numbersFrom = (first: number, length: number): number[] =>
-  Array.from({ length }, (_, at) => first + at);
+export const clusterSizeOf = ({ mode, brokers, controllers = 1 }: Size): ClusterSize => ({
+  brokers,
+  controllers: mode === 'zk' ? 0 : controllers,
+  hasZooKeeper: mode === 'zk' || mode === 'migration',
+});
 
-export function layoutOf({ mode, brokers, controllers = 1 }: Size): Layout {
-  const zookeeper = mode === 'zk' || mode === 'migration' ? brokers + 1 : undefined;
-  const beforeControllers = zookeeper ?? brokers;
-  const servers = beforeControllers + (mode === 'zk' ? 0 : controllers);
-  const clients = mode === 'quorum' ? undefined : servers + 1;
-  return {
-    brokers: numbersFrom(1, brokers),
-    zookeeper,
-    controllers: numbersFrom(beforeControllers + 1, servers - beforeControllers),
-    servers: numbersFrom(1, servers),
-    clients,
-    nodes: numbersFrom(1, clients ?? servers),
-  };
+export function layoutOf(size: Size): Layout {
+  const layout = clusterLayout(clusterSizeOf(size));
+  const clients = size.mode === 'quorum' ? undefined : layout.servers.length + 1;
+  return { ...layout, clients, nodes: layout.servers.concat(clients ?? []) };
 }

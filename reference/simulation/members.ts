@@ -6,19 +6,16 @@
  */
 import type { MetadataImage } from '../cluster/metadata/image.ts';
 import { migrationStateOf, migrationStates } from '../cluster/metadata/migration-state.ts';
-import { memberMaker } from '../hosts/sim/sim-brokers.ts';
-import { migrationMaker } from '../hosts/sim/sim-migration.ts';
 import type { AnyNodeMaker } from '../hosts/sim/sim-node.ts';
-import { zkMemberMaker } from '../hosts/sim/sim-zk-brokers.ts';
-import { zooKeeperMakerWith } from '../hosts/sim/sim-zookeeper.ts';
-import { ClusterBroker } from '../node/server/cluster-broker.ts';
+import { nodeMaker } from '../hosts/sim/start-simulated.ts';
 import { ControllerServer } from '../node/server/controller-server.ts';
+import { KRaftBroker } from '../node/server/kraft-broker.ts';
 import { ZkBroker } from '../node/zk-server/zk-broker.ts';
 import type { ReplicaManager } from '../partitions/replication/replica-manager.ts';
 import { ZooKeeperServer } from '../zookeeper/server/zookeeper-server.ts';
 import type { ZkDatabase } from '../zookeeper/tree/zk-database.ts';
 import { ZnodeImage } from './checks/znode-image.ts';
-import type { Size } from './layout.ts';
+import { clusterSizeOf, type Size } from './layout.ts';
 
 export interface MembersOptions {
   readonly size: Size;
@@ -30,15 +27,10 @@ export interface MembersOptions {
 /** Sessions of ZooKeeper last two ticks or longer. */
 const TICK_MS = 500;
 
-function makerOf({ mode, brokers, controllers = 1 }: Size): AnyNodeMaker {
-  if (mode === 'zk') return zkMemberMaker(brokers, zooKeeperMakerWith({ tickMs: TICK_MS }));
-  return mode === 'migration' ? migrationMaker(brokers, controllers) : memberMaker(brokers, controllers);
-}
-
 export class Members {
   readonly make: AnyNodeMaker;
   readonly #options: MembersOptions;
-  readonly #brokers = new Map<number, ClusterBroker | ZkBroker>();
+  readonly #brokers = new Map<number, KRaftBroker | ZkBroker>();
   /** Those of the latest process of each broker that has opened its logs. */
   readonly #replicas = new Map<number, ReplicaManager>();
   readonly #controllers = new Map<number, ControllerServer>();
@@ -48,14 +40,14 @@ export class Members {
   #nextOffset = 0;
 
   constructor(options: MembersOptions) {
-    const make = makerOf(options.size);
+    const make = nodeMaker(clusterSizeOf(options.size), { tickMs: TICK_MS });
     this.#options = options;
     this.#isInZooKeeper = options.size.mode !== 'kraft';
     this.make = (node, ...rest) => {
       const core = make(node, ...rest);
       this.#replicas.delete(node);
       if (core instanceof ControllerServer) this.#controllers.set(node, core);
-      else if (core instanceof ClusterBroker || core instanceof ZkBroker) this.#brokers.set(node, core);
+      else if (core instanceof KRaftBroker || core instanceof ZkBroker) this.#brokers.set(node, core);
       else if ('listener' in core && core.listener instanceof ZooKeeperServer)
         this.#zookeeper = core.listener;
       this.#noteOpened();

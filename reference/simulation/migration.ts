@@ -8,7 +8,7 @@
  */
 import type { MetadataImage } from '../cluster/metadata/image.ts';
 import { TOPIC_RESOURCE } from '../cluster/metadata/records.ts';
-import { IN_KRAFT_MODE, MIGRATES } from '../hosts/sim/sim-migration.ts';
+import { IN_KRAFT_MODE, MIGRATES } from '../hosts/sim/start-simulated.ts';
 import { ZnodeImage } from './checks/znode-image.ts';
 import { type Layout, layoutOf } from './layout.ts';
 import type { Members } from './members.ts';

@@ -17,9 +17,9 @@ import { codec, type Draft, type Messages } from '../core/protocol/codec.ts';
 import { encodeRequest } from '../core/protocol/headers.ts';
 import type { Int64 } from '../core/protocol/int64.ts';
 import { buildBatch } from '../core/records/build-batch.ts';
-import { brokerMaker } from '../hosts/sim/sim-broker.ts';
 import { SimCluster } from '../hosts/sim/sim-cluster.ts';
 import type { NodeMaker } from '../hosts/sim/sim-node.ts';
+import { nodeMaker } from '../hosts/sim/start-simulated.ts';
 import type { PeerApi } from '../network/channels/channel.ts';
 import { compression, digest } from './disk-log.ts';
 import { ask } from './sim-client.ts';
@@ -55,7 +55,7 @@ export class CoordinatorClient {
 
   constructor(settings: Settings = {}) {
     const make: NodeMaker = (...node) => {
-      this.broker = brokerMaker(...node);
+      this.broker = nodeMaker({ brokers: 1 })(...node);
       return this.broker;
     };
     this.cluster = new SimCluster({ seed: 1, make, compression, digest });

@@ -13,7 +13,7 @@ import { assert } from '../core/base/assert.ts';
 import { nodeCompression } from '../hosts/node/compression.ts';
 import { nodeDigest } from '../hosts/node/digest.ts';
 import { SimCluster } from '../hosts/sim/sim-cluster.ts';
-import { MIGRATES, migrationMaker } from '../hosts/sim/sim-migration.ts';
+import { MIGRATES, nodeMaker } from '../hosts/sim/start-simulated.ts';
 import { ControllerServer } from '../node/server/controller-server.ts';
 import { ANY_VERSION } from '../zookeeper/api/zookeeper.ts';
 import { ZooKeeperServer } from '../zookeeper/server/zookeeper-server.ts';
@@ -34,7 +34,10 @@ export class MigrationRig {
   #zookeeper: ZooKeeperServer | undefined;
 
   constructor({ seed }: { readonly seed: number }) {
-    const make = migrationMaker(BROKERS.length, CONTROLLERS.length);
+    const make = nodeMaker(
+      { brokers: BROKERS.length, controllers: CONTROLLERS.length, hasZooKeeper: true },
+      { tickMs: 500 },
+    );
     this.cluster = new SimCluster({
       seed,
       make: (node, ...rest) => {

@@ -88,6 +88,11 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
     reason: 'environment',
     why: 'No adapter operation starts a second process on a directory. Tests of the node host and of the command cover it.',
   },
+  'META-026': {
+    missing: ['case', 'mutant'],
+    reason: 'environment',
+    why: 'An adapter gives one address for each broker. A test of the node host covers it.',
+  },
   'LOG-017': {
     missing: ['case', 'mutant'],
     reason: 'environment',

@@ -319,4 +319,15 @@ export const meta = area('META', {
     source: [`${CACHE}#getTopicMetadataForDescribeTopicResponse`, 'KIP-966'],
     observed: ['4.3.1: as stated'],
   }),
+  'META-026': must({
+    title: 'A client gets the addresses of the listener that it has connected to',
+    text: `A broker with several listeners MUST name each broker in Metadata, DescribeCluster, FindCoordinator and leader hints by the
+      address that this broker advertises for the listener of the request. It MUST leave out a broker without such a listener.`,
+    why: 'Each listener serves one network. A client may be unable to reach the addresses of another one.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [`${CACHE}#getAliveBrokerNodes`, 'KIP-103'],
+  }),
 });

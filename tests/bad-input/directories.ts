@@ -19,6 +19,7 @@ import {
   Life,
   listRequest,
   newDisk,
+  producedError,
   produceRequest,
   ROOT,
   T0,
@@ -176,7 +177,8 @@ function wellKept(): Files {
   const life = Life.start(disk);
   if (typeof life === 'string') throw new Error(`a fresh directory is refused: ${life}`);
   life.ask(createRequest());
-  for (let i = 0; i < 40; i += 1) life.ask(produceRequest(`v${i}`));
+  for (let i = 0; i < 40; i += 1)
+    if (producedError(life.ask(produceRequest(`v${i}`))) !== 0) throw new Error(`record ${i} is refused`);
   life.wait();
   life.stop();
   return readTree(disk, ROOT);

@@ -4,8 +4,8 @@
  * `node tests/bad-input/simulated-broker.ts --frames 100000` sends more requests.
  */
 import { expect, test } from 'vitest';
-import { brokerMaker } from '../../reference/hosts/sim/sim-broker.ts';
 import type { NodeMaker, RunningNode } from '../../reference/hosts/sim/sim-node.ts';
+import { nodeMaker } from '../../reference/hosts/sim/start-simulated.ts';
 import type { SocketServer } from '../../reference/network/requests/socket-server.ts';
 import { watched } from '../support/campaign-process.ts';
 import { campaign } from './simulated-broker.ts';
@@ -29,7 +29,7 @@ test.each(['4.3.1', '3.9.2'])(
 const broken =
   (replace: (server: SocketServer) => void): NodeMaker =>
   (...made) => {
-    const core = brokerMaker(...made);
+    const core = nodeMaker({ brokers: 1 })(...made);
     if (!('refused' in core)) replace((core as RunningNode).listener);
     return core;
   };

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { aMessage } from '../../reference/core/protocol/arbitraries.ts';
 import { messageCodec } from '../../reference/core/protocol/codec.ts';
 import { planMessage } from '../../reference/core/protocol/schema.ts';
-import { simBrokers } from '../../reference/hosts/sim/sim-broker.ts';
+import { simulated } from '../../reference/hosts/sim/start-simulated.ts';
 import { refusalOf } from '../../reference/network/requests/refusals/refuse.ts';
 import { ask } from '../../reference/testing/sim-client.ts';
 import { apiKeys } from '../../spec/protocol/api-keys.ts';
@@ -22,7 +22,7 @@ const hasCode = (value: unknown): boolean =>
   );
 
 test('the refusal of each API has the error code in each version', () => {
-  const cluster = simBrokers(1);
+  const cluster = simulated({ brokers: 1 }, { seed: 1 });
   cluster.startNode(1, {});
   const without: string[] = [];
   for (const { apiKey, minVersion, maxVersion } of ask(cluster, 1, 'ApiVersions', 0, {})!.apiKeys) {

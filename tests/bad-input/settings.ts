@@ -21,9 +21,10 @@ import {
 } from '../../reference/core/protocol/headers.ts';
 import { nodeCompression } from '../../reference/hosts/node/compression.ts';
 import { nodeDigest } from '../../reference/hosts/node/digest.ts';
-import { SIM_HOST, SIM_LOG_DIRECTORY, simPort } from '../../reference/hosts/sim/sim-broker.ts';
 import { SimCluster } from '../../reference/hosts/sim/sim-cluster.ts';
-import { BrokerServer } from '../../reference/node/server/broker-server.ts';
+import { SIM_HOST, simPort } from '../../reference/hosts/sim/sim-node.ts';
+import { SIM_LOG_DIRECTORY } from '../../reference/hosts/sim/start-simulated.ts';
+import { KRaftBroker } from '../../reference/node/server/kraft-broker.ts';
 import { batchOf, record } from '../../reference/testing/disk-log.ts';
 import { type ApiName, apiKeys, type ReleaseName } from '../../spec/protocol/api-keys.ts';
 import { boundaryValues, type Setting } from './boundary-values.ts';
@@ -66,8 +67,11 @@ class Life {
         const config = parseBrokerConfig(texts, release);
         if (isConfigError(config)) return { refused: config.message };
         look?.(config);
-        const place = { host: SIM_HOST, port: simPort(node), directories: [SIM_LOG_DIRECTORY] };
-        return BrokerServer.start({ nodeId: node, ports, config, ...place }, now);
+        const listeners = [{ name: 'PLAINTEXT', host: SIM_HOST, port: simPort(node) }] as const;
+        return KRaftBroker.start(
+          { nodeId: node, ports, config, listeners, directories: [SIM_LOG_DIRECTORY] },
+          now,
+        );
       },
     });
   }

@@ -5,10 +5,8 @@
  */
 import { assert } from '../../reference/core/base/assert.ts';
 import type { Draft, Messages } from '../../reference/core/protocol/codec.ts';
-import { simBrokers } from '../../reference/hosts/sim/sim-broker.ts';
-import { simClusterOf } from '../../reference/hosts/sim/sim-brokers.ts';
 import type { SimCluster } from '../../reference/hosts/sim/sim-cluster.ts';
-import { simZkClusterOf } from '../../reference/hosts/sim/sim-zk-brokers.ts';
+import { simulated, startSimulated } from '../../reference/hosts/sim/start-simulated.ts';
 import type { PeerApi } from '../../reference/network/channels/channel.ts';
 import { ask, produce } from '../../reference/testing/sim-client.ts';
 
@@ -47,9 +45,13 @@ export class UsedCluster {
     this.brokers = shape === 'single' ? [1] : [1, 2];
     this.nodes = shape === 'kraft' ? [...this.brokers, THIRD_NODE] : this.brokers;
     if (shape === 'single') {
-      this.sim = simBrokers(seed);
+      this.sim = simulated({ brokers: 1 }, { seed });
       this.sim.startNode(1, config);
-    } else this.sim = (shape === 'zk' ? simZkClusterOf : simClusterOf)(2, { seed, config });
+    } else
+      this.sim = startSimulated(
+        shape === 'zk' ? { brokers: 2, hasZooKeeper: true } : { brokers: 2, controllers: 1 },
+        { seed, config },
+      );
     this.sim.advance(SETTLE_MS);
     this.#createTopics();
     this.#joinGroups();

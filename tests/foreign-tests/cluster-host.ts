@@ -12,7 +12,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { freePort } from '../../reference/hosts/node/free-port.ts';
-import { type Member, startMember } from '../../reference/hosts/node/start-member.ts';
+import { type HostedNode, startNode } from '../../reference/hosts/node/start-node.ts';
 
 const host = '127.0.0.1';
 const controllerId = 3000;
@@ -22,7 +22,7 @@ const notPassed = /^(listeners|advertised\.listeners|log\.dirs?|node\.id|process
 
 class Cluster {
   readonly #directory: string;
-  readonly #members = new Map<number, Member>();
+  readonly #members = new Map<number, HostedNode>();
   readonly #ports = new Map<number, number>();
   /** By the id of a node, or `undefined` for all. */
   readonly #settings = new Map<string | undefined, Record<string, string>>();
@@ -47,13 +47,13 @@ class Cluster {
 
   async start(nodeId: number): Promise<void> {
     const config = { ...this.#settings.get(undefined), ...this.#settings.get(`${nodeId}`) };
-    const member = await startMember({
+    const member = await startNode({
       nodeId,
       host,
       port: this.#ports.get(nodeId) ?? 0,
       config,
       controllers: [{ id: controllerId, host, port: this.#ports.get(controllerId)! }],
-      dataDirectory: join(this.#directory, `node-${nodeId}`),
+      directories: [join(this.#directory, `node-${nodeId}`)],
       ...(this.#clusterId === undefined ? {} : { clusterId: this.#clusterId }),
     });
     this.#clusterId = member.clusterId;

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { checkZkDirectory } from '../../reference/hosts/node/cluster-directory.ts';
 import { nodeDirectory } from '../../reference/hosts/node/node-directory.ts';
-import { startCluster } from '../../reference/hosts/node/start-node.ts';
-import { startZkBroker } from '../../reference/hosts/node/start-zk-broker.ts';
+import { startCluster } from '../../reference/hosts/node/start-cluster.ts';
+import { startNode } from '../../reference/hosts/node/start-node.ts';
 import { startZooKeeper } from '../../reference/hosts/node/start-zookeeper.ts';
 import { Brokers } from './brokers.ts';
 import { endTransaction, settingsOf, stateOf } from './cluster-state.ts';
@@ -28,7 +28,8 @@ async function start(shape, dataDirectory) {
   const startBroker = async (nodeId) => {
     const directories = [nodeDirectory(dataDirectory, nodeId)];
     const settings = { ...config, 'controlled.shutdown.enable': 'false' };
-    const broker = await startZkBroker({
+    const broker = await startNode({
+      isZk: true,
       nodeId,
       directories,
       port: 0,

@@ -20,9 +20,10 @@ import { batchesIn } from '../../reference/core/records/batch-cursor.ts';
 import { buildBatch } from '../../reference/core/records/build-batch.ts';
 import { nodeExpressions } from '../../reference/hosts/node/expressions.ts';
 import { readParts } from '../../reference/hosts/sim/read-parts.ts';
-import { brokerMaker } from '../../reference/hosts/sim/sim-broker.ts';
 import { SimDisk } from '../../reference/hosts/sim/sim-disk.ts';
 import type { RunningNode } from '../../reference/hosts/sim/sim-node.ts';
+import { nodeMaker } from '../../reference/hosts/sim/start-simulated.ts';
+import { NodeUnavailable } from '../../reference/node/server/node.ts';
 import { compression, digest } from '../../reference/testing/disk-log.ts';
 import { seededRandom } from '../../reference/testing/disk-random.ts';
 
@@ -79,12 +80,14 @@ export class Life {
       expressions: nodeExpressions,
     };
     try {
-      const core = brokerMaker(1, ports, CONFIG, now(0));
+      const core = nodeMaker({ brokers: 1 })(1, ports, CONFIG, now(0));
       if ('refused' in core) return core.refused;
       life = new Life(core);
+      while (life.#giveTurns());
       return life;
     } catch (error) {
-      if (error instanceof DiskFault || error instanceof MetadataFault) return error.message;
+      if (error instanceof DiskFault || error instanceof MetadataFault || error instanceof NodeUnavailable)
+        return error.message;
       throw error;
     }
   }
@@ -93,20 +96,22 @@ export class Life {
     this.#answers.push(readParts(parts));
   }
 
+  /** False if no actor has had something to do. */
+  #giveTurns(): boolean {
+    const busy = this.#core.actors.filter(
+      (actor) => actor.hasMail() || (actor.nextDeadline() ?? Number.POSITIVE_INFINITY) <= this.#elapsedMs,
+    );
+    for (const actor of busy) actor.turn(now(this.#elapsedMs));
+    return busy.length > 0;
+  }
+
   /** Sends a request, runs the broker until it is idle, and returns the response without its length prefix. */
   ask(request: Uint8Array): Uint8Array {
     this.#answers = [];
-    const { listener, actors } = this.#core;
-    listener.opened(1, '');
+    const { listener } = this.#core;
+    listener.opened(1, '127.0.0.1');
     listener.received(1, request);
-    for (let moved = true; moved; ) {
-      moved = false;
-      for (const actor of actors) {
-        if (!actor.hasMail()) continue;
-        actor.turn(now(this.#elapsedMs));
-        moved = true;
-      }
-    }
+    while (this.#giveTurns());
     listener.closed(1);
     const [answer, second] = this.#answers;
     if (answer === undefined || second !== undefined)
@@ -121,6 +126,8 @@ export class Life {
   }
 
   stop(): void {
+    this.#core.stop?.(now(this.#elapsedMs));
+    while (this.#core.state === 'stopping') if (!this.#giveTurns()) this.#elapsedMs += 1;
     this.#core.close(now(this.#elapsedMs));
   }
 }

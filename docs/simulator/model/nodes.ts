@@ -5,11 +5,10 @@
  */
 import { RaftNode } from '../../../reference/cluster/quorum/raft-node.ts';
 import { ZkController } from '../../../reference/cluster/zk-controller/zk-controller.ts';
+import { clusterLayout } from '../../../reference/hosts/cluster-layout.ts';
 import { readRegion } from '../../../reference/hosts/sim/read-parts.ts';
-import { memberMaker } from '../../../reference/hosts/sim/sim-brokers.ts';
 import type { AnyNodeMaker } from '../../../reference/hosts/sim/sim-node.ts';
-import { zkMemberMaker } from '../../../reference/hosts/sim/sim-zk-brokers.ts';
-import { zooKeeperMakerWith } from '../../../reference/hosts/sim/sim-zookeeper.ts';
+import { nodeMaker } from '../../../reference/hosts/sim/start-simulated.ts';
 import { ControllerServer } from '../../../reference/node/server/controller-server.ts';
 import type { ReplicaManager } from '../../../reference/partitions/replication/replica-manager.ts';
 import type { LogSegment } from '../../../reference/storage/log/segment.ts';
@@ -42,12 +41,10 @@ export class Nodes {
 
   constructor(setup: Setup) {
     const { mode, brokers, controllers = 1 } = setup;
-    const make =
-      mode === 'zk'
-        ? zkMemberMaker(brokers, zooKeeperMakerWith({ tickMs: ZOOKEEPER_TICK_MS }))
-        : memberMaker(brokers, controllers);
+    const size = mode === 'zk' ? { brokers, hasZooKeeper: true } : { brokers, controllers };
+    const make = nodeMaker(size, { tickMs: ZOOKEEPER_TICK_MS });
     this.#setup = setup;
-    this.ids = Array.from({ length: brokers + controllers }, (_, at) => at + 1);
+    this.ids = clusterLayout(size).servers;
     this.make = (id, ...rest) => {
       const core = make(id, ...rest);
       if (!('refused' in core)) this.#cores.set(id, core);

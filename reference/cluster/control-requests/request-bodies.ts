@@ -10,6 +10,7 @@
  */
 import { ZERO_UUID } from '../../core/base/ids.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
+import { interBrokerListener } from '../../core/config/listeners.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { BrokerEndpoint } from '../../zookeeper/znodes/broker.ts';
 import type { ClusterState, LiveBroker, Partition } from '../state-machines/cluster-state.ts';
@@ -38,7 +39,7 @@ export interface StoppedReplica {
 
 /** The listener on which brokers talk to each other. */
 export function peerEndpoint(broker: LiveBroker, config: BrokerConfig): BrokerEndpoint | undefined {
-  const listener = config.text('inter.broker.listener.name') ?? config.text('security.inter.broker.protocol');
+  const listener = interBrokerListener(config);
   return broker.endpoints.find(({ name }) => name === listener);
 }
 

@@ -59,7 +59,7 @@ export interface ControllerOptions {
   readonly random: Random;
   /** The broker of this node, for which producer ids are allocated. */
   readonly brokerId: number;
-  /** A new cluster keeps eligible leader replicas (KIP-966); it needs more than one broker. */
+  /** A new cluster keeps eligible leader replicas (KIP-966). */
   readonly keepsEligibleLeaders?: boolean;
   /** What a formatted directory brings along for an empty log. */
   readonly bootstrap: readonly MetadataRecord[];
@@ -69,8 +69,6 @@ export interface ControllerOptions {
   readonly features: ReadonlyMap<string, LevelRange>;
   /** The voters of the metadata quorum; absent if this node is the only one. */
   readonly voters?: () => readonly number[];
-  /** The quorum has one voter: what it appends is never taken back, so one copy of the metadata is enough. */
-  readonly isOnlyVoter: boolean;
   /** Told of each batch once it is committed, in the order of the log. */
   readonly committed: (batch: MetadataBatch, now: Now) => void;
   /** Told of a snapshot that replaces all batches before. */
@@ -215,11 +213,8 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
   }
 
   committed(batch: MetadataBatch, now: Now): void {
-    const isApplied = this.#leadership?.loader === this.#committed;
-    if (!isApplied) {
-      const delta = this.#committed.apply(batch);
-      this.#standbyView?.follow(delta);
-    }
+    const delta = this.#committed.apply(batch);
+    this.#standbyView?.follow(delta);
     this.#committedOffset = batch.nextOffset;
     this.#leadership?.committed(batch.nextOffset);
     this.#options.committed(batch, now);
@@ -228,16 +223,14 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
 
   /** Everything that earlier leaders have committed is in `image`. */
   elected(_epoch: QuorumEpoch, _now: Now): void {
-    const { quorum, isOnlyVoter } = this.#options;
-    const loader = isOnlyVoter ? this.#committed : this.#committed.ahead();
+    const loader = this.#committed.ahead();
     const view = this.#standbyView ?? this.#newView();
-    this.#leadership = new Leadership(quorum, loader, view.over(loader.image));
+    this.#leadership = new Leadership(this.#options.quorum, loader, view.over(loader.image));
     this.#standbyView = undefined;
     this.#events = [(leadership, now) => this.#activate(leadership, now)];
   }
 
   resigned(_now: Now): void {
-    assert(!this.#options.isOnlyVoter, 'the only voter leads until it stops');
     this.#standbyView = this.#leadership?.takenBack(this.image);
     this.#leadership = undefined;
     this.#events = [];

@@ -80,7 +80,7 @@ function standby(topics: number): { readonly quorum: ManualQuorum; readonly cont
     brokerId: 1,
     bootstrap: [],
     features: new Map(),
-    isOnlyVoter: false,
+
     committed: () => {},
     loaded: () => {},
     deliver: (answer) => answer(),

@@ -25,6 +25,8 @@ export interface MembershipOptions {
   readonly sessionTimeoutMs: () => number;
   /** `zookeeper.metadata.migration.enable` */
   readonly migrates?: boolean;
+  /** Of a node that is the whole cluster. This broker ends with its controller, so it needs no session. */
+  readonly ownBrokerId?: number | undefined;
 }
 
 interface Session {
@@ -58,11 +60,17 @@ export class Membership implements Actor {
   }
 
   register(request: RegistrationRequest, reply: (registered: Registered) => void): void {
-    const { controller, clusterId, migrates } = this.#options;
+    const { controller, clusterId, migrates, ownBrokerId } = this.#options;
+    const isOwn = request.brokerId === ownBrokerId;
     controller.submit((view, now, nextOffset) => {
       // The session of a broker that was unregistered does not keep its id.
       const hasSession = this.#sessions.has(request.brokerId) && view.image.brokers.has(request.brokerId);
-      const decision = decideRegistration(request, view, nextOffset, { clusterId, hasSession, migrates });
+      const decision = decideRegistration(request, view, nextOffset, {
+        clusterId,
+        hasSession,
+        migrates,
+        isOwn,
+      });
       if (decision.result.errorCode === errorCodes.NONE) this.#touch(request.brokerId, now);
       return decision;
     }, reply);
@@ -122,7 +130,7 @@ export class Membership implements Actor {
     const endsAt = later(now.monotonicMs, this.#options.sessionTimeoutMs());
     const session = known ?? { endsAt, metadataOffset: -1, leavingOffset: -1 };
     session.endsAt = endsAt;
-    this.#sessions.set(broker, session);
+    if (broker !== this.#options.ownBrokerId) this.#sessions.set(broker, session);
     return session;
   }
 

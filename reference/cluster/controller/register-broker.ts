@@ -31,6 +31,8 @@ export interface RegistrationContext {
   readonly hasSession: boolean;
   /** `zookeeper.metadata.migration.enable` */
   readonly migrates?: boolean | undefined;
+  /** OURS: a node that is the whole cluster accepts its own broker, also on a log of Apache Kafka with features that it does not serve. */
+  readonly isOwn?: boolean;
 }
 
 /** Ids below it mean "unassigned", "lost" and the like. */
@@ -45,7 +47,7 @@ export function decideRegistration(
   const { brokerId, incarnationId } = request;
   const known = view.image.brokers.get(brokerId);
   const isSame = known?.incarnationId === incarnationId; // GUA-012
-  const errorCode = faultOf(request, view.image, context, isSame);
+  const errorCode = context.isOwn === true ? errorCodes.NONE : faultOf(request, view.image, context, isSame);
   if (errorCode !== errorCodes.NONE) return { result: { errorCode, brokerEpoch: -1 }, records: [] };
   const cleanUp = known === undefined || isSame ? [] : endOfLastLife(request, view, known.epoch);
   const brokerEpoch = isSame ? known.epoch : nextOffset + cleanUp.length; // REG-002

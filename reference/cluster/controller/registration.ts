@@ -13,30 +13,12 @@ import { registerBrokerVersion } from '../metadata/metadata-version.ts';
 import { fitted } from '../metadata/record-versions.ts';
 import type { BrokerRegistrationChange, MetadataRecord, RegisterBroker } from '../metadata/records.ts';
 import type { ClusterView } from './cluster-view.ts';
-import type { Decision } from './decision.ts';
+
 import { electedAgain, withoutBroker } from './partition-changes.ts';
 
 /** The record that registers a broker; `brokerEpoch` is the offset it will have. */
 export function registerRecord(image: MetadataImage, registration: RegisterBroker): MetadataRecord {
   return fitted({ type: 'RegisterBrokerRecord', version: registerBrokerVersion(image), value: registration });
-}
-
-/**
- * Registers the broker that shares its process with the only controller. What an earlier process of it led ends first. The result is
- * the broker epoch.
- */
-export function decideOwnRegistration(
-  view: ClusterView,
-  registration: Omit<RegisterBroker, 'brokerEpoch' | 'fenced' | 'inControlledShutdown'>,
-  nextOffset: number,
-): Decision<number> {
-  const fenced = fenceRecords(view, registration.brokerId);
-  const brokerEpoch = nextOffset + fenced.length;
-  const state = { brokerEpoch, fenced: true, inControlledShutdown: false };
-  return {
-    result: brokerEpoch,
-    records: [...fenced, registerRecord(view.image, { ...registration, ...state })],
-  };
 }
 
 /** The broker is gone: others lead what it led, then it is fenced. Nothing when it is fenced or unknown. @requirement REG-005 */

@@ -8,8 +8,12 @@ export interface ClientAddress {
   readonly rack: string | null;
 }
 
-/** The listener for clients is the first one. */
-export function clientAddress({ id, endPoints, rack }: BrokerImage): ClientAddress {
-  const [endpoint] = endPoints;
-  return { nodeId: id, host: endpoint?.host ?? '', port: endpoint?.port ?? -1, rack };
+/**
+ * The address of the listener that a request has come to, or else of the first one. A client may be unable to reach the others: a broker
+ * without this listener has no address.
+ */
+export function clientAddress(broker: BrokerImage, listenerName?: string): ClientAddress | undefined {
+  const { id, endPoints, rack } = broker;
+  const endpoint = endPoints.find(({ name }) => name === listenerName || listenerName === undefined); // META-026
+  return endpoint && { nodeId: id, host: endpoint.host, port: endpoint.port, rack };
 }

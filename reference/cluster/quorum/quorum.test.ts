@@ -11,7 +11,8 @@ import { buildBatch } from '../../core/records/build-batch.ts';
 import { nodeCompression } from '../../hosts/node/compression.ts';
 import { nodeDigest } from '../../hosts/node/digest.ts';
 import { SimDisk } from '../../hosts/sim/sim-disk.ts';
-import { type OpenRaft, openOwnQuorum } from '../../node/server/open-raft.ts';
+import { Channels } from '../../network/channels/channels.ts';
+import { joinQuorum, type OpenRaft } from '../../node/server/open-raft.ts';
 import { seededRandom } from '../../testing/disk-random.ts';
 import { untar } from '../../testing/disk-untar.ts';
 import type { MetadataBatch } from '../metadata/loader.ts';
@@ -48,8 +49,8 @@ function opened(nodeId = 1, directory = HOME): OpenRaft | { readonly refused: st
     digest: nodeDigest(),
     network: {} as never,
   };
-  const options = { ports, config, nodeId, host: '127.0.0.1', port: 9092 };
-  return openOwnQuorum(options, { directory, clusterId: 'c' }, now);
+  const options = { ports, config, nodeId, listeners: [{ host: '127.0.0.1', port: 9092 }] };
+  return joinQuorum(options, { directory, clusterId: 'c', channels: new Channels(ports.network) }, now);
 }
 
 function open(directory = HOME): OpenRaft {

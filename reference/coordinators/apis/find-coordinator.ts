@@ -6,7 +6,9 @@
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#getCoordinator; KIP-699, KIP-932
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { clientAddress } from '../../cluster/metadata/client-address.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
+import type { Request } from '../../network/requests/handler.ts';
 import { GROUP_TOPIC } from '../groups/group-coordinator.ts';
 import { TRANSACTION_TOPIC } from '../transactions/transaction-coordinator.ts';
 import type { CoordinatorContext } from './coordinator-context.ts';
@@ -39,21 +41,22 @@ const refused = (errorCode: number, errorMessage: string): Verdict => ({
 export function findCoordinatorHandler(context: CoordinatorContext): ApiHandler<'FindCoordinator'> {
   const ofGroup = coordinatorsIn(GROUP_TOPIC, context.groups, context);
   const ofTransaction = coordinatorsIn(TRANSACTION_TOPIC, context.transactions, context);
-  const verdictOn = (key: string, keyType: number, apiVersion: number): Verdict => {
-    if (keyType === GROUP) return ofGroup(key);
-    if (keyType === TRANSACTION) return ofTransaction(key);
+  const verdictOn = (key: string, keyType: number, { apiVersion, listenerName }: Request): Verdict => {
+    if (keyType === GROUP) return ofGroup(key, listenerName);
+    if (keyType === TRANSACTION) return ofTransaction(key, listenerName);
     const isKnown = keyType === SHARE && apiVersion >= FIRST_VERSION_WITH_SHARE && SHARE_KEY.test(key);
     return isKnown
       ? refused(errorCodes.COORDINATOR_NOT_AVAILABLE, NOT_AVAILABLE) // TOP-026
       : refused(errorCodes.INVALID_REQUEST, MALFORMED); // TOP-027
   };
-  return ({ apiVersion, body }, respond) => {
+  return (request, respond) => {
+    const { apiVersion, body } = request;
     if (apiVersion < FIRST_VERSION_WITH_KEYS) {
-      respond.answer(verdictOn(body.key, body.keyType, apiVersion));
+      respond.answer(verdictOn(body.key, body.keyType, request));
       return;
     }
     const coordinators = body.coordinatorKeys.map((key) => {
-      const verdict = verdictOn(key, body.keyType, apiVersion);
+      const verdict = verdictOn(key, body.keyType, request);
       // Apache Kafka leaves the sentence out where each key has a verdict of its own, except for an unknown kind.
       const errorMessage = isKind(body.keyType) ? '' : verdict.errorMessage;
       return { key, ...verdict, errorMessage };
@@ -77,12 +80,12 @@ function coordinatorsIn(
       requested = false;
     });
   };
-  return (key: string): Verdict => {
+  return (key: string, listenerName: string | undefined): Verdict => {
     const partitions = image().topics.get(topic)?.partitions;
     if (partitions === undefined) create();
     const leader = partitions?.get(keys.partitionOf(key) ?? -1)?.leader ?? -1;
     const broker = image().brokers.get(leader);
-    const [endpoint] = broker?.endPoints ?? [];
+    const endpoint = broker && clientAddress(broker, listenerName);
     if (broker === undefined || broker.fenced || endpoint === undefined)
       return refused(errorCodes.COORDINATOR_NOT_AVAILABLE, NOT_AVAILABLE); // GRP-002
     return { ...endpoint, errorCode: errorCodes.NONE, errorMessage: null, nodeId: broker.id };

@@ -20,6 +20,8 @@ const PROTECTIONS: Readonly<Record<string, string>> = {
 const PLAINTEXT = 'PLAINTEXT';
 const SECURED = ['SSL', 'SASL_PLAINTEXT', 'SASL_SSL'];
 const NAMES_LISTENERS = [
+  'listeners',
+  'advertised.listeners',
   'inter.broker.listener.name',
   'control.plane.listener.name',
   'controller.listener.names',
@@ -46,8 +48,10 @@ export function protectionFault(config: BrokerConfig): string | undefined {
     if (SECURED.includes(protocol) && listener !== protocol)
       return refusal(`${map}=${entry}`, ONLY_PLAINTEXT);
   }
+  const isSecured = (listener = ''): boolean =>
+    SECURED.includes(listener) && !itemsOf(config, map).includes(`${listener}:${PLAINTEXT}`);
   for (const name of NAMES_LISTENERS) {
-    const secured = itemsOf(config, name).find((listener) => SECURED.includes(listener));
+    const secured = itemsOf(config, name).find((item) => isSecured(item.split('://')[0]));
     if (secured !== undefined) return refusal(`${name}=${secured}`, ONLY_PLAINTEXT);
   }
   return undefined;

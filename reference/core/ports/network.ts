@@ -59,7 +59,8 @@ export interface PeerListener extends NetworkListener {
 
 /** Events of connections, from the host to the core. `bytes` is valid only during the call that delivers it. */
 export interface NetworkListener {
-  opened(connection: ConnectionId, remoteAddress: string): void;
+  /** `listenerName` is that of the listener which has accepted the connection. */
+  opened(connection: ConnectionId, remoteAddress: string, listenerName?: string): void;
   received(connection: ConnectionId, bytes: Uint8Array): void;
   sent(connection: ConnectionId): void;
   closed(connection: ConnectionId): void;

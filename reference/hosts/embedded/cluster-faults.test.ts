@@ -8,7 +8,7 @@ import { buildBatch } from '../../core/records/build-batch.ts';
 import { WireClient } from '../../testing/wire-client.ts';
 import { nodeCompression } from '../node/compression.ts';
 import { nodeDigest } from '../node/digest.ts';
-import { type StartedCluster, startCluster } from '../node/start-node.ts';
+import { type StartedCluster, startCluster } from '../node/start-cluster.ts';
 
 let cluster: StartedCluster;
 let client: WireClient;

@@ -6,17 +6,20 @@
  * Errors  `StartRefused` that says what is missing; the reason of the signal if that is aborted.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { NodeAddress } from '../../core/ports/network.ts';
 import type { Messages } from '../../core/protocol/codec.ts';
 import { askNode } from './ask-node.ts';
 import { StartRefused } from './start-refused.ts';
 
 interface Broker {
-  readonly id: number;
-  readonly port: number;
+  readonly nodeId: number;
+  /** As it is advertised. */
+  readonly address: NodeAddress;
+  /** Where it is asked, if not there: the advertised address may be that of a proxy or of another network. */
+  readonly bound?: NodeAddress;
 }
 
 export interface ReadyOptions {
-  readonly host?: string;
   readonly signal?: AbortSignal | undefined;
   readonly timeoutMs?: number;
 }
@@ -26,12 +29,12 @@ const PAUSE_MS = 10;
 const TIMEOUT_MS = 60_000;
 
 export async function awaitReady(brokers: readonly Broker[], options: ReadyOptions = {}): Promise<void> {
-  const { host = '127.0.0.1', signal, timeoutMs = TIMEOUT_MS } = options;
+  const { signal, timeoutMs = TIMEOUT_MS } = options;
   const deadline = performance.now() + timeoutMs;
-  for (const { id, port } of brokers) {
+  for (const { nodeId: id, address, bound = address } of brokers) {
     for (;;) {
       signal?.throwIfAborted();
-      const metadata = await askNode({ host, port }, 'Metadata', 4, {
+      const metadata = await askNode(bound, 'Metadata', 4, {
         topics: [],
         allowAutoTopicCreation: false,
       });
@@ -54,8 +57,8 @@ function missingIn(
   if (metadata === undefined) return 'does not answer';
   if (metadata.controllerId < 0) return 'knows no controller';
   // Another port is that of an earlier process.
-  const isShown = ({ id, port }: Broker): boolean =>
-    metadata.brokers.some((shown) => shown.nodeId === id && shown.port === port);
+  const isShown = ({ nodeId, address }: Broker): boolean =>
+    metadata.brokers.some((shown) => shown.nodeId === nodeId && shown.port === address.port);
   const unknown = brokers.find((broker) => !isShown(broker));
-  return unknown && `does not know broker ${unknown.id}`;
+  return unknown && `does not know broker ${unknown.nodeId}`;
 }

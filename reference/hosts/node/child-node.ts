@@ -8,7 +8,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { reportOnce } from './prepare-node.ts';
+import { reportOnce } from './settings.ts';
 import { type RefusalKind, StartRefused } from './start-refused.ts';
 
 export interface ChildNode<Line> {

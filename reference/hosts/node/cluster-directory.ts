@@ -16,8 +16,7 @@ import { nodeCompression } from './compression.ts';
 import { nodeDigest } from './digest.ts';
 import { nodeDirectory, storedNodes } from './node-directory.ts';
 import { nodeDisk } from './node-disk.ts';
-import { sentence } from './prepare-node.ts';
-import { StartRefused } from './start-refused.ts';
+import { StartRefused, sentence } from './start-refused.ts';
 
 const refuse = (words: string): never => {
   throw new StartRefused('data', sentence(words));

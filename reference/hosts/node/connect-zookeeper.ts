@@ -15,16 +15,19 @@ interface Core {
   readonly config: BrokerConfig;
 }
 
-export const connectZooKeeper = (servers: ZkServers, { ports, config }: Core): ZooKeeperClient =>
+export const connectZooKeeper = (address: string, { ports, config }: Core): ZooKeeperClient =>
   new ZooKeeperClient({
-    ...{ name: 'zookeeper', network: ports.network, random: ports.random, ...servers },
+    ...localServers(address),
+    name: 'zookeeper',
+    network: ports.network,
+    random: ports.random,
     sessionTimeoutMs: config.number('zookeeper.session.timeout.ms'),
   });
 
 const isLocal = (host: string): boolean => /^(127(\.\d{1,3}){3}|::1|localhost)$/.test(host);
 
 /** `host:port/chroot`, on this machine. */
-export function localServers(text: string): ZkServers {
+function localServers(text: string): ZkServers {
   const servers = parseConnectString(text);
   if (servers === undefined)
     throw new StartRefused('config', `${text} is no address of ZooKeeper: write it as host:port/chroot.`);

@@ -6,7 +6,7 @@ import { readdirSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { batchOf, record } from '../../testing/disk-log.ts';
 import { WireClient } from '../../testing/wire-client.ts';
-import { type StartedCluster, startCluster } from './start-node.ts';
+import { type StartedCluster, startCluster } from './start-cluster.ts';
 
 async function call(cluster: StartedCluster, broker: number, ...request) {
   const client = await WireClient.connect(cluster.nodes[broker - 1]!.port);

@@ -4,27 +4,19 @@
  * Shape   the calls for one broker are carried out one after another. A broker keeps its port and its directory.
  * Errors  `RangeError` for an id that is no broker; `StartRefused` if a broker does not start again.
  */
-import type { GroupCoordinator } from '../../coordinators/groups/group-coordinator.ts';
 import { ClusterFaults } from '../embedded/cluster-faults.ts';
 import { awaitReady } from './await-ready.ts';
 import { HostClock } from './host-clock.ts';
 import { moveLeader, type RunningBroker } from './move-leader.ts';
-import type { Serving } from './serve-node.ts';
+import type { HostedNode } from './start-node.ts';
 import type { BrokerControls } from './started-cluster.ts';
 
-/** One life of a broker. After `kill` its files are closed. */
-export interface EmbeddedBroker extends Serving {
-  readonly nodeId: number;
-  readonly port: number;
-  readonly groups: () => GroupCoordinator | undefined;
-}
-
 /** Starts a broker again. */
-type Start = (signal: AbortSignal) => Promise<EmbeddedBroker>;
+type Start = (signal: AbortSignal) => Promise<HostedNode>;
 
 interface Place {
   readonly start: Start;
-  broker: EmbeddedBroker | undefined;
+  broker: HostedNode | undefined;
   /** Ends when all calls so far have ended. */
   idle: Promise<unknown>;
 }
@@ -37,13 +29,11 @@ export class EmbeddedBrokers {
     rebalance: (groupId) => this.#rebalance(groupId),
   });
   readonly failed: Promise<Error>;
-  readonly #host: string;
   readonly #places = new Map<number, Place>();
   readonly #ending = new AbortController();
   #fail: (error: Error) => void = () => undefined;
 
-  constructor(host: string) {
-    this.#host = host;
+  constructor() {
     this.failed = new Promise((fail) => {
       this.#fail = fail;
     });
@@ -61,14 +51,15 @@ export class EmbeddedBrokers {
     moveLeader: (topic, partition, to) => moveLeader(this.#addresses(), { topic, partition }, to),
   };
 
-  add(broker: EmbeddedBroker, start: Start): void {
+  add(broker: HostedNode, start: Start): void {
     this.#places.set(broker.nodeId, { broker, start, idle: Promise.resolve() });
     void broker.failed.then(this.#fail);
   }
 
   /** Waits until every running broker is in the Metadata of all others. */
   async ready(): Promise<void> {
-    await awaitReady(this.#addresses(), { host: this.#host, signal: this.#ending.signal });
+    if (this.#places.size === 1) return; // A broker that serves knows itself.
+    await awaitReady(this.#running(), { signal: this.#ending.signal });
   }
 
   async stopAll(): Promise<void> {
@@ -99,12 +90,12 @@ export class EmbeddedBrokers {
     await this.ready();
   }
 
-  #running(): EmbeddedBroker[] {
+  #running(): HostedNode[] {
     return [...this.#places.values()].flatMap(({ broker }) => broker ?? []);
   }
 
   #addresses(): RunningBroker[] {
-    return this.#running().map(({ nodeId, port }) => ({ id: nodeId, host: this.#host, port }));
+    return this.#running().map(({ nodeId, bound }) => ({ id: nodeId, ...bound }));
   }
 
   #advance(ms: number): void {

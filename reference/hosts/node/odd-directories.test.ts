@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { batchOf } from '../../testing/replica-rig.ts';
 import { WireClient } from '../../testing/wire-client.ts';
-import { startCluster } from './start-node.ts';
+import { startCluster } from './start-cluster.ts';
 import { StartRefused } from './start-refused.ts';
 
 let root: string;

@@ -16,8 +16,8 @@ import { encodeConfig } from '../../zookeeper/znodes/config.ts';
 import { checkKRaftDirectory, checkZkDirectory } from './cluster-directory.ts';
 import { nodeCompression } from './compression.ts';
 import { nodeDigest } from './digest.ts';
-import { parseConfig } from './prepare-node.ts';
-import { startCluster } from './start-node.ts';
+import { parseConfig } from './settings.ts';
+import { startCluster } from './start-cluster.ts';
 
 let root: string;
 beforeEach(() => {

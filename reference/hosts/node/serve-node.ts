@@ -1,5 +1,5 @@
 /**
- * Gives a node of a cluster its turns, from its start until it has stopped.
+ * Gives a node its turns, from its start until it has stopped.
  *
  * Shape   `serveNode` resolves when the node serves. Its list of actors may change between turns.
  * Errors  what a turn throws before the node serves, and the reason of an aborted signal; a later failure is in `failed`.
@@ -10,7 +10,7 @@ import type { MonotonicMs } from '../../core/base/ids.ts';
 import { type Lifecycle, NodeUnavailable } from '../../node/server/node.ts';
 import { EventLoop } from './event-loop.ts';
 import type { HostClock } from './host-clock.ts';
-import { guard } from './prepare-node.ts';
+
 import type { NodeNetwork } from './sockets.ts';
 
 /** One without a state serves from the beginning and stops within `close`. */
@@ -59,7 +59,7 @@ export async function serveNode(
   const failed = new Promise<Error>((resolveFailed) => {
     fail = resolveFailed;
   });
-  const guarded = guard(together(node), (error) => {
+  const guarded = together(node, (error) => {
     loop.stop();
     void shutdown();
     fail(error);
@@ -114,8 +114,8 @@ const aborted = (signal: AbortSignal | undefined): Promise<'aborted'> =>
     signal?.addEventListener('abort', () => done('aborted'), { once: true });
   });
 
-/** All actors of the node as one. */
-const together = (node: ServedNode): Actor => ({
+/** All actors of the node as one. A turn that throws ends the node: its state cannot be trusted any more. */
+const together = (node: ServedNode, failed: (error: Error) => void): Actor => ({
   name: 'node',
   hasMail: () => node.actors.some((actor) => actor.hasMail()),
   nextDeadline() {
@@ -127,9 +127,13 @@ const together = (node: ServedNode): Actor => ({
     return nearest;
   },
   turn(now) {
-    for (const actor of node.actors) {
-      const deadline = actor.nextDeadline();
-      if (actor.hasMail() || (deadline !== undefined && deadline <= now.monotonicMs)) actor.turn(now);
+    try {
+      for (const actor of node.actors) {
+        const deadline = actor.nextDeadline();
+        if (actor.hasMail() || (deadline !== undefined && deadline <= now.monotonicMs)) actor.turn(now);
+      }
+    } catch (error) {
+      failed(error instanceof Error ? error : new Error(String(error)));
     }
   },
 });

@@ -64,7 +64,7 @@ export class NodeNetwork implements PeerNetwork {
   readonly #hosts = new HostAddresses();
   #dirty: Line[] = [];
   #nextId = 1;
-  #server: Server | undefined;
+  readonly #servers: Server[] = [];
   #listener: Listener | undefined;
   #wake: () => void = () => {};
   #serves: () => boolean = () => false;
@@ -83,15 +83,12 @@ export class NodeNetwork implements PeerNetwork {
     this.#serves = serves;
   }
 
-  /**
-   * Listens and returns the port, which matters when 0 was asked for. Rejects with Node's error when it
-   * cannot.
-   */
-  listen(host: string, port: number): Promise<number> {
+  /** Opens one more listener and returns its port, which matters when 0 was asked for. Rejects with Node's error when it cannot. */
+  listen(host: string, port: number, name?: string): Promise<number> {
     const server = createServer({ pauseOnConnect: true, noDelay: true, keepAlive: true }, (socket) =>
-      this.#accept(socket),
+      this.#accept(socket, name),
     );
-    this.#server = server;
+    this.#servers.push(server);
     return new Promise((resolve, reject) => {
       server.once('error', reject);
       server.listen({ host, port, backlog: 1024 }, () => {
@@ -104,12 +101,9 @@ export class NodeNetwork implements PeerNetwork {
 
   /** Accepts nothing any more and closes every connection. */
   async shutdown(): Promise<void> {
-    const server = this.#server;
-    this.#server = undefined;
-    const closed =
-      server === undefined ? Promise.resolve() : new Promise<void>((done) => server.close(() => done()));
+    const closed = this.#servers.splice(0).map((server) => new Promise((done) => server.close(done)));
     for (const line of [...this.#lines.values()]) line.socket.destroy();
-    await closed;
+    await Promise.all(closed);
   }
 
   send(connection: ConnectionId, parts: readonly OutgoingPart[]): void {
@@ -166,7 +160,7 @@ export class NodeNetwork implements PeerNetwork {
     return id;
   }
 
-  #accept(accepted: Socket): void {
+  #accept(accepted: Socket, listenerName: string | undefined): void {
     if (!this.#serves()) {
       accepted.destroy();
       return;
@@ -177,7 +171,7 @@ export class NodeNetwork implements PeerNetwork {
     // inside this call.
     const socket = adoptSocket(accepted, this.#requestReads(id, listener), this.#inPlace);
     this.#add(id, socket, listener);
-    listener.opened(id, canonicalAddress(socket.remoteAddress ?? ''));
+    listener.opened(id, canonicalAddress(socket.remoteAddress ?? ''), listenerName);
     this.#wake();
   }
 

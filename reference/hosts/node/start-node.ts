@@ -1,137 +1,197 @@
 /**
- * A node on real sockets and real files, inside this process.
+ * Starts one node on real sockets and files: a broker of either mode, a controller, or both.
  *
- *     const cluster = await startCluster();
- *     cluster.bootstrap;   // ['127.0.0.1:40123']: a free port, and a temporary directory that `stop` removes
- *     await cluster.stop();
+ *     await startNode({ nodeId: 1, directories: ['/data'] });                                       // the whole cluster
+ *     await startNode({ nodeId: 1, directories, controllers: [{ id: 4, host, port: 9095 }] });      // a broker; with node id 4 the controller
+ *     await startNode({ nodeId: 1, directories, isZk: true, zookeeper: '127.0.0.1:2181/kafka' });   // a broker in ZooKeeper mode
  *
- *     await startCluster({ dataDirectory: '/var/lib/kafka', port: 9092, config: { 'num.partitions': '3' } });
- *
- * Shape   the port is bound first, so that 0 is known when the broker registers; connections are served when
- *         the node has started.
- * Units   none of its own.
- * Errors  `StartRefused` with a sentence. A node that fails later stops serving, and `failed` resolves with
- *         the reason.
- * Source  kafka@1eb7644:core/src/main/scala/kafka/Kafka.scala
+ * Shape   the ports are bound first, so that a free one is known when the broker registers. It resolves when the node serves.
+ * Errors  `StartRefused` with a sentence; a later failure is in `failed`.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/Kafka.scala, server/KafkaRaftServer.scala; kafka@3.9:server/KafkaServer.scala
  */
-import fs from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { BrokerServer } from '../../node/server/broker-server.ts';
-import type { BrokerServerOptions } from '../../node/server/node.ts';
-import { type CheckedOptions, checkedOptions } from './cluster-options.ts';
-import { type EmbeddedBroker, EmbeddedBrokers } from './embedded-brokers.ts';
-import { EventLoop } from './event-loop.ts';
-import type { HostClock } from './host-clock.ts';
+import { resolve } from 'node:path';
+import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
+import { BOOTSTRAP_SERVERS } from '../../cluster/quorum/bootstrap-servers.ts';
+import { CONTROLLER_LISTENER } from '../../cluster/quorum/voter-set.ts';
+import type { GroupCoordinator } from '../../coordinators/groups/group-coordinator.ts';
+import type { Now } from '../../core/base/actor.ts';
+import type { BrokerConfig } from '../../core/config/broker-config.ts';
+import type { Disk } from '../../core/ports/disk.ts';
+import type { NodeAddress } from '../../core/ports/network.ts';
+import { ControllerServer } from '../../node/server/controller-server.ts';
+import { storedClusterId } from '../../node/server/identity.ts';
+import { KRaftBroker } from '../../node/server/kraft-broker.ts';
+import type { KRaftNodeOptions, NodePorts, Refused } from '../../node/server/node.ts';
+import { nodeCompression } from './compression.ts';
+import { loadZstd } from './compression-zstd.ts';
+import { nodeDigest } from './digest.ts';
+import { nodeExpressions } from './expressions.ts';
+import { HostClock } from './host-clock.ts';
+import { type BoundListeners, bind, bindListeners, planListeners } from './listeners.ts';
+import { makeUsable } from './node-directory.ts';
 import { nodeDisk } from './node-disk.ts';
-import { prepareMember } from './prepare-member.ts';
-import { guard, refusalOf, sentence } from './prepare-node.ts';
-import { processDisk } from './process-disk.ts';
-import type { Serving } from './serve-node.ts';
-import type { NodeNetwork } from './sockets.ts';
-import { StartRefused } from './start-refused.ts';
-import type { ClusterOptions, StartedCluster, StartedNode } from './started-cluster.ts';
+import { nodeRandom } from './node-random.ts';
+import { type ServedNode, type Serving, serveNode } from './serve-node.ts';
+import { parseConfig } from './settings.ts';
+import { NodeNetwork } from './sockets.ts';
+import { refusalOf, StartRefused, sentence } from './start-refused.ts';
 
-export type { ClusterOptions, StartedCluster, StartedNode };
+type Passed = 'nodeId' | 'clusterId' | 'controllers' | 'isNewQuorum' | 'migrationEntered' | 'intercept';
 
-/** Starts one node, which is broker and controller in one, or several brokers with a controller. */
-export async function startCluster(given: ClusterOptions = {}): Promise<StartedCluster> {
-  const options = checkedOptions(given);
-  if (options.dataDirectory !== undefined) return await startIn([options.dataDirectory].flat(), options);
-  const temporary = fs.mkdtempSync(join(tmpdir(), 'kafka-tck-'));
-  const remove = (): void => fs.rmSync(temporary, { recursive: true, force: true });
+export interface HostedNodeOptions extends Pick<KRaftNodeOptions, Passed> {
+  readonly directories: readonly string[];
+  /** By default 127.0.0.1. */
+  readonly host?: string | undefined;
+  /** 0 takes a free one for a broker, and that of its address for a controller. */
+  readonly port?: number | undefined;
+  /** Where other brokers reach this one through a proxy. */
+  readonly peerPort?: number | undefined;
+  /** A controller is a broker, too: `port` is for clients, and its address for other nodes. */
+  readonly isCombined?: boolean | undefined;
+  /** A broker in ZooKeeper mode. With `controllers` it migrates to KRaft. */
+  readonly isZk?: boolean | undefined;
+  /** `host:port/chroot`, of such a broker or of a controller that takes the cluster over. */
+  readonly zookeeper?: string | undefined;
+  readonly config?: Readonly<Record<string, string>> | undefined;
+  readonly release?: ReleaseName | undefined;
+  readonly clock?: HostClock | undefined;
+  /** By default that of the machine. */
+  readonly disk?: Disk | undefined;
+  /** Gives up a start that waits for other nodes. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface HostedNode extends Serving {
+  readonly nodeId: number;
+  readonly clusterId: string;
+  readonly isBroker: boolean;
+  /** Of the first listener for clients; of a node that is only a controller, its one listener. */
+  readonly port: number;
+  /** Where this listener is bound, and what the node advertises for it. */
+  readonly bound: NodeAddress;
+  readonly address: NodeAddress;
+  readonly dataDirectory: string;
+  readonly groups: () => GroupCoordinator | undefined;
+}
+
+interface Core extends ServedNode {
+  readonly clusterId: string | undefined;
+  readonly brokerId?: number | undefined;
+  readonly groups?: GroupCoordinator | undefined;
+}
+
+/** The name under which a broker advertises `peerPort`. */
+const PEER_LISTENER = 'BROKERS';
+
+export async function startNode(options: HostedNodeOptions): Promise<HostedNode> {
+  const { controllers, isCombined, isZk, clock = new HostClock(), signal } = options;
+  const { nodeId, config } = settingsOf(options);
+  const directories = options.directories.map((path) => resolve(path));
+  const isController = !isZk && controllers?.some(({ id }) => id === nodeId) === true;
+  const isBroker = !isController || isCombined === true;
+  const network = new NodeNetwork();
+  const controllerNetwork = isController && isBroker ? new NodeNetwork() : undefined;
   try {
-    const cluster = await startIn([temporary], options);
-    return { ...cluster, stop: () => cluster.stop().finally(remove) };
+    checkClusterId(options, config);
+    const { first, advertised } = await listen(
+      options,
+      config,
+      isBroker ? network : undefined,
+      controllerNetwork ?? (isController ? network : undefined),
+    );
+    makeUsable(directories);
+    await loadZstd();
+    const ports = portsOf(network, options.disk ?? nodeDisk('/'));
+    const place = { nodeId, config, ports, directories, listeners: advertised, controllerNetwork };
+    const core = await openCore(
+      { ...options, ...place, zookeeper: undefined },
+      options,
+      isBroker,
+      clock.now(),
+    );
+    if ('refused' in core)
+      throw new StartRefused(core.unavailable ? 'unavailable' : 'data', sentence(core.refused));
+    return {
+      ...(await serveNode(core, network, clock, { controllerNetwork, signal })),
+      nodeId: core.brokerId ?? nodeId,
+      clusterId: core.clusterId!,
+      isBroker,
+      port: first.port,
+      bound: { host: first.host, port: first.port },
+      address: advertised.find(({ name }) => name === first.name) ?? first,
+      dataDirectory: directories[0]!,
+      groups: () => core.groups,
+    };
   } catch (error) {
-    remove();
-    throw error;
+    await network.shutdown();
+    await controllerNetwork?.shutdown();
+    throw refusalOf(error);
   }
 }
 
-async function startIn(paths: readonly string[], options: CheckedOptions): Promise<StartedCluster> {
-  if (options.brokers === 1 && options.controllers === 1) return await startSingle(paths, options);
-  if (paths.length > 1 || options.nodeId !== undefined)
-    throw new StartRefused('config', 'Several brokers take one directory, and their node ids count from 1.');
-  // The code of clusters is loaded only for them.
-  const { startMembers } = await import('./start-members.ts');
-  return await startMembers(paths[0]!, options);
+function settingsOf(options: HostedNodeOptions): { readonly nodeId: number; readonly config: BrokerConfig } {
+  const { isZk, peerPort, release } = options;
+  const texts = {
+    ...(peerPort !== undefined && { 'inter.broker.listener.name': PEER_LISTENER }),
+    ...options.config,
+  };
+  // With a negative broker.id the log directory or ZooKeeper gives one.
+  const { 'broker.id': brokerId = '', ...others }: Record<string, string> = texts;
+  if (isZk && /^-\d+$/.test(brokerId)) return { nodeId: -1, config: parseConfig(others, '3.9.2') };
+  return { nodeId: options.nodeId, config: parseConfig(texts, isZk ? '3.9.2' : release) };
 }
 
-async function startSingle(directories: readonly string[], options: CheckedOptions): Promise<StartedCluster> {
-  const { host, nodeId = 1 } = options;
-  const brokers = new EmbeddedBrokers(host);
-  const intercept = brokers.faults.intercept.bind(brokers.faults);
-  const start = async (port: number): Promise<EmbeddedBroker & { readonly clusterId: string }> => {
-    // A temporary directory is removed at the end, so no record in it has to survive a power failure.
-    const disk = processDisk(nodeDisk('/', { synced: options.dataDirectory !== undefined }));
-    const { core, network } = await prepareMember({ ...options, nodeId, directories, port, intercept, disk });
-    try {
-      const { node, ...serving } = serve(core, network, brokers.clock);
-      const kill = (): Promise<void> => serving.kill().finally(disk.abandon);
-      return {
-        ...serving,
-        kill,
-        nodeId,
-        port: core.port,
-        clusterId: node.clusterId,
-        groups: () => node.groups,
-      };
-    } catch (error) {
-      await network.shutdown();
-      throw refusalOf(error);
-    }
-  };
-  const broker = await start(options.port);
-  const { port, clusterId } = broker;
-  brokers.add(broker, () => start(port));
-  let stopped: Promise<void> | undefined;
-  return {
-    bootstrap: [`${host}:${port}`],
-    clusterId,
-    nodes: [{ id: nodeId, port, pid: process.pid, dataDir: resolve(directories[0]!) }],
-    faults: brokers.faults,
-    failed: brokers.failed,
-    ...brokers.controls,
-    stop: () => {
-      stopped ??= brokers.stopAll();
-      return stopped;
-    },
-  };
+function checkClusterId(options: HostedNodeOptions, config: BrokerConfig): void {
+  const { controllers, isNewQuorum, clusterId, directories } = options;
+  if (controllers === undefined || isNewQuorum || !config.text(BOOTSTRAP_SERVERS)) return;
+  if ((clusterId ?? storedClusterId(nodeDisk('/'), resolve(directories[0]!))) === undefined)
+    throw new StartRefused('config', 'A new node needs the cluster id of the quorum that it joins.');
 }
 
-function serve(
-  core: BrokerServerOptions,
-  network: NodeNetwork,
-  clock: HostClock,
-): Serving & { readonly node: BrokerServer } {
-  const node = BrokerServer.start(core, clock.now());
-  if ('refused' in node)
-    throw new StartRefused(node.unavailable ? 'unavailable' : 'data', sentence(node.refused));
-  let fail: (error: Error) => void = () => undefined;
-  const failed = new Promise<Error>((resolveFailed) => {
-    fail = resolveFailed;
-  });
-  let broken: Error | undefined;
-  const kill = (): Promise<void> => {
-    loop.stop();
-    return network.shutdown();
-  };
-  const guarded = node.actors.map((actor) =>
-    guard(actor, (error) => {
-      broken = error;
-      void kill();
-      fail(error);
-    }),
-  );
-  const loop = new EventLoop(guarded, () => network.flush(), clock);
-  network.attach(node.listener, () => loop.run());
-  loop.run();
-  if (broken !== undefined) throw broken; // Its first turn was its last: such a node has never served.
-  const stop = async (): Promise<void> => {
-    await network.shutdown();
-    loop.stop();
-    node.close(clock.now());
-  };
-  return { node, loop, failed, stop, kill };
+/** Opens the listeners of each role that the node has a network for. */
+async function listen(
+  { nodeId, controllers, host = '127.0.0.1', port = 0, peerPort }: HostedNodeOptions,
+  config: BrokerConfig,
+  ofBroker: NodeNetwork | undefined,
+  ofController: NodeNetwork | undefined,
+): Promise<BoundListeners> {
+  const plan = planListeners(config, { host, port });
+  if (ofController !== undefined) {
+    const { host: ownHost, port: ownPort } = plan.controller ?? controllers!.find(({ id }) => id === nodeId)!;
+    const asked = {
+      name: CONTROLLER_LISTENER,
+      host: ownHost,
+      port: (ofBroker === undefined && port) || ownPort,
+    };
+    const own = { ...asked, port: await bind(ofController, asked) };
+    if (ofBroker === undefined) return { first: own, advertised: [own] };
+  }
+  const { first, advertised } = await bindListeners(ofBroker!, plan);
+  const peer = peerPort === undefined ? [] : [{ name: PEER_LISTENER, host, port: peerPort }];
+  return { first, advertised: [...advertised, ...peer] };
+}
+
+const portsOf = (network: NodeNetwork, disk: Disk): NodePorts => ({
+  disk,
+  network,
+  random: nodeRandom(),
+  compression: nodeCompression(),
+  digest: nodeDigest(),
+  expressions: nodeExpressions,
+});
+
+/** The code of ZooKeeper mode is loaded only for a node that needs it. */
+async function openCore(
+  options: KRaftNodeOptions,
+  { isZk, zookeeper: address }: HostedNodeOptions,
+  isBroker: boolean,
+  now: Now,
+): Promise<Core | Refused> {
+  const start = isBroker ? KRaftBroker.start : ControllerServer.start;
+  if (address === undefined) return start(options, now);
+  const { connectZooKeeper } = await import('./connect-zookeeper.ts');
+  const zookeeper = connectZooKeeper(address, options);
+  if (!isZk) return start({ ...options, zookeeper }, now);
+  const { ZkBroker } = await import('../../node/zk-server/zk-broker.ts');
+  return ZkBroker.start({ ...options, zookeeper, kraftControllers: options.controllers });
 }

@@ -5,6 +5,10 @@
  * Errors  this is the error.
  */
 
+import { MetadataFault } from '../../cluster/metadata/record-framing.ts';
+import { DiskFault } from '../../core/ports/disk.ts';
+import { NodeUnavailable } from '../../node/server/node.ts';
+
 /** `config`: what was asked makes no sense · `data`: the directory holds what cannot be followed · `unavailable`: the machine says no. */
 export type RefusalKind = 'config' | 'data' | 'unavailable';
 
@@ -34,3 +38,15 @@ export function reasonOf(error: unknown): string {
   const { code, message } = error as NodeJS.ErrnoException;
   return (code === undefined ? undefined : REASONS[code]) ?? message;
 }
+
+/** What ends a node before it serves is a refusal to start, unless it is a bug. */
+export function refusalOf(error: unknown): unknown {
+  if (error instanceof DiskFault)
+    return new StartRefused('unavailable', sentence(`the disk failed: ${error.message}`));
+  if (error instanceof NodeUnavailable) return new StartRefused('unavailable', sentence(error.message));
+  if (error instanceof MetadataFault) return new StartRefused('data', sentence(error.message));
+  return error;
+}
+
+export const sentence = (words: string): string =>
+  `${words.charAt(0).toUpperCase()}${words.slice(1).replace(/\.$/, '')}.`;

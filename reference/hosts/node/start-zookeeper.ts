@@ -10,13 +10,15 @@
 import { resolve } from 'node:path';
 import { ZooKeeperServer } from '../../zookeeper/server/zookeeper-server.ts';
 import { nodeDigest } from './digest.ts';
-import { EventLoop } from './event-loop.ts';
+
 import { HostClock } from './host-clock.ts';
+import { bind } from './listeners.ts';
+import { makeUsable } from './node-directory.ts';
 import { nodeDisk } from './node-disk.ts';
 import { nodeRandom } from './node-random.ts';
-import { bind, guard, makeUsable, refusalOf, sentence } from './prepare-node.ts';
+import { serveNode } from './serve-node.ts';
 import { NodeNetwork } from './sockets.ts';
-import { StartRefused } from './start-refused.ts';
+import { refusalOf, StartRefused, sentence } from './start-refused.ts';
 
 export interface ZooKeeperOptions {
   /** Of this server alone. It is created if it is missing. */
@@ -45,7 +47,7 @@ export async function startZooKeeper(options: ZooKeeperOptions): Promise<Started
   const directory = resolve(options.dataDirectory);
   makeUsable([directory]);
   const network = new NodeNetwork();
-  const port = await bind(network, host, options.port ?? 0);
+  const port = await bind(network, { host, port: options.port ?? 0 });
   try {
     const clock = new HostClock();
     const ports = {
@@ -57,39 +59,11 @@ export async function startZooKeeper(options: ZooKeeperOptions): Promise<Started
     const core = { ports, directory, maxSessionTimeoutMs, ...(tickMs === undefined ? {} : { tickMs }) };
     const server = ZooKeeperServer.start(core, clock.now());
     if ('refused' in server) throw new StartRefused('data', sentence(server.refused));
-    return { port, address: `${host}:${port}`, ...serve(server, network, clock) };
+    const node = { actors: [server], listener: server, close: () => server.close() };
+    const { failed, stop } = await serveNode(node, network, clock);
+    return { port, address: `${host}:${port}`, failed, close: stop };
   } catch (error) {
     await network.shutdown();
     throw refusalOf(error);
   }
-}
-
-function serve(
-  server: ZooKeeperServer,
-  network: NodeNetwork,
-  clock: HostClock,
-): Pick<StartedZooKeeper, 'failed' | 'close'> {
-  let fail: (error: Error) => void = () => undefined;
-  const failed = new Promise<Error>((resolveFailed) => {
-    fail = resolveFailed;
-  });
-  const guarded = guard(server, (error) => {
-    loop.stop();
-    void network.shutdown();
-    fail(error);
-  });
-  const loop: EventLoop = new EventLoop([guarded], () => network.flush(), clock);
-  network.attach(server, () => loop.run());
-  loop.run();
-  const end = async (): Promise<void> => {
-    loop.stop();
-    await network.shutdown();
-    server.close();
-  };
-  let closed: Promise<void> | undefined;
-  const close = (): Promise<void> => {
-    closed ??= end();
-    return closed;
-  };
-  return { failed, close };
 }

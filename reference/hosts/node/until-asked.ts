@@ -6,6 +6,23 @@
  */
 import fs from 'node:fs';
 
+import type { StartedNode } from './started-cluster.ts';
+
+/** What the process prints when it is ready. */
+export interface Ready {
+  readonly bootstrap: readonly string[];
+  readonly nodes: readonly StartedNode[];
+  readonly controller?: StartedNode | undefined;
+  readonly controllers?: readonly StartedNode[] | undefined;
+  readonly zookeeper?: string | undefined;
+}
+
+export const readyLine = (ready: Ready): string => `${JSON.stringify({ ready: true, ...ready })}\n`;
+
+/** A broker in ZooKeeper mode says so on standard error while it serves and knows no controller. */
+export const NO_CONTROLLER_YET =
+  'Note: the broker serves, and is ready when a controller has told it of the cluster.';
+
 type Asked = { readonly stopped: 'signal' | 'standard input' };
 
 /** How the process ended. */

@@ -10,8 +10,8 @@ import { decodeResponseHeader, encodeRequest, type RequestNames } from '../../co
 import { batchesIn } from '../../core/records/batch-cursor.ts';
 import { recordsCount } from '../../core/records/batch-header.ts';
 import { batchOf } from '../../testing/replica-rig.ts';
-import { simBrokers } from './sim-broker.ts';
 import type { SimCluster } from './sim-cluster.ts';
+import { simulated } from './start-simulated.ts';
 
 /** One client connection that speaks in messages. */
 class SimClient {
@@ -69,7 +69,7 @@ function countRecords(client: SimClient, partition: number): number {
 }
 
 function story(seed: number): string {
-  const cluster = simBrokers(seed);
+  const cluster = simulated({ brokers: 1 }, { seed });
   expect(cluster.startNode(1, {})).toBeUndefined();
   const clients = [1, 2, 3].map(() => new SimClient(cluster));
   createTopic(clients[0]!);
@@ -101,7 +101,7 @@ test('the same seed gives the same trace, and another seed a different one', () 
 });
 
 test('flushed records survive a power failure', () => {
-  const cluster = simBrokers(5);
+  const cluster = simulated({ brokers: 1 }, { seed: 5 });
   cluster.startNode(1, { 'log.flush.interval.messages': '1' });
   const client = new SimClient(cluster);
   createTopic(client);
@@ -112,5 +112,7 @@ test('flushed records survive a power failure', () => {
 });
 
 test('reports an invalid configuration', () => {
-  expect(simBrokers(1).startNode(1, { 'num.partitions': 'many' })).toContain('num.partitions');
+  expect(simulated({ brokers: 1 }, { seed: 1 }).startNode(1, { 'num.partitions': 'many' })).toContain(
+    'num.partitions',
+  );
 });

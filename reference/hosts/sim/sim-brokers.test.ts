@@ -4,8 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { ask, createTopic, produce, shown } from '../../testing/sim-client.ts';
-import { simBrokers } from './sim-broker.ts';
-import { simClusterOf } from './sim-brokers.ts';
+import { simulated, startSimulated } from './start-simulated.ts';
 
 const BROKERS = [1, 2, 3];
 const CONTROLLER = 4;
@@ -15,7 +14,7 @@ const SESSION_MS = 9_000;
 const healthy = { errorCode: 0, leaderId: 1, leaderEpoch: 0, isrNodes: [1, 2, 3], offlineReplicas: [] };
 
 test('every broker shows a topic that one of them was asked for', () => {
-  const cluster = simClusterOf(3, { seed: 1 });
+  const cluster = startSimulated({ brokers: 3, controllers: 1 }, { seed: 1 });
   expect(createTopic(cluster, 2, 't', BROKERS)).toBe(0);
   cluster.advance(100);
   for (const node of BROKERS) expect(shown(cluster, node, 't')).toEqual(healthy);
@@ -24,7 +23,7 @@ test('every broker shows a topic that one of them was asked for', () => {
 });
 
 test('a record with acks=all is on every replica, and survives the leader', () => {
-  const cluster = simClusterOf(3, { seed: 8 });
+  const cluster = startSimulated({ brokers: 3, controllers: 1 }, { seed: 8 });
   createTopic(cluster, 1, 't', BROKERS);
   cluster.advance(100);
   expect(produce(cluster, 1, 't', 'a')).toEqual([0, 0]);
@@ -36,7 +35,7 @@ test('a record with acks=all is on every replica, and survives the leader', () =
 });
 
 test('a killed leader is fenced when its session ends, and returns as a follower', () => {
-  const cluster = simClusterOf(3, { seed: 2 });
+  const cluster = startSimulated({ brokers: 3, controllers: 1 }, { seed: 2 });
   createTopic(cluster, 1, 't', BROKERS);
   cluster.stopNode(1, 'kill');
   cluster.advance(SESSION_MS - 3_000);
@@ -51,7 +50,7 @@ test('a killed leader is fenced when its session ends, and returns as a follower
 });
 
 test('a leader that stops in good order hands over first, and can start again at once', () => {
-  const cluster = simClusterOf(3, { seed: 3 });
+  const cluster = startSimulated({ brokers: 3, controllers: 1 }, { seed: 3 });
   createTopic(cluster, 1, 't', BROKERS);
   const before = cluster.now().monotonicMs;
   cluster.stopNode(1, 'clean');
@@ -62,7 +61,7 @@ test('a leader that stops in good order hands over first, and can start again at
 });
 
 test('the last replica in sync is waited for, and leads again', () => {
-  const cluster = simClusterOf(3, { seed: 4 });
+  const cluster = startSimulated({ brokers: 3, controllers: 1 }, { seed: 4 });
   createTopic(cluster, 1, 't', [3]);
   cluster.stopNode(3, 'kill');
   cluster.advance(SESSION_MS + 1_000);
@@ -80,8 +79,9 @@ test('the last replica in sync is waited for, and leads again', () => {
 });
 
 test('brokers serve on without the controller, and follow it when it is back', () => {
-  const cluster = simClusterOf(3, { seed: 5 });
+  const cluster = startSimulated({ brokers: 3, controllers: 1 }, { seed: 5 });
   createTopic(cluster, 1, 't', BROKERS);
+  cluster.advance(1_000); // The other brokers learn of it.
   cluster.stopNode(CONTROLLER, 'kill');
   cluster.advance(2 * SESSION_MS);
   expect(shown(cluster, 2, 't')).toEqual(healthy);
@@ -94,9 +94,9 @@ test('brokers serve on without the controller, and follow it when it is back', (
 });
 
 test("REG-012: a broker of the cluster does not start alone on its copy of the controller's log", () => {
-  const { disk } = simClusterOf(3, { seed: 6 }).node(1);
+  const { disk } = startSimulated({ brokers: 3, controllers: 1 }, { seed: 6 }).node(1);
   disk.kill();
-  const alone = simBrokers(7);
+  const alone = simulated({ brokers: 1 }, { seed: 7 });
   alone.addNode(1, disk);
   expect(alone.startNode(1, {})).toContain('belongs to a quorum of the voters 4');
 });

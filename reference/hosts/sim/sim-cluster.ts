@@ -106,8 +106,9 @@ export class SimCluster {
     const network = this.#wires.networkOf(id);
     const ports = { disk: node.disk, network, random, compression, digest, expressions: nodeExpressions };
     const refused = node.start(() => this.#options.make(id, ports, config, this.now()));
-    if (!this.#obeying) this.#settle();
-    return refused;
+    if (this.#obeying) return refused;
+    this.#settle();
+    return refused ?? node.refusal;
   }
 
   /**

@@ -4,8 +4,8 @@
  */
 import { expect, test } from 'vitest';
 import { ask, createTopic, shown } from '../../testing/sim-client.ts';
-import { simClusterOf } from './sim-brokers.ts';
 import type { SimCluster } from './sim-cluster.ts';
+import { startSimulated } from './start-simulated.ts';
 
 const NODES = [1, 2, 3];
 const placeOf = (cluster: SimCluster, node: number, name: string) =>
@@ -24,7 +24,7 @@ function activeController(cluster: SimCluster, nodes = NODES): number {
 }
 
 test.each([1, 2])('another node is active and leads after a kill (seed %i)', (seed) => {
-  const cluster = simClusterOf(3, { seed, controllers: 3, isCombined: true });
+  const cluster = startSimulated({ brokers: 3, controllers: 3, isCombined: true }, { seed });
   for (const round of [1, 2]) {
     const killed = activeController(cluster);
     const others = NODES.filter((node) => node !== killed);
@@ -51,7 +51,7 @@ function stopAll(cluster: SimCluster): void {
 }
 
 test.each([1, 2, 3, 4])('a whole cluster stops and starts without waiting (seed %i)', (seed) => {
-  const cluster = simClusterOf(3, { seed, controllers: 3, isCombined: true });
+  const cluster = startSimulated({ brokers: 3, controllers: 3, isCombined: true }, { seed });
   createTopic(cluster, 1, 't', NODES);
   const beganMs = cluster.now().monotonicMs;
   stopAll(cluster);

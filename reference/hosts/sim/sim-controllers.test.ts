@@ -4,8 +4,8 @@
  */
 import { expect, test } from 'vitest';
 import { ask, createTopic, shown } from '../../testing/sim-client.ts';
-import { simClusterOf } from './sim-brokers.ts';
 import type { SimCluster } from './sim-cluster.ts';
+import { startSimulated } from './start-simulated.ts';
 
 const BROKERS = [1, 2, 3];
 const CONTROLLERS = [4, 5, 6];
@@ -30,7 +30,7 @@ const namesAt = (cluster: SimCluster, node: number) =>
 test.each([1, 2, 3])(
   'topics are created while one active controller after the other is killed (seed %i)',
   (seed) => {
-    const cluster = simClusterOf(3, { seed, controllers: 3 });
+    const cluster = startSimulated({ brokers: 3, controllers: 3 }, { seed });
     const created: string[] = [];
     for (let round = 0; round < 6; round++) {
       const active = activeController(cluster);
@@ -46,7 +46,7 @@ test.each([1, 2, 3])(
 );
 
 test('a standby controller refuses changes with NOT_CONTROLLER, and lists reassignments', () => {
-  const cluster = simClusterOf(3, { seed: 4, controllers: 3 });
+  const cluster = startSimulated({ brokers: 3, controllers: 3 }, { seed: 4 });
   const standby = CONTROLLERS.find((node) => node !== activeController(cluster))!;
   expect(createTopic(cluster, standby, 't', BROKERS)).toBe(41);
   const heartbeat = { brokerId: 1, brokerEpoch: 1, currentMetadataOffset: 1 };
@@ -56,7 +56,7 @@ test('a standby controller refuses changes with NOT_CONTROLLER, and lists reassi
 });
 
 test('a broker that dies with the active controller has a full session under the next one', () => {
-  const cluster = simClusterOf(3, { seed: 5, controllers: 3 });
+  const cluster = startSimulated({ brokers: 3, controllers: 3 }, { seed: 5 });
   createTopic(cluster, 2, 't', BROKERS);
   cluster.advance(500);
   cluster.stopNode(1, 'kill');
@@ -70,7 +70,7 @@ test('a broker that dies with the active controller has a full session under the
 });
 
 test('a change that no other controller has is not acknowledged, and gone after the next election', () => {
-  const cluster = simClusterOf(3, { seed: 6, controllers: 3 });
+  const cluster = startSimulated({ brokers: 3, controllers: 3 }, { seed: 6 });
   const active = activeController(cluster);
   const others = CONTROLLERS.filter((node) => node !== active);
   for (const other of others)
@@ -95,14 +95,14 @@ test('a change that no other controller has is not acknowledged, and gone after 
 });
 
 test('brokers forward DescribeQuorum to the active controller', () => {
-  const cluster = simClusterOf(3, { seed: 8, controllers: 3 });
+  const cluster = startSimulated({ brokers: 3, controllers: 3 }, { seed: 8 });
   const leaderId = activeController(cluster);
   const answer = ask(cluster, 2, 'DescribeQuorum', 1, { topics });
   expect(answer?.topics[0]?.partitions[0]).toMatchObject({ errorCode: 0, leaderId });
 });
 
 test('a controlled stop goes on under another controller', () => {
-  const cluster = simClusterOf(3, { seed: 7, controllers: 3 });
+  const cluster = startSimulated({ brokers: 3, controllers: 3 }, { seed: 7 });
   createTopic(cluster, 1, 't', BROKERS);
   cluster.advance(500);
   cluster.stopNode(activeController(cluster), 'kill');

@@ -6,14 +6,14 @@ import { expect, test } from 'vitest';
 import { BOOTSTRAP_SERVERS } from '../../cluster/quorum/bootstrap-servers.ts';
 import { parseBrokerConfig } from '../../core/config/broker-config.ts';
 import { isConfigError } from '../../core/config/config-value.ts';
-import { ClusterBroker } from '../../node/server/cluster-broker.ts';
 import { ControllerServer } from '../../node/server/controller-server.ts';
+import { KRaftBroker } from '../../node/server/kraft-broker.ts';
 import { ask, createTopic } from '../../testing/sim-client.ts';
 import { nodeCompression } from '../node/compression.ts';
 import { nodeDigest } from '../node/digest.ts';
-import { simClusterOf } from './sim-brokers.ts';
 import { SimCluster } from './sim-cluster.ts';
 import { type NodeMaker, SIM_HOST, simPort } from './sim-node.ts';
+import { startSimulated } from './start-simulated.ts';
 
 const CLUSTER_ID = 'c2ltdWxhdGVkLWNsdXN0ZQ';
 const BROKER = 9;
@@ -26,8 +26,15 @@ const joining: NodeMaker = (nodeId, ports, settings, now) => {
   const config = parseBrokerConfig({ [BOOTSTRAP_SERVERS]: `${SIM_HOST}:${simPort(1)}`, ...settings });
   if (isConfigError(config)) return { refused: config.message };
   const address = { host: SIM_HOST, port: simPort(nodeId) };
-  const options = { nodeId, ports, config, clusterId: CLUSTER_ID, ...address, directories: ['data'] };
-  if (nodeId === BROKER) return ClusterBroker.start({ ...options, controllers: [] }, now);
+  const options = {
+    nodeId,
+    ports,
+    config,
+    clusterId: CLUSTER_ID,
+    listeners: listeners(nodeId),
+    directories: ['data'],
+  };
+  if (nodeId === BROKER) return KRaftBroker.start({ ...options, controllers: [] }, now);
   const controllers = [{ id: nodeId, ...address }];
   return ControllerServer.start({ ...options, controllers, isNewQuorum: nodeId === 1 }, now);
 };
@@ -66,7 +73,7 @@ test('a controller joins, is added, and leads when the first one is removed', ()
 });
 
 test('static voters become changeable while the cluster works, and stay so', () => {
-  const cluster = simClusterOf(1, { seed: 5, controllers: 3 });
+  const cluster = startSimulated({ brokers: 1, controllers: 3 }, { seed: 5 });
   const setVersion = (maxVersionLevel: number, upgradeType = UPGRADE) => {
     const featureUpdates = [{ feature: 'kraft.version', maxVersionLevel, upgradeType }];
     return ask(cluster, 1, 'UpdateFeatures', 1, { timeoutMs: 5_000, featureUpdates })?.errorCode;

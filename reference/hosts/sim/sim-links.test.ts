@@ -2,10 +2,10 @@
 import { expect, test } from 'vitest';
 import { apiKeys } from '../../../spec/protocol/api-keys.ts';
 import { ask, createTopic } from '../../testing/sim-client.ts';
-import { simClusterOf } from './sim-brokers.ts';
+import { startSimulated } from './start-simulated.ts';
 
 test('a broker whose link to the controller is cut is fenced, and returns when the link is mended', () => {
-  const cluster = simClusterOf(3, { seed: 1 });
+  const cluster = startSimulated({ brokers: 3, controllers: 1 }, { seed: 1 });
   const [broker, controller] = [1, 4];
   const listed = () =>
     ask(cluster, 2, 'Metadata', 12, { topics: [] })
@@ -20,7 +20,7 @@ test('a broker whose link to the controller is cut is fenced, and returns when t
 });
 
 test('messages of a late API are overtaken by those of others', () => {
-  const cluster = simClusterOf(3, { seed: 1 });
+  const cluster = startSimulated({ brokers: 3, controllers: 1 }, { seed: 1 });
   const [late, controller] = [1, 4];
   const knows = (broker: number): boolean => {
     const asked = { topics: [{ name: 'orders' }], allowAutoTopicCreation: false };

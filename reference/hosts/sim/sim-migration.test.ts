@@ -8,7 +8,7 @@ import { BROKERS, CONTROLLERS, MigrationRig } from '../../testing/migration-rig.
 import { deleteTopic } from '../../testing/sim-admin.ts';
 import { ask, createTopic, produce, readAll, shown } from '../../testing/sim-client.ts';
 import { decodeController } from '../../zookeeper/znodes/controller.ts';
-import { IN_KRAFT_MODE, MIGRATES } from './sim-migration.ts';
+import { IN_KRAFT_MODE, MIGRATES } from './start-simulated.ts';
 
 const leaderOf = ({ cluster }: MigrationRig, topic: string): number =>
   (shown(cluster, 2, topic) as { leaderId: number }).leaderId;

@@ -72,6 +72,8 @@ export class SimNode {
   #core: RunningNode | ClientNode | undefined;
   /** Why the node is not running, when it ended by itself. */
   exit: string | undefined;
+  /** The same if it ended while it started, because of what it found. */
+  refusal: string | undefined;
   /** The settings of its last start. */
   config: Readonly<Record<string, string>> = {};
   /** The process stands still: it takes no turns and hears nothing. */
@@ -147,6 +149,7 @@ export class SimNode {
   /** Runs a new core on the node's disk. Answers why it refused. */
   start(make: () => ReturnType<AnyNodeMaker>): string | undefined {
     this.exit = undefined;
+    this.refusal = undefined;
     this.#turns = 0;
     this.lookAgain();
     try {
@@ -229,6 +232,7 @@ export class SimNode {
     try {
       move();
     } catch (error) {
+      if (error instanceof MetadataFault && this.#core?.state === 'starting') this.refusal = error.message;
       this.exit = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
       this.#core = undefined;
       this.disk.kill();

@@ -28,8 +28,8 @@ import { requestPipeline } from '../../network/requests/pipeline.ts';
 import { withVersions } from '../../node/broker/registry.ts';
 import { CurrentConfig } from '../../node/server/current-config.ts';
 import { snapshotUpkeep } from '../../node/server/metadata-snapshots.ts';
-import { pipelineConfig } from '../../node/server/open-pipeline.ts';
 import { openRaft } from '../../node/server/open-raft.ts';
+import { pipelineConfig } from '../../node/server/pipeline-config.ts';
 import { nodeCompression } from '../node/compression.ts';
 import { nodeDigest } from '../node/digest.ts';
 import type { Fault } from './faults.ts';
@@ -123,7 +123,12 @@ const voterMaker =
         respond.answer({ errorCode: 0, apiKeys: [], supportedFeatures: [KRAFT_VERSION] }),
       ),
     ];
-    const current = new CurrentConfig({ nodeId, config, ...ownAddress, directories: [DIRECTORY] });
+    const current = new CurrentConfig({
+      nodeId,
+      config,
+      listeners: [endpointOf(nodeId)],
+      directories: [DIRECTORY],
+    });
     const pipeline = requestPipeline({
       network: ports.network,
       apis: new ApiRegistry(withVersions(served, '4.3.1-kraft-controller')),

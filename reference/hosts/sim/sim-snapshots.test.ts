@@ -4,10 +4,10 @@ import { ControllerServer } from '../../node/server/controller-server.ts';
 import { createTopic } from '../../testing/sim-client.ts';
 import { nodeCompression } from '../node/compression.ts';
 import { nodeDigest } from '../node/digest.ts';
-import { memberMaker } from './sim-brokers.ts';
 import { SimCluster } from './sim-cluster.ts';
 import { SimDisk } from './sim-disk.ts';
 import { SimRandom } from './sim-random.ts';
+import { nodeMaker } from './start-simulated.ts';
 
 const CONTROLLERS = [2, 3, 4];
 const config = {
@@ -17,7 +17,7 @@ const config = {
 
 test('an empty controller loads a snapshot in pieces', () => {
   const nodes = new Map<number, ControllerServer>();
-  const make = memberMaker(1, CONTROLLERS.length);
+  const make = nodeMaker({ brokers: 1, controllers: CONTROLLERS.length });
   const cluster = new SimCluster({
     seed: 1,
     compression: nodeCompression(),

@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { ask, createTopic, produce, readAll, shown } from '../../testing/sim-client.ts';
 import type { SimCluster } from './sim-cluster.ts';
-import { simZkClusterOf } from './sim-zk-brokers.ts';
+import { startSimulated } from './start-simulated.ts';
 
 const BROKERS = [1, 2, 3];
 /** `zookeeper.session.timeout.ms` */
@@ -18,7 +18,7 @@ const controllerOf = (cluster: SimCluster, node: number): number | undefined =>
 
 /** A cluster whose brokers know each other, and a topic on all of them. */
 function clusterWithTopic(seed: number): SimCluster {
-  const cluster = simZkClusterOf(3, { seed });
+  const cluster = startSimulated({ brokers: 3, hasZooKeeper: true }, { seed });
   cluster.advance(1_000);
   expect(createTopic(cluster, controllerOf(cluster, 1)!, 't', BROKERS)).toBe(0);
   cluster.advance(500);

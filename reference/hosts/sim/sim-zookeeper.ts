@@ -1,8 +1,6 @@
 /**
  * The ZooKeeper server as a node of the simulator: the same `ZooKeeperServer` that runs on real sockets and files.
  *
- *     make: (id, ...rest) => (id === 9 ? zooKeeperMaker(id, ...rest) : brokerMaker(id, ...rest))
- *
  * Shape   a `NodeMaker`. Clients find the server at `SIM_HOST` and the port of its node.
  */
 import { ZooKeeperServer } from '../../zookeeper/server/zookeeper-server.ts';

@@ -36,6 +36,9 @@ export type Replied<Name extends PeerApi> = (
   now: Now,
 ) => void;
 
+/** What those who ask need of a channel. */
+export type Sender = Pick<Channel, 'send' | 'reconnect'>;
+
 export interface ChannelOptions {
   readonly clientId: string;
   /** The address of the node at this moment; asked before each connection. */

@@ -30,9 +30,16 @@ export const CONNECTION_TRANSITIONS: Readonly<
   closed: { close: 'closed' },
 };
 
-export class Connection {
+/** The address of the client, and the listener that it has connected to. */
+export interface Origin {
+  readonly address: string;
+  readonly listenerName: string | undefined;
+}
+
+export class Connection implements Origin {
   readonly id: ConnectionId;
   readonly address: string;
+  readonly listenerName: string | undefined;
   readonly reader: FrameReader;
   state: ConnectionState = 'reading';
   /** Delivered bytes that were not yet cut: what follows a request that is being answered. */
@@ -48,9 +55,10 @@ export class Connection {
   touched = false;
   lastActiveAt: MonotonicMs = monotonicMs(0);
 
-  constructor(id: ConnectionId, address: string, reader: FrameReader) {
+  constructor(id: ConnectionId, { address, listenerName }: Origin, reader: FrameReader) {
     this.id = id;
     this.address = address;
+    this.listenerName = listenerName;
     this.reader = reader;
   }
 

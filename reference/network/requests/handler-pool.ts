@@ -81,6 +81,7 @@ class RequestHandler implements Actor {
       correlationId,
       clientId,
       clientAddress: connection.address,
+      listenerName: connection.listenerName,
       receivedAt: now.monotonicMs,
       frame: queued.frame.bytes,
       body: parsed.body,

@@ -23,6 +23,8 @@ export interface Request<Body = unknown> {
   readonly clientId: string;
   /** The address of the other end. */
   readonly clientAddress?: string;
+  /** The listener that the request has come to; absent where the node has only one. */
+  readonly listenerName?: string | undefined;
   readonly receivedAt: MonotonicMs;
   /** The bytes of the request with its header, valid as long as those of `body`. */
   readonly frame: Uint8Array;

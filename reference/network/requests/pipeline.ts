@@ -33,7 +33,7 @@ export interface PipelineOptions {
   readonly network: Network;
   readonly apis: ApiRegistry;
   readonly config: PipelineConfig;
-  readonly explain?: (connection: number, reason: string) => void;
+  readonly explain?: ((connection: number, reason: string) => void) | undefined;
 }
 
 export interface Pipeline {
@@ -51,7 +51,7 @@ export function requestPipeline(options: PipelineOptions): Pipeline {
     maxIdleMs: config.maxIdleMs,
     connectionLimits: config.connectionLimits,
     backlog: config.backlog,
-    ...(options.explain === undefined ? {} : { explain: options.explain }),
+    explain: options.explain,
   });
   return { server, actors: [server, ...handlerPool({ channel, server, apis, handlers: config.handlers })] };
 }

@@ -15,7 +15,7 @@ import type { Actor, Now } from '../../core/base/actor.ts';
 import { assert } from '../../core/base/assert.ts';
 import { later, type MonotonicMs } from '../../core/base/ids.ts';
 import type { ConnectionId, Network, NetworkListener, OutgoingPart } from '../../core/ports/network.ts';
-import { Connection } from './connection.ts';
+import { Connection, type Origin } from './connection.ts';
 import { type ConnectionLimits, ConnectionQuotas } from './connection-quotas.ts';
 import { FramePool, FrameReader } from './frames.ts';
 import type { QueuedRequest, RequestChannel } from './request-channel.ts';
@@ -31,7 +31,7 @@ export interface SocketServerOptions {
   /** `socket.listen.backlog.size`: connections that may wait while `max.connections` are open. */
   readonly backlog: number;
   /** Told why a connection was closed by this side; for logs only. */
-  readonly explain?: (connection: ConnectionId, reason: string) => void;
+  readonly explain?: ((connection: ConnectionId, reason: string) => void) | undefined;
 }
 
 /**
@@ -51,8 +51,8 @@ export class SocketServer implements NetworkListener, Actor {
   #touched: Connection[] = [];
   #nextIdleCheck: MonotonicMs | undefined = undefined;
   readonly #quotas: ConnectionQuotas;
-  /** Connections that are not served yet, with their addresses, the oldest first. */
-  readonly #waiting = new Map<ConnectionId, string>();
+  /** Connections that are not served yet, the oldest first. */
+  readonly #waiting = new Map<ConnectionId, Origin>();
 
   constructor(options: SocketServerOptions) {
     const { connectionLimits, network } = options;
@@ -64,12 +64,13 @@ export class SocketServer implements NetworkListener, Actor {
     return this.#connections.size;
   }
 
-  opened(id: ConnectionId, remoteAddress: string): void {
+  opened(id: ConnectionId, address: string, listenerName?: string): void {
+    const origin = { address, listenerName };
     assert(!this.#connections.has(id), 'a connection opens once');
     const { network, backlog, explain } = this.#options;
-    if (!this.#quotas.isFull) this.#admit(id, remoteAddress);
+    if (!this.#quotas.isFull) this.#admit(id, origin);
     else if (this.#waiting.size < backlog) {
-      this.#waiting.set(id, remoteAddress); // PIPE-010
+      this.#waiting.set(id, origin); // PIPE-010
       network.pause(id);
     } else {
       explain?.(id, 'max.connections are open and socket.listen.backlog.size more are waiting');
@@ -77,24 +78,25 @@ export class SocketServer implements NetworkListener, Actor {
     }
   }
 
-  #admit(id: ConnectionId, address: string): void {
+  #admit(id: ConnectionId, origin: Origin): void {
+    const { address } = origin;
     const { maxRequestBytes, network, explain } = this.#options;
     if (!this.#quotas.admit(address)) {
       explain?.(id, `${address} has as many connections as max.connections.per.ip allows`); // PIPE-009
       network.close(id);
       return;
     }
-    const connection = new Connection(id, address, new FrameReader(maxRequestBytes, this.#pool));
+    const connection = new Connection(id, origin, new FrameReader(maxRequestBytes, this.#pool));
     this.#connections.set(id, connection);
     this.#touch(connection);
   }
 
   #admitWaiting(): void {
-    for (const [id, address] of this.#waiting) {
+    for (const [id, origin] of this.#waiting) {
       if (this.#quotas.isFull) return; // PIPE-010
       this.#waiting.delete(id);
       this.#options.network.resume(id);
-      this.#admit(id, address);
+      this.#admit(id, origin);
     }
   }
 

@@ -47,17 +47,11 @@ export interface SupportedFeature {
   readonly maxVersion: number;
 }
 
-/** Only a cluster of several brokers uses it. */
-const ELIGIBLE_LEADERS_SUPPORT: SupportedFeature = {
-  name: ELIGIBLE_LEADER_REPLICAS,
-  minVersion: 0,
-  maxVersion: 1,
-};
-
 /** Apache Kafka 3.9 has them only for tests. */
-const COORDINATOR_FEATURES: readonly SupportedFeature[] = [
+const FEATURES_SINCE_4: readonly SupportedFeature[] = [
   { name: GROUP_VERSION, minVersion: 0, maxVersion: 1 },
   { name: TRANSACTION_VERSION, minVersion: 0, maxVersion: 2 },
+  { name: ELIGIBLE_LEADER_REPLICAS, minVersion: 0, maxVersion: 1 },
 ];
 
 /** The features that this broker supports. OURS: Apache Kafka 4.3.1 has two more, for share groups and Kafka Streams. */
@@ -66,15 +60,9 @@ export function supportedFeatures(release: ReleaseName = '4.3.1'): readonly Supp
   return [
     { name: METADATA_VERSION, minVersion: min, maxVersion: max },
     { name: KRAFT_VERSION, minVersion: 0, maxVersion: 1 },
-    ...(release === '3.9.2' ? [] : COORDINATOR_FEATURES),
+    ...(release === '3.9.2' ? [] : FEATURES_SINCE_4),
   ];
 }
-
-/** Those of a node in a cluster with several nodes. Older releases have no eligible leader replicas. */
-export const clusterFeatures = (release?: ReleaseName): readonly SupportedFeature[] => [
-  ...supportedFeatures(release),
-  ...(release === '3.9.2' ? [] : [ELIGIBLE_LEADERS_SUPPORT]),
-];
 
 /** The same for the decisions of a controller. */
 export const supportedLevels = (features: readonly SupportedFeature[]): ReadonlyMap<string, LevelRange> =>

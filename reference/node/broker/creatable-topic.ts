@@ -48,6 +48,8 @@ const INTERNAL_TOPICS: ReadonlyMap<string, InternalTopic> = new Map([
   ],
 ]);
 
+const MOST_REPLICAS = 0x7fff;
+
 export function creatableTopic(name: string, config: BrokerConfig, brokers: number): NewTopic {
   const internal = INTERNAL_TOPICS.get(name);
   if (internal === undefined) {
@@ -55,7 +57,8 @@ export function creatableTopic(name: string, config: BrokerConfig, brokers: numb
     return {
       name,
       numPartitions: own('num.partitions'),
-      replicationFactor: own('default.replication.factor'),
+      // The setting has 32 bits and the request 16. No cluster has so many brokers: the controller refuses it.
+      replicationFactor: Math.max(-MOST_REPLICAS, Math.min(own('default.replication.factor'), MOST_REPLICAS)),
       assignments: [],
       configs: [],
     };

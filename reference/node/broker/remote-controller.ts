@@ -23,7 +23,7 @@ import type { Now } from '../../core/base/actor.ts';
 import { ZERO_UUID } from '../../core/base/ids.ts';
 import { codec, type Draft, MalformedMessage, type Messages } from '../../core/protocol/codec.ts';
 import { decodeResponseHeader, encodeRequest } from '../../core/protocol/headers.ts';
-import type { Channel, PeerApi } from '../../network/channels/channel.ts';
+import type { PeerApi, Sender } from '../../network/channels/channel.ts';
 import { isDisconnected } from '../../network/channels/disconnected.ts';
 import { ANONYMOUS, addressBytes } from './envelope.ts';
 
@@ -48,10 +48,10 @@ export interface ForwardedRequest extends ClientOfRequest {
 }
 
 export class RemoteController implements BrokerToController {
-  readonly #channel: Channel;
+  readonly #channel: Sender;
   readonly #broker: BrokerIdentity;
 
-  constructor(channel: Channel, broker: BrokerIdentity) {
+  constructor(channel: Sender, broker: BrokerIdentity) {
     this.#channel = channel;
     this.#broker = broker;
   }

@@ -5,13 +5,13 @@
 import { expect, test } from 'vitest';
 import { codec } from '../../core/protocol/codec.ts';
 import { encodeRequest } from '../../core/protocol/headers.ts';
-import { simClusterOf } from '../../hosts/sim/sim-brokers.ts';
 import type { SimCluster } from '../../hosts/sim/sim-cluster.ts';
+import { startSimulated } from '../../hosts/sim/start-simulated.ts';
 import { reassign, replicasOf } from '../../testing/sim-admin.ts';
 import { createTopic } from '../../testing/sim-client.ts';
 
 function withoutBroker3(replicas: readonly number[]): SimCluster {
-  const cluster = simClusterOf(3, { seed: 1 });
+  const cluster = startSimulated({ brokers: 3, controllers: 1 }, { seed: 1 });
   createTopic(cluster, 1, 't', replicas);
   cluster.stopNode(3, 'clean');
   return cluster;
@@ -36,7 +36,7 @@ test('a reassignment that was requested twice can be cancelled', () => {
 });
 
 test('a request is forwarded once to a controller that pauses', () => {
-  const cluster = simClusterOf(1, { seed: 1 });
+  const cluster = startSimulated({ brokers: 1, controllers: 1 }, { seed: 1 });
   createTopic(cluster, 1, 'first', [1]);
   cluster.node(2).paused = true;
   const line = cluster.open(1);
@@ -50,7 +50,7 @@ test('a request is forwarded once to a controller that pauses', () => {
 });
 
 test('a broker without a controller ends after initial.broker.registration.timeout.ms', () => {
-  const cluster = simClusterOf(1, { seed: 1 });
+  const cluster = startSimulated({ brokers: 1, controllers: 1 }, { seed: 1 });
   for (const node of [1, 2]) cluster.stopNode(node, 'clean');
   cluster.startNode(1, { 'initial.broker.registration.timeout.ms': '3000' });
   cluster.advance(2_900);

@@ -12,7 +12,7 @@ import { MetadataFault } from '../../cluster/metadata/record-framing.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';
 import { later, type MonotonicMs, monotonicMs } from '../../core/base/ids.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
-import type { Channel } from '../../network/channels/channel.ts';
+import type { Sender } from '../../network/channels/channel.ts';
 import { isDisconnected } from '../../network/channels/disconnected.ts';
 import { NodeUnavailable } from './node.ts';
 
@@ -23,7 +23,7 @@ import { NodeUnavailable } from './node.ts';
 export type LifeState = 'learning' | 'registering' | 'joining' | 'running' | 'leaving' | 'stopped';
 
 export interface BrokerLifeOptions {
-  readonly controller: Channel;
+  readonly controller: Sender;
   readonly brokerId: number;
   /** Without the epoch of the last process, which is in `load`. */
   readonly registration: Draft<Messages['BrokerRegistrationRequest']>;

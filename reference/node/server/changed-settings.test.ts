@@ -6,9 +6,8 @@ import { expect, test } from 'vitest';
 import { buildBatch } from '../../core/records/build-batch.ts';
 import { nodeCompression } from '../../hosts/node/compression.ts';
 import { nodeDigest } from '../../hosts/node/digest.ts';
-import { simClusterOf } from '../../hosts/sim/sim-brokers.ts';
 import type { SimCluster } from '../../hosts/sim/sim-cluster.ts';
-import { simZkClusterOf } from '../../hosts/sim/sim-zk-brokers.ts';
+import { startSimulated } from '../../hosts/sim/start-simulated.ts';
 import { alterSettings, createTopicWith, describedSetting } from '../../testing/sim-admin.ts';
 import { ask, produce, readAll, shown } from '../../testing/sim-client.ts';
 
@@ -25,7 +24,7 @@ test.each([
   ['the topic, by its removal', { topic: 't' }, null],
   ['all brokers', { broker: '' }, '1'],
 ] as const)('a lower min.insync.replicas of %s ends the eligibility of a replica', (_, resource, value) => {
-  const cluster = simClusterOf(3, { seed: 1 });
+  const cluster = startSimulated({ brokers: 3, controllers: 1 }, { seed: 1 });
   createTopicWith(cluster, 1, 't', [2, 3], {});
   expect(alterSettings(cluster, 1, resource, { [MIN_ISR]: '2' })).toBe(0);
   cluster.advance(100);
@@ -42,13 +41,13 @@ test.each([
 });
 
 test('min.insync.replicas cannot be set for one broker, nor removed for all', () => {
-  const cluster = simClusterOf(1, { seed: 1 });
+  const cluster = startSimulated({ brokers: 1, controllers: 1 }, { seed: 1 });
   expect(alterSettings(cluster, 1, { broker: 1 }, { [MIN_ISR]: '1' })).toBe(40);
   expect(alterSettings(cluster, 1, { broker: '' }, { [MIN_ISR]: null })).toBe(40);
 });
 
 test('all brokers use the min.insync.replicas of the first controller, whatever their files say', () => {
-  const cluster = simClusterOf(1, { seed: 1, config: { [MIN_ISR]: '2' } });
+  const cluster = startSimulated({ brokers: 1, controllers: 1 }, { seed: 1, config: { [MIN_ISR]: '2' } });
   createTopicWith(cluster, 1, 't', [1], {});
   cluster.stopNode(1, 'clean');
   cluster.startNode(1, { [MIN_ISR]: '1' });
@@ -57,10 +56,10 @@ test('all brokers use the min.insync.replicas of the first controller, whatever 
 });
 
 test.each([
-  ['KRaft', simClusterOf],
-  ['ZooKeeper', simZkClusterOf],
-])('unclean.leader.election.enable counts in any spelling in %s mode', (_, clusterOf) => {
-  const cluster = clusterOf(3, { seed: 1 });
+  ['KRaft', { controllers: 1 }],
+  ['ZooKeeper', { hasZooKeeper: true }],
+])('unclean.leader.election.enable counts in any spelling in %s mode', (_, mode) => {
+  const cluster = startSimulated({ ...mode, brokers: 3 }, { seed: 1 });
   cluster.advance(1_000);
   const controller = ask(cluster, 1, 'Metadata', 12, { topics: [] })!.controllerId;
   createTopicWith(cluster, controller, 't', [2, 3], {});
@@ -73,11 +72,11 @@ test.each([
 });
 
 test.each([
-  ['KRaft', simClusterOf],
-  ['ZooKeeper', simZkClusterOf],
-])('a raised producer.id.expiration.ms counts while the logs are loaded in %s mode', (_, clusterOf) => {
+  ['KRaft', { controllers: 1 }],
+  ['ZooKeeper', { hasZooKeeper: true }],
+])('a raised producer.id.expiration.ms counts while the logs are loaded in %s mode', (_, mode) => {
   const config = { 'producer.id.expiration.ms': '1000' };
-  const cluster = clusterOf(1, { seed: 1, config });
+  const cluster = startSimulated({ ...mode, brokers: 1 }, { seed: 1, config });
   cluster.advance(1_000);
   createTopicWith(cluster, 1, 't', [1], {});
   expect(alterSettings(cluster, 1, { broker: '' }, { 'producer.id.expiration.ms': '600000' })).toBe(0);

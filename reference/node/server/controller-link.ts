@@ -11,8 +11,10 @@ import type { Quorum } from '../../cluster/quorum/quorum.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';
 import type { MonotonicMs } from '../../core/base/ids.ts';
 import type { NodeAddress } from '../../core/ports/network.ts';
-import type { Channel } from '../../network/channels/channel.ts';
+import type { Channel, Sender } from '../../network/channels/channel.ts';
 import type { Channels } from '../../network/channels/channels.ts';
+import { LocalChannel } from '../../network/channels/local-channel.ts';
+import type { ApiRegistry } from '../../network/requests/api-registry.ts';
 import type { ControllerAddress } from './node.ts';
 
 /** Within this time the controller answers a request that can be repeated without harm, or the connection is closed. */
@@ -27,9 +29,22 @@ export interface ControllerLinkOptions {
   readonly controllers: readonly ControllerAddress[];
 }
 
+/** The way of a broker's requests to the active controller. */
+export interface ControllerChannels {
+  readonly actor: Actor;
+  open(purpose: string, requestTimeoutMs?: number): Sender;
+}
+
+/** Of a node that is the whole cluster. */
+export function ownController(apis: ApiRegistry): ControllerChannels {
+  const channel = new LocalChannel(() => apis);
+  return { actor: channel, open: () => channel };
+}
+
 /** @requirement REG-018 */
-export class ControllerLink implements Actor {
+export class ControllerLink implements Actor, ControllerChannels {
   readonly name = 'controller-link';
+  readonly actor: Actor = this;
   readonly #options: ControllerLinkOptions;
   readonly #channels: Channel[] = [];
   #leaderId: number | undefined;

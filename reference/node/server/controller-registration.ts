@@ -12,11 +12,11 @@ import { hasControllerRegistrations } from '../../cluster/metadata/metadata-vers
 import type { Actor, Now } from '../../core/base/actor.ts';
 import { later, type MonotonicMs, monotonicMs } from '../../core/base/ids.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
-import type { Channel } from '../../network/channels/channel.ts';
+import type { Sender } from '../../network/channels/channel.ts';
 
 export interface ControllerRegistrationOptions {
   /** To the active controller, which may be this one. */
-  readonly channel: Channel;
+  readonly channel: Sender;
   readonly registration: Draft<Messages['ControllerRegistrationRequest']> & {
     readonly controllerId: number;
     readonly incarnationId: string;

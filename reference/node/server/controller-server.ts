@@ -17,7 +17,7 @@ import { claimDirectories } from '../../storage/directories/claimed-directories.
 import { controllerDirectory } from './directories.ts';
 import { clusterIdOf } from './identity.ts';
 import { snapshotUpkeep } from './metadata-snapshots.ts';
-import type { ClusterNodeOptions, Lifecycle, Refused } from './node.ts';
+import type { KRaftNodeOptions, Lifecycle, Refused } from './node.ts';
 import { type OpenController, openController } from './open-controller.ts';
 import { joinQuorum, type OpenRaft } from './open-raft.ts';
 import { storedStateFault } from './stored-state.ts';
@@ -46,7 +46,7 @@ export class ControllerServer implements Lifecycle {
   }
 
   get listener(): SocketServer {
-    return this.#parts.server;
+    return this.#parts.server!;
   }
 
   /** The committed metadata. */
@@ -71,7 +71,7 @@ export class ControllerServer implements Lifecycle {
   /** The others ask for votes until it has stopped. */
   readonly accepts = true;
 
-  static start(options: ClusterNodeOptions, now: Now): ControllerServer | Refused {
+  static start(options: KRaftNodeOptions, now: Now): ControllerServer | Refused {
     const { ports, nodeId } = options;
     const directory = controllerDirectory(options);
     const refused = storedStateFault({ ...options, directories: [directory] }, directory);
@@ -87,7 +87,7 @@ export class ControllerServer implements Lifecycle {
       return raft;
     }
     const { node, snapshots } = raft;
-    const parts = openController(options, { clusterId, directory, raft, channels });
+    const parts = openController(options, { clusterId, directory, raft, channels, network: ports.network });
     const { controller, config } = parts;
     const loader = () => controller.loader;
     const upkeep = snapshotUpkeep({ log: node.log, snapshots, config, loader }, now);

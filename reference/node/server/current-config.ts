@@ -16,26 +16,20 @@ import { assert } from '../../core/base/assert.ts';
 import { type BrokerConfig, parseBrokerLayers } from '../../core/config/broker-config.ts';
 import { isConfigError } from '../../core/config/config-value.ts';
 import { layered } from '../../core/config/dynamic-config.ts';
+import { listenerText } from '../../core/config/listeners.ts';
 import type { LogConfig } from '../../core/config/topic-config.ts';
 import { warnOfUnserved } from '../../core/config/unserved-settings.ts';
 import { type ConnectionLimits, parseOverrides } from '../../network/requests/connection-quotas.ts';
 import type { ReplicaManager } from '../../partitions/replication/replica-manager.ts';
 import type { MetadataPublisher } from '../broker/broker-metadata.ts';
-import type { ControllerAddress } from './node.ts';
+import type { KRaftNodeOptions } from './node.ts';
 import { logConfig } from './topic-configs.ts';
 
 /** The options of a node that are also broker settings. */
-export interface NodeIdentity {
-  readonly config: BrokerConfig;
-  readonly nodeId: number;
-  readonly host: string;
-  readonly port: number;
-  readonly directories: readonly string[];
-  /** Of a cluster with several nodes. */
-  readonly controllers?: readonly ControllerAddress[];
-  /** The node is broker and controller. */
-  readonly controllerNetwork?: unknown;
-}
+type NodeIdentity = Pick<
+  KRaftNodeOptions,
+  'config' | 'nodeId' | 'listeners' | 'directories' | 'controllers' | 'controllerNetwork'
+>;
 
 /** Where the node stands in a cluster with several nodes. It is what the node was started with, whatever its file says. */
 function placeOf({ config, nodeId, controllers, controllerNetwork }: NodeIdentity): [string, string][] {
@@ -53,8 +47,8 @@ function placeOf({ config, nodeId, controllers, controllerNetwork }: NodeIdentit
 
 /** Adds the settings that Apache Kafka reads from its file, so that DescribeConfigs returns them. */
 function withIdentity(node: NodeIdentity): BrokerConfig {
-  const { config, nodeId, host, port, directories } = node;
-  const listener = `PLAINTEXT://${host}:${port}`;
+  const { config, nodeId, listeners, directories } = node;
+  const listener = listeners.map(listenerText).join();
   const identity: Readonly<Record<string, string>> = {
     'node.id': String(nodeId),
     'broker.id': String(nodeId),

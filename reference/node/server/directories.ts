@@ -20,7 +20,7 @@ export interface DirectoryOptions {
   readonly nodeId: number;
   /** log.dirs, as paths below the root of the disk. */
   readonly directories: readonly string[];
-  readonly clusterId?: string;
+  readonly clusterId?: string | undefined;
 }
 
 export interface OpenDirectories {

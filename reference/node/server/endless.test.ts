@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { encodeRequest } from '../../core/protocol/headers.ts';
-import { simBrokers } from '../../hosts/sim/sim-broker.ts';
+import { simulated } from '../../hosts/sim/start-simulated.ts';
 
 const ENDLESS = '9223372036854775807';
 const HOUR_MS = 3_600_000;
@@ -17,7 +17,7 @@ test.each([
   'log.retention.check.interval.ms',
   'log.segment.delete.delay.ms',
 ])('%s', (name) => {
-  const cluster = simBrokers(1);
+  const cluster = simulated({ brokers: 1 }, { seed: 1 });
   expect(cluster.startNode(1, { [name]: ENDLESS })).toBeUndefined();
   const topic = { name: 't', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
   for (const request of [

@@ -78,7 +78,7 @@ const insideEnvelope = (
     }
     const parts = encodedAnswer(answers, body);
     if (parts === undefined) {
-      respond.close('the answer repeats a text that no message can carry');
+      respond.answer({ responseData: null, errorCode: errorCodes.UNKNOWN_SERVER_ERROR }); // After a close the broker would ask again.
       return;
     }
     const [bytes] = parts;

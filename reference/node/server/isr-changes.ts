@@ -10,12 +10,12 @@ import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';
 import { later, type MonotonicMs, ZERO_UUID } from '../../core/base/ids.ts';
 import type { Messages } from '../../core/protocol/codec.ts';
-import type { Channel } from '../../network/channels/channel.ts';
+import type { Sender } from '../../network/channels/channel.ts';
 import { isDisconnected } from '../../network/channels/disconnected.ts';
 import type { IsrAnswer, IsrPort, IsrProposal } from '../../partitions/replication/isr-port.ts';
 
 export interface IsrChangesOptions {
-  readonly controller: Channel;
+  readonly controller: Sender;
   readonly brokerId: number;
   readonly brokerEpoch: () => number;
   readonly answered: (proposal: IsrProposal, answer: IsrAnswer, now: Now) => void;

@@ -18,7 +18,7 @@ import type { PartitionLog } from '../../storage/log/partition-log.ts';
 export interface MaintenanceOptions {
   readonly logs: LogManager;
   /** A broker in ZooKeeper mode has none. */
-  readonly metadataDirectory?: string;
+  readonly metadataDirectory?: string | undefined;
   /** Called when a replica has moved to another directory. */
   readonly moved: (replica: PartitionLog, now: Now) => void;
 }

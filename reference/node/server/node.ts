@@ -1,7 +1,9 @@
 /** What a node needs from its host, and its refusal to start. */
+import { MetadataFault } from '../../cluster/metadata/record-framing.ts';
 import type { DriverState } from '../../cluster/migration/driver-states.ts';
 import type { Now } from '../../core/base/actor.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
+import type { Listener } from '../../core/config/listeners.ts';
 import type { Compression, Digest } from '../../core/ports/codecs.ts';
 import type { Disk } from '../../core/ports/disk.ts';
 import type { Expressions } from '../../core/ports/expressions.ts';
@@ -31,6 +33,10 @@ export class NodeUnavailable extends Error {
   override readonly name = 'NodeUnavailable';
 }
 
+/** A refusal in a turn ends the node. */
+export const failureOf = ({ refused, unavailable = false }: Refused): Error =>
+  unavailable ? new NodeUnavailable(refused) : new MetadataFault(refused);
+
 /** The lifecycle of a node that starts and stops in several turns. */
 export interface Lifecycle {
   readonly state: 'starting' | 'running' | 'stopping' | 'stopped';
@@ -45,35 +51,34 @@ export interface ControllerAddress extends NodeAddress {
   readonly id: number;
 }
 
-/** A node of a cluster with several nodes. */
-export interface ClusterNodeOptions extends BrokerServerOptions {
-  /** `controller.quorum.voters`. With `controller.quorum.bootstrap.servers` the voters are in the log: only this node, if it is a controller. */
-  readonly controllers: readonly ControllerAddress[];
-  /** An empty directory begins a quorum with this controller as its only voter; others can be added. */
-  readonly isNewQuorum?: boolean | undefined;
-  /** Of a controller that takes the cluster over from ZooKeeper (`zookeeper.metadata.migration.enable`). */
-  readonly zookeeper?: ZkConnection;
-  /** Receives the states of its migration. */
-  readonly migrationEntered?: ((state: DriverState) => void) | undefined;
-  /** Of a broker that is a controller, too: the network of its other listener, which has the port of its address. */
-  readonly controllerNetwork?: PeerNetwork;
-}
-
-export interface BrokerServerOptions {
+export interface NodeOptions {
   readonly nodeId: number;
   readonly ports: NodePorts;
   readonly config: BrokerConfig;
-  /** The address that clients connect to. */
-  readonly host: string;
-  readonly port: number;
-  /** Where other brokers connect, if not at `port`. */
-  readonly peerPort?: number;
+  /** `advertised.listeners`: where clients and other brokers connect; of a node that is only a controller, its one listener. */
+  readonly listeners: readonly [Listener, ...Listener[]];
   /** `log.dirs`, as paths below the root of the disk. */
   readonly directories: readonly string[];
   /** For new directories; others have one in `meta.properties`. */
-  readonly clusterId?: string;
+  readonly clusterId?: string | undefined;
   /** Replaces the handler of each API, for tests of clients. */
-  readonly intercept?: (api: Api) => Handler;
+  readonly intercept?: ((api: Api) => Handler) | undefined;
   /** Receives the reason when this node closes a connection; for logs only. */
-  readonly explain?: (connection: number, reason: string) => void;
+  readonly explain?: ((connection: number, reason: string) => void) | undefined;
+}
+
+export interface KRaftNodeOptions extends NodeOptions {
+  /**
+   * `controller.quorum.voters`. With `controller.quorum.bootstrap.servers` the voters are in the log: only this node, if it is a controller.
+   * Absent in a node that is the whole cluster: it is the only voter, and its controller has no listener.
+   */
+  readonly controllers?: readonly ControllerAddress[] | undefined;
+  /** An empty directory begins a quorum with this controller as its only voter; others can be added. */
+  readonly isNewQuorum?: boolean | undefined;
+  /** Of a controller that takes the cluster over from ZooKeeper (`zookeeper.metadata.migration.enable`). */
+  readonly zookeeper?: ZkConnection | undefined;
+  /** Receives the states of its migration. */
+  readonly migrationEntered?: ((state: DriverState) => void) | undefined;
+  /** Of a broker that is a controller, too: the network of its other listener, which has the port of its address. */
+  readonly controllerNetwork?: PeerNetwork | undefined;
 }

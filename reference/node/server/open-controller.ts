@@ -14,11 +14,13 @@ import { MetadataFetches } from '../../cluster/quorum/metadata-fetches.ts';
 import { quorumApis } from '../../cluster/quorum/quorum-apis.ts';
 import type { Actor } from '../../core/base/actor.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
+import type { Network } from '../../core/ports/network.ts';
 import type { Channels } from '../../network/channels/channels.ts';
+import type { ApiRegistry } from '../../network/requests/api-registry.ts';
 import { defineApi } from '../../network/requests/define-api.ts';
 import { requestPipeline } from '../../network/requests/pipeline.ts';
 import type { SocketServer } from '../../network/requests/socket-server.ts';
-import { clusterFeatures, supportedLevels } from '../broker/broker-context.ts';
+import { supportedFeatures, supportedLevels } from '../broker/broker-context.ts';
 import { ActiveOnly } from './active-only.ts';
 import { controllerRegistry } from './controller-apis.ts';
 import { ControllerLink } from './controller-link.ts';
@@ -26,18 +28,19 @@ import { ControllerRegistration } from './controller-registration.ts';
 import { CurrentConfig } from './current-config.ts';
 import { describeControllersHandler } from './describe-controllers.ts';
 import { directoryIdOf } from './identity.ts';
-import type { ClusterNodeOptions } from './node.ts';
+import type { KRaftNodeOptions } from './node.ts';
 import { mayDecide, openMigration } from './open-migration.ts';
-import { pipelineConfig } from './open-pipeline.ts';
 import type { OpenRaft } from './open-raft.ts';
+import { pipelineConfig } from './pipeline-config.ts';
 import { controllerBody } from './registration-body.ts';
 import { topicConfigs } from './topic-configs.ts';
 
 export interface OpenController {
   readonly controller: Controller;
   readonly config: () => BrokerConfig;
+  readonly apis: ApiRegistry;
   /** Brokers and other controllers connect to it. */
-  readonly server: SocketServer;
+  readonly server: SocketServer | undefined;
   /** Of a controller that takes its cluster over from ZooKeeper. */
   readonly migration: MigrationDriver | undefined;
   readonly actors: readonly Actor[];
@@ -49,20 +52,23 @@ interface QuorumMember {
   readonly directory: string;
   readonly raft: OpenRaft;
   readonly channels: Channels;
+  /** Of the controller's listener. A node that is the whole cluster has none. */
+  readonly network: Network | undefined;
 }
 
+/** `deliver` lets a broker in the same process apply a decision before its answer leaves. */
 export function openController(
-  options: ClusterNodeOptions,
-  { clusterId, directory, raft, channels }: QuorumMember,
+  options: KRaftNodeOptions,
+  { clusterId, directory, raft, channels, network }: QuorumMember,
+  deliver: (answer: () => void) => void = (answer) => answer(),
 ): OpenController {
   const { node, bootstrap } = raft;
-  const { ports, nodeId, config, host, port, explain, controllers } = options;
+  const { ports, nodeId, config, listeners, explain, controllers = [] } = options;
   const current = new CurrentConfig(options);
-  const features = clusterFeatures(config.layers.release);
+  const features = supportedFeatures(config.layers.release);
   const migrates = options.zookeeper !== undefined;
   const controller: Controller = new Controller({
     quorum: node,
-    isOnlyVoter: false,
     configs: topicConfigs(() => current.config),
     defaults: { numPartitions: config.numPartitions, replicationFactor: config.defaultReplicationFactor },
     random: ports.random,
@@ -80,7 +86,7 @@ export function openController(
       current.follow(controller.image);
       migration?.loaded(snapshot);
     },
-    deliver: (answer) => answer(),
+    deliver,
     activated: (then) => {
       membership.start(then);
       elections.start(then);
@@ -94,12 +100,13 @@ export function openController(
     },
   });
   const sessionTimeoutMs = (): number => current.config.number('broker.session.timeout.ms');
-  const membership = new Membership({ controller, clusterId, sessionTimeoutMs, migrates });
+  const ownBrokerId = network === undefined ? nodeId : undefined;
+  const membership = new Membership({ controller, clusterId, sessionTimeoutMs, migrates, ownBrokerId });
   const elections = new RegularElections({ controller, config: () => current.config });
   const active = new ActiveOnly((api) => controller.isActive && mayDecide(api, controller.image));
   const migration = openMigration(options, { controller, channels, config: () => current.config });
   /** Where the others reach this node. */
-  const ownAddress = controllers.find(({ id }) => id === nodeId) ?? { host, port };
+  const ownAddress = controllers.find(({ id }) => id === nodeId) ?? listeners[0];
   const fetches = new MetadataFetches({
     voter: node,
     nodeId,
@@ -124,24 +131,20 @@ export function openController(
     kraftVersion: () => node.kraftVersion,
     config: () => current.config,
   });
-  const pipeline = requestPipeline({
-    network: ports.network,
-    apis,
-    config: pipelineConfig(current),
-    ...(explain === undefined ? {} : { explain }),
-  });
-  const link = new ControllerLink({
-    ...{ channels, controllers, clientId: `controller-${nodeId}` },
-    quorum: () => node,
-  });
+  const actors: Actor[] = [controller, membership, elections];
+  if (migration !== undefined) actors.push(options.zookeeper!, migration);
+  const opened = { controller, config: () => current.config, apis, migration };
+  if (network === undefined) return { ...opened, server: undefined, actors };
+  const pipeline = requestPipeline({ network, apis, config: pipelineConfig(current), explain });
+  const clientId = `controller-${nodeId}`;
+  const link = new ControllerLink({ channels, controllers, clientId, quorum: () => node });
   const registration = new ControllerRegistration({
     channel: link.open('registration'),
     registration: { ...controllerBody(options, ownAddress, features), zkMigrationReady: migrates },
     image: () => controller.image,
   });
-  const actors = [...pipeline.actors, controller, membership, elections, fetches, link, registration];
-  if (migration !== undefined) actors.push(options.zookeeper!, migration);
-  return { controller, config: () => current.config, server: pipeline.server, migration, actors };
+  actors.push(...pipeline.actors, fetches, link, registration);
+  return { ...opened, server: pipeline.server, actors };
 }
 
 const isBrokerSetting = ({ type, value }: MetadataRecord): boolean =>

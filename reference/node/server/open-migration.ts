@@ -11,7 +11,7 @@ import { migrationStateOf, migrationStates } from '../../cluster/metadata/migrat
 import { MigrationDriver } from '../../cluster/migration/migration-driver.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import type { Channels } from '../../network/channels/channels.ts';
-import type { ClusterNodeOptions } from './node.ts';
+import type { KRaftNodeOptions } from './node.ts';
 
 interface ControllerParts {
   readonly controller: Controller;
@@ -21,7 +21,7 @@ interface ControllerParts {
 
 /** `undefined` for a controller that does not migrate. */
 export function openMigration(
-  { nodeId, controllers, zookeeper, migrationEntered: entered }: ClusterNodeOptions,
+  { nodeId, controllers = [], zookeeper, migrationEntered: entered }: KRaftNodeOptions,
   { controller, channels, config }: ControllerParts,
 ): MigrationDriver | undefined {
   if (zookeeper === undefined) return undefined;

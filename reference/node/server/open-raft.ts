@@ -23,10 +23,10 @@ import { CONTROLLER_LISTENER, type ReplicaKey, VoterSet } from '../../cluster/qu
 import type { Now } from '../../core/base/actor.ts';
 import { ZERO_UUID } from '../../core/base/ids.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
-import { Channels } from '../../network/channels/channels.ts';
+
 import { isLogError } from '../../storage/log/log-results.ts';
 import { directoryIdOf } from './identity.ts';
-import type { BrokerServerOptions, ClusterNodeOptions, ControllerAddress, Refused } from './node.ts';
+import type { ControllerAddress, KRaftNodeOptions, Refused } from './node.ts';
 import { type MetadataLogOptions, openMetadataLog } from './open-metadata-log.ts';
 
 type Shared = Pick<
@@ -93,15 +93,16 @@ export function openRaft(options: RaftOptions, now: Now): OpenRaft | Refused {
   return { self, node, snapshots, bootstrap: bootstrap.records, close: () => log.close() };
 }
 
-/** Opens the quorum of a cluster's node, which is a voter if it is among the static voters, or among those in the log. */
+/** A node is a voter if it is among the static voters, among those in the log, or the whole cluster. */
 export function joinQuorum(
-  { nodeId, controllers, isNewQuorum = false, ...options }: ClusterNodeOptions,
+  { nodeId, controllers, isNewQuorum = false, ...options }: KRaftNodeOptions,
   place: Pick<RaftOptions, 'directory' | 'clusterId' | 'channels' | 'replicaEpoch' | 'foreignCluster'>,
   now: Now,
 ): OpenRaft | Refused {
-  const bootstrap = parseBootstrapServers(options.config.text(BOOTSTRAP_SERVERS));
+  const isAlone = controllers === undefined;
+  const bootstrap = isAlone ? [] : parseBootstrapServers(options.config.text(BOOTSTRAP_SERVERS));
   if ('refused' in bootstrap) return bootstrap;
-  const named = votersOf(controllers);
+  const named = votersOf(controllers ?? [{ ...options.listeners[0], id: nodeId }]);
   const endpoints = named.voters.find(({ id }) => id === nodeId)?.endpoints ?? [];
   const directoryId = directoryIdOf(options.ports.disk, place.directory);
   const isStatic = bootstrap.length === 0 && !isNewQuorum;
@@ -111,20 +112,7 @@ export function joinQuorum(
     firstVoters: isNewQuorum ? upgradeRecords(own) : [],
     bootstrap,
   };
-  return openRaft({ ...options, ...place, ...known, nodeId, directoryId, endpoints }, now);
-}
-
-/** Opens the quorum of a node that is its only voter. Nobody else can reach it. */
-export function openOwnQuorum(
-  { nodeId, ports, config, host, port }: Omit<BrokerServerOptions, 'directories'>,
-  { directory, clusterId }: Pick<RaftOptions, 'directory' | 'clusterId'>,
-  now: Now,
-): OpenRaft | Refused {
-  const endpoints = [{ name: CONTROLLER_LISTENER, host, port }];
-  const voters = new VoterSet([{ id: nodeId, directoryId: ZERO_UUID, endpoints }]);
-  const self = { nodeId, directoryId: directoryIdOf(ports.disk, directory) };
-  const place = { ports, config, directory, clusterId, channels: new Channels(ports.network) };
-  return openRaft({ ...self, ...place, voters, endpoints, isAlone: true }, now);
+  return openRaft({ ...options, ...place, ...known, nodeId, directoryId, endpoints, isAlone }, now);
 }
 
 /** The voters of a quorum whose set does not change. */

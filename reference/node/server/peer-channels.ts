@@ -8,12 +8,12 @@
  */
 import type { MetadataImage } from '../../cluster/metadata/image.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
+import { interBrokerListener } from '../../core/config/listeners.ts';
 import type { NodeAddress } from '../../core/ports/network.ts';
 import type { Channel } from '../../network/channels/channel.ts';
 import type { Channels } from '../../network/channels/channels.ts';
 import { isDisconnected } from '../../network/channels/disconnected.ts';
 import type { PeerChannel } from '../../partitions/followers/peer-channel.ts';
-import { PEER_LISTENER } from './registration-body.ts';
 
 interface PeerContext {
   readonly channels: Channels;
@@ -22,21 +22,23 @@ interface PeerContext {
   readonly config: () => BrokerConfig;
 }
 
-/** Where other brokers reach a broker. */
-export function peerAddress(image: MetadataImage, brokerId: number): NodeAddress | undefined {
-  const endPoints = image.brokers.get(brokerId)?.endPoints ?? [];
-  return endPoints.find(({ name }) => name === PEER_LISTENER) ?? endPoints[0];
+/** Where this broker reaches another one. */
+export function peerAddress({ image, config }: PeerContext, brokerId: number): NodeAddress | undefined {
+  const endPoints = image().brokers.get(brokerId)?.endPoints ?? [];
+  const listener = interBrokerListener(config());
+  return endPoints.find(({ name }) => name === listener) ?? endPoints[0];
 }
 
 /** The fetcher waits by itself after a failure. */
 const BACKOFF_MS = { first: 1, most: 1 };
 
 export const channelTo =
-  ({ channels, nodeId, image, config }: PeerContext) =>
+  (peers: PeerContext) =>
   (brokerId: number): PeerChannel => {
+    const { channels, nodeId, config } = peers;
     const channel = channels.open({
       clientId: `broker-${nodeId}-fetcher-0`,
-      address: () => peerAddress(image(), brokerId),
+      address: () => peerAddress(peers, brokerId),
       requestTimeoutMs: config().number('replica.socket.timeout.ms'),
       backoffMs: BACKOFF_MS,
     });
@@ -50,12 +52,10 @@ export const channelTo =
   };
 
 /** The channel of the coordinators, which carries markers and questions about transactions. */
-export const coordinatorChannelTo =
-  ({ channels, nodeId, image, config }: PeerContext) =>
-  (brokerId: number): Channel =>
-    channels.open({
-      clientId: `broker-${nodeId}-transactions`,
-      address: () => peerAddress(image(), brokerId),
-      requestTimeoutMs: config().number('request.timeout.ms'),
-      backoffMs: { first: 20, most: 500 },
-    });
+export const coordinatorChannelTo = (peers: PeerContext, brokerId: number): Channel =>
+  peers.channels.open({
+    clientId: `broker-${peers.nodeId}-transactions`,
+    address: () => peerAddress(peers, brokerId),
+    requestTimeoutMs: peers.config().number('request.timeout.ms'),
+    backoffMs: { first: 20, most: 500 },
+  });

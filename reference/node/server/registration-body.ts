@@ -16,7 +16,7 @@ import { CLEAN_SHUTDOWN } from '../../storage/log/names.ts';
 import { readText } from '../../storage/log/text-file.ts';
 import { type SupportedFeature, supportedFeatures } from '../broker/broker-context.ts';
 import { peek } from './identity.ts';
-import type { BrokerServerOptions } from './node.ts';
+import type { NodeOptions } from './node.ts';
 
 /** The epoch in which all log directories were closed cleanly; −1 if one was not. @requirement REG-013 */
 export function lastCleanEpoch(disk: Disk, directories: readonly string[]): number {
@@ -28,28 +28,20 @@ export function lastCleanEpoch(disk: Disk, directories: readonly string[]): numb
   return new Set(epochs).size === 1 ? epochs[0]! : -1;
 }
 
-/** The name of the address for other brokers, where there is one. */
-export const PEER_LISTENER = 'BROKERS';
+const PLAINTEXT = 0;
 
-/** The listeners of a broker: for clients, and for other brokers if these use another port. */
-export const endPointsOf = ({ host, port, peerPort }: BrokerServerOptions): readonly Endpoint[] => [
-  { name: 'PLAINTEXT', host, port, securityProtocol: 0 },
-  ...(peerPort === undefined ? [] : [{ name: PEER_LISTENER, host, port: peerPort, securityProtocol: 0 }]),
-];
+export const endPointsOf = ({ listeners }: NodeOptions): readonly Endpoint[] =>
+  listeners.map(({ name, host, port }) => ({ name, host, port, securityProtocol: PLAINTEXT }));
 
-/** The same for the record of a broker with its own controller and for the request to another node. */
-export function registrationOf(
-  options: BrokerServerOptions,
-  logs: LogManager,
-  features: readonly SupportedFeature[] = supportedFeatures(options.config.layers.release),
-) {
+/** The request of a broker, without the cluster id and the epoch of its last process. */
+export function registrationOf(options: NodeOptions, logs: LogManager) {
   const { nodeId, config, ports } = options;
   return {
     brokerId: nodeId,
     isMigratingZkBroker: false,
     incarnationId: randomUuid(ports.random, 'incarnation-id'),
-    endPoints: endPointsOf(options),
-    features: features.map(rangeOf),
+    listeners: endPointsOf(options),
+    features: supportedFeatures(config.layers.release).map(rangeOf),
     rack: config.text('broker.rack'),
     logDirs: logs
       .directoryIds()
@@ -60,14 +52,14 @@ export function registrationOf(
 
 /** The request of a controller that listens at this address. */
 export const controllerBody = (
-  { nodeId, ports }: BrokerServerOptions,
+  { nodeId, ports }: NodeOptions,
   { host, port }: NodeAddress,
   features: readonly SupportedFeature[],
 ) => ({
   controllerId: nodeId,
   incarnationId: randomUuid(ports.random, 'controller-incarnation-id'),
   zkMigrationReady: false,
-  listeners: [{ name: CONTROLLER_LISTENER, host, port, securityProtocol: 0 }],
+  listeners: [{ name: CONTROLLER_LISTENER, host, port, securityProtocol: PLAINTEXT }],
   features: features.map(rangeOf),
 });
 

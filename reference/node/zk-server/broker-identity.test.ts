@@ -9,23 +9,23 @@ import { claimBrokerDirectory } from '../../storage/directories/broker-propertie
 import { compression, digest } from '../../testing/disk-log.ts';
 import { seededRandom } from '../../testing/disk-random.ts';
 import { MemoryZooKeeper } from '../../zookeeper/client/memory-zookeeper.ts';
-import type { BrokerServerOptions } from '../server/node.ts';
+import type { NodeOptions } from '../server/node.ts';
 import { identify } from './broker-identity.ts';
 
 const now = { monotonicMs: monotonicMs(0), wallMs: wallMs(0) };
 
-function optionsOf(nodeId: number, seed: number, settings: Record<string, string> = {}): BrokerServerOptions {
+function optionsOf(nodeId: number, seed: number, settings: Record<string, string> = {}): NodeOptions {
   const random = seededRandom(seed);
   const disk = new SimDisk({ random, clock: () => now.wallMs });
   disk.makeDirectory('data');
   const config = parseBrokerConfig(settings, '3.9.2');
   if (isConfigError(config)) throw new Error(config.message);
-  const ports = { disk, random, compression, digest } as Partial<BrokerServerOptions['ports']>;
+  const ports = { disk, random, compression, digest } as Partial<NodeOptions['ports']>;
   const place = { host: '127.0.0.1', port: 9092, directories: ['data'] };
-  return { nodeId, config, ports: ports as BrokerServerOptions['ports'], ...place };
+  return { nodeId, config, ports: ports as NodeOptions['ports'], ...place };
 }
 
-function identityOf(zookeeper: MemoryZooKeeper, options: BrokerServerOptions): unknown {
+function identityOf(zookeeper: MemoryZooKeeper, options: NodeOptions): unknown {
   const runner = new StepRunner(zookeeper.client('test'));
   let identity: unknown;
   runner.run(

@@ -14,7 +14,7 @@ import { ANY_VERSION, isZkFailure } from '../../zookeeper/api/zookeeper.ts';
 import { decodeClusterId, encodeClusterId } from '../../zookeeper/znodes/controller.ts';
 import { BROKER_SEQUENCE_PATH, CLUSTER_ID_PATH, PERSISTENT_PATHS } from '../../zookeeper/znodes/paths.ts';
 import { peek } from '../server/identity.ts';
-import type { BrokerServerOptions, Refused } from '../server/node.ts';
+import type { NodeOptions, Refused } from '../server/node.ts';
 import { createPersistent } from './persistent-znodes.ts';
 
 export interface BrokerIdentity {
@@ -22,7 +22,7 @@ export interface BrokerIdentity {
   readonly nodeId: number;
 }
 
-export function* identify(options: BrokerServerOptions): Steps<BrokerIdentity | Refused> {
+export function* identify(options: NodeOptions): Steps<BrokerIdentity | Refused> {
   for (const path of PERSISTENT_PATHS) yield* createPersistent(path);
   const clusterId = yield* clusterIdOf(options);
   if (clusterId === undefined) return { refused: 'the cluster id in ZooKeeper is malformed' };
@@ -35,7 +35,7 @@ export function* identify(options: BrokerServerOptions): Steps<BrokerIdentity | 
 }
 
 /** @requirement MEM-001 */
-function* clusterIdOf({ clusterId, ports }: BrokerServerOptions): Steps<string | undefined> {
+function* clusterIdOf({ clusterId, ports }: NodeOptions): Steps<string | undefined> {
   const read = { op: 'getData', path: CLUSTER_ID_PATH } as const;
   const stored = yield* ask(read);
   if (!isZkFailure(stored)) return decodeClusterId(stored.data);
@@ -46,7 +46,7 @@ function* clusterIdOf({ clusterId, ports }: BrokerServerOptions): Steps<string |
 }
 
 /** A configured id, that of the log directories, or a new one. */
-function* brokerIdOf({ nodeId, ports, directories, config }: BrokerServerOptions): Steps<number | undefined> {
+function* brokerIdOf({ nodeId, ports, directories, config }: NodeOptions): Steps<number | undefined> {
   if (nodeId >= 0) return nodeId;
   for (const directory of directories) {
     const stored = peek(() => readMetaProperties(ports.disk, directory))?.nodeId;

@@ -16,7 +16,7 @@ import type { Channels } from '../../network/channels/channels.ts';
 import type { LogManager } from '../../storage/directories/log-manager.ts';
 import { BrokerLifecycle } from '../server/broker-lifecycle.ts';
 import { ControllerLink } from '../server/controller-link.ts';
-import type { ClusterNodeOptions, Refused } from '../server/node.ts';
+import type { ControllerAddress, KRaftNodeOptions, Refused } from '../server/node.ts';
 import { joinQuorum } from '../server/open-raft.ts';
 import { registrationOf } from '../server/registration-body.ts';
 
@@ -38,7 +38,7 @@ interface BrokerParts {
 
 /** @requirement MIG-014 */
 export function openKRaftLink(
-  options: ClusterNodeOptions,
+  options: KRaftNodeOptions & { readonly controllers: readonly ControllerAddress[] },
   { clusterId, logs, channels }: BrokerParts,
   now: Now,
 ): KRaftLink | Refused {
@@ -54,14 +54,15 @@ export function openKRaftLink(
     quorum: () => raft.node,
   });
   let metadataOffset = -1;
-  const { endPoints, features, ...registration } = registrationOf(options, logs);
+  const { features, ...registration } = registrationOf(options, logs);
   const level = protocolLevel(config.text('inter.broker.protocol.version') ?? '');
   const lifecycle: BrokerLifecycle = new BrokerLifecycle({
     controller: link.open('heartbeat'),
     brokerId: nodeId,
     registration: {
       ...registration,
-      ...{ isMigratingZkBroker: true, clusterId, listeners: endPoints },
+      isMigratingZkBroker: true,
+      clusterId,
       features: features.map((feature) =>
         feature.name === METADATA_VERSION
           ? { ...feature, minSupportedVersion: level, maxSupportedVersion: level }

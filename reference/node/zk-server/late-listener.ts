@@ -14,8 +14,8 @@ export class LateListener implements PeerListener {
     return this.#server()?.connectionCount ?? 0;
   }
 
-  opened(connection: ConnectionId, remoteAddress: string): void {
-    this.#server()?.opened(connection, remoteAddress);
+  opened(connection: ConnectionId, remoteAddress: string, listenerName?: string): void {
+    this.#server()?.opened(connection, remoteAddress, listenerName);
   }
 
   readInto(connection: ConnectionId): Uint8Array | undefined {

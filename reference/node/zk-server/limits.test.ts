@@ -3,12 +3,12 @@
  * Method: brokers and ZooKeeper in the simulator.
  */
 import { expect, test } from 'vitest';
-import { simZkClusterOf } from '../../hosts/sim/sim-zk-brokers.ts';
+import { startSimulated } from '../../hosts/sim/start-simulated.ts';
 import { alterSettings } from '../../testing/sim-admin.ts';
 import { ask, createTopic, shown } from '../../testing/sim-client.ts';
 
 test('too many partitions and too large settings are refused, and the next request is served', () => {
-  const cluster = simZkClusterOf(1, { seed: 1 });
+  const cluster = startSimulated({ brokers: 1, hasZooKeeper: true }, { seed: 1 });
   cluster.advance(1_000);
   for (const [numPartitions, validateOnly] of [
     [2 ** 31 - 1, true],
@@ -31,7 +31,7 @@ test.each(['2.6', '2.7', ' 2.8 '])(
   'a follower joins the ISR again with inter.broker.protocol.version=%s',
   (version) => {
     const config = { 'inter.broker.protocol.version': version };
-    const cluster = simZkClusterOf(2, { seed: 1, config });
+    const cluster = startSimulated({ brokers: 2, hasZooKeeper: true }, { seed: 1, config });
     cluster.advance(1_000);
     const controller = ask(cluster, 1, 'Metadata', 12, { topics: [] })!.controllerId;
     for (const name of ['t', 'u']) createTopic(cluster, controller, name, [1, 2]);

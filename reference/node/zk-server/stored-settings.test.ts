@@ -3,7 +3,7 @@
  * Method: three brokers and ZooKeeper in the simulator; broker 3 has no replica.
  */
 import { expect, test } from 'vitest';
-import { simZkClusterOf } from '../../hosts/sim/sim-zk-brokers.ts';
+import { startSimulated } from '../../hosts/sim/start-simulated.ts';
 import { createTopicWith, deleteTopic, describedSetting } from '../../testing/sim-admin.ts';
 import { ask, produce, readAll } from '../../testing/sim-client.ts';
 
@@ -13,7 +13,7 @@ test.each([
   [{ 'retention.ms': '-1' }, '-1'],
   [{}, '604800000'],
 ])('a topic that is created again with %o keeps its records', (settings, retentionMs) => {
-  const cluster = simZkClusterOf(3, { seed: 1, config });
+  const cluster = startSimulated({ brokers: 3, hasZooKeeper: true }, { seed: 1, config });
   cluster.advance(1_000);
   const controller = ask(cluster, 1, 'Metadata', 12, { topics: [] })!.controllerId;
   expect(createTopicWith(cluster, controller, 't', [1, 2], { 'retention.ms': '1000' })).toBe(0);

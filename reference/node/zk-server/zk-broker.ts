@@ -14,10 +14,10 @@ import type { Actor, Now } from '../../core/base/actor.ts';
 import type { ReplicaManager } from '../../partitions/replication/replica-manager.ts';
 import type { Lifecycle } from '../server/node.ts';
 import { LateListener } from './late-listener.ts';
-import type { OpenBroker, ZkBrokerOptions } from './open-broker.ts';
+import type { OpenZkBroker, ZkBrokerOptions } from './open-zk-broker.ts';
 import { ZkLifecycle } from './zk-lifecycle.ts';
 
-export type { ZkBrokerOptions } from './open-broker.ts';
+export type { ZkBrokerOptions } from './open-zk-broker.ts';
 
 export class ZkBroker implements Lifecycle {
   readonly #options: ZkBrokerOptions;
@@ -71,7 +71,7 @@ export class ZkBroker implements Lifecycle {
     this.#life.close(now);
   }
 
-  get #open(): OpenBroker | undefined {
+  get #open(): OpenZkBroker | undefined {
     return this.#life.broker;
   }
 }

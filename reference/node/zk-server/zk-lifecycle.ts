@@ -9,7 +9,7 @@
  */
 
 import { isAtLeast } from '../../cluster/control-requests/request-versions.ts';
-import { MetadataFault } from '../../cluster/metadata/record-framing.ts';
+
 import { StepRunner, type Steps } from '../../cluster/zk-controller/steps.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';
 import { later, type MonotonicMs, monotonicMs } from '../../core/base/ids.ts';
@@ -17,12 +17,12 @@ import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import { MetadataCache } from '../../partitions/leader-and-isr/metadata-cache.ts';
 import type { ZkSessionListener } from '../../zookeeper/api/zookeeper.ts';
 import { type BrokerJsonVersion, encodeBroker } from '../../zookeeper/znodes/broker.ts';
-import { type Lifecycle, NodeUnavailable, type Refused } from '../server/node.ts';
+import { failureOf, type Lifecycle, NodeUnavailable, type Refused } from '../server/node.ts';
 import { endPointsOf } from '../server/registration-body.ts';
 import { metadataFault } from '../server/stored-state.ts';
 import { accessRulesFault } from './access-rules.ts';
 import { type BrokerIdentity, identify } from './broker-identity.ts';
-import { type OpenBroker, openBroker, type ZkBrokerOptions } from './open-broker.ts';
+import { type OpenZkBroker, openZkBroker, type ZkBrokerOptions } from './open-zk-broker.ts';
 import { checkAddresses, register } from './registration.ts';
 import { loadSettings } from './stored-settings.ts';
 
@@ -32,7 +32,7 @@ export class ZkLifecycle implements Actor, ZkSessionListener {
   readonly #steps: StepRunner;
   readonly #cache = new MetadataCache();
   #state: Lifecycle['state'] = 'starting';
-  #broker: OpenBroker | undefined;
+  #broker: OpenZkBroker | undefined;
   #epoch = -1;
   #session: bigint | undefined;
   #previousSession: bigint | undefined;
@@ -56,7 +56,7 @@ export class ZkLifecycle implements Actor, ZkSessionListener {
   }
 
   /** While its logs are open. */
-  get broker(): OpenBroker | undefined {
+  get broker(): OpenZkBroker | undefined {
     return this.#broker;
   }
 
@@ -139,11 +139,13 @@ export class ZkLifecycle implements Actor, ZkSessionListener {
     const cache = this.#cache;
     const brokerEpoch = (): number => this.#epoch;
     const isStopping = (): boolean => this.#state !== 'running' && this.#state !== 'starting';
-    this.#broker = accepted(openBroker(this.#options, { ...prepared, cache, brokerEpoch, isStopping }, now));
+    this.#broker = accepted(
+      openZkBroker(this.#options, { ...prepared, cache, brokerEpoch, isStopping }, now),
+    );
     this.#mustRegister = true;
   }
 
-  #register({ brokerId, controller }: OpenBroker, now: Now): void {
+  #register({ brokerId, controller }: OpenZkBroker, now: Now): void {
     this.#mustRegister = false;
     this.#isBusy = true;
     const { config } = this.#options;
@@ -179,8 +181,7 @@ export class ZkLifecycle implements Actor, ZkSessionListener {
 /** A refusal ends the node. */
 function accepted<Result extends object | number>(result: Result | Refused): Result {
   if (typeof result !== 'object' || !('refused' in result)) return result as Result;
-  const { refused, unavailable = false } = result as Refused;
-  throw unavailable ? new NodeUnavailable(refused) : new MetadataFault(refused);
+  throw failureOf(result as Refused);
 }
 
 function jsonVersion(config: BrokerConfig): BrokerJsonVersion {

@@ -56,7 +56,7 @@ export function fetchHandler({
   const sessions = new FetchSessions(new SessionCache(slots, drawId), (id) => replicas.topicName(id));
   const throttle = new ReplicationThrottle('leader', replicas.nodeId, config);
   return (request, respond, now) => {
-    const { body, apiVersion } = request;
+    const { body, apiVersion, listenerName } = request;
     const params = paramsOf(body, apiVersion, settingsOf(config()));
     if (params === undefined) {
       respond.answer(wholeError(errorCodes.UNKNOWN_SERVER_ERROR, body, apiVersion));
@@ -79,7 +79,8 @@ export function fetchHandler({
     const answer = (done: FetchOutcome, then: Now) => {
       if (isFollower(params)) recordSent(replicas, throttle, done.results, then);
       const fitted = convert?.(done, apiVersion) ?? done; // OLD-012
-      const hints = apiVersion >= LEADER_SINCE_VERSION ? new LeaderHints(replicas, image()) : undefined;
+      const hints =
+        apiVersion >= LEADER_SINCE_VERSION ? new LeaderHints(replicas, image(), listenerName) : undefined;
       respond.answer(answerOf(session.answer([...fitted.results, ...unknown]), params.isolation, hints));
     };
     if (!mustWait(params, outcome)) {

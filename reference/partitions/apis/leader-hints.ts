@@ -18,9 +18,11 @@ export interface CurrentLeader {
 export class LeaderHints {
   readonly #replicas: ReplicaManager;
   readonly #image: MetadataImage;
+  readonly #listenerName: string | undefined;
   readonly #named = new Set<number>();
 
-  constructor(replicas: ReplicaManager, image: MetadataImage) {
+  constructor(replicas: ReplicaManager, image: MetadataImage, listenerName: string | undefined) {
+    this.#listenerName = listenerName;
     this.#replicas = replicas;
     this.#image = image;
   }
@@ -39,7 +41,7 @@ export class LeaderHints {
   nodeEndpoints(): ClientAddress[] {
     return [...this.#named].flatMap((id) => {
       const broker = this.#image.brokers.get(id);
-      return broker === undefined || broker.fenced ? [] : clientAddress(broker);
+      return broker === undefined || broker.fenced ? [] : (clientAddress(broker, this.#listenerName) ?? []);
     });
   }
 }

@@ -30,8 +30,8 @@ export function produceHandler(context: PartitionContext): ApiHandler<'Produce'>
   const { replicas, config, admission } = context;
   return (request, respond, now) => {
     const { transactionalId, acks, topicData: topics } = request.body;
-    const { apiVersion: version, clientId } = request;
-    const command = { version, clientId, transactionalId, acks, topics };
+    const { apiVersion: version, clientId, listenerName } = request;
+    const command = { version, clientId, listenerName, transactionalId, acks, topics };
     const verifyTransactions = config().boolean('transaction.partition.verification.enable');
     const asked = admissionFor(replicas, { ...command, verifyTransactions });
     const { timeoutMs } = request.body;
@@ -44,6 +44,10 @@ export function produceHandler(context: PartitionContext): ApiHandler<'Produce'>
       append(context, { ...kept, refusals }, timeoutMs, respond, then),
     );
   };
+}
+
+interface ProduceRequest extends ProduceCommand {
+  readonly listenerName: string | undefined;
 }
 
 const noRefusals = new Map<string, number>();
@@ -59,14 +63,14 @@ const copied = (topic: TopicProduceData): TopicProduceData => ({
 
 function append(
   context: PartitionContext,
-  command: ProduceCommand,
+  command: ProduceRequest,
   timeoutMs: number,
   respond: Parameters<ApiHandler<'Produce'>>[1],
   now: Now,
 ): void {
   const { replicas } = context;
   const outcome = produce(replicas, command, now);
-  const answer = (): void => respond.answer(answerOf(outcome, command.version, context));
+  const answer = (): void => respond.answer(answerOf(outcome, command, context));
   if (command.acks === 0) {
     if (outcome.failed)
       respond.close('a Produce with acks=0 failed'); // PRD-001
@@ -89,12 +93,12 @@ const isNotLeader = ({ errorCode }: Verdict): boolean => errorCode === errorCode
 /** @requirement PRD-033 */
 function answerOf(
   { topics }: ProduceOutcome,
-  version: number,
+  { version, listenerName }: ProduceRequest,
   { replicas, image }: PartitionContext,
 ): Draft<Messages['ProduceResponse']> {
   const needsHints = topics.some(({ partitionResponses }) => partitionResponses.some(isNotLeader));
   if (!needsHints || version < LEADER_SINCE_VERSION) return { responses: topics, throttleTimeMs: 0 };
-  const hints = new LeaderHints(replicas, image());
+  const hints = new LeaderHints(replicas, image(), listenerName);
   const responses = topics.map((topic) => {
     const name = replicas.topicName(topic.topicId) ?? topic.name;
     const partitionResponses = topic.partitionResponses.map((verdict) =>

@@ -186,6 +186,7 @@ test('META-004, META-018: rejects an invalid client name; lists the supported fe
     { name: 'kraft.version', minVersion: 0, maxVersion: 1 },
     { name: 'group.version', minVersion: 0, maxVersion: 1 },
     { name: 'transaction.version', minVersion: 0, maxVersion: 2 },
+    { name: 'eligible.leader.replicas.version', minVersion: 0, maxVersion: 1 },
   ]);
   expect(answer?.finalizedFeatures).toEqual([
     { name: 'metadata.version', maxVersionLevel: 30, minVersionLevel: 30 },

@@ -7,18 +7,13 @@
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleApiVersionsRequest; KIP-511, KIP-584, KAFKA-17011
  */
 import { errorCodes } from '../../../../spec/protocol/errors.ts';
-import { ELIGIBLE_LEADER_REPLICAS } from '../../../cluster/metadata/metadata-version.ts';
+
 import { KRAFT_VERSION } from '../../../cluster/quorum/kraft-version.ts';
 import type { Draft, Messages } from '../../../core/protocol/codec.ts';
 import type { Api } from '../../../network/requests/api-registry.ts';
 import type { ApiHandler } from '../../../network/requests/define-api.ts';
 import type { Handler, Respond } from '../../../network/requests/handler.ts';
-import {
-  type BrokerContext,
-  clusterFeatures,
-  type SupportedFeature,
-  supportedFeatures,
-} from '../broker-context.ts';
+import { type BrokerContext, type SupportedFeature, supportedFeatures } from '../broker-context.ts';
 
 type Answer = Draft<Messages['ApiVersionsResponse']>;
 
@@ -61,9 +56,7 @@ function features({ image, config, zookeeperMode, kraftVersion }: BrokerContext,
   if (zookeeperMode !== undefined) return { finalizedFeaturesEpoch: 0 };
   const shown = (feature: SupportedFeature): boolean =>
     feature.minVersion > 0 || apiVersion >= FIRST_VERSION_WITH_LEVEL_0; // META-018
-  const isInCluster = image().features.has(ELIGIBLE_LEADER_REPLICAS);
-  const { release } = config().layers;
-  const supported = isInCluster ? clusterFeatures(release) : supportedFeatures(release);
+  const supported = supportedFeatures(config().layers.release);
   const finalized = supported.flatMap(({ name }) => {
     const level = name === KRAFT_VERSION ? kraftVersion?.() : image().features.get(name);
     return !level ? [] : [{ name, minVersionLevel: level, maxVersionLevel: level }];

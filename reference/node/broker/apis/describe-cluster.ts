@@ -18,20 +18,20 @@ export interface DescribedCluster {
   readonly clusterId: string;
   /** The kind of node that has this listener. */
   readonly kind: keyof typeof endpointTypes;
-  readonly nodes: () => readonly Draft<DescribeClusterBroker>[];
+  readonly nodes: (listenerName: string | undefined) => readonly Draft<DescribeClusterBroker>[];
   readonly controllerId: () => number | undefined;
 }
 
 export const describeClusterHandler =
   ({ clusterId, kind, nodes, controllerId }: DescribedCluster): ApiHandler<'DescribeCluster'> =>
-  ({ body, apiVersion }, respond) => {
+  ({ body, apiVersion, listenerName }, respond) => {
     const { endpointType } = body;
     if (endpointType !== endpointTypes[kind]) {
       const errorCode = apiVersion === 0 ? errorCodes.INVALID_REQUEST : wrongTypeError(endpointType);
       respond.answer({ errorCode, errorMessage: `This is the listener of a ${kind}`, brokers: [] });
       return;
     }
-    const brokers = nodes().filter(({ isFenced }) => !isFenced || body.includeFencedBrokers); // META-022
+    const brokers = nodes(listenerName).filter(({ isFenced }) => !isFenced || body.includeFencedBrokers); // META-022
     const controller = brokers.find(({ brokerId }) => brokerId === controllerId());
     respond.answer({
       clusterId,
@@ -53,10 +53,10 @@ export const describeBrokersHandler = (context: BrokerContext): ApiHandler<'Desc
   describeClusterHandler({
     clusterId: context.clusterId,
     kind: 'broker',
-    nodes: () =>
-      Array.from(context.image().brokers.values(), (broker) => {
-        const { nodeId, host, port, rack } = clientAddress(broker);
-        return { brokerId: nodeId, host, port, rack, isFenced: broker.fenced };
+    nodes: (listenerName) =>
+      [...context.image().brokers.values()].flatMap((broker) => {
+        const address = clientAddress(broker, listenerName);
+        return address === undefined ? [] : { ...address, brokerId: broker.id, isFenced: broker.fenced };
       }),
     controllerId: () => controllerForClients(context),
   });

@@ -8,7 +8,7 @@
  *         metadata/src/main/java/org/apache/kafka/metadata/KRaftMetadataCache.java#describeTopicResponse
  */
 import { errorCodes } from '../../../../spec/protocol/errors.ts';
-import type { MetadataImage, PartitionImage, TopicImage } from '../../../cluster/metadata/image.ts';
+import type { PartitionImage, TopicImage } from '../../../cluster/metadata/image.ts';
 import { isInternalTopic, topicNameFault } from '../../../cluster/metadata/topic-name.ts';
 import type { Draft, Messages } from '../../../core/protocol/codec.ts';
 import type { Cursor } from '../../../core/protocol/generated/DescribeTopicPartitionsRequest.ts';
@@ -19,7 +19,7 @@ import type {
 import type { ApiHandler } from '../../../network/requests/define-api.ts';
 import { TOPIC_OPERATIONS } from '../authorized-operations.ts';
 import type { BrokerContext } from '../broker-context.ts';
-import { partitionAnswer } from './metadata.ts';
+import { type ClientView, partitionAnswer } from './metadata.ts';
 
 type Answer = Draft<Messages['DescribeTopicPartitionsResponse']>;
 type TopicAnswer = Draft<DescribeTopicPartitionsResponseTopic>;
@@ -28,7 +28,7 @@ const BEGINNING: Cursor = { topicName: '', partitionIndex: 0 };
 
 export const describeTopicPartitionsHandler =
   ({ image, config }: BrokerContext): ApiHandler<'DescribeTopicPartitions'> =>
-  ({ body }, respond) => {
+  ({ body, listenerName, apiVersion }, respond) => {
     const asked = body.topics.map(({ name }) => name);
     if (body.cursor !== null && !isValidCursor(body.cursor, asked)) {
       const topics = asked.map((name) => ({ name, errorCode: errorCodes.INVALID_REQUEST }));
@@ -39,26 +39,26 @@ export const describeTopicPartitionsHandler =
     const names = asked.length === 0 ? image().topics.keys() : new Set(asked); // META-023
     const ahead = [...names].filter((name) => name >= cursor.topicName).sort(); // META-024
     const limit = Math.min(body.responsePartitionLimit, config().number('max.request.partition.size.limit'));
-    respond.answer(page(ahead, cursor, Math.max(1, limit), image()));
+    respond.answer(page(ahead, cursor, Math.max(1, limit), { image: image(), listenerName, apiVersion }));
   };
 
 /** @requirement META-025 */
 const isValidCursor = ({ topicName, partitionIndex }: Cursor, asked: readonly string[]): boolean =>
   partitionIndex >= 0 && (asked.length === 0 || asked.includes(topicName));
 
-function page(names: readonly string[], cursor: Cursor, limit: number, image: MetadataImage): Answer {
+function page(names: readonly string[], cursor: Cursor, limit: number, view: ClientView): Answer {
   const topics: TopicAnswer[] = [];
   let room = limit;
   for (const name of names) {
     if (room === 0) return { topics, nextCursor: { topicName: name, partitionIndex: 0 } };
-    const topic = image.topics.get(name);
+    const topic = view.image.topics.get(name);
     if (topic === undefined) {
       topics.push(missingTopic(name));
       continue;
     }
     const first = name === cursor.topicName ? cursor.partitionIndex : 0;
     const count = Math.min(room, Math.max(0, topic.partitions.size - first));
-    topics.push(topicAnswer(topic, first, count, image));
+    topics.push(topicAnswer(topic, first, count, view));
     const next = first + count;
     if (next < topic.partitions.size)
       return { topics, nextCursor: { topicName: name, partitionIndex: next } };
@@ -77,20 +77,20 @@ const missingTopic = (name: string): TopicAnswer => ({
   topicAuthorizedOperations: TOPIC_OPERATIONS,
 });
 
-const topicAnswer = (topic: TopicImage, first: number, count: number, image: MetadataImage): TopicAnswer => ({
+const topicAnswer = (topic: TopicImage, first: number, count: number, view: ClientView): TopicAnswer => ({
   name: topic.name,
   topicId: topic.id,
   isInternal: isInternalTopic(topic.name),
-  partitions: Array.from({ length: count }, (_, at) => described(topic.partitions.get(first + at)!, image)),
+  partitions: Array.from({ length: count }, (_, at) => described(topic.partitions.get(first + at)!, view)),
   topicAuthorizedOperations: TOPIC_OPERATIONS,
 });
 
 /** As in Metadata, but a partition without a leader is no error. */
 const described = (
   partition: PartitionImage,
-  image: MetadataImage,
+  view: ClientView,
 ): Draft<DescribeTopicPartitionsResponsePartition> => ({
-  ...partitionAnswer(partition, image),
+  ...partitionAnswer(partition, view),
   errorCode: errorCodes.NONE,
   eligibleLeaderReplicas: partition.eligibleLeaders ?? [],
   lastKnownElr: partition.lastKnownLeaders ?? [],

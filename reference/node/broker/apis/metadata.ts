@@ -3,7 +3,8 @@
  *
  * Shape   an answer from the image; the only effect is that a missing topic may be asked for at the controller.
  * Units   ids of topics are 32 hex digits; −1 is "none".
- * Errors  per topic: 3 unknown, 17 bad name, 100 unknown id; per partition: 5 without a leader; 42 for the whole request.
+ * Errors  per topic: 3 unknown, 17 bad name, 100 unknown id; per partition: 5 without a leader, 72 if it lacks the listener;
+ *         42 for the whole request.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleTopicMetadataRequest,
  *         server/metadata/KRaftMetadataCache.scala; answers compared with Apache Kafka 4.3.1
  */
@@ -30,6 +31,7 @@ type TopicAnswer = NonNullable<Answer['topics']>[number];
 
 /** Topic ids work since this version; versions 10 and 11 have the field only. */
 const FIRST_VERSION_BY_ID = 12;
+const FIRST_VERSION_WITH_LISTENER_ERROR = 6;
 
 export function metadataHandler(context: BrokerContext): ApiHandler<'Metadata'> {
   const { clusterId, controller, config } = context;
@@ -37,17 +39,17 @@ export function metadataHandler(context: BrokerContext): ApiHandler<'Metadata'> 
     creatableTopic(name, config(), [...liveBrokers(context.image())].length),
   );
   return (request, respond) => {
-    const { apiVersion, body } = request;
+    const { apiVersion, body, listenerName } = request;
     if (!isWellFormed(body, apiVersion)) {
       respond.answer(refusedWhole(body));
       return;
     }
     const image = context.image();
     const operations = body.includeTopicAuthorizedOperations ? TOPIC_OPERATIONS : NOT_ASKED; // META-011
-    const { topics, missing } = requestedTopics(body, apiVersion, image);
+    const { topics, missing } = requestedTopics(body, { image, listenerName, apiVersion });
     if (body.allowAutoTopicCreation && config().autoCreateTopicsEnable) creation.create(missing, request); // META-006, META-015
     respond.answer({
-      brokers: Array.from(liveBrokers(image), clientAddress), // GUA-001, GUA-007, GUA-008
+      brokers: [...liveBrokers(image)].flatMap((broker) => clientAddress(broker, listenerName) ?? []), // GUA-001, GUA-007, GUA-008
       clusterId, // META-014
       controllerId: controllerForClients(context),
       topics: topics.map((topic) => ({ ...topic, topicAuthorizedOperations: operations })),
@@ -62,23 +64,31 @@ interface RequestedTopics {
   readonly missing: readonly string[];
 }
 
-function requestedTopics(body: Body, apiVersion: number, image: MetadataImage): RequestedTopics {
+/** The metadata, and who asks for them. */
+export interface ClientView {
+  readonly image: MetadataImage;
+  readonly listenerName: string | undefined;
+  readonly apiVersion: number;
+}
+
+function requestedTopics(body: Body, view: ClientView): RequestedTopics {
+  const { image, apiVersion } = view;
   const asked = body.topics;
   // META-005: null is "all"; in version 0, which knows no null, so is an empty list.
   if (asked === null || (apiVersion === 0 && asked.length === 0)) {
-    return { topics: [...image.topics.values()].map((topic) => topicAnswer(topic, image)), missing: [] };
+    return { topics: [...image.topics.values()].map((topic) => topicAnswer(topic, view)), missing: [] };
   }
   const ids = new Set(asked.map(({ topicId }) => topicId).filter((id) => id !== ZERO_UUID));
-  if (ids.size > 0) return { topics: [...ids].map((id) => byId(id, image)), missing: [] }; // Names beside ids are ignored.
+  if (ids.size > 0) return { topics: [...ids].map((id) => byId(id, view)), missing: [] }; // Names beside ids are ignored.
   const names = new Set(asked.map(({ name }) => name ?? '')); // META-017: each once.
-  return byName([...names], image);
+  return byName([...names], view);
 }
 
-function byName(names: readonly string[], image: MetadataImage): RequestedTopics {
+function byName(names: readonly string[], view: ClientView): RequestedTopics {
   const missing: string[] = [];
   const topics = names.map((name): TopicAnswer => {
-    const topic = image.topics.get(name); // GUA-002
-    if (topic !== undefined) return topicAnswer(topic, image);
+    const topic = view.image.topics.get(name); // GUA-002
+    if (topic !== undefined) return topicAnswer(topic, view);
     const bad = topicNameFault(name) !== undefined; // META-012
     if (!bad) missing.push(name);
     const errorCode = bad ? errorCodes.INVALID_TOPIC_EXCEPTION : errorCodes.UNKNOWN_TOPIC_OR_PARTITION; // META-006
@@ -106,30 +116,38 @@ function refusedWhole(body: Body): Answer {
   return { brokers: [], clusterId: null, controllerId: -1, topics };
 }
 
-function byId(topicId: string, image: MetadataImage): TopicAnswer {
-  const topic = image.topicsById.get(topicId);
-  if (topic !== undefined) return topicAnswer(topic, image);
+function byId(topicId: string, view: ClientView): TopicAnswer {
+  const topic = view.image.topicsById.get(topicId);
+  if (topic !== undefined) return topicAnswer(topic, view);
   return { errorCode: errorCodes.UNKNOWN_TOPIC_ID, name: null, topicId, partitions: [] }; // META-007
 }
 
-function topicAnswer(topic: TopicImage, image: MetadataImage): TopicAnswer {
+function topicAnswer(topic: TopicImage, view: ClientView): TopicAnswer {
   return {
     errorCode: 0,
     name: topic.name,
     topicId: topic.id,
     isInternal: isInternalTopic(topic.name),
-    partitions: [...topic.partitions.values()].map((partition) => partitionAnswer(partition, image)),
+    partitions: [...topic.partitions.values()].map((partition) => partitionAnswer(partition, view)),
   };
 }
 
 export function partitionAnswer(
   partition: PartitionImage,
-  image: MetadataImage,
+  { image, listenerName, apiVersion }: ClientView,
 ): NonNullable<TopicAnswer['partitions']>[number] {
-  const isOffline = (id: number): boolean => image.brokers.get(id)?.fenced ?? true;
+  const isOffline = (id: number): boolean => {
+    const broker = image.brokers.get(id);
+    return broker === undefined || broker.fenced || clientAddress(broker, listenerName) === undefined;
+  };
   const hasLeader = partition.leader >= 0 && !isOffline(partition.leader);
+  const lacksListener = image.brokers.get(partition.leader)?.fenced === false;
+  const noLeader =
+    lacksListener && apiVersion >= FIRST_VERSION_WITH_LISTENER_ERROR
+      ? errorCodes.LISTENER_NOT_FOUND
+      : errorCodes.LEADER_NOT_AVAILABLE;
   return {
-    errorCode: hasLeader ? 0 : errorCodes.LEADER_NOT_AVAILABLE,
+    errorCode: hasLeader ? 0 : noLeader,
     partitionIndex: partition.partition,
     leaderId: hasLeader ? partition.leader : -1, // GUA-003
     leaderEpoch: partition.leaderEpoch, // META-008

@@ -12,8 +12,8 @@ import { WireClient } from '../../testing/wire-client.ts';
 import { nodeCompression } from './compression.ts';
 import { nodeDigest } from './digest.ts';
 import { freePort } from './free-port.ts';
-import { startMember } from './start-member.ts';
-import { startCluster } from './start-node.ts';
+import { startCluster } from './start-cluster.ts';
+import { startNode } from './start-node.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'members-'));
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
@@ -63,7 +63,7 @@ test('nodes that are broker and controller go on without one of them', { timeout
   const clusterId = 'Y29tYmluZWQtbm9kZXMtMQ';
   const start = (nodeId: number) => {
     const dataDirectory = join(directory, `combined-${nodeId}`);
-    return startMember({ nodeId, controllers, isCombined: true, clusterId, dataDirectory });
+    return startNode({ nodeId, controllers, isCombined: true, clusterId, directories: [dataDirectory] });
   };
   const [first, ...others] = await Promise.all(ids.map(start));
   const client = await connect(others[0]!.port);

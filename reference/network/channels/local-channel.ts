@@ -1,0 +1,74 @@
+/**
+ * Requests to handlers of this node, without a connection: to its own coordinators, or to the controller of a node that is the whole cluster.
+ *
+ * Shape   an actor. Requests and responses are encoded and decoded, so that both sides see what they would see on a connection.
+ * Units   monotonic milliseconds.
+ * Errors  none: every request is answered.
+ * Source  OURS: Apache Kafka connects to its own listeners.
+ */
+import { apiKeys } from '../../../spec/protocol/api-keys.ts';
+import type { Actor, Now } from '../../core/base/actor.ts';
+import { assert } from '../../core/base/assert.ts';
+import { later, type MonotonicMs } from '../../core/base/ids.ts';
+import { codec, type Draft, type Messages } from '../../core/protocol/codec.ts';
+import type { ApiRegistry } from '../requests/api-registry.ts';
+import type { PeerApi, Replied, Sender } from './channel.ts';
+
+const NO_CLIENT = { connection: 0, correlationId: 0, clientId: '', frame: new Uint8Array(0) };
+const BACKOFF_MS = 20;
+
+export class LocalChannel implements Actor, Sender {
+  readonly name = 'local-channel';
+  readonly #apis: () => ApiRegistry;
+  readonly #mail: ((now: Now) => void)[] = [];
+  #backoffUntil: MonotonicMs | undefined;
+
+  constructor(apis: () => ApiRegistry) {
+    this.#apis = apis;
+  }
+
+  send<Name extends PeerApi>(
+    name: Name,
+    apiVersion: number,
+    draft: Draft<Messages[`${Name}Request`]>,
+    replied: Replied<Name>,
+  ): void {
+    const answer = (response: never): void => {
+      const reply = transferred(`${name}Response`, apiVersion, response);
+      this.#mail.push((now) => replied(reply, now));
+    };
+    const never = (): void => assert(false, `${name} is always answered`);
+    this.#mail.push((now) => {
+      const apiKey = apiKeys[name];
+      const served = this.#apis().find(apiKey);
+      assert(served !== undefined, `this node serves ${name}`);
+      const body = transferred(`${name}Request`, apiVersion, draft as never);
+      const request = { ...NO_CLIENT, apiKey, apiVersion, receivedAt: now.monotonicMs, body };
+      served.handler(request, { answer, answerParts: never, nothing: never, close: never }, now);
+    });
+  }
+
+  /** A sender that repeats a refused request waits, as it would for a new connection. */
+  reconnect(now: Now): void {
+    this.#backoffUntil = later(now.monotonicMs, BACKOFF_MS);
+  }
+
+  hasMail(): boolean {
+    return this.#mail.length > 0 && this.#backoffUntil === undefined;
+  }
+
+  nextDeadline(): MonotonicMs | undefined {
+    return this.#backoffUntil;
+  }
+
+  turn(now: Now): void {
+    this.#backoffUntil = undefined;
+    for (const deliver of this.#mail.splice(0)) deliver(now);
+  }
+}
+
+/** The message as its receiver reads it. */
+function transferred(name: keyof Messages, version: number, draft: never): never {
+  const message = codec(name, version);
+  return message.decode(message.encode(draft)).value as never;
+}
