@@ -22,23 +22,25 @@ const groups = {
     'quorum',
     'election',
     'controller',
+    'membership',
     'state-machines',
     'control-requests',
     'zk-controller',
     'migration',
   ],
   partitions: [
+    'isr',
     'replication',
     'produce',
     'fetch',
-    'sessions',
+    'fetch-sessions',
     'offsets',
     'followers',
     'apis',
     'leader-and-isr',
   ],
   coordinators: ['log', 'committed-offsets', 'consumer-groups', 'groups', 'transactions', 'apis'],
-  node: ['broker', 'server', 'zk-server'],
+  node: ['apis', 'broker', 'kraft', 'zookeeper'],
 };
 const folders = [
   ...Object.entries(groups).flatMap(([group, names]) => names.map((name) => `${group}/${name}`)),
@@ -100,7 +102,7 @@ module.exports = {
       to: {
         path: '^(conformance|reference|cli|tools|bench|docs|tests)/',
         pathNot:
-          '^(conformance/(driver|wire|self|mutants)/|reference/(hosts|core/(base|ports|config)|node/server)/)',
+          '^(conformance/(driver|wire|self|mutants)/|reference/(hosts|core/(base|ports|config)|node/broker)/)',
       },
     },
     {

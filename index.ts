@@ -55,7 +55,7 @@ export {
   type StartedCluster,
   type StartedNode,
   startCluster,
-} from './reference/hosts/node/start-cluster.ts';
-export { StartRefused } from './reference/hosts/node/start-refused.ts';
+} from './reference/hosts/node/launch/start-cluster.ts';
+export { StartRefused } from './reference/hosts/node/launch/start-refused.ts';
 export type { Level, Profile, Requirement } from './spec/requirements/define.ts';
 export { type RequirementId, requirementIds, requirements } from './spec/requirements/index.ts';

@@ -17,8 +17,8 @@ import { RECORDS_AT, recordsCount } from '../reference/core/records/batch-header
 import { buildBatch } from '../reference/core/records/build-batch.ts';
 import { readRecords } from '../reference/core/records/read-batch.ts';
 import { recordCursor } from '../reference/core/records/record-cursor.ts';
-import { nodeCompression } from '../reference/hosts/node/compression.ts';
-import { nodeDigest } from '../reference/hosts/node/digest.ts';
+import { nodeCompression } from '../reference/hosts/node/ports/compression.ts';
+import { nodeDigest } from '../reference/hosts/node/ports/digest.ts';
 import { flagsOf } from '../tools/flags.ts';
 import { type ClientCodec, kafkajs, platformatic, type Sample } from './codec-clients.ts';
 import { type Contestant, race, type Speed } from './lib/measure.ts';

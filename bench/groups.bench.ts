@@ -63,7 +63,10 @@ const brokers: Readonly<Record<string, () => Promise<Broker>>> = {
 
 /** A commit of a consumer that is no member of its group. */
 const commitOf = (groupId: string, committedOffset: bigint): Tree => ({
-  ...{ groupId, generationIdOrMemberEpoch: -1, memberId: '', groupInstanceId: null },
+  groupId,
+  generationIdOrMemberEpoch: -1,
+  memberId: '',
+  groupInstanceId: null,
   topics: [
     {
       name: 'groups',

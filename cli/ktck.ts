@@ -10,7 +10,7 @@ import * as module from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { Command, CommanderError } from 'commander';
 import { harmlessLines } from '../conformance/reports/harmless.ts';
-import { loadZstd } from '../reference/hosts/node/compression-zstd.ts';
+import { loadZstd } from '../reference/hosts/node/ports/compression-zstd.ts';
 import { exitCodeOfError, exitCodes, sentenceOf } from './exit.ts';
 import { toolVersion } from './tool.ts';
 

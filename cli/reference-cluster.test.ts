@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterEach, expect, test } from 'vitest';
-import { freePort } from '../reference/hosts/node/free-port.ts';
+import { freePort } from '../reference/hosts/node/launch/free-port.ts';
 import { connectRequest, frame } from '../reference/zookeeper/wire/messages.ts';
 
 interface StartedNode {

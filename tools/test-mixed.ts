@@ -95,7 +95,15 @@ async function run(cluster: MixedCluster): Promise<RoundsResult> {
   let result: RoundsResult | undefined;
   await cluster.use(say, seed, async (subject) => {
     result = await soakInRounds(subject, {
-      ...{ brokers, release, rounds, records, moves, kills, seed, controllers, progress: say },
+      brokers,
+      release,
+      rounds,
+      records,
+      moves,
+      kills,
+      seed,
+      controllers,
+      progress: say,
       config: settingsOf[cluster.mode],
     });
     const { problems, undecided } = result;

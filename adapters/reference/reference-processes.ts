@@ -15,7 +15,7 @@ import { fileURLToPath } from 'node:url';
 import { type NodeAddress, SubjectUnavailable } from '../../conformance/driver/operations.ts';
 import { knownRelease } from '../../conformance/driver/ranges.ts';
 import { clusterLayout } from '../../reference/hosts/cluster-layout.ts';
-import { NO_CONTROLLER_YET } from '../../reference/hosts/node/until-asked.ts';
+import { NO_CONTROLLER_YET } from '../../reference/hosts/node/launch/until-asked.ts';
 import { directoryNames } from '../common/files.ts';
 import { Links } from '../common/links.ts';
 import { freePorts, ManagedProcess } from '../common/processes.ts';
@@ -145,7 +145,8 @@ export async function zkBrokerProcess(
   const server = await links.before(zookeeper.id, zookeeper.port, id);
   const peerPort = isAlone ? [] : ['--peer-port', String(await links.before(id, port!))];
   return new ReferenceProcess({
-    ...{ address: { id, host, port: port! }, home },
+    address: { id, host, port: port! },
+    home,
     config: { 'zookeeper.session.timeout.ms': String(sessionTimeoutMs), ...config },
     identity: (current) => {
       const common = ['--node-id', String(id), ...peerPort];
@@ -167,7 +168,9 @@ export const waitingController = (
   kraft: KRaftSide & { readonly clusterId: string },
 ): ReferenceProcess =>
   new ReferenceProcess({
-    ...{ address, home, config: {} },
+    address,
+    home,
+    config: {},
     identity: (current) => [
       ...['--release', '3.9', '--node-id', String(address.id), '--cluster-id', kraft.clusterId],
       ...quorumArgs(kraft),

@@ -65,8 +65,12 @@ class Member {
   async #join(): Promise<Tree> {
     for (;;) {
       const answer = await this.#ask('JoinGroup', 5, {
-        ...{ groupId: this.#group, memberId: this.#id, groupInstanceId: null, protocolType: 'consumer' },
-        ...{ sessionTimeoutMs: 60_000, rebalanceTimeoutMs: 60_000 },
+        groupId: this.#group,
+        memberId: this.#id,
+        groupInstanceId: null,
+        protocolType: 'consumer',
+        sessionTimeoutMs: 60_000,
+        rebalanceTimeoutMs: 60_000,
         protocols: [{ name: 'range', metadata: subscription }],
       });
       this.#id = (answer.memberId as string) || this.#id;

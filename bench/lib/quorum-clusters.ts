@@ -58,7 +58,9 @@ export async function startReferenceQuorum(): Promise<QuorumCluster> {
   };
   await Promise.all(ids.map(start));
   return {
-    ...{ name: 'reference', clusterId, ports },
+    name: 'reference',
+    clusterId,
+    ports,
     pid: (id) => nodes.get(id)!.child.pid!,
     stop: async (id, how) => void (await nodes.get(id)!.stop(how, 30_000)),
     restart: start,
@@ -110,7 +112,9 @@ export async function startApacheQuorum(): Promise<QuorumCluster> {
   for (const node of nodes) await node.format(config, clusterId);
   await Promise.all(nodes.map(async (node) => await node.start(config)));
   return {
-    ...{ name: `Apache Kafka ${release}`, clusterId, ports: nodes.map(({ address }) => address.port) },
+    name: `Apache Kafka ${release}`,
+    clusterId,
+    ports: nodes.map(({ address }) => address.port),
     pid: (id) => nodes[id - 1]!.pid!,
     stop: async (id, how) => void (await nodes[id - 1]!.stop(how)),
     restart: async (id) => await nodes[id - 1]!.start(config),

@@ -136,7 +136,10 @@ export class SimulatedBrokers {
     const leader = brokerIds[0]!;
     const inSync = change % 2 === 0 ? [leader] : brokerIds;
     const partition = {
-      ...{ partitionIndex: 0, leaderEpoch: 0, partitionEpoch: change, leaderRecoveryState: 0 },
+      partitionIndex: 0,
+      leaderEpoch: 0,
+      partitionEpoch: change,
+      leaderRecoveryState: 0,
       newIsrWithEpochs: inSync.map((brokerId) => ({ brokerId, brokerEpoch: this.#epochs.get(brokerId)! })),
     };
     const topics = [{ topicId, partitions: [partition] }];
@@ -166,24 +169,27 @@ async function register(client: RawClient, clusterId: string, brokerId: number):
     }),
   );
   const registered = await client.call('BrokerRegistration', 4, {
-    ...{
-      brokerId,
-      clusterId,
-      incarnationId: uuidOf(brokerId),
-      features,
-      rack: null,
-      isMigratingZkBroker: false,
-    },
+    brokerId,
+    clusterId,
+    incarnationId: uuidOf(brokerId),
+    features,
+    rack: null,
+    isMigratingZkBroker: false,
     listeners: [{ name: 'PLAINTEXT', host, port: 9_000 + brokerId, securityProtocol: 0 }],
-    ...{ logDirs: [uuidOf(brokerId + 100)], previousBrokerEpoch: -1n },
+    logDirs: [uuidOf(brokerId + 100)],
+    previousBrokerEpoch: -1n,
   });
   if (registered.errorCode === notReady) throw new NotController();
   expectSuccess('BrokerRegistration', registered.errorCode);
   const brokerEpoch = registered.brokerEpoch as bigint;
   for (let read = 1n; ; read += 1n) {
     const beat = await client.call('BrokerHeartbeat', 1, {
-      ...{ brokerId, brokerEpoch, currentMetadataOffset: brokerEpoch + read, offlineLogDirs: [] },
-      ...{ wantFence: false, wantShutDown: false },
+      brokerId,
+      brokerEpoch,
+      currentMetadataOffset: brokerEpoch + read,
+      offlineLogDirs: [],
+      wantFence: false,
+      wantShutDown: false,
     });
     expectSuccess('BrokerHeartbeat', beat.errorCode);
     if (beat.isFenced === false) return brokerEpoch;

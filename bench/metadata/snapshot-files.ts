@@ -12,9 +12,9 @@ import type { SnapshotId } from '../../reference/cluster/metadata/snapshot.ts';
 import { Snapshots } from '../../reference/cluster/quorum/snapshots.ts';
 import type { SnapshotPlace } from '../../reference/cluster/quorum/write-snapshot.ts';
 import { monotonicMs, offset, wallMs } from '../../reference/core/base/ids.ts';
-import { nodeCompression } from '../../reference/hosts/node/compression.ts';
-import { nodeDigest } from '../../reference/hosts/node/digest.ts';
-import { nodeDisk } from '../../reference/hosts/node/node-disk.ts';
+import { nodeCompression } from '../../reference/hosts/node/ports/compression.ts';
+import { nodeDigest } from '../../reference/hosts/node/ports/digest.ts';
+import { nodeDisk } from '../../reference/hosts/node/ports/node-disk.ts';
 import { median } from '../lib/measure.ts';
 
 export const partitionsOfTopic = 10;
@@ -43,8 +43,16 @@ function* recordsOf(partitions: number): Generator<MetadataRecord> {
         value: { name: `topic-${number / partitionsOfTopic}`, topicId },
       };
     const value = {
-      ...{ partitionId, topicId, replicas: brokers, isr: brokers, removingReplicas: [], addingReplicas: [] },
-      ...{ leader: 1, leaderRecoveryState: 0, leaderEpoch: 5, partitionEpoch: 9 },
+      partitionId,
+      topicId,
+      replicas: brokers,
+      isr: brokers,
+      removingReplicas: [],
+      addingReplicas: [],
+      leader: 1,
+      leaderRecoveryState: 0,
+      leaderEpoch: 5,
+      partitionEpoch: 9,
       directories: brokers.map((id) => uuid(500 + id)),
     };
     yield { type: 'PartitionRecord', version: 2, value };

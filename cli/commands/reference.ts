@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Command } from 'commander';
-import { type RefusalKind, StartRefused } from '../../reference/hosts/node/start-refused.ts';
+import { type RefusalKind, StartRefused } from '../../reference/hosts/node/launch/start-refused.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import {

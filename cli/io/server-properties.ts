@@ -8,8 +8,8 @@
 import { readFileSync, statSync } from 'node:fs';
 import { VoterSet } from '../../reference/cluster/quorum/voter-set.ts';
 import { type Listener, parseListeners } from '../../reference/core/config/listeners.ts';
-import { reasonOf } from '../../reference/hosts/node/start-refused.ts';
-import type { ControllerAddress } from '../../reference/node/server/node.ts';
+import { reasonOf } from '../../reference/hosts/node/launch/start-refused.ts';
+import type { ControllerAddress } from '../../reference/node/broker/node.ts';
 import { parseProperties } from '../../reference/storage/directories/properties-file.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { BOOTSTRAP_SERVERS, MIGRATION } from '../reference/flags.ts';

@@ -4,7 +4,7 @@
  * Errors  `InvalidArgumentError` says how to write the value.
  */
 import { InvalidArgumentError } from 'commander';
-import type { ControllerAddress } from '../../reference/node/server/node.ts';
+import type { ControllerAddress } from '../../reference/node/broker/node.ts';
 import { type ReleaseName, releasesByName } from '../../spec/protocol/api-keys.ts';
 
 export interface ReferenceFlags {

@@ -5,9 +5,9 @@
  * Errors  `StartRefused`.
  */
 import { clusterLayout } from '../../reference/hosts/cluster-layout.ts';
-import { parseClusterConfig, parseConfig } from '../../reference/hosts/node/settings.ts';
-import type { HostedNodeOptions } from '../../reference/hosts/node/start-node.ts';
-import type { End } from '../../reference/hosts/node/until-asked.ts';
+import { parseClusterConfig, parseConfig } from '../../reference/hosts/node/launch/settings.ts';
+import type { HostedNodeOptions } from '../../reference/hosts/node/launch/start-node.ts';
+import type { End } from '../../reference/hosts/node/launch/until-asked.ts';
 import type { ReleaseName } from '../../spec/protocol/api-keys.ts';
 import { joins, type ReferenceFlags } from './flags.ts';
 
@@ -21,7 +21,7 @@ const ONE_REPLICA =
 export async function runNodes(flags: ReferenceFlags): Promise<End> {
   const { mode, brokers, controllers, controller, combined, zookeeper, data, port, config } = flags;
   if (mode === 'zk' && brokers === 0) {
-    const { runZooKeeper } = await import('../../reference/hosts/node/run-zookeeper.ts');
+    const { runZooKeeper } = await import('../../reference/hosts/node/launch/run-zookeeper.ts');
     return await runZooKeeper({ dataDirectory: data[0]!, port }, parseConfig(config, '3.9.2'), write);
   }
   const isMember =
@@ -35,7 +35,7 @@ export async function runNodes(flags: ReferenceFlags): Promise<End> {
 }
 
 async function runThisNode(flags: ReferenceFlags, ready: (line: string) => void): Promise<End> {
-  const { runNode } = await import('../../reference/hosts/node/run-node.ts');
+  const { runNode } = await import('../../reference/hosts/node/launch/run-node.ts');
   const { nodeId, clusterId, port, peerPort, zookeeper, config, release = NEWEST } = flags;
   const isZk = flags.mode === 'zk';
   const options: HostedNodeOptions = {
@@ -58,7 +58,7 @@ async function runThisNode(flags: ReferenceFlags, ready: (line: string) => void)
 
 /** Wrong settings are refused before any node has started. */
 async function runChildren(flags: ReferenceFlags): Promise<End> {
-  const { runCluster } = await import('../../reference/hosts/node/run-cluster.ts');
+  const { runCluster } = await import('../../reference/hosts/node/launch/run-cluster.ts');
   const { brokers, controllers, combined, port, clusterId, zookeeper, config, release = NEWEST } = flags;
   const place = { directory: flags.data[0]!, host: '127.0.0.1', port, clusterId, zookeeper };
   if (flags.mode === 'kraft') {

@@ -101,8 +101,13 @@ const row = (
   damage: Work,
   expected: ExpectedState = {},
 ): Image => ({
-  ...{ id, title, requirement, damage, expected },
-  ...{ after: 'stop', alone: true },
+  id,
+  title,
+  requirement,
+  damage,
+  expected,
+  after: 'stop',
+  alone: true,
 });
 
 /** A snapshot that has everything, and one that the log follows. */

@@ -5,12 +5,19 @@ import type { Operation, Poll, Send } from './operations.ts';
 
 const place = { topic: 't', partition: 0 };
 const send = (offset: number, value: string, more: Partial<Send> = {}): Send => ({
-  ...{ op: 'send', process: 'p', ...place, values: [value], result: 'ok', offset },
+  op: 'send',
+  process: 'p',
+  ...place,
+  values: [value],
+  result: 'ok',
+  offset,
   ...more,
 });
 /** `0a 1b`: value a at offset 0, value b at offset 1. */
 const poll = (records: string, more: Partial<Poll> = {}): Poll => ({
-  ...{ op: 'poll', process: 'c', ...place },
+  op: 'poll',
+  process: 'c',
+  ...place,
   records: records.split(' ').flatMap((one) => (one === '' ? [] : [[Number(one[0]), one.slice(1)] as const])),
   ...more,
 });
@@ -23,14 +30,25 @@ const end = (transaction: string, result: 'committed' | 'aborted'): Operation =>
 });
 const own = (process: string, generation: number): Operation => ({
   op: 'own',
-  ...{ process, group: 'g', ...place, generation },
+  process,
+  group: 'g',
+  ...place,
+  generation,
 });
 const commit = (offset: number, result: 'ok' | 'unknown' = 'ok'): Operation => ({
-  ...{ op: 'commit', process: 'c', group: 'g', ...place, offset, result },
+  op: 'commit',
+  process: 'c',
+  group: 'g',
+  ...place,
+  offset,
+  result,
 });
 const found = (offset: number): Operation => ({
   op: 'committed',
-  ...{ process: 'c', group: 'g', ...place, offset },
+  process: 'c',
+  group: 'g',
+  ...place,
+  offset,
 });
 
 /** Of each kind a history that has it, and one that nearly has it. */

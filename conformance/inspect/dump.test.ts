@@ -42,27 +42,24 @@ function expectBatches(items: readonly DumpItem[], batches: readonly BatchFacts[
     const { producerId, producerEpoch, baseSequence, lastSequence, transactional, control, count, valid } =
       batch;
     expect(found[at]).toMatchObject({
-      ...{
-        position,
-        bytes,
-        magic,
-        crc,
-        codec,
-        baseOffset,
-        lastOffset,
-        maxTimestamp,
-        partitionLeaderEpoch,
-        producerId,
-      },
-      ...{
-        producerEpoch,
-        baseSequence,
-        lastSequence,
-        transactional,
-        control,
-        recordsCount: count,
-        crcValid: valid,
-      },
+      position,
+      bytes,
+      magic,
+      crc,
+      codec,
+      baseOffset,
+      lastOffset,
+      maxTimestamp,
+      partitionLeaderEpoch,
+      producerId,
+
+      producerEpoch,
+      baseSequence,
+      lastSequence,
+      transactional,
+      control,
+      recordsCount: count,
+      crcValid: valid,
     });
   }
   const expected = batches.flatMap((batch) => batch.records);

@@ -14,22 +14,25 @@ const frames = [
 
 const result = (caseId: string, req: string, check: object): CaseResult =>
   ({
-    ...{ caseId, reqs: [req], axes: {}, verdict: 'fail', evidence: frames },
+    caseId,
+    reqs: [req],
+    axes: {},
+    verdict: 'fail',
+    evidence: frames,
     checks: [{ checkId: `${caseId}#${req}-1`, req, verdict: 'fail', diag: 'equals', ...check }],
   }) as unknown as CaseResult;
 
 const closed = result('groups/leaving', 'GRP-016', {
-  ...{ checkId: 'groups/leaving#unexpected', diag: 'closed' },
+  checkId: 'groups/leaving#unexpected',
+  diag: 'closed',
   message: 'the connection was closed instead of answering JoinGroup v6',
 });
 const wrongCode = (run: string): CaseResult =>
   result('produce/acks', 'PRD-002', {
-    ...{
-      message: 'x',
-      expected: '21',
-      actual: '0',
-      path: `error code of ktck-${run}-000000-acks at 17${run}`,
-    },
+    message: 'x',
+    expected: '21',
+    actual: '0',
+    path: `error code of ktck-${run}-000000-acks at 17${run}`,
   });
 
 const reportOf = (...cases: readonly CaseResult[]): Report =>
@@ -72,7 +75,11 @@ test('a version that is never answered violates META-002, not what the case was 
 
 test('the example is the last exchange before the topics are deleted, on the connection where it took place', () => {
   const sent = (at: number, connection: number) => ({
-    ...{ kind: 'frame', path: `request ${at}`, bytes: 10, direction: 'sent', at },
+    kind: 'frame',
+    path: `request ${at}`,
+    bytes: 10,
+    direction: 'sent',
+    at,
     label: `FetchRequest v4 on connection ${connection}`,
   });
   const answer = (at: number, label: string) => ({ ...frames[1], at, label });

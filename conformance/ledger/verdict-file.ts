@@ -141,14 +141,15 @@ function violationsOf(result: CaseResult): Violation[] {
   return checks
     .filter((check) => check.verdict === 'fail' || check.verdict === 'warn')
     .map((check, at, violated) => ({
-      ...{ requirement: check.req, verdict: check.verdict, cause: apiOf(check) },
-      ...{
-        action: correction(check),
-        clients: clientsBrokenBy(result, check),
-        result,
-        isEnd: check.checkId.endsWith('#unexpected'),
-        isLast: at === violated.length - 1,
-      },
+      requirement: check.req,
+      verdict: check.verdict,
+      cause: apiOf(check),
+
+      action: correction(check),
+      clients: clientsBrokenBy(result, check),
+      result,
+      isEnd: check.checkId.endsWith('#unexpected'),
+      isLast: at === violated.length - 1,
     }));
 }
 

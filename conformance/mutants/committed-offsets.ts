@@ -22,8 +22,8 @@ export const committedOffsetMutants: readonly Mutant[] = [
     id: 'GOF-002-a',
     requirement: 'GOF-002',
     file: fetch,
-    from: 'committedOffset: -1, committedLeaderEpoch: -1',
-    to: 'committedOffset: 0, committedLeaderEpoch: -1',
+    from: 'committedOffset: -1,',
+    to: 'committedOffset: 0,',
     killedBy: 'committed-offsets/what-is-fetched',
   },
   {

@@ -10,10 +10,10 @@ const dynamic = 'reference/core/config/dynamic-config.ts';
 const layers = 'reference/core/config/broker-config.ts';
 const topic = 'reference/core/config/topic-config.ts';
 const controller = 'reference/cluster/controller/alter-configs.ts';
-const requests = 'reference/node/broker/apis/config-requests.ts';
-const describing = 'reference/node/broker/apis/describe-configs.ts';
-const altering = 'reference/node/broker/apis/alter-configs.ts';
-const current = 'reference/node/server/current-config.ts';
+const requests = 'reference/node/apis/config-requests.ts';
+const describing = 'reference/node/apis/describe-configs.ts';
+const altering = 'reference/node/apis/alter-configs.ts';
+const current = 'reference/node/broker/current-config.ts';
 
 export const configMutants: readonly Mutant[] = [
   {
@@ -164,7 +164,7 @@ export const configMutants: readonly Mutant[] = [
   {
     id: 'CFG-015-a',
     requirement: 'CFG-015',
-    file: 'reference/node/server/kraft-broker.ts',
+    file: 'reference/node/kraft/kraft-broker.ts',
     from: 'this.#parts.current.follow(this.#metadata.image);',
     to: '',
     killedBy: 'config/survives',
@@ -389,7 +389,7 @@ export const configMutants: readonly Mutant[] = [
   {
     id: 'CFG-036-a',
     requirement: 'CFG-036',
-    file: 'reference/node/broker/apis/list-config-resources.ts',
+    file: 'reference/node/apis/list-config-resources.ts',
     from: 'asked.length === 0 || asked.includes(type)',
     to: 'asked.includes(type)',
     killedBy: 'config/listed-resources',
@@ -397,7 +397,7 @@ export const configMutants: readonly Mutant[] = [
   {
     id: 'CFG-037-a',
     requirement: 'CFG-037',
-    file: 'reference/node/broker/apis/list-config-resources.ts',
+    file: 'reference/node/apis/list-config-resources.ts',
     from: '!asked.every((type) => TYPES.includes(type))',
     to: 'asked.length > 0 && !asked.some((type) => TYPES.includes(type))',
     killedBy: 'config/listed-resources',

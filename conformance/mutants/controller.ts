@@ -8,7 +8,7 @@ const remove = 'reference/cluster/controller/delete-topics.ts';
 const assignment = 'reference/cluster/controller/assignment.ts';
 const placement = 'reference/cluster/controller/placement.ts';
 const names = 'reference/cluster/metadata/topic-name.ts';
-const answer = 'reference/node/broker/apis/create-topics.ts';
+const answer = 'reference/node/apis/create-topics.ts';
 
 export const controllerMutants: readonly Mutant[] = [
   {
@@ -336,7 +336,7 @@ export const controllerMutants: readonly Mutant[] = [
   {
     id: 'TOP-037-a',
     requirement: 'TOP-037',
-    file: 'reference/node/broker/creatable-topic.ts',
+    file: 'reference/node/apis/creatable-topic.ts',
     from: 'numPartitions: config.number(internal.partitions),',
     to: 'numPartitions: -1,',
     killedBy: 'controller/internal-topics',
@@ -344,7 +344,7 @@ export const controllerMutants: readonly Mutant[] = [
   {
     id: 'TOP-037-b',
     requirement: 'TOP-037',
-    file: 'reference/node/broker/creatable-topic.ts',
+    file: 'reference/node/apis/creatable-topic.ts',
     from: "value: typeof value === 'string' ? value : String(",
     to: "value: typeof value === 'string' ? value.replace('compact', 'delete') : String(",
     killedBy: 'controller/internal-topics',

@@ -10,7 +10,7 @@ export const directoriesMutants: readonly Mutant[] = [
   {
     id: 'DIR-004-a',
     requirement: 'DIR-004',
-    file: 'reference/node/server/log-maintenance.ts',
+    file: 'reference/node/broker/log-maintenance.ts',
     from: 'logs.lastFault ?? logs.failureOf(metadataDirectory)',
     to: 'logs.lastFault',
     killedBy: 'directories/metadata-disk-lost',
@@ -58,7 +58,7 @@ export const directoriesMutants: readonly Mutant[] = [
   {
     id: 'DIR-010-a',
     requirement: 'DIR-010',
-    file: 'reference/node/server/directories.ts',
+    file: 'reference/node/kraft/directories.ts',
     from: "config.text('metadata.log.dir') ?? directories[0]!",
     to: 'directories[0]!',
     killedBy: 'directories/metadata-apart',

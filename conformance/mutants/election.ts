@@ -157,7 +157,7 @@ export const electionMutants: readonly Mutant[] = [
   {
     id: 'ELE-015-a',
     requirement: 'ELE-015',
-    file: 'reference/cluster/controller/register-broker.ts',
+    file: 'reference/cluster/membership/register-broker.ts',
     from: 'const isClean = Number(previousBrokerEpoch) === lastEpoch;',
     to: 'const isClean = Number(previousBrokerEpoch) <= lastEpoch;',
     killedBy: 'election/eligible-leaders',
@@ -189,7 +189,7 @@ export const electionMutants: readonly Mutant[] = [
   {
     id: 'ELE-024-a',
     requirement: 'ELE-024',
-    file: 'reference/node/server/topic-configs.ts',
+    file: 'reference/node/broker/topic-configs.ts',
     from: 'storedValue(overrides, name, broker()) ??',
     to: "(overrides.get(name) === 'TRUE' ? false : storedValue(overrides, name, broker())) ??",
     killedBy: 'election/unclean-in-capitals',

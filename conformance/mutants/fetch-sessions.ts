@@ -3,9 +3,9 @@
  */
 import type { Mutant } from './define.ts';
 
-const sessions = 'reference/partitions/sessions/fetch-sessions.ts';
-const session = 'reference/partitions/sessions/fetch-session.ts';
-const cache = 'reference/partitions/sessions/session-cache.ts';
+const sessions = 'reference/partitions/fetch-sessions/fetch-sessions.ts';
+const session = 'reference/partitions/fetch-sessions/fetch-session.ts';
+const cache = 'reference/partitions/fetch-sessions/session-cache.ts';
 
 export const fetchSessionMutants: readonly Mutant[] = [
   {
@@ -199,7 +199,7 @@ export const fetchSessionMutants: readonly Mutant[] = [
   {
     id: 'FSN-023-a',
     requirement: 'FSN-023',
-    file: 'reference/partitions/sessions/fetch-session.ts',
+    file: 'reference/partitions/fetch-sessions/fetch-session.ts',
     from: 'if (topic === undefined) cached.asked = named(cached.asked, topicName(topicId));',
     to: 'if (this.origin.usesTopicIds) cached.asked = { ...cached.asked, topic: topicName(topicId) };',
     killedBy: 'fetch-sessions/topic-deleted',

@@ -6,7 +6,7 @@ import type { Mutant } from './define.ts';
 const handler = 'reference/partitions/apis/fetch.ts';
 const params = 'reference/partitions/fetch/fetch-params.ts';
 const partition = 'reference/partitions/fetch/read-partition.ts';
-const sessions = 'reference/partitions/sessions/fetch-sessions.ts';
+const sessions = 'reference/partitions/fetch-sessions/fetch-sessions.ts';
 const readAll = 'reference/partitions/fetch/fetch.ts';
 
 export const fetchMutants: readonly Mutant[] = [
@@ -249,7 +249,7 @@ export const fetchMutants: readonly Mutant[] = [
   {
     id: 'FET-034-a',
     requirement: 'FET-034',
-    file: 'reference/partitions/replication/closest-replica.ts',
+    file: 'reference/partitions/isr/closest-replica.ts',
     from: "clientRack === '' || clientRack === leaderRack",
     to: "clientRack === ''",
     killedBy: 'fetch/closest-replica',
@@ -257,7 +257,7 @@ export const fetchMutants: readonly Mutant[] = [
   {
     id: 'FET-035-a',
     requirement: 'FET-035',
-    file: 'reference/partitions/replication/leadership.ts',
+    file: 'reference/partitions/isr/partition-leader.ts',
     from: 'this.isr.includes(id) && broker?.fenced === false',
     to: 'broker?.fenced === false',
     killedBy: 'fetch/closest-replica',

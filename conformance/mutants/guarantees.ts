@@ -1,7 +1,7 @@
 /** Mutants of chapter 39: each breaks a guarantee on several brokers, or when one of them is lost. */
 import type { Mutant } from './define.ts';
 
-const metadata = 'reference/node/broker/apis/metadata.ts';
+const metadata = 'reference/node/apis/metadata.ts';
 const partition = 'reference/partitions/replication/partition.ts';
 const election = 'reference/cluster/election/elect-leader.ts';
 const coordinatorLog = 'reference/coordinators/log/coordinator-log.ts';
@@ -24,8 +24,8 @@ export const guaranteeMutants: readonly Mutant[] = [
     id: 'GUA-002-a',
     requirement: 'GUA-002',
     file: metadata,
-    from: 'const topic = image.topics.get(name);',
-    to: 'const seen = (byName.seen ??= new Map()); const topic = image.topics.get(name) ?? seen.get(name); seen.set(name, topic);',
+    from: 'const topic = view.image.topics.get(name);',
+    to: 'const seen = (byName.seen ??= new Map()); const topic = view.image.topics.get(name) ?? seen.get(name); seen.set(name, topic);',
     killedBy: 'guarantees/agreement',
   },
   {
@@ -59,14 +59,14 @@ export const guaranteeMutants: readonly Mutant[] = [
     id: 'GUA-008-a',
     requirement: 'GUA-008',
     file: metadata,
-    from: 'Array.from(liveBrokers(image), clientAddress)',
-    to: '[...liveBrokers(image)].filter(({ id, incarnationId }) => ((context.first ??= {})[id] ??= incarnationId) === incarnationId).map(clientAddress)',
+    from: '[...liveBrokers(image)].flatMap(',
+    to: '[...liveBrokers(image)].filter(({ id, incarnationId }) => ((context.first ??= {})[id] ??= incarnationId) === incarnationId).flatMap(',
     killedBy: 'guarantees/every-broker',
   },
   {
     id: 'GUA-009-a',
     requirement: 'GUA-009',
-    file: 'reference/partitions/replication/leadership.ts',
+    file: 'reference/partitions/isr/partition-leader.ts',
     from: 'if (mayJoin) this.#propose(',
     to: 'if (mayJoin && this.isr.length < 2) this.#propose(',
     killedBy: 'guarantees/every-broker',
@@ -75,7 +75,7 @@ export const guaranteeMutants: readonly Mutant[] = [
     // A broker that starts skips the settings of topics.
     id: 'GUA-010-a',
     requirement: 'GUA-010',
-    file: 'reference/node/broker/broker-metadata.ts',
+    file: 'reference/node/apis/broker-metadata.ts',
     from: 'this.#loader.apply(batch, this.#delta)',
     to: 'this.#loader.apply(this.#publisher ? batch : { ...batch, records: batch.records.filter(({ value }) => value.resourceType !== 2) }, this.#delta)',
     killedBy: 'guarantees/every-broker',
@@ -93,7 +93,7 @@ export const guaranteeMutants: readonly Mutant[] = [
     // A new process is taken for the old one, and keeps its partitions.
     id: 'GUA-012-a',
     requirement: 'GUA-012',
-    file: 'reference/cluster/controller/register-broker.ts',
+    file: 'reference/cluster/membership/register-broker.ts',
     from: 'const isSame = known?.incarnationId === incarnationId;',
     to: 'const isSame = known !== undefined;',
     killedBy: 'guarantees/empty-disk',

@@ -1,14 +1,14 @@
 /** Mutants of chapter 24: each acknowledges or shows what too few replicas have, or counts the wrong ones. */
 import type { Mutant } from './define.ts';
 
-const leadership = 'reference/partitions/replication/leadership.ts';
+const leadership = 'reference/partitions/isr/partition-leader.ts';
 const partition = 'reference/partitions/replication/partition.ts';
 
 export const isrMutants: readonly Mutant[] = [
   {
     id: 'ISR-001-a',
     requirement: 'ISR-001',
-    file: 'reference/partitions/replication/follower-progress.ts',
+    file: 'reference/partitions/isr/follower-progress.ts',
     from: 'return this.logEndOffset === leaderEndOffset || nowMs - this.#lastCaughtUpMs <= lagTimeMaxMs;',
     to: 'return this.logEndOffset >= 0 || nowMs - this.#lastCaughtUpMs <= lagTimeMaxMs;',
     killedBy: 'isr/slow-follower',

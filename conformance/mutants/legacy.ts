@@ -350,7 +350,7 @@ export const legacyMutants: readonly Mutant[] = [
   {
     id: 'OLD-029-a',
     requirement: 'OLD-029',
-    file: 'reference/node/broker/registry.ts',
+    file: 'reference/node/apis/registry.ts',
     from: "release ?? '4.3.1'",
     to: "release ?? '3.9.2'",
     killedBy: 'legacy/release-four',

@@ -1,10 +1,10 @@
 /** Mutants of chapter 20: each lets a broker in that must wait, or keeps one that has gone. */
 import type { Mutant } from './define.ts';
 
-const registration = 'reference/cluster/controller/register-broker.ts';
-const heartbeat = 'reference/cluster/controller/heartbeat.ts';
+const registration = 'reference/cluster/membership/register-broker.ts';
+const heartbeat = 'reference/cluster/membership/heartbeat.ts';
 const fetches = 'reference/cluster/quorum/metadata-fetches.ts';
-const envelope = 'reference/node/server/envelope-handler.ts';
+const envelope = 'reference/node/kraft/envelope-handler.ts';
 const epochs = 'reference/core/fencing/epoch-rules.ts';
 
 export const membershipMutants: readonly Mutant[] = [
@@ -44,14 +44,14 @@ export const membershipMutants: readonly Mutant[] = [
     id: 'REG-004-a',
     requirement: 'REG-004',
     file: heartbeat,
-    from: "return !wantFence && isCaughtUp ? 'unfenced' : 'fenced';",
-    to: "return !wantFence ? 'unfenced' : 'fenced';",
+    from: "return !wantFence && isCaughtUp ? 'UNFENCED' : 'FENCED';",
+    to: "return !wantFence ? 'UNFENCED' : 'FENCED';",
     killedBy: 'membership/registration',
   },
   {
     id: 'REG-005-a',
     requirement: 'REG-005',
-    file: 'reference/cluster/controller/membership.ts',
+    file: 'reference/cluster/membership/membership.ts',
     from: 'records: this.#sessions.has(broker) ? [] : fenceRecords(view, broker),',
     to: 'records: [],',
     killedBy: 'membership/registration',
@@ -61,8 +61,8 @@ export const membershipMutants: readonly Mutant[] = [
     id: 'REG-006-a',
     requirement: 'REG-006',
     file: heartbeat,
-    from: "if (wantShutDown) return wantFence || !leads ? 'stopped' : 'leaving';",
-    to: "if (wantShutDown) return 'unfenced';",
+    from: "if (wantShutDown) return wantFence || !leads ? 'SHUTDOWN_NOW' : 'CONTROLLED_SHUTDOWN';",
+    to: "if (wantShutDown) return 'UNFENCED';",
     killedBy: 'membership/controlled-stop',
   },
   {
@@ -150,32 +150,32 @@ export const membershipMutants: readonly Mutant[] = [
     id: 'REG-032-a',
     requirement: 'REG-032',
     file: heartbeat,
-    from: "return wantFence ? 'fenced' : 'unfenced';",
-    to: "return 'unfenced';",
+    from: "return wantFence ? 'FENCED' : 'UNFENCED';",
+    to: "return 'UNFENCED';",
     killedBy: 'membership/wishes-of-a-broker',
   },
   {
     id: 'REG-033-a',
     requirement: 'REG-033',
     file: heartbeat,
-    from: "if (wantShutDown) return 'stopped';",
-    to: "if (wantShutDown) return 'fenced';",
+    from: "if (wantShutDown) return 'SHUTDOWN_NOW';",
+    to: "if (wantShutDown) return 'FENCED';",
     killedBy: 'membership/wishes-of-a-broker',
   },
   {
     id: 'REG-033-b',
     requirement: 'REG-033',
     file: heartbeat,
-    from: "return wantFence || !leads ? 'stopped'",
-    to: "return wantFence ? 'stopped'",
+    from: "return wantFence || !leads ? 'SHUTDOWN_NOW'",
+    to: "return wantFence ? 'SHUTDOWN_NOW'",
     killedBy: 'membership/wishes-of-a-broker',
   },
   {
     id: 'REG-034-a',
     requirement: 'REG-034',
     file: heartbeat,
-    from: "return leads || !othersKnow ? 'leaving'",
-    to: "return leads ? 'leaving'",
+    from: "return leads || !othersKnow ? 'CONTROLLED_SHUTDOWN'",
+    to: "return leads ? 'CONTROLLED_SHUTDOWN'",
     killedBy: 'membership/wishes-of-a-broker',
   },
   {
@@ -189,7 +189,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     id: 'REG-017-a',
     requirement: 'REG-017',
-    file: 'reference/cluster/controller/membership.ts',
+    file: 'reference/cluster/membership/membership.ts',
     from: 'if (!fenced) this.#touch(id, now);',
     to: 'if (!fenced) this.#touch(id, now).endsAt = now.monotonicMs;',
     killedBy: 'membership/sessions-after-failover',
@@ -197,7 +197,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     id: 'REG-018-a',
     requirement: 'REG-018',
-    file: 'reference/node/server/controller-link.ts',
+    file: 'reference/node/kraft/controller-link.ts',
     from: 'return leaderAddress ??',
     to: 'return ((this.#options as { kept?: NodeAddress }).kept ??= leaderAddress) ??',
     killedBy: 'membership/sessions-after-failover',
@@ -205,7 +205,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     id: 'REG-036-a',
     requirement: 'REG-036',
-    file: 'reference/node/server/active-only.ts',
+    file: 'reference/node/kraft/active-only.ts',
     from: 'ControllerRegistration: atTop,',
     to: 'ControllerRegistration: () => ({ errorCode: errorCodes.NONE }),',
     killedBy: 'membership/controllers',
@@ -221,7 +221,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     id: 'REG-038-a',
     requirement: 'REG-038',
-    file: 'reference/node/server/controller-registration.ts',
+    file: 'reference/node/kraft/controller-registration.ts',
     from: "return known?.type !== 'RegisterControllerRecord' ||",
     to: "return known?.type === 'RegisterControllerRecord' &&",
     killedBy: 'membership/controllers',
@@ -229,7 +229,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     id: 'REG-040-a',
     requirement: 'REG-040',
-    file: 'reference/cluster/controller/unregister-broker.ts',
+    file: 'reference/cluster/membership/unregister-broker.ts',
     from: '{ hasCrashed: true }), removal]',
     to: '{ hasCrashed: true })]',
     killedBy: 'membership/unregistration',
@@ -237,7 +237,7 @@ export const membershipMutants: readonly Mutant[] = [
   {
     id: 'REG-041-a',
     requirement: 'REG-041',
-    file: 'reference/cluster/controller/unregister-broker.ts',
+    file: 'reference/cluster/membership/unregister-broker.ts',
     from: 'errorCode: errorCodes.BROKER_ID_NOT_REGISTERED',
     to: 'errorCode: errorCodes.NONE',
     killedBy: 'membership/unregistration',

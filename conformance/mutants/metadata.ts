@@ -1,9 +1,9 @@
 /** Mutants of ApiVersions and Metadata. */
 import type { Mutant } from './define.ts';
 
-const apiVersions = 'reference/node/broker/apis/api-versions.ts';
-const metadata = 'reference/node/broker/apis/metadata.ts';
-const creation = 'reference/node/broker/creatable-topic.ts';
+const apiVersions = 'reference/node/apis/api-versions.ts';
+const metadata = 'reference/node/apis/metadata.ts';
+const creation = 'reference/node/apis/creatable-topic.ts';
 const parse = 'reference/network/requests/parse-request.ts';
 const headers = 'reference/core/protocol/headers.ts';
 
@@ -125,7 +125,7 @@ export const metadataMutants: readonly Mutant[] = [
   {
     id: 'META-013-a',
     requirement: 'META-013',
-    file: 'reference/node/broker/broker-context.ts',
+    file: 'reference/node/apis/broker-context.ts',
     from: 'first?.id ?? -1;',
     to: '987;',
     killedBy: 'metadata/agrees-with-itself',
@@ -149,7 +149,7 @@ export const metadataMutants: readonly Mutant[] = [
   {
     id: 'META-016-a',
     requirement: 'META-016',
-    file: 'reference/node/broker/authorized-operations.ts',
+    file: 'reference/node/apis/authorized-operations.ts',
     from: 'const TOPIC_OPERATIONS = 3576;',
     to: 'const TOPIC_OPERATIONS = 3568;',
     killedBy: 'metadata/authorized-operations',
@@ -181,15 +181,15 @@ export const metadataMutants: readonly Mutant[] = [
   {
     id: 'META-020-a',
     requirement: 'META-020',
-    file: 'reference/node/broker/apis/describe-cluster.ts',
-    from: 'brokerId: nodeId, host, port, rack,',
-    to: "brokerId: nodeId, host: '0.0.0.0', port, rack,",
+    file: 'reference/node/apis/describe-cluster.ts',
+    from: '...address, brokerId',
+    to: "...address, host: '0.0.0.0', brokerId",
     killedBy: 'metadata/describe-cluster',
   },
   {
     id: 'META-021-a',
     requirement: 'META-021',
-    file: 'reference/node/broker/apis/describe-cluster.ts',
+    file: 'reference/node/apis/describe-cluster.ts',
     from: 'if (endpointType !== endpointTypes[kind]) {',
     to: 'if (endpointType > endpointTypes.controller) {',
     killedBy: 'metadata/endpoint-type',
@@ -197,7 +197,7 @@ export const metadataMutants: readonly Mutant[] = [
   {
     id: 'META-022-a',
     requirement: 'META-022',
-    file: 'reference/node/broker/apis/describe-cluster.ts',
+    file: 'reference/node/apis/describe-cluster.ts',
     from: '!isFenced || body.includeFencedBrokers',
     to: '!isFenced',
     killedBy: 'metadata/fenced-brokers',
@@ -205,7 +205,7 @@ export const metadataMutants: readonly Mutant[] = [
   {
     id: 'META-023-a',
     requirement: 'META-023',
-    file: 'reference/node/broker/apis/describe-topic-partitions.ts',
+    file: 'reference/node/apis/describe-topic-partitions.ts',
     from: 'asked.length === 0 ? image().topics.keys() : new Set(asked)',
     to: 'new Set(asked)',
     killedBy: 'metadata/described-partitions',
@@ -213,7 +213,7 @@ export const metadataMutants: readonly Mutant[] = [
   {
     id: 'META-024-a',
     requirement: 'META-024',
-    file: 'reference/node/broker/apis/describe-topic-partitions.ts',
+    file: 'reference/node/apis/describe-topic-partitions.ts',
     from: 'name === cursor.topicName ? cursor.partitionIndex : 0',
     to: 'cursor.partitionIndex',
     killedBy: 'metadata/pages',
@@ -221,7 +221,7 @@ export const metadataMutants: readonly Mutant[] = [
   {
     id: 'META-025-a',
     requirement: 'META-025',
-    file: 'reference/node/broker/apis/describe-topic-partitions.ts',
+    file: 'reference/node/apis/describe-topic-partitions.ts',
     from: 'partitionIndex >= 0 && (asked.length === 0 || asked.includes(topicName))',
     to: 'partitionIndex >= 0',
     killedBy: 'metadata/invalid-cursor',

@@ -25,7 +25,7 @@ const onTheWay: readonly Omit<Mutant, 'mode' | 'release'>[] = [
   {
     id: 'MIG-004-a',
     requirement: 'MIG-004',
-    file: 'reference/node/server/open-migration.ts',
+    file: 'reference/node/kraft/open-migration.ts',
     from: 'migrationStateOf(image) !== migrationStates.preMigration;',
     to: 'migrationStateOf(image) >= migrationStates.none;',
     killedBy: 'migration/take-over',
@@ -81,7 +81,7 @@ const onTheWay: readonly Omit<Mutant, 'mode' | 'release'>[] = [
   {
     id: 'MIG-014-a',
     requirement: 'MIG-014',
-    file: 'reference/node/zk-server/either-controller.ts',
+    file: 'reference/node/zookeeper/either-controller.ts',
     from: '(isInCharge() ? toKRaft : api.handler)',
     to: '(isInCharge() ? api.handler : toKRaft)',
     killedBy: 'migration/take-over',
@@ -125,7 +125,7 @@ export const migrationMutants: readonly Mutant[] = [
   {
     id: 'MIG-017-a',
     requirement: 'MIG-017',
-    file: 'reference/cluster/controller/register-broker.ts',
+    file: 'reference/cluster/membership/register-broker.ts',
     from: 'context.migrates === true // MIG-017',
     to: 'context.migrates !== true',
     killedBy: 'migration/refused-broker',

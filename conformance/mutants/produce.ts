@@ -37,7 +37,7 @@ export const produceMutants: readonly Mutant[] = [
   {
     id: 'PRD-006-a',
     requirement: 'PRD-006',
-    file: 'reference/partitions/replication/leadership.ts',
+    file: 'reference/partitions/isr/partition-leader.ts',
     from: 'return effectiveMinIsr(log.config.minInsyncReplicas, this.#image.replicas.length);',
     to: 'return log.config.minInsyncReplicas;',
     killedBy: 'produce/min-isr-capped',
@@ -216,8 +216,8 @@ export const produceMutants: readonly Mutant[] = [
     id: 'PRD-034-a',
     requirement: 'PRD-034',
     file: 'reference/partitions/apis/leader-hints.ts',
-    from: '[] : clientAddress(broker);',
-    to: "[] : { ...clientAddress(broker), host: '0.0.0.0' };",
+    from: '(clientAddress(broker, this.#listenerName) ?? []);',
+    to: "{ ...clientAddress(broker), host: '0.0.0.0' };",
     killedBy: 'produce/leader-hint',
   },
 ];

@@ -52,8 +52,8 @@ export const producerIdMutants: readonly Mutant[] = [
     id: 'WIRE-021-a',
     requirement: 'WIRE-021',
     file: findCoordinator,
-    from: 'errorMessage, nodeId: -1, ',
-    to: 'errorMessage, nodeId: 1, ',
+    from: 'nodeId: -1,',
+    to: 'nodeId: 1,',
     killedBy: 'controller/coordinators',
   },
   {

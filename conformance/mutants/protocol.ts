@@ -160,7 +160,7 @@ export const protocolMutants: readonly Mutant[] = [
   {
     id: 'WIRE-017-a',
     requirement: 'WIRE-017',
-    file: 'reference/node/broker/apis/api-versions.ts',
+    file: 'reference/node/apis/api-versions.ts',
     from: 'respond.answer({ errorCode: 0, apiKeys, ',
     to: 'apiKeys.push({ apiKey: 52, minVersion: 0, maxVersion: 0 });\n    respond.answer({ errorCode: 0, apiKeys, ',
     killedBy: 'protocol/controller-apis',

@@ -5,7 +5,7 @@ const requests = 'reference/cluster/quorum/election-requests.ts';
 const election = 'reference/cluster/quorum/election.ts';
 const fetches = 'reference/cluster/quorum/metadata-fetches.ts';
 const leaderState = 'reference/cluster/quorum/leader-state.ts';
-const activeOnly = 'reference/node/server/active-only.ts';
+const activeOnly = 'reference/node/kraft/active-only.ts';
 const voterChanges = 'reference/cluster/quorum/voter-changes.ts';
 const unattached = 'reference/cluster/quorum/roles/unattached.ts';
 
@@ -87,7 +87,7 @@ export const quorumMutants: readonly Mutant[] = [
     requirement: 'QUO-058',
     file: fetches,
     from: 'currentLeader: { leaderId: leader?.id ?? -1,',
-    to: 'currentLeader: { leaderId: voter.leads ? nodeId : -1,',
+    to: 'currentLeader: { leaderId: voter.isLeader ? nodeId : -1,',
     killedBy: 'quorum/fetch-of-a-voter',
   },
   {
@@ -197,7 +197,7 @@ export const quorumMutants: readonly Mutant[] = [
   {
     id: 'QUO-068-a',
     requirement: 'QUO-068',
-    file: 'reference/node/server/describe-controllers.ts',
+    file: 'reference/node/kraft/describe-controllers.ts',
     from: "if (type !== 'RegisterControllerRecord') return [];",
     to: "if (type !== 'RegisterControllerRecord' || value.controllerId !== activeId()) return [];",
     killedBy: 'quorum/listed-controllers',
@@ -229,7 +229,7 @@ export const quorumMutants: readonly Mutant[] = [
   {
     id: 'QUO-071-a',
     requirement: 'QUO-071',
-    file: 'reference/node/server/kraft-broker.ts',
+    file: 'reference/node/kraft/kraft-broker.ts',
     from: "link.open('forwarding', options.config.number('request.timeout.ms'))",
     to: "link.open('forwarding')",
     killedBy: 'quorum/slow-controller',

@@ -74,7 +74,7 @@ export const recordsMutants: readonly Mutant[] = [
   {
     id: 'BAT-014-a',
     requirement: 'BAT-014',
-    file: 'reference/hosts/node/compression-zstd.ts',
+    file: 'reference/hosts/node/ports/compression-zstd.ts',
     from: 'at += frame.sizeBytes;',
     to: 'at = bytes.length;',
     killedBy: 'records/compressed-parts',
@@ -82,7 +82,7 @@ export const recordsMutants: readonly Mutant[] = [
   {
     id: 'BAT-014-b',
     requirement: 'BAT-014',
-    file: 'reference/hosts/node/compression-snappy.ts',
+    file: 'reference/hosts/node/ports/compression-snappy.ts',
     from: 'if (beginsStream(bytes, at)) {',
     to: 'if (at < 0) {',
     killedBy: 'records/compressed-parts',

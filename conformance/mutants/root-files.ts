@@ -6,7 +6,7 @@ const properties = 'reference/storage/directories/properties-file.ts';
 const replica = 'reference/storage/directories/unreadable-replica.ts';
 const load = 'reference/storage/directories/load-directory.ts';
 const state = 'reference/cluster/quorum/quorum-state.ts';
-const quorum = 'reference/node/server/open-metadata-log.ts';
+const quorum = 'reference/node/kraft/open-metadata-log.ts';
 
 export const rootFileMutants: readonly Mutant[] = [
   {
@@ -60,7 +60,7 @@ export const rootFileMutants: readonly Mutant[] = [
   {
     id: 'RCV-027-a',
     requirement: 'RCV-027',
-    file: 'reference/node/server/identity.ts',
+    file: 'reference/node/broker/identity.ts',
     from: "?.get('cluster.id')",
     to: "?.get('cluster')",
     killedBy: 'log/images-identity',
@@ -78,7 +78,7 @@ export const rootFileMutants: readonly Mutant[] = [
   {
     id: 'RCV-029-a',
     requirement: 'RCV-029',
-    file: 'reference/node/server/load-logs.ts',
+    file: 'reference/node/kraft/load-logs.ts',
     from: 'else if (!isWanted) logs',
     to: 'else if (!isWanted && topicId === undefined) logs',
     killedBy: 'log/images-metadata-flip',
@@ -86,7 +86,7 @@ export const rootFileMutants: readonly Mutant[] = [
   {
     id: 'RCV-029-b',
     requirement: 'RCV-029',
-    file: 'reference/node/server/load-logs.ts',
+    file: 'reference/node/kraft/load-logs.ts',
     from: 'logs.deleteLog(topic, partition, now, true);',
     to: 'logs.deleteLog(topic, partition, now);',
     killedBy: 'log/images-metadata-loss',

@@ -1,8 +1,8 @@
 /** Mutants of a broker in ZooKeeper mode: how it registers and leaves, and which requests of a controller it obeys. */
 import type { Mutant } from './define.ts';
 
-const registration = 'reference/node/zk-server/registration.ts';
-const lifecycle = 'reference/node/zk-server/zk-lifecycle.ts';
+const registration = 'reference/node/zookeeper/registration.ts';
+const lifecycle = 'reference/node/zookeeper/zk-lifecycle.ts';
 const fence = 'reference/partitions/leader-and-isr/control-fence.ts';
 const leaderAndIsr = 'reference/partitions/leader-and-isr/leader-and-isr.ts';
 const stopReplica = 'reference/partitions/leader-and-isr/stop-replica.ts';
@@ -59,7 +59,7 @@ const mutants: readonly Omit<Mutant, 'mode' | 'release'>[] = [
   {
     id: 'FAI-007-a',
     requirement: 'FAI-007',
-    file: 'reference/node/zk-server/failed-directories.ts',
+    file: 'reference/node/zookeeper/failed-directories.ts',
     from: 'encodeLogDirEvent(this.#brokerId)',
     to: 'encodeLogDirEvent(-1)',
     killedBy: 'broker-failure/reported-directory',
@@ -132,8 +132,8 @@ const mutants: readonly Omit<Mutant, 'mode' | 'release'>[] = [
     id: 'CTL-021-a',
     requirement: 'CTL-021',
     file: stopReplica,
-    from: 'isDeleted: deletePartition }',
-    to: 'isDeleted: true }',
+    from: 'isDeleted: deletePartition,',
+    to: 'isDeleted: true,',
     killedBy: 'leader-and-isr/stop-replica',
   },
   {
@@ -155,7 +155,7 @@ const mutants: readonly Omit<Mutant, 'mode' | 'release'>[] = [
   {
     id: 'SHD-001-a',
     requirement: 'SHD-001',
-    file: 'reference/node/zk-server/controlled-shutdown.ts',
+    file: 'reference/node/zookeeper/controlled-shutdown.ts',
     from: "if (!config.boolean('controlled.shutdown.enable') || this.#attemptsLeft <= 0) done(now);",
     to: "if (config.boolean('controlled.shutdown.enable') || this.#attemptsLeft <= 0) done(now);",
     killedBy: 'broker-failure/stopping-broker',

@@ -297,7 +297,7 @@ const mutants: readonly Omit<Mutant, 'mode' | 'release'>[] = [
   {
     id: 'FAI-006-a',
     requirement: 'FAI-006',
-    file: 'reference/partitions/replication/leadership.ts',
+    file: 'reference/partitions/isr/partition-leader.ts',
     from: 'this.#maximalIsr = [...new Set([...this.isr, ...isr])];',
     to: 'this.#maximalIsr = [this.#context.nodeId];',
     killedBy: 'broker-failure/without-session',
@@ -329,7 +329,7 @@ const mutants: readonly Omit<Mutant, 'mode' | 'release'>[] = [
   {
     id: 'STM-016-a',
     requirement: 'STM-016',
-    file: 'reference/node/zk-server/stored-settings.ts',
+    file: 'reference/node/zookeeper/stored-settings.ts',
     from: 'for (const entity of read) put(this.#options.image, entity);',
     to: 'for (const entity of read) put(this.#options.image, ((this.first ??= {})[entity.name] ??= entity));',
     killedBy: 'state-machines/configurations-of-a-deleted-topic',
@@ -337,7 +337,7 @@ const mutants: readonly Omit<Mutant, 'mode' | 'release'>[] = [
   {
     id: 'STM-017-a',
     requirement: 'STM-017',
-    file: 'reference/node/server/isr-changes.ts',
+    file: 'reference/node/broker/isr-changes.ts',
     from: 'sent.every(({ topicId }) => topicId !== ZERO_UUID)',
     to: 'true',
     killedBy: 'state-machines/isr-without-topic-ids',

@@ -112,7 +112,10 @@ test('reports a crash that does not happen again, with the cases that were runni
 
 test('what a failed case leaves behind is not blamed on the next one', async () => {
   const stopsHalfway = defineCase({
-    ...{ id: 'metadata/a-halfway', why: 'for this test', checks: ['META-001'], minEvidence: {} },
+    id: 'metadata/a-halfway',
+    why: 'for this test',
+    checks: ['META-001'],
+    minEvidence: {},
     axes: { round: [1, 2] },
     destructive: true,
     async run({ client, cluster, expect: checked }) {

@@ -6,7 +6,7 @@
  * Errors  `Violation`.
  */
 import { type MetadataImage, MutableImage } from '../cluster/metadata/image.ts';
-import { nodeCompression } from '../hosts/node/compression.ts';
+import { nodeCompression } from '../hosts/node/ports/compression.ts';
 import type { AnyNodeMaker } from '../hosts/sim/sim-node.ts';
 import { checkLogs, notInSync } from './checks/end-checks.ts';
 import { Histories } from './checks/histories.ts';

@@ -54,7 +54,7 @@ test('the voters change while nodes fail', { timeout: 120_000 }, () => {
     const cluster = simQuorum({ voters: 3, observers: 2, seed, faults, watch: history, config });
     while (cluster.now().monotonicMs < FAULTY_MS) {
       cluster.advance(200 + random.draw('pause', 600));
-      const leader = IDS.find((id) => cluster.alive(id).alive && history.node(id)?.isLeader);
+      const leader = IDS.find((id) => cluster.alive(id).alive && history.node(id)?.isLeaderAnnounced);
       if (leader === undefined) continue;
       const { ids } = history.node(leader)!.voters;
       if (change(cluster, leader, ids, 1 + random.draw('voter', IDS.length))) changes++;

@@ -13,7 +13,8 @@ const message = {
 const svg = spaceTimeDiagram({
   plan: { brokers: 3, mode: 'kraft' },
   title: 'records <up to> 3 & more',
-  ...{ fromMs: 100, untilMs: 1_100 },
+  fromMs: 100,
+  untilMs: 1_100,
   entries: [
     { atMs: 50, event: 'too early' },
     { atMs: 130, event: 'node 2 stands still' },

@@ -56,7 +56,8 @@ class Drawing {
     const { fromMs, untilMs, entries, faults, messages } = scene;
     this.#scene = { ...scene, entries: entries.filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs) };
     const times = [
-      ...[fromMs, untilMs],
+      fromMs,
+      untilMs,
       ...messages.flatMap(({ sentMs, arrivesMs }) => [sentMs, arrivesMs]),
       ...this.#scene.entries.map(({ atMs }) => atMs),
       ...faults.flatMap((fault) => [fault.fromMs, fault.untilMs]),

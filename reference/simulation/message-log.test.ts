@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { nodeCompression } from '../hosts/node/compression.ts';
-import { nodeDigest } from '../hosts/node/digest.ts';
+import { nodeCompression } from '../hosts/node/ports/compression.ts';
+import { nodeDigest } from '../hosts/node/ports/digest.ts';
 import { SimCluster } from '../hosts/sim/sim-cluster.ts';
 import { nodeMaker } from '../hosts/sim/start-simulated.ts';
 import { MessageLog } from './message-log.ts';

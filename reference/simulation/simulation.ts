@@ -9,8 +9,8 @@
  * Errors  a violation is part of the result; an exception is a bug of the simulation.
  */
 import { InvariantBroken } from '../core/base/assert.ts';
-import { nodeCompression } from '../hosts/node/compression.ts';
-import { nodeDigest } from '../hosts/node/digest.ts';
+import { nodeCompression } from '../hosts/node/ports/compression.ts';
+import { nodeDigest } from '../hosts/node/ports/digest.ts';
 import { SimCluster } from '../hosts/sim/sim-cluster.ts';
 import { BrokerScenario } from './broker-scenario.ts';
 import { type Counts, noCounts } from './counts.ts';

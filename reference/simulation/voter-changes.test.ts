@@ -13,7 +13,7 @@ function started(): { cluster: SimCluster; history: QuorumHistory; leader: () =>
   const history = new QuorumHistory();
   const cluster = simQuorum({ voters: 3, observers: 1, seed: 4, watch: history });
   cluster.advance(4_000);
-  const leader = (): number => [1, 2, 3, 4].find((id) => history.node(id)?.isLeader) ?? -1;
+  const leader = (): number => [1, 2, 3, 4].find((id) => history.node(id)?.isLeaderAnnounced) ?? -1;
   return { cluster, history, leader };
 }
 

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { wallMs } from '../core/base/ids.ts';
 import type { Disk } from '../core/ports/disk.ts';
-import { nodeDisk } from '../hosts/node/node-disk.ts';
+import { nodeDisk } from '../hosts/node/ports/node-disk.ts';
 import { SimDisk } from '../hosts/sim/sim-disk.ts';
 import { seededRandom } from './disk-random.ts';
 import { codeOf } from './fault-code.ts';

@@ -34,15 +34,18 @@ export class RigMember {
 
   beat(changes: Partial<HeartbeatCommand> = {}): void {
     const command: HeartbeatCommand = {
-      ...{
-        groupId: this.#groupId,
-        memberId: this.id,
-        memberEpoch: this.epoch,
-        instanceId: null,
-        rackId: null,
-      },
-      ...{ rebalanceTimeoutMs: 10_000, subscribedTopicNames: this.topics, subscribedTopicRegex: null },
-      ...{ serverAssignor: null, topicPartitions: this.owned, clientId: this.id, clientHost: '/127.0.0.1' },
+      groupId: this.#groupId,
+      memberId: this.id,
+      memberEpoch: this.epoch,
+      instanceId: null,
+      rackId: null,
+      rebalanceTimeoutMs: 10_000,
+      subscribedTopicNames: this.topics,
+      subscribedTopicRegex: null,
+      serverAssignor: null,
+      topicPartitions: this.owned,
+      clientId: this.id,
+      clientHost: '/127.0.0.1',
       ...changes,
     };
     this.#rig.coordinator.consumerHeartbeat(command, this.#rig.replicas.now, (answer) => {

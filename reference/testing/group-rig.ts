@@ -16,9 +16,9 @@ import type { SyncCommand } from '../coordinators/groups/sync.ts';
 import { assert } from '../core/base/assert.ts';
 import { parseBrokerConfig } from '../core/config/broker-config.ts';
 import { isConfigError } from '../core/config/config-value.ts';
-import { nodeCompression } from '../hosts/node/compression.ts';
-import { nodeDigest } from '../hosts/node/digest.ts';
-import { nodeExpressions } from '../hosts/node/expressions.ts';
+import { nodeCompression } from '../hosts/node/ports/compression.ts';
+import { nodeDigest } from '../hosts/node/ports/digest.ts';
+import { nodeExpressions } from '../hosts/node/ports/expressions.ts';
 import { seededRandom } from './disk-random.ts';
 import { ReplicaRig } from './replica-rig.ts';
 
@@ -69,8 +69,10 @@ export class GroupRig {
     assert(!isConfigError(config), 'the defaults are valid');
     const { now, image } = this.replicas;
     const ports = {
-      ...{ compression: nodeCompression(), digest: nodeDigest() },
-      ...{ random: seededRandom(1), expressions: nodeExpressions },
+      compression: nodeCompression(),
+      digest: nodeDigest(),
+      random: seededRandom(1),
+      expressions: nodeExpressions,
     };
     const options = { replicas: this.replicas.replicas, ports, config: () => config, image: () => image };
     this.coordinator = new GroupCoordinator(options, now);
@@ -93,9 +95,17 @@ export class GroupRig {
 
   join(groupId: string, changes: Partial<JoinCommand> = {}): AskedGroup<JoinAnswer> {
     const command: JoinCommand = {
-      ...{ groupId, memberId: '', instanceId: null, clientId: 'rig', clientHost: '/127.0.0.1' },
-      ...{ sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 10_000, protocolType: 'consumer' },
-      ...{ protocols: [{ name: 'range', metadata }], idFirst: false, canSkipAssignment: true },
+      groupId,
+      memberId: '',
+      instanceId: null,
+      clientId: 'rig',
+      clientHost: '/127.0.0.1',
+      sessionTimeoutMs: 10_000,
+      rebalanceTimeoutMs: 10_000,
+      protocolType: 'consumer',
+      protocols: [{ name: 'range', metadata }],
+      idFirst: false,
+      canSkipAssignment: true,
       ...changes,
     };
     const answers: JoinAnswer[] = [];
@@ -105,8 +115,13 @@ export class GroupRig {
 
   sync(groupId: string, changes: Partial<SyncCommand>): AskedGroup<SyncAnswer> {
     const command: SyncCommand = {
-      ...{ groupId, memberId: '', instanceId: null, generation: 1, assignments: new Map() },
-      ...{ protocolType: undefined, protocolName: undefined },
+      groupId,
+      memberId: '',
+      instanceId: null,
+      generation: 1,
+      assignments: new Map(),
+      protocolType: undefined,
+      protocolName: undefined,
       ...changes,
     };
     const answers: SyncAnswer[] = [];

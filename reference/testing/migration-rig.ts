@@ -10,11 +10,11 @@
  * Errors  a step that does not come to its end within `LONGEST_MS` is a broken invariant.
  */
 import { assert } from '../core/base/assert.ts';
-import { nodeCompression } from '../hosts/node/compression.ts';
-import { nodeDigest } from '../hosts/node/digest.ts';
+import { nodeCompression } from '../hosts/node/ports/compression.ts';
+import { nodeDigest } from '../hosts/node/ports/digest.ts';
 import { SimCluster } from '../hosts/sim/sim-cluster.ts';
 import { MIGRATES, nodeMaker } from '../hosts/sim/start-simulated.ts';
-import { ControllerServer } from '../node/server/controller-server.ts';
+import { ControllerServer } from '../node/kraft/controller-server.ts';
 import { ANY_VERSION } from '../zookeeper/api/zookeeper.ts';
 import { ZooKeeperServer } from '../zookeeper/server/zookeeper-server.ts';
 

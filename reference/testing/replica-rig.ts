@@ -24,14 +24,14 @@ import { type BatchDraft, buildBatch } from '../core/records/build-batch.ts';
 import { readParts } from '../hosts/sim/read-parts.ts';
 import { SimDisk } from '../hosts/sim/sim-disk.ts';
 import type { Handler, Request, Respond } from '../network/requests/handler.ts';
-import { logConfig } from '../node/server/topic-configs.ts';
+import { logConfig } from '../node/broker/topic-configs.ts';
 import { deleteRecordsHandler } from '../partitions/apis/delete-records.ts';
 import { fetchHandler } from '../partitions/apis/fetch.ts';
 import { listOffsetsHandler } from '../partitions/apis/list-offsets.ts';
 import { offsetForLeaderEpochHandler } from '../partitions/apis/offset-for-leader-epoch.ts';
 import { produceHandler } from '../partitions/apis/produce.ts';
+import type { IsrProposal } from '../partitions/isr/isr-port.ts';
 import type { TransactionGate } from '../partitions/produce/transactional.ts';
-import type { IsrProposal } from '../partitions/replication/isr-port.ts';
 import { ReplicaManager } from '../partitions/replication/replica-manager.ts';
 import { LogManager } from '../storage/directories/log-manager.ts';
 import { compression, digest } from './disk-log.ts';
@@ -114,14 +114,19 @@ export class ReplicaRig {
     this.config = brokerConfig;
     const logs = LogManager.open({
       ports: { disk: this.disk, random, ...ports },
-      ...{ brokerConfig, directories: ['data'], clusterId: 'AAAAAAAAAAAAAAAAAAAAAQ', nodeId: id },
+      brokerConfig,
+      directories: ['data'],
+      clusterId: 'AAAAAAAAAAAAAAAAAAAAAQ',
+      nodeId: id,
     });
     assert(!('refused' in logs), 'the disk of a rig is not refused');
     const configOf = (topic: string) => logConfig(this.image.topicConfig(topic), brokerConfig);
     logs.load(configOf, this.now);
     this.logs = logs;
     this.replicas = new ReplicaManager({
-      ...{ nodeId: nodeId(id), logs, configOf },
+      nodeId: nodeId(id),
+      logs,
+      configOf,
       produces: new Purgatory('produces', monotonicMs(startMs)),
       fetches: new Purgatory('fetches', monotonicMs(startMs)),
       lagTimeMaxMs: () => brokerConfig.number('replica.lag.time.max.ms'),
@@ -168,7 +173,10 @@ export class ReplicaRig {
     const delta = new MetadataDelta();
     for (let partition = 0; partition < (shape.partitions ?? 1); partition++) {
       topic.partitions.set(partition, {
-        ...{ partition, replicas, isr: shape.isr ?? replicas, leader: shape.leader ?? NODE },
+        partition,
+        replicas,
+        isr: shape.isr ?? replicas,
+        leader: shape.leader ?? NODE,
         leaderEpoch: leaderEpoch(shape.leaderEpoch ?? 0),
         partitionEpoch: partitionEpoch((topic.partitions.get(partition)?.partitionEpoch ?? -1) + 1),
         directories: [],
@@ -222,7 +230,10 @@ export class ReplicaRig {
       close: (reason) => asked.settle({ closed: reason }),
     };
     const whole: Request = {
-      ...{ ...header, connection: 1, apiKey: 0, apiVersion: version },
+      ...header,
+      connection: 1,
+      apiKey: 0,
+      apiVersion: version,
       receivedAt: this.now.monotonicMs,
       frame,
       body,

@@ -14,8 +14,8 @@ import { batchesIn } from '../core/records/batch-cursor.ts';
 import { sizeInBytes } from '../core/records/batch-header.ts';
 import { buildBatch } from '../core/records/build-batch.ts';
 import { readRecords } from '../core/records/read-batch.ts';
-import { nodeCompression } from '../hosts/node/compression.ts';
-import { nodeDigest } from '../hosts/node/digest.ts';
+import { nodeCompression } from '../hosts/node/ports/compression.ts';
+import { nodeDigest } from '../hosts/node/ports/digest.ts';
 import type { SimCluster } from '../hosts/sim/sim-cluster.ts';
 import type { PeerApi } from '../network/channels/channel.ts';
 

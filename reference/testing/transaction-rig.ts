@@ -61,7 +61,10 @@ export class TransactionRig {
     };
     this.coordinator = new TransactionCoordinator(
       {
-        ...{ replicas, ports, config: () => config, image: () => image },
+        replicas,
+        ports,
+        config: () => config,
+        image: () => image,
         controller: controller as never,
         link: { ask: (...question) => this.#took(question as never) },
       },

@@ -23,7 +23,7 @@ import { monotonicMs, wallMs } from '../core/base/ids.ts';
 import { type BrokerConfig, parseBrokerConfig } from '../core/config/broker-config.ts';
 import { isConfigError } from '../core/config/config-value.ts';
 import type { Random } from '../core/ports/random.ts';
-import { topicConfigs } from '../node/server/topic-configs.ts';
+import { topicConfigs } from '../node/broker/topic-configs.ts';
 import { MetadataCache } from '../partitions/leader-and-isr/metadata-cache.ts';
 import { isZkFailure, type ZkData, type ZkRequest } from '../zookeeper/api/zookeeper.ts';
 import { type MemoryClient, MemoryZooKeeper } from '../zookeeper/client/memory-zookeeper.ts';

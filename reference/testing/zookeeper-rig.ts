@@ -7,7 +7,7 @@ import type { Now } from '../core/base/actor.ts';
 import { assert } from '../core/base/assert.ts';
 import { monotonicMs, wallMs } from '../core/base/ids.ts';
 import type { OutgoingPart } from '../core/ports/network.ts';
-import { nodeDigest } from '../hosts/node/digest.ts';
+import { nodeDigest } from '../hosts/node/ports/digest.ts';
 import { SimDisk } from '../hosts/sim/sim-disk.ts';
 import { ZooKeeperServer } from '../zookeeper/server/zookeeper-server.ts';
 import * as messages from '../zookeeper/wire/messages.ts';
@@ -23,8 +23,11 @@ export const momentOf = (ms: number): Now => ({ monotonicMs: monotonicMs(ms), wa
 /** A frame that asks for a new session. */
 export const greeting: Uint8Array = messages.frame((output) =>
   messages.connectRequest.write(output, {
-    ...{ protocolVersion: 0, lastZxidSeen: 0, timeoutMs: 10_000 },
-    ...{ sessionId: 0n, password: new Uint8Array(16) },
+    protocolVersion: 0,
+    lastZxidSeen: 0,
+    timeoutMs: 10_000,
+    sessionId: 0n,
+    password: new Uint8Array(16),
   }),
 );
 

@@ -28,8 +28,8 @@ const hidden = (why: string): Exemption => ({
   why,
 });
 
-/** Requests between brokers that only a unit test reads, in the part of the broker that gets them. */
-const betweenBrokers = (why: string): Exemption => ({
+/** A violation can be observed, and no case sets up what it takes. */
+const notSetUp = (why: string): Exemption => ({
   missing: ['case', 'mutant'],
   reason: 'environment',
   why,
@@ -61,23 +61,23 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
   ),
   'BAT-009': onlyVectors('Only a reader can observe where it stops. The damaged streams test both codecs.'),
   'BAT-010': onlyVectors('The requirements OLD cover the broker. The golden messages test both codecs.'),
-  'QUO-001': hidden('Only a power failure shows it. A unit test cuts the power at every disk operation.'),
+  'QUO-001': notSetUp('Only a power failure shows it. A unit test cuts the power at every disk operation.'),
   'QUO-002': hidden(
     'Responses do not name the role. A unit test compares the table of the reference with that of the chapter.',
   ),
-  'QUO-003': hidden(
+  'QUO-003': notSetUp(
     'It takes a lost write and a leader that is elected again at once. The simulator covers both.',
   ),
-  'QUO-004': hidden('The runner starts no cluster that cannot work. A unit test covers it.'),
-  'QUO-005': hidden('It takes two lost leaders between two fetches. The simulator covers them.'),
-  'QUO-006': hidden('It takes a quorum that has lost a majority of its disks. A unit test covers it.'),
-  'QUO-007': hidden('A file that is not written shows nothing. A unit test covers it.'),
+  'QUO-004': notSetUp('The runner starts no cluster that cannot work. A unit test covers it.'),
+  'QUO-005': notSetUp('It takes two lost leaders between two fetches. The simulator covers them.'),
+  'QUO-006': notSetUp('It takes a quorum that has lost a majority of its disks. A unit test covers it.'),
+  'QUO-007': notSetUp('No case watches when the file is written. A unit test covers it.'),
   'QUO-011': hidden(
     'Responses do not say which set of voters a node uses. The simulator adds and removes voters.',
   ),
   'FSN-020': {
     missing: ['case', 'mutant'],
-    reason: 'not-observable',
+    reason: 'environment',
     why: 'A session reaches its highest epoch only after 2,147,483,647 requests. A unit test covers it.',
   },
   'IDX-006': onlyVectors(
@@ -100,15 +100,13 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
   },
   'DIR-018': {
     missing: ['case', 'mutant'],
-    reason: 'not-observable',
+    reason: 'environment',
     why: 'No adapter operation makes a single disk call fail. The crash-point tests do so at every call of the reference.',
   },
-  'ISR-002': betweenBrokers(
+  'ISR-002': notSetUp(
     'A case would have to write without a pause for longer than the lag. A unit test plays the followers of a leader.',
   ),
-  'ISR-006': betweenBrokers(
-    'Only the controller sees what a leader proposes. A unit test plays the controller.',
-  ),
+  'ISR-006': notSetUp('Only the controller sees what a leader proposes. A unit test plays the controller.'),
   'ISR-007': {
     missing: ['mutant'],
     reason: 'not-observable',
@@ -116,19 +114,21 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
   },
   'RET-008': {
     missing: ['mutant'],
-    reason: 'not-observable',
+    reason: 'environment',
     why: 'The simulated network accepts a response at once. A unit test reads from a deleted segment.',
   },
-  'REG-012': hidden('Only the files of a stopped node show it. A unit test covers it.'),
-  'REG-013': hidden('The controller uses it for eligible leader replicas only. A unit test covers it.'),
-  'REG-016': hidden('Only the link between broker and controller shows it. Unit tests cover it.'),
+  'REG-012': notSetUp(
+    'It takes a start on the directory of a node with another role. A unit test covers it.',
+  ),
+  'REG-013': notSetUp('The controller uses it for eligible leader replicas only. A unit test covers it.'),
+  'REG-016': notSetUp('It takes a case that plays the controller of a real broker. Unit tests cover it.'),
   'REG-039': {
     missing: ['case', 'mutant'],
     reason: 'environment',
     why: 'The clusters that adapters start have a later metadata.version. A unit test covers it.',
   },
-  'ELE-004': hidden('It depends on a feature level that no case changes. A unit test covers it.'),
-  'ELE-006': hidden('Only the metadata log shows it. A unit test covers it.'),
+  'ELE-004': notSetUp('It depends on a feature level that no case changes. A unit test covers it.'),
+  'ELE-006': notSetUp('No case reads the metadata log for it. A unit test covers it.'),
   'MEM-002': {
     missing: ['case', 'mutant'],
     reason: 'environment',
@@ -136,23 +136,25 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
   },
   'STM-001': hidden('Only the controller knows these states. A unit test covers the table.'),
   'STM-002': hidden('Only the controller knows these states. A unit test covers the table.'),
-  'SNP-003': hidden('Only a power failure shows it. A unit test cuts the power at every disk operation.'),
-  'SNP-007': hidden('Apache Kafka looks once a minute, longer than a case may wait. A unit test covers it.'),
-  'SNP-009': hidden('A case cannot wait until a controller deletes its log. The simulator covers it.'),
+  'SNP-003': notSetUp('Only a power failure shows it. A unit test cuts the power at every disk operation.'),
+  'SNP-007': notSetUp(
+    'Apache Kafka looks once a minute, longer than a case may wait. A unit test covers it.',
+  ),
+  'SNP-009': notSetUp('A case cannot wait until a controller deletes its log. The simulator covers it.'),
   'MIG-001': hidden(
     'Responses do not name the state. A unit test compares the table of the reference with that of the chapter.',
   ),
-  'MIG-006': hidden(
+  'MIG-006': notSetUp(
     'It takes a controller that was paused in the middle of its take-over. A unit test covers it.',
   ),
-  'MIG-008': hidden('It takes a deletion that does not end. A unit test covers it.'),
-  'MIG-011': hidden(
+  'MIG-008': notSetUp('It takes a deletion that does not end. A unit test covers it.'),
+  'MIG-011': notSetUp(
     'It takes a write that is on its way while another controller takes over. A unit test covers it.',
   ),
-  'MIG-016': hidden(
+  'MIG-016': notSetUp(
     'It takes a topic that is deleted while the cluster has no controller. A unit test covers it.',
   ),
-  'MIG-019': hidden(
+  'MIG-019': notSetUp(
     'No adapter operation changes the setting of a cluster in KRaft mode. A unit test covers it.',
   ),
 };

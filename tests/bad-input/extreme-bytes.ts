@@ -3,8 +3,8 @@ import { messageCodec } from '../../reference/core/protocol/codec.ts';
 import { planMessage, type StructPlan } from '../../reference/core/protocol/schema.ts';
 import type { Struct } from '../../reference/core/protocol/tags.ts';
 import { buildBatch } from '../../reference/core/records/build-batch.ts';
-import { nodeCompression } from '../../reference/hosts/node/compression.ts';
-import { nodeDigest } from '../../reference/hosts/node/digest.ts';
+import { nodeCompression } from '../../reference/hosts/node/ports/compression.ts';
+import { nodeDigest } from '../../reference/hosts/node/ports/digest.ts';
 
 const tools = { digest: nodeDigest(), compression: nodeCompression() };
 const SIMULATED_WALL_MS = 1_735_689_600_000;

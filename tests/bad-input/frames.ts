@@ -13,8 +13,8 @@ import { planMessage, type StructPlan, type TypePlan } from '../../reference/cor
 import type { Struct } from '../../reference/core/protocol/tags.ts';
 import { buildBatch } from '../../reference/core/records/build-batch.ts';
 import { crc32 } from '../../reference/core/records/crc32.ts';
-import { nodeCompression } from '../../reference/hosts/node/compression.ts';
-import { nodeDigest } from '../../reference/hosts/node/digest.ts';
+import { nodeCompression } from '../../reference/hosts/node/ports/compression.ts';
+import { nodeDigest } from '../../reference/hosts/node/ports/digest.ts';
 import { messageSet } from '../../reference/storage/legacy/write-messages.ts';
 import { seededRandom } from '../../reference/testing/disk-random.ts';
 import { advertisedVersions, type ReleaseName } from '../../spec/protocol/api-keys.ts';

@@ -6,7 +6,7 @@ import { runInNewContext } from 'node:vm';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { codec } from '../../reference/core/protocol/codec.ts';
 import { decodeResponseHeader, encodeRequest } from '../../reference/core/protocol/headers.ts';
-import { type StartedCluster, startCluster } from '../../reference/hosts/node/start-cluster.ts';
+import { type StartedCluster, startCluster } from '../../reference/hosts/node/launch/start-cluster.ts';
 import { WireClient } from '../../reference/testing/wire-client.ts';
 import { apiKeys } from '../../spec/protocol/api-keys.ts';
 

@@ -19,12 +19,12 @@ import {
   encodeRequest,
   type RequestNames,
 } from '../../reference/core/protocol/headers.ts';
-import { nodeCompression } from '../../reference/hosts/node/compression.ts';
-import { nodeDigest } from '../../reference/hosts/node/digest.ts';
+import { nodeCompression } from '../../reference/hosts/node/ports/compression.ts';
+import { nodeDigest } from '../../reference/hosts/node/ports/digest.ts';
 import { SimCluster } from '../../reference/hosts/sim/sim-cluster.ts';
 import { SIM_HOST, simPort } from '../../reference/hosts/sim/sim-node.ts';
 import { SIM_LOG_DIRECTORY } from '../../reference/hosts/sim/start-simulated.ts';
-import { KRaftBroker } from '../../reference/node/server/kraft-broker.ts';
+import { KRaftBroker } from '../../reference/node/kraft/kraft-broker.ts';
 import { batchOf, record } from '../../reference/testing/disk-log.ts';
 import { type ApiName, apiKeys, type ReleaseName } from '../../spec/protocol/api-keys.ts';
 import { boundaryValues, type Setting } from './boundary-values.ts';

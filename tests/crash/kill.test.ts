@@ -17,8 +17,8 @@ import { batchesIn, batchSizeAt } from '../../reference/core/records/batch-curso
 import { baseOffset, lastOffset, maxTimestamp } from '../../reference/core/records/batch-header.ts';
 import { buildBatch } from '../../reference/core/records/build-batch.ts';
 import { readRecords } from '../../reference/core/records/read-batch.ts';
-import { nodeCompression } from '../../reference/hosts/node/compression.ts';
-import { nodeDigest } from '../../reference/hosts/node/digest.ts';
+import { nodeCompression } from '../../reference/hosts/node/ports/compression.ts';
+import { nodeDigest } from '../../reference/hosts/node/ports/digest.ts';
 import { seededRandom } from '../../reference/testing/disk-random.ts';
 import { ConnectionEnded, WireClient } from '../../reference/testing/wire-client.ts';
 

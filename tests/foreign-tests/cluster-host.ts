@@ -11,8 +11,8 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { freePort } from '../../reference/hosts/node/free-port.ts';
-import { type HostedNode, startNode } from '../../reference/hosts/node/start-node.ts';
+import { freePort } from '../../reference/hosts/node/launch/free-port.ts';
+import { type HostedNode, startNode } from '../../reference/hosts/node/launch/start-node.ts';
 
 const host = '127.0.0.1';
 const controllerId = 3000;

@@ -93,7 +93,8 @@ const settingsOf = (
   instance?: string,
   protocol: GroupProtocol = 'classic',
 ): Readonly<Record<string, string>> => ({
-  ...{ 'auto.offset.reset': 'earliest', 'auto.commit.interval.ms': '100' },
+  'auto.offset.reset': 'earliest',
+  'auto.commit.interval.ms': '100',
   ...(instance === undefined ? {} : { 'group.instance.id': instance }),
   ...(protocol === 'consumer'
     ? { 'group.protocol': protocol }
@@ -168,15 +169,21 @@ export const groupClients: readonly GroupClient[] = [
   { name: 'sarama', version: '1.62.0', prepare: inGo('sarama') },
   { name: 'kafka-go', version: '0.4.51', lacks: [staticMember], prepare: inGo('segmentio') },
   {
-    ...{ name: 'Java console consumer (consumer protocol)', version: javaRelease, protocol: 'consumer' },
+    name: 'Java console consumer (consumer protocol)',
+    version: javaRelease,
+    protocol: 'consumer',
     prepare: () => consoleConsumer('consumer'),
   },
   {
-    ...{ name: 'confluent-kafka (consumer protocol)', version: '2.16.1', protocol: 'consumer' },
+    name: 'confluent-kafka (consumer protocol)',
+    version: '2.16.1',
+    protocol: 'consumer',
     prepare: inPython('confluent', 'consumer'),
   },
   {
-    ...{ name: '@platformatic/kafka (consumer protocol)', version: '2.12.1', protocol: 'consumer' },
+    name: '@platformatic/kafka (consumer protocol)',
+    version: '2.12.1',
+    protocol: 'consumer',
     lacks: [staticMember],
     prepare: inJavaScript('platformatic', 'consumer'),
   },

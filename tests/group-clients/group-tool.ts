@@ -46,7 +46,10 @@ async function commitOffsets(server: string): Promise<void> {
   const topicData = [{ name: topic, partitionData }];
   await raw.call('Produce', 9, { transactionalId: null, acks: -1, timeoutMs: 30_000, topicData });
   const partitions = [0, 1].map((partitionIndex) => ({
-    ...{ partitionIndex, committedOffset: 2n, committedLeaderEpoch: -1, committedMetadata: '' },
+    partitionIndex,
+    committedOffset: 2n,
+    committedLeaderEpoch: -1,
+    committedMetadata: '',
   }));
   const who = { groupId: group, generationIdOrMemberEpoch: -1, memberId: '', groupInstanceId: null };
   for (;;) {

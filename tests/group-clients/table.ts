@@ -29,7 +29,7 @@ export function pageOf(expected: ClientResults, found: ClientResults): string {
     '# Clients in consumer groups',
     '',
     'Each client ran the same steps on Apache Kafka 4.3.1 and on the reference broker. A cell has one value where both gave the same result.',
-    'Written by `node tests/external/group-clients.external.ts --write`.',
+    'Written by `npx node tests/external/group-clients.external.ts --write`.',
     '',
     `| client | ${features.join(' | ')} |`,
     `|---|${features.map(() => '---|').join('')}`,

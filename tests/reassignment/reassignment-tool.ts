@@ -154,7 +154,9 @@ class Session {
 
   #plan(assignment: Assignment, directory?: string): string[] {
     const partitions = Object.entries(assignment).map(([partition, replicas]) => ({
-      ...{ topic, partition: Number(partition), replicas },
+      topic,
+      partition: Number(partition),
+      replicas,
       ...(directory === undefined ? {} : { log_dirs: [directory] }),
     }));
     return ['--reassignment-json-file', this.#file({ version: 1, partitions })];

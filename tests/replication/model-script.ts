@@ -57,17 +57,17 @@ class ScriptedReplica {
     this.rig = new ReplicaRig(CONFIG, { id });
     for (const broker of all) this.rig.broker(broker);
     this.#fetchers = new Fetchers({
-      ...{
-        nodeId: id,
-        replicas: this.rig.replicas,
-        config: () => this.rig.config,
-        brokerEpoch: () => id * 10,
-      },
+      nodeId: id,
+      replicas: this.rig.replicas,
+      config: () => this.rig.config,
+      brokerEpoch: () => id * 10,
       channelTo: (to) => ({
         ask: (api, version, request, answered) => {
           if (api !== 'Fetch') return; // Logs of the model begin at offset 0: none is lost altogether.
           this.question = {
-            ...{ to, version, request: request as never },
+            to,
+            version,
+            request: request as never,
             answered: (answer) => answered(answer as never, this.rig.now),
           };
         },

@@ -87,7 +87,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   },
   // Before KIP-497 was complete: a replica that joins was not counted until the leader had heard of it.
   'committed-isr-only': {
-    file: `${PARTITIONS}/replication/leadership.ts`,
+    file: `${PARTITIONS}/isr/partition-leader.ts`,
     from: 'if (counts) ends',
     to: 'if (this.isr.includes(id)) ends',
     kinds: ['crash', 'pause', 'cut', 'slow'],
@@ -95,7 +95,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   },
   // KAFKA-15583: records on fewer replicas than min.insync.replicas were shown to consumers.
   'high-watermark-below-min-isr': {
-    file: `${PARTITIONS}/replication/high-watermark.ts`,
+    file: `${PARTITIONS}/isr/high-watermark.ts`,
     from: 'if (leader.isrSize < leader.effectiveMinIsr) return undefined;',
     to: '',
     kinds: ['crash', 'pause', 'cut'],
@@ -105,7 +105,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   },
   // KAFKA-7128: a follower joined before it had the first record of the current leader.
   'join-before-epoch-start': {
-    file: `${PARTITIONS}/replication/leadership.ts`,
+    file: `${PARTITIONS}/isr/partition-leader.ts`,
     from: 'fetchOffset >= log.highWatermark && fetchOffset >= this.startOffset;',
     to: 'fetchOffset >= log.highWatermark;',
     kinds: ['late', 'pause', 'cut'],
@@ -115,7 +115,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     killedBy: 'isr/joining-follower',
   },
   'join-below-high-watermark': {
-    file: `${PARTITIONS}/replication/leadership.ts`,
+    file: `${PARTITIONS}/isr/partition-leader.ts`,
     from: 'fetchOffset >= log.highWatermark && fetchOffset >= this.startOffset;',
     to: 'true;',
     kinds: ['crash', 'pause', 'cut'],
@@ -145,7 +145,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   },
   // KAFKA-18106: a broker that had lost records stayed eligible as leader.
   'unclean-broker-stays-eligible': {
-    file: 'reference/cluster/controller/register-broker.ts',
+    file: 'reference/cluster/membership/register-broker.ts',
     from: 'return isClean ||',
     to: 'return true ||',
     kinds: ['crash', 'pause', 'cut'],
@@ -158,7 +158,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     from: 'return isCurrent && isr.every(view.isActive) ?',
     to: 'return isCurrent ?',
     also: {
-      file: `${PARTITIONS}/replication/leadership.ts`,
+      file: `${PARTITIONS}/isr/partition-leader.ts`,
       from: 'if (broker === undefined || broker.fenced || broker.inControlledShutdown) return false;',
       to: 'if (broker === undefined) return false;',
     },
@@ -223,11 +223,11 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
   },
   // StopReplica read the settings of a deleted topic again, and the next topic of its name got them.
   'settings-of-deleted-topic': {
-    file: 'reference/node/zk-server/zk-broker-apis.ts',
+    file: 'reference/node/zookeeper/zk-broker-apis.ts',
     from: 'const isNew = IS_NEW[name];',
     to: "const isNew = (_, topic) => !control.cache.image.configs.has('2:' + topic);",
     also: {
-      file: 'reference/node/zk-server/zk-broker-apis.ts',
+      file: 'reference/node/zookeeper/zk-broker-apis.ts',
       from: 'of body.ungroupedPartitionStates)',
       to: 'of body.ungroupedPartitionStates ?? [])',
     },

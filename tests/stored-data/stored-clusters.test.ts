@@ -4,11 +4,11 @@ import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { checkZkDirectory } from '../../reference/hosts/node/cluster-directory.ts';
-import { nodeDirectory } from '../../reference/hosts/node/node-directory.ts';
-import { startCluster } from '../../reference/hosts/node/start-cluster.ts';
-import { startNode } from '../../reference/hosts/node/start-node.ts';
-import { startZooKeeper } from '../../reference/hosts/node/start-zookeeper.ts';
+import { checkZkDirectory } from '../../reference/hosts/node/launch/cluster-directory.ts';
+import { nodeDirectory } from '../../reference/hosts/node/launch/node-directory.ts';
+import { startCluster } from '../../reference/hosts/node/launch/start-cluster.ts';
+import { startNode } from '../../reference/hosts/node/launch/start-node.ts';
+import { startZooKeeper } from '../../reference/hosts/node/launch/start-zookeeper.ts';
 import { Brokers } from './brokers.ts';
 import { endTransaction, settingsOf, stateOf } from './cluster-state.ts';
 

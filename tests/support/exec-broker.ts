@@ -1,6 +1,6 @@
 /** The reference broker behind `exec:`: it takes its options from the first line of standard input and chooses its own port. */
 import { createInterface } from 'node:readline';
-import { startCluster } from '../../reference/hosts/node/start-cluster.ts';
+import { startCluster } from '../../reference/hosts/node/launch/start-cluster.ts';
 
 const lines = createInterface({ input: process.stdin });
 const [line] = (await new Promise<unknown[]>((resolve) =>

@@ -18,12 +18,12 @@ import { codec } from '../../reference/core/protocol/codec.ts';
 import { decodeResponseHeader, encodeRequest } from '../../reference/core/protocol/headers.ts';
 import { batchesIn } from '../../reference/core/records/batch-cursor.ts';
 import { buildBatch } from '../../reference/core/records/build-batch.ts';
-import { nodeExpressions } from '../../reference/hosts/node/expressions.ts';
+import { nodeExpressions } from '../../reference/hosts/node/ports/expressions.ts';
 import { readParts } from '../../reference/hosts/sim/read-parts.ts';
 import { SimDisk } from '../../reference/hosts/sim/sim-disk.ts';
 import type { RunningNode } from '../../reference/hosts/sim/sim-node.ts';
 import { nodeMaker } from '../../reference/hosts/sim/start-simulated.ts';
-import { NodeUnavailable } from '../../reference/node/server/node.ts';
+import { NodeUnavailable } from '../../reference/node/broker/node.ts';
 import { compression, digest } from '../../reference/testing/disk-log.ts';
 import { seededRandom } from '../../reference/testing/disk-random.ts';
 

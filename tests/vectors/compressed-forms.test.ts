@@ -27,8 +27,8 @@ async function bothImplementations() {
   const { buildBatch } = await import('../../conformance/wire/build-batch.ts');
   const { parseBatches } = await import('../../conformance/wire/batch.ts');
   const { compress, decompress } = await import('../../conformance/wire/compression.ts');
-  const { nodeCompression } = await import('../../reference/hosts/node/compression.ts');
-  const { loadZstd } = await import('../../reference/hosts/node/compression-zstd.ts');
+  const { nodeCompression } = await import('../../reference/hosts/node/ports/compression.ts');
+  const { loadZstd } = await import('../../reference/hosts/node/ports/compression-zstd.ts');
   const { readRecords } = await import('../../reference/core/records/read-batch.ts');
   const { DecompressionFailed } = await import('../../reference/core/ports/codecs.ts');
   await loadZstd();

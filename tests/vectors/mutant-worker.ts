@@ -12,7 +12,7 @@ import { replaceWhenLoaded } from '../../adapters/reference/replace-when-loaded.
 
 const mutant = workerData as Mutant;
 const isReplaced = replaceWhenLoaded(mutant);
-const { startZooKeeper } = await import('../../reference/hosts/node/start-zookeeper.ts');
+const { startZooKeeper } = await import('../../reference/hosts/node/launch/start-zookeeper.ts');
 const { playsOf } = await import('./zookeeper-vectors.ts');
 
 /** A mutant may keep back what a client waits for. */

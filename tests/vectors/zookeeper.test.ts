@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, test } from 'vitest';
-import { startZooKeeper } from '../../reference/hosts/node/start-zookeeper.ts';
+import { startZooKeeper } from '../../reference/hosts/node/launch/start-zookeeper.ts';
 import { playsOf } from './zookeeper-vectors.ts';
 
 const dataDirectory = mkdtempSync(join(tmpdir(), 'kafka-tck-zookeeper-'));

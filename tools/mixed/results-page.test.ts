@@ -10,8 +10,14 @@ const resultsOf = (mode: string, acknowledged: number) =>
       .map((cluster) => [
         cluster,
         {
-          ...{ rounds: 10, acknowledged, moves: 5, kills: 10, killedControllers: 5, createdTopics: 100 },
-          ...{ problems: [], examination: { lost: 0, findings: 0, problems: [] } },
+          rounds: 10,
+          acknowledged,
+          moves: 5,
+          kills: 10,
+          killedControllers: 5,
+          createdTopics: 100,
+          problems: [],
+          examination: { lost: 0, findings: 0, problems: [] },
         },
       ]),
   );

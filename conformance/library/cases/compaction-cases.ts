@@ -68,8 +68,17 @@ function headerOf(batch: ParsedBatch): object {
   const { baseOffset, attributes, baseTimestamp, maxTimestamp, recordsCount, crcValid } = batch;
   const { producerId, producerEpoch, baseSequence, partitionLeaderEpoch } = batch;
   return {
-    ...{ baseOffset, lastOffset: lastOffset(batch), attributes, baseTimestamp, maxTimestamp, recordsCount },
-    ...{ producerId, producerEpoch, baseSequence, partitionLeaderEpoch, crcValid },
+    baseOffset,
+    lastOffset: lastOffset(batch),
+    attributes,
+    baseTimestamp,
+    maxTimestamp,
+    recordsCount,
+    producerId,
+    producerEpoch,
+    baseSequence,
+    partitionLeaderEpoch,
+    crcValid,
   };
 }
 

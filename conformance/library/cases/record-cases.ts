@@ -184,7 +184,10 @@ const oldMessages = defineLibraryCase({
       if (!isWanted || JSON.stringify(batches).includes('"sha256"')) continue;
       const messages = batches.flatMap(({ records }) =>
         records.map(({ offset, timestamp, key, value }) => ({
-          ...{ offset, timestamp, key: orNull(key), value: orNull(value) },
+          offset,
+          timestamp,
+          key: orNull(key),
+          value: orNull(value),
         })),
       );
       await answers('BAT-010', 'oldMessages.decode', { bytes: fromHex(hex) }, { messages });

@@ -38,11 +38,18 @@ export default defineCase({
     const { errorCode, groupState, members } = await describe(client, a!.groupId);
     expect('CGP-013', [errorCode, groupState], 'error code and state').equals([0, 'Stable']);
     const shown = (members as readonly Tree[]).map((member) => ({
-      ...{ id: member.memberId, epoch: member.memberEpoch, topics: member.subscribedTopicNames },
-      ...{ has: namesIn(member.assignment), target: namesIn(member.targetAssignment) },
+      id: member.memberId,
+      epoch: member.memberEpoch,
+      topics: member.subscribedTopicNames,
+      has: namesIn(member.assignment),
+      target: namesIn(member.targetAssignment),
     }));
     const wanted = [a!, b!].map((member) => ({
-      ...{ id: member.id, epoch: member.epoch, topics: [topic], has: member.has(), target: member.has() },
+      id: member.id,
+      epoch: member.epoch,
+      topics: [topic],
+      has: member.has(),
+      target: member.has(),
     }));
     const byId = (one: { id: unknown }, other: { id: unknown }): number =>
       String(one.id) < String(other.id) ? -1 : 1;

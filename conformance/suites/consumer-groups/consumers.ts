@@ -65,8 +65,13 @@ export class Consumer {
     const version = this.#client.version('ConsumerGroupHeartbeat');
     const { topics = [], expression, instanceId, assignor, rebalanceTimeoutMs = 60_000 } = this.options;
     const answer = await this.connection.request('ConsumerGroupHeartbeat', version, {
-      ...{ groupId: this.groupId, memberId: this.id, memberEpoch: this.epoch, rebalanceTimeoutMs },
-      ...{ instanceId: instanceId ?? null, rackId: null, serverAssignor: assignor ?? null },
+      groupId: this.groupId,
+      memberId: this.id,
+      memberEpoch: this.epoch,
+      rebalanceTimeoutMs,
+      instanceId: instanceId ?? null,
+      rackId: null,
+      serverAssignor: assignor ?? null,
       subscribedTopicNames: [...topics],
       // Clients send an empty text where they have no expression.
       ...(version >= 1 ? { subscribedTopicRegex: expression ?? '' } : {}),

@@ -16,8 +16,11 @@ export default defineCase({
     const commit = async (member: Consumer, partition: number, changes: Tree = {}): Promise<unknown> => {
       const partitions = [{ partitionIndex: partition, committedOffset: 7n, committedMetadata: '' }];
       const answer = await member.connection.request('OffsetCommit', 9, {
-        ...{ groupId: member.groupId, memberId: member.id, generationIdOrMemberEpoch: member.epoch },
-        ...{ topics: [{ name: topic, partitions }], ...changes },
+        groupId: member.groupId,
+        memberId: member.id,
+        generationIdOrMemberEpoch: member.epoch,
+        topics: [{ name: topic, partitions }],
+        ...changes,
       });
       const [row] = (answer.topics as readonly Tree[])[0]!.partitions as readonly Tree[];
       return row!.errorCode;

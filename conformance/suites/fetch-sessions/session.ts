@@ -73,7 +73,10 @@ export async function sessionBody(
   return {
     ...fetchBody(version, { topic: '', id: '', partition: 0, offset: 0n, ...limits }),
     ...(request.replicaId === undefined ? {} : { replicaId: request.replicaId }),
-    ...{ sessionId: id, sessionEpoch: epoch, topics: [...topics.values()], forgottenTopicsData },
+    sessionId: id,
+    sessionEpoch: epoch,
+    topics: [...topics.values()],
+    forgottenTopicsData,
   };
 }
 

@@ -26,7 +26,9 @@ export default defineCase({
     if (version >= 4) {
       const asking = await group.member();
       const first = await asking.connection.request('JoinGroup', version, {
-        ...{ ...body, protocols, rebalanceTimeoutMs: 10_000 },
+        ...body,
+        protocols,
+        rebalanceTimeoutMs: 10_000,
       });
       expect('GRP-003', first.errorCode, 'error code of a JoinGroup without member id').equals(79);
       expect('GRP-003', first.memberId, 'member id').notEquals('');

@@ -139,7 +139,11 @@ export class Member {
     const { instanceId, protocolType = 'consumer', sessionTimeoutMs = 60_000 } = this.options;
     const protocols = this.options.protocols ?? [{ name: 'range', metadata: subscription('ktck') }];
     return {
-      ...{ groupId: this.#groupId, memberId: this.id, protocolType, protocols, sessionTimeoutMs },
+      groupId: this.#groupId,
+      memberId: this.id,
+      protocolType,
+      protocols,
+      sessionTimeoutMs,
       ...(this.#joinVersion >= 1 ? { rebalanceTimeoutMs: this.options.rebalanceTimeoutMs ?? 60_000 } : {}),
       ...(instanceId === undefined ? {} : { groupInstanceId: instanceId }),
     };
@@ -222,7 +226,9 @@ export class Member {
   #name(hasInstance: boolean): Tree {
     const { instanceId } = this.options;
     return {
-      ...{ groupId: this.#groupId, generationId: this.generation, memberId: this.id },
+      groupId: this.#groupId,
+      generationId: this.generation,
+      memberId: this.id,
       ...(hasInstance && instanceId !== undefined ? { groupInstanceId: instanceId } : {}),
     };
   }

@@ -15,7 +15,10 @@ export default defineCase({
     const [a] = await group.stable(times);
     const lost = await group.member();
     const { errorCode } = await lost.connection.request('JoinGroup', client.version('JoinGroup'), {
-      ...{ groupId: group.id, protocolType: 'consumer', sessionTimeoutMs: 6_000, rebalanceTimeoutMs: 60_000 },
+      groupId: group.id,
+      protocolType: 'consumer',
+      sessionTimeoutMs: 6_000,
+      rebalanceTimeoutMs: 60_000,
       protocols: [{ name: 'range', metadata: subscription('ktck') }],
     });
     expect('GRP-024', errorCode, 'JoinGroup of a client that does not go on').equals(79).orStop();

@@ -26,7 +26,10 @@ export default defineCase({
       (await client.fetch(topic, 0, 0n, { maxWaitMs: 0 })).highWatermark;
 
     const { partition } = await fetchAsFollower(context, follower, {
-      ...{ node, topic, offset: 5n, lastFetchedEpoch: 0 },
+      node,
+      topic,
+      offset: 5n,
+      lastFetchedEpoch: 0,
     });
     expect('REP-010', partition.divergingEpoch, 'diverging epoch').equals({ epoch: 0, endOffset: 3n });
     expect('REP-010', await highWatermark(), 'high watermark after a diverging Fetch').equals(0n);

@@ -45,10 +45,14 @@ export default defineCase({
 
     await answered(whole(7, batch([{ value: 'a' }], { partitionLeaderEpoch: 0 })));
     expect('REP-016', await answered(nothingNew(7)), 'Fetch after a record').equals({
-      ...{ sessionId: 7, sessionEpoch: 1, offsets: [1n] },
+      sessionId: 7,
+      sessionEpoch: 1,
+      offsets: [1n],
     });
     expect('REP-016', await answered(nothingNew(7)), 'Fetch without a change').equals({
-      ...{ sessionId: 7, sessionEpoch: 2, offsets: [] },
+      sessionId: 7,
+      sessionEpoch: 2,
+      offsets: [],
     });
 
     await answered(() => ({ errorCode: errorCodes.FETCH_SESSION_ID_NOT_FOUND }));

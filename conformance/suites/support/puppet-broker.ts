@@ -208,7 +208,10 @@ export async function createOn(
 ): Promise<PartitionState> {
   const assignments = [{ partitionIndex: 0, brokerIds: [...brokerIds] }];
   const wanted = {
-    ...{ name, numPartitions: -1, replicationFactor: -1, assignments },
+    name,
+    numPartitions: -1,
+    replicationFactor: -1,
+    assignments,
     configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
   };
   const version = client.version('CreateTopics', 7);

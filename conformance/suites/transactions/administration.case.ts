@@ -34,12 +34,21 @@ export default defineCase({
     const state = await described(context, transactionalId);
     const [partitions] = state.topics as readonly Tree[];
     const found = {
-      ...{ errorCode: state.errorCode, state: state.transactionState, timeout: state.transactionTimeoutMs },
-      ...{ producerId: state.producerId, producerEpoch: state.producerEpoch, topic: partitions?.topic },
+      errorCode: state.errorCode,
+      state: state.transactionState,
+      timeout: state.transactionTimeoutMs,
+      producerId: state.producerId,
+      producerEpoch: state.producerEpoch,
+      topic: partitions?.topic,
       partitions: [...((partitions?.partitions ?? []) as readonly number[])].sort(),
     };
     expect('TXN-017', found, 'description of the open transaction').equals({
-      ...{ errorCode: 0, state: 'Ongoing', timeout: 50_000, producerId, producerEpoch, topic },
+      errorCode: 0,
+      state: 'Ongoing',
+      timeout: 50_000,
+      producerId,
+      producerEpoch,
+      topic,
       partitions: [0, 1],
     });
     const unknown = await newProducer(context, { name: 'unknown' });

@@ -29,7 +29,10 @@ export default defineCase({
         'AddOffsetsToTxn',
         client.version('AddOffsetsToTxn', 3),
         {
-          ...{ transactionalId: id, producerId: 1n, producerEpoch: 0, groupId: id },
+          transactionalId: id,
+          producerId: 1n,
+          producerEpoch: 0,
+          groupId: id,
         },
       );
       const codes = {

@@ -27,7 +27,8 @@ export default defineCase({
     for (const producerEpoch of [1, 2]) {
       const { errorCode: _, ...next } = await init();
       expect('TXN-002', next, `identity after InitProducerId number ${producerEpoch + 1}`).equals({
-        ...{ producerId: first.producerId, producerEpoch },
+        producerId: first.producerId,
+        producerEpoch,
       });
       current.take(next);
     }

@@ -56,7 +56,8 @@ export async function findCoordinator(client: Client, transactionalId: string): 
   const version = client.version('FindCoordinator', 3);
   const found = await untilDone(client, 'FindCoordinator for a transactional id', async () => {
     const { errorCode, nodeId } = await client.request('FindCoordinator', version, {
-      ...{ key: transactionalId, keyType: 1 },
+      key: transactionalId,
+      keyType: 1,
     });
     return { errorCode: errorCode as number, nodeId: nodeId as number };
   });
@@ -98,7 +99,8 @@ export class Producer implements Identity {
   /** One InitProducerId; the producer takes nothing over. `known` is what it has had before, from version 3 on. */
   async tryInit(version = this.#client.version('InitProducerId', 5), known?: Identity): Promise<Initialized> {
     const body = {
-      ...{ transactionalId: this.transactionalId, transactionTimeoutMs: this.#timeoutMs },
+      transactionalId: this.transactionalId,
+      transactionTimeoutMs: this.#timeoutMs,
       ...(known ? { producerId: known.producerId, producerEpoch: known.producerEpoch } : {}),
     };
     const answer = await this.connection.request('InitProducerId', version, body);

@@ -9,7 +9,7 @@ import { clusterLayout } from '../../../reference/hosts/cluster-layout.ts';
 import { readRegion } from '../../../reference/hosts/sim/read-parts.ts';
 import type { AnyNodeMaker } from '../../../reference/hosts/sim/sim-node.ts';
 import { nodeMaker } from '../../../reference/hosts/sim/start-simulated.ts';
-import { ControllerServer } from '../../../reference/node/server/controller-server.ts';
+import { ControllerServer } from '../../../reference/node/kraft/controller-server.ts';
 import type { ReplicaManager } from '../../../reference/partitions/replication/replica-manager.ts';
 import type { LogSegment } from '../../../reference/storage/log/segment.ts';
 import { ZooKeeperServer } from '../../../reference/zookeeper/server/zookeeper-server.ts';

@@ -3,7 +3,7 @@ import type { Compression } from '../../../reference/core/ports/codecs.ts';
 import { partitionLeaderEpoch, sizeInBytes } from '../../../reference/core/records/batch-header.ts';
 import { buildBatch } from '../../../reference/core/records/build-batch.ts';
 import { readRecords } from '../../../reference/core/records/read-batch.ts';
-import { crc32c } from '../../../reference/hosts/node/digest-crc32c.ts';
+import { crc32c } from '../../../reference/hosts/node/ports/digest-crc32c.ts';
 import type { RecordView } from './view.ts';
 
 const refuse = (): never => {

@@ -14,7 +14,9 @@ import { requestVersions } from './request-versions.ts';
 const config = parseBrokerConfig({}, '3.9.2');
 const cluster = new ClusterState();
 const sender = {
-  ...{ brokerId: 1, epoch: 4, cluster },
+  brokerId: 1,
+  epoch: 4,
+  cluster,
   config: () => {
     if (isConfigError(config)) throw new Error(config.message);
     return config;

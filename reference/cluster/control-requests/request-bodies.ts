@@ -125,7 +125,9 @@ export function stopReplicaBodies(
   version: number,
 ): Draft<Messages['StopReplicaRequest']>[] {
   const head = {
-    ...{ controllerId: brokerId, controllerEpoch: epoch, brokerEpoch: receiver.epoch },
+    controllerId: brokerId,
+    controllerEpoch: epoch,
+    brokerEpoch: receiver.epoch,
     ...(origin && { isKRaftController: origin.isKRaftController }),
   };
   if (version >= 3) {

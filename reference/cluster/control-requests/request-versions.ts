@@ -31,8 +31,20 @@ export const requestVersions = (protocolVersion: string): RequestVersions =>
 
 /** Of a broker in ZooKeeper mode, as it tells KRaft controllers; the first is 8. */
 const METADATA_LEVELS = [
-  ...['3.4-IV0', '3.5-IV0', '3.5-IV1', '3.5-IV2', '3.6-IV0', '3.6-IV1', '3.6-IV2'],
-  ...['3.7-IV0', '3.7-IV1', '3.7-IV2', '3.7-IV3', '3.7-IV4', '3.8-IV0', '3.9-IV0'],
+  '3.4-IV0',
+  '3.5-IV0',
+  '3.5-IV1',
+  '3.5-IV2',
+  '3.6-IV0',
+  '3.6-IV1',
+  '3.6-IV2',
+  '3.7-IV0',
+  '3.7-IV1',
+  '3.7-IV2',
+  '3.7-IV3',
+  '3.7-IV4',
+  '3.8-IV0',
+  '3.9-IV0',
 ];
 const FIRST_LEVEL = 8;
 

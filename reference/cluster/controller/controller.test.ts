@@ -3,6 +3,7 @@
  * Method  pure decisions over small images; every sentence and code was seen on the real release.
  */
 import { beforeEach, expect, test } from 'vitest';
+import { fenceRecords, leavingRecords, registerRecord, unfenceRecords } from '../membership/registration.ts';
 import type { CreateTopicsCommand, NewTopic, TopicToDelete } from '../metadata/admin.ts';
 import { MetadataLoader } from '../metadata/loader.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
@@ -11,7 +12,6 @@ import { ClusterView } from './cluster-view.ts';
 import { type CreateTopicsContext, decideCreateTopics } from './create-topics.ts';
 import { decideDeleteTopics } from './delete-topics.ts';
 import { decideProducerIds } from './producer-ids.ts';
-import { fenceRecords, leavingRecords, registerRecord, unfenceRecords } from './registration.ts';
 
 let drawn = 0;
 const nextByte = (): number => {
@@ -257,7 +257,9 @@ test('an empty metadata log gets its features once, in one transaction', () => {
   ]);
   apply(records);
   expect(Object.fromEntries(loader.image.features)).toEqual({
-    ...{ 'metadata.version': 30, 'group.version': 1, 'transaction.version': 2 },
+    'metadata.version': 30,
+    'group.version': 1,
+    'transaction.version': 2,
   });
   expect(activationRecords(loader.image)).toEqual([]);
 });

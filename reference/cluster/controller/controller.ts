@@ -38,6 +38,7 @@ import { type MetadataBatch, MetadataLoader } from '../metadata/loader.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
 import type { MetadataSnapshot, Quorum, QuorumListener } from '../quorum/quorum.ts';
 import { activationRecords } from './activation.ts';
+import { ActiveController } from './active-controller.ts';
 import { decideAlterConfigs } from './alter-configs.ts';
 import { ClusterView } from './cluster-view.ts';
 import { decideCreatePartitions } from './create-partitions.ts';
@@ -45,7 +46,6 @@ import { decideCreateTopics } from './create-topics.ts';
 import type { Decide } from './decision.ts';
 import { decideDeleteTopics } from './delete-topics.ts';
 import { decideElectLeaders } from './elect-leaders.ts';
-import { Leadership } from './leadership.ts';
 import { MIN_ISR, oneMinIsrRecords } from './min-isr-changes.ts';
 import { decideProducerIds } from './producer-ids.ts';
 import { decideReassignments, listReassignments } from './reassignments.ts';
@@ -81,7 +81,7 @@ export interface ControllerOptions {
   readonly deposed?: () => void;
 }
 
-type Event = (leadership: Leadership, now: Now) => void;
+type Event = (leadership: ActiveController, now: Now) => void;
 
 export class Controller implements Actor, ControllerChannel, QuorumListener {
   readonly name = 'controller';
@@ -90,7 +90,7 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
   /** Of the committed metadata. A leadership takes it over and gives it back, so that neither has to index the whole cluster. */
   #standbyView: ClusterView | undefined;
   #committedOffset = 0;
-  #leadership: Leadership | undefined;
+  #leadership: ActiveController | undefined;
   #events: Event[] = [];
 
   constructor(options: ControllerOptions) {
@@ -225,7 +225,7 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
   elected(_epoch: QuorumEpoch, _now: Now): void {
     const loader = this.#committed.ahead();
     const view = this.#standbyView ?? this.#newView();
-    this.#leadership = new Leadership(this.#options.quorum, loader, view.over(loader.image));
+    this.#leadership = new ActiveController(this.#options.quorum, loader, view.over(loader.image));
     this.#standbyView = undefined;
     this.#events = [(leadership, now) => this.#activate(leadership, now)];
   }
@@ -245,7 +245,7 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
   }
 
   /** An empty log gets its first records, and a transaction that the last leader left open ends without effect. */
-  #activate(leadership: Leadership, now: Now): void {
+  #activate(leadership: ActiveController, now: Now): void {
     const { configs, keepsEligibleLeaders, bootstrap, migrates, activated } = this.#options;
     const { image } = leadership.view;
     if (leadership.loader.isInTransaction)

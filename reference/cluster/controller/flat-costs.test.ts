@@ -5,13 +5,13 @@
 import { expect, test } from 'vitest';
 import { monotonicMs, quorumEpoch, wallMs } from '../../core/base/ids.ts';
 import { visitedEntries } from '../../testing/visited-entries.ts';
+import { registerRecord } from '../membership/registration.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
 import type { LoggedBatch } from '../quorum/metadata-log.ts';
 import type { Quorum } from '../quorum/quorum.ts';
 import { decideAlterPartition } from './alter-partition.ts';
 import { ClusterView } from './cluster-view.ts';
 import { Controller } from './controller.ts';
-import { registerRecord } from './registration.ts';
 
 const now = { monotonicMs: monotonicMs(0), wallMs: wallMs(0) };
 const uuid = (number: number): string => number.toString(16).padStart(32, 'a');
@@ -40,8 +40,15 @@ class ManualQuorum {
 
 const brokerRecord = (brokerId: number, { image }: Controller): MetadataRecord =>
   registerRecord(image, {
-    ...{ brokerId, isMigratingZkBroker: false, incarnationId: uuid(brokerId), brokerEpoch: brokerId },
-    ...{ endPoints: [], features: [], rack: null, fenced: false, inControlledShutdown: false },
+    brokerId,
+    isMigratingZkBroker: false,
+    incarnationId: uuid(brokerId),
+    brokerEpoch: brokerId,
+    endPoints: [],
+    features: [],
+    rack: null,
+    fenced: false,
+    inControlledShutdown: false,
     logDirs: [uuid(9)],
   });
 
@@ -49,14 +56,18 @@ const brokerRecord = (brokerId: number, { image }: Controller): MetadataRecord =
 function topicRecords(number: number): MetadataRecord[] {
   const topicId = uuid(100 + number);
   const value = {
-    ...{ partitionId: 0, topicId, replicas: [1, 2], isr: [1, 2], removingReplicas: [], addingReplicas: [] },
-    ...{
-      leader: 1,
-      leaderRecoveryState: 0,
-      leaderEpoch: 0,
-      partitionEpoch: 0,
-      directories: [uuid(9), uuid(9)],
-    },
+    partitionId: 0,
+    topicId,
+    replicas: [1, 2],
+    isr: [1, 2],
+    removingReplicas: [],
+    addingReplicas: [],
+
+    leader: 1,
+    leaderRecoveryState: 0,
+    leaderEpoch: 0,
+    partitionEpoch: 0,
+    directories: [uuid(9), uuid(9)],
   };
   return [
     { type: 'TopicRecord', version: 0, value: { name: `t.${number}`, topicId } },
@@ -102,8 +113,12 @@ const command = (name: string) => ({
 const deletion = (name: string) => ({ topics: [{ name, topicId: undefined }], timeoutMs: 1_000 });
 
 const shrunkIsr = {
-  ...{ partitionIndex: 0, leaderEpoch: 0, partitionEpoch: 0, leaderRecoveryState: 0 },
-  ...{ newIsr: [1], newIsrWithEpochs: [] },
+  partitionIndex: 0,
+  leaderEpoch: 0,
+  partitionEpoch: 0,
+  leaderRecoveryState: 0,
+  newIsr: [1],
+  newIsrWithEpochs: [],
 };
 
 /** The entries that each event visits. */

@@ -4,6 +4,9 @@
  */
 import { beforeEach, expect, test } from 'vitest';
 import { errorName } from '../../../spec/protocol/errors.ts';
+import { type BrokerState, decideHeartbeat, nextState } from '../membership/heartbeat.ts';
+import { decideRegistration, type RegistrationRequest } from '../membership/register-broker.ts';
+import { fenceRecords, unfenceRecords } from '../membership/registration.ts';
 import { MetadataLoader } from '../metadata/loader.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
 import { activationRecords } from './activation.ts';
@@ -11,11 +14,8 @@ import { type AlterPartitionRequest, decideAlterPartition } from './alter-partit
 import { ClusterView } from './cluster-view.ts';
 import type { Decision } from './decision.ts';
 import { decideElectLeaders } from './elect-leaders.ts';
-import { type BrokerState, decideHeartbeat, nextState } from './heartbeat.ts';
 import { partitionRecord } from './partition-record.ts';
 import { decideReassignments, listReassignments } from './reassignments.ts';
-import { decideRegistration, type RegistrationRequest } from './register-broker.ts';
-import { fenceRecords, unfenceRecords } from './registration.ts';
 
 const CLUSTER_ID = 'cluster';
 const TOPIC_ID = 'cc'.repeat(16);
@@ -125,22 +125,22 @@ test('ELE-015: a broker that has crashed is no eligible leader, also if it was n
   expect(partition()).toMatchObject({ leader: -1, isr: [], eligibleLeaders: [], lastKnownLeaders: [2] });
 });
 
-const wish = { wantFence: false, wantShutDown: false, isCaughtUp: true, leads: false, othersKnow: true };
+const input = { wantFence: false, wantShutDown: false, isCaughtUp: true, leads: false, othersKnow: true };
 
-test.each<[BrokerState, Partial<typeof wish>, BrokerState]>([
-  ['fenced', {}, 'unfenced'],
-  ['fenced', { isCaughtUp: false }, 'fenced'],
-  ['fenced', { wantFence: true }, 'fenced'],
-  ['fenced', { wantShutDown: true }, 'stopped'],
-  ['unfenced', {}, 'unfenced'],
-  ['unfenced', { wantFence: true }, 'fenced'],
-  ['unfenced', { wantShutDown: true }, 'stopped'],
-  ['unfenced', { wantShutDown: true, leads: true }, 'leaving'],
-  ['leaving', { leads: true }, 'leaving'],
-  ['leaving', { othersKnow: false }, 'leaving'],
-  ['leaving', {}, 'stopped'],
+test.each<[BrokerState, Partial<typeof input>, BrokerState]>([
+  ['FENCED', {}, 'UNFENCED'],
+  ['FENCED', { isCaughtUp: false }, 'FENCED'],
+  ['FENCED', { wantFence: true }, 'FENCED'],
+  ['FENCED', { wantShutDown: true }, 'SHUTDOWN_NOW'],
+  ['UNFENCED', {}, 'UNFENCED'],
+  ['UNFENCED', { wantFence: true }, 'FENCED'],
+  ['UNFENCED', { wantShutDown: true }, 'SHUTDOWN_NOW'],
+  ['UNFENCED', { wantShutDown: true, leads: true }, 'CONTROLLED_SHUTDOWN'],
+  ['CONTROLLED_SHUTDOWN', { leads: true }, 'CONTROLLED_SHUTDOWN'],
+  ['CONTROLLED_SHUTDOWN', { othersKnow: false }, 'CONTROLLED_SHUTDOWN'],
+  ['CONTROLLED_SHUTDOWN', {}, 'SHUTDOWN_NOW'],
 ])('REG-004, REG-006: %s with %j becomes %s', (state, more, next) => {
-  expect(nextState(state, { ...wish, ...more })).toBe(next);
+  expect(nextState(state, { ...input, ...more })).toBe(next);
 });
 
 test('FEN-002: a heartbeat with another epoch is refused', () => {

@@ -19,8 +19,16 @@ function imageAt(level: number): MetadataLoader['image'] {
     .filter(([name]) => name !== 'only.here')
     .map(([name, { min, max }]) => ({ name, minSupportedVersion: min, maxSupportedVersion: max }));
   const registration = {
-    ...{ brokerId: 1, brokerEpoch: 0, incarnationId: 'a'.repeat(32), isMigratingZkBroker: false, rack: null },
-    ...{ endPoints: [], features, fenced: false, inControlledShutdown: false, logDirs: [] },
+    brokerId: 1,
+    brokerEpoch: 0,
+    incarnationId: 'a'.repeat(32),
+    isMigratingZkBroker: false,
+    rack: null,
+    endPoints: [],
+    features,
+    fenced: false,
+    inControlledShutdown: false,
+    logDirs: [],
   };
   const records: MetadataRecord[] = [
     { type: 'FeatureLevelRecord', version: 0, value: { name: METADATA_VERSION, featureLevel: level } },

@@ -19,8 +19,17 @@ const partitionOf = (topicId: string, partitionId: number): MetadataRecord => ({
   type: 'PartitionRecord',
   version: 0,
   value: {
-    ...{ partitionId, topicId, replicas: [1, 2], isr: [1, 2], removingReplicas: [], addingReplicas: [] },
-    ...{ leader: 1, leaderRecoveryState: 0, leaderEpoch: 0, partitionEpoch: 0, directories: [] },
+    partitionId,
+    topicId,
+    replicas: [1, 2],
+    isr: [1, 2],
+    removingReplicas: [],
+    addingReplicas: [],
+    leader: 1,
+    leaderRecoveryState: 0,
+    leaderEpoch: 0,
+    partitionEpoch: 0,
+    directories: [],
   },
 });
 
@@ -70,7 +79,10 @@ const aStep = fc.oneof(
 
 /** Order does not count, and neither does whether a map has layers. */
 const shown = ({ nextOffset, nextProducerId, topics, topicsById, configs }: MetadataImage) => ({
-  ...{ nextOffset, nextProducerId, configs: new Map(configs), sizes: [topics.size, topicsById.size] },
+  nextOffset,
+  nextProducerId,
+  configs: new Map(configs),
+  sizes: [topics.size, topicsById.size],
   topics: new Map(
     [...topics].map(([name, { id, partitions }]) => [
       name,

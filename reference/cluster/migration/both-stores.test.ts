@@ -95,7 +95,8 @@ function putTopic(name: string, topicId: string, leader: number): void {
 /** Without the partition epochs: both stores count their own changes. */
 const partitionsIn = ({ topics }: MetadataImage) =>
   [...topics.values()].map(({ name, id, partitions }) => [
-    ...[name, id],
+    name,
+    id,
     ...[...partitions.values()].map(({ partitionEpoch: _, ...partition }) => partition),
   ]);
 

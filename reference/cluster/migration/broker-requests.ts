@@ -47,7 +47,11 @@ export class BrokerRequests {
       },
     });
     this.#control = {
-      ...{ brokerId: controllerId, epoch: controllerEpoch, cluster, senders, config },
+      brokerId: controllerId,
+      epoch: controllerEpoch,
+      cluster,
+      senders,
+      config,
       // What a broker could not do shows in its heartbeats and in AlterPartition.
       leaderAndIsrAnswered: () => undefined,
       replicasStopped: () => undefined,
@@ -151,5 +155,9 @@ export class BrokerRequests {
 const replicasOn = ({ assignment }: Partition): readonly number[] => assignment.replicas;
 
 const liveBroker = ({ id, epoch, endPoints, rack }: BrokerImage): LiveBroker => ({
-  ...{ id, epoch, endpoints: endPoints, rack: rack ?? undefined, features: new Map() },
+  id,
+  epoch,
+  endpoints: endPoints,
+  rack: rack ?? undefined,
+  features: new Map(),
 });

@@ -204,7 +204,8 @@ export class MigrationDriver implements Actor {
     const { progress } = yield* readProgress();
     this.#progress = {
       ...progress,
-      ...{ controllerId: claimant.controllerId, controllerEpoch: claimant.quorumEpoch },
+      controllerId: claimant.controllerId,
+      controllerEpoch: claimant.quorumEpoch,
     };
     this.#guard = yield* takeOverProgress(claim, this.#progress);
     const isCopied = migrationStateOf(this.#image) === migrationStates.migration;

@@ -118,7 +118,9 @@ function partitionRecord(
 ): MetadataRecord {
   const { replicas } = assignment;
   const value = {
-    ...{ partitionId: partition, topicId, ...assignment },
+    partitionId: partition,
+    topicId,
+    ...assignment,
     isr: state?.isr ?? replicas,
     leader: state?.leader ?? replicas[0]!,
     leaderEpoch: state?.leaderEpoch ?? 0,

@@ -29,7 +29,7 @@ function start(disk: SimDisk): Election {
     timeouts,
     preVotes: true,
     draw: () => 0,
-    remember: ({ epoch, leader, voted }) =>
+    persistState: ({ epoch, leader, voted }) =>
       writeQuorumState(disk, DIRECTORY, {
         leaderId: leader?.id ?? -1,
         leaderEpoch: epoch,
@@ -95,8 +95,8 @@ test('a pre-vote leaves epoch, vote and file as they are', () => {
   ask(election, 3, 2);
   const before = readQuorumState(disk, DIRECTORY);
   expect(ask(election, 3, 3, true)).toBe(true);
-  election.hurry(now);
-  expect(election.role).toMatchObject({ name: 'Prospective', standing: { epoch: 3, voted: { id: 2 } } });
+  election.expireTimeout(now);
+  expect(election.role).toMatchObject({ name: 'Prospective', electionState: { epoch: 3, voted: { id: 2 } } });
   expect(readQuorumState(disk, DIRECTORY)).toEqual(before);
 });
 
@@ -104,14 +104,14 @@ test('a leader that starts again neither votes nor leads in its old epoch', () =
   const disk = new SimDisk({ random: seededRandom(3) });
   disk.makeDirectory(DIRECTORY);
   const election = start(disk);
-  election.hurry(now);
-  for (const _ of ['pre-vote', 'vote']) election.counted(2, true, now);
-  expect(election.role).toMatchObject({ name: 'Leader', standing: { epoch: 1 } });
+  election.expireTimeout(now);
+  for (const _ of ['pre-vote', 'vote']) election.recordVote(2, true, now);
+  expect(election.role).toMatchObject({ name: 'Leader', electionState: { epoch: 1 } });
   const again = start(disk);
   expect(again.role.name).toBe('Resigned');
   expect(ask(again, 1, 2)).toBe(false);
-  again.hurry(now);
-  expect(again.role).toMatchObject({ name: 'Unattached', standing: { epoch: 2 } });
+  again.expireTimeout(now);
+  expect(again.role).toMatchObject({ name: 'Unattached', electionState: { epoch: 2 } });
 });
 
 test.each([

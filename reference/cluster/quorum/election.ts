@@ -13,7 +13,7 @@ import type { Now } from '../../core/base/actor.ts';
 import { assert } from '../../core/base/assert.ts';
 import { later, type MonotonicMs, monotonicMs, type QuorumEpoch, quorumEpoch } from '../../core/base/ids.ts';
 import { LAST_EPOCH } from './quorum-state.ts';
-import type { KnownLeader, QuorumEvent, Role, RoleName, Standing } from './roles/role.ts';
+import type { ElectionState, KnownLeader, QuorumEvent, Role, RoleName } from './roles/role.ts';
 import { roleRules } from './roles/rules.ts';
 import type { ReplicaKey, VoterSet } from './voter-set.ts';
 
@@ -38,7 +38,7 @@ export interface ElectionParts {
   readonly preVotes: boolean;
   readonly draw: (bound: number) => number;
   /** Writes `quorum-state`; durable when it returns. */
-  readonly remember: (standing: Standing) => void;
+  readonly persistState: (electionState: ElectionState) => void;
   /** Where this node's log ends. */
   readonly logEnd: () => { readonly epoch: number; readonly endOffset: number };
   /** The new role is in force. */
@@ -61,9 +61,9 @@ export class Election {
   #refused = new Set<number>();
 
   /** `begin` has to follow. */
-  constructor(parts: ElectionParts, { name, standing }: Pick<Role, 'name' | 'standing'>) {
+  constructor(parts: ElectionParts, { name, electionState }: Pick<Role, 'name' | 'electionState'>) {
     this.#parts = parts;
-    this.#role = { name, standing, deadline: undefined, hearsLeader: false };
+    this.#role = { name, electionState, deadline: undefined, hearsLeader: false };
   }
 
   get role(): Role {
@@ -71,11 +71,11 @@ export class Election {
   }
 
   get epoch(): QuorumEpoch {
-    return this.#role.standing.epoch;
+    return this.#role.electionState.epoch;
   }
 
   get leader(): KnownLeader | undefined {
-    return this.#role.standing.leader;
+    return this.#role.electionState.leader;
   }
 
   /** Those who have granted what this role asks for, this node included. */
@@ -110,7 +110,7 @@ export class Election {
     const known = isNew ? undefined : this.leader;
     if (known !== undefined && (known.id !== leader?.id || known.address !== undefined)) return; // QUO-065
     if (leader?.address !== undefined && leader.id !== self.id) {
-      const voted = isNew ? undefined : this.#role.standing.voted;
+      const voted = isNew ? undefined : this.#role.electionState.voted;
       this.#become('leader found', { epoch, leader, voted }, now);
     } else if (isNew) this.#become('higher epoch', { epoch, leader: leader && { id: leader.id } }, now);
   }
@@ -121,15 +121,16 @@ export class Election {
     this.learn(request.epoch, undefined, now); // QUO-067
     const { epoch, endOffset } = this.#parts.logEnd();
     const { candidate, isPreVote, lastEpoch } = request;
+    // A candidate with a shorter log may lack committed records, and would remove them from the others.
     const isUpToDate = lastEpoch > epoch || (lastEpoch === epoch && request.endOffset >= endOffset); // QUO-056
     const isGranted = roleRules[this.#role.name].grants(this.#role, { candidate, isPreVote, isUpToDate });
-    if (isGranted && !isPreVote && this.#role.standing.voted === undefined)
+    if (isGranted && !isPreVote && this.#role.electionState.voted === undefined)
       this.#become('vote given', { epoch: this.epoch, voted: candidate }, now);
     return isGranted;
   }
 
   /** A voter has answered to a request that this role has sent. */
-  counted(voter: number, isGranted: boolean, now: Now): void {
+  recordVote(voter: number, isGranted: boolean, now: Now): void {
     (isGranted ? this.#granted : this.#refused).add(voter);
     this.#count(now);
   }
@@ -145,7 +146,7 @@ export class Election {
   }
 
   /** The leader has answered a Fetch. */
-  heard(now: Now): void {
+  onFetchResponse(now: Now): void {
     this.#role.hearsLeader = true;
     if (this.#role.name !== 'Observer') this.#role.deadline = this.#fetchDeadline(now);
   }
@@ -161,20 +162,21 @@ export class Election {
   /** The leader of this node gives up its leadership. */
   resign(now: Now): void {
     assert(this.#role.name === 'Leader', 'only a leader resigns');
-    this.#become('resignation', this.#role.standing, now);
+    this.#become('resignation', this.#role.electionState, now);
   }
 
   /** The set of voters has changed. */
   votersChanged(now: Now): void {
     const isVoter = this.#parts.voters().has(this.#parts.self);
-    const { name, standing } = this.#role;
+    const { name, electionState } = this.#role;
     if (isVoter === (name !== 'Observer') || name === 'Leader') return;
-    this.#become(isVoter ? 'added' : 'removed', standing, now);
-    if (isVoter && standing.leader?.address !== undefined) this.#become('leader found', standing, now);
+    this.#become(isVoter ? 'added' : 'removed', electionState, now);
+    if (isVoter && electionState.leader?.address !== undefined)
+      this.#become('leader found', electionState, now);
   }
 
   /** The time of the role is over now: a quorum of one waits for nobody. */
-  hurry(now: Now): void {
+  expireTimeout(now: Now): void {
     this.#role.deadline = now.monotonicMs;
     this.turn(now);
   }
@@ -182,40 +184,47 @@ export class Election {
   /** Ends a role whose time is over. */
   turn(now: Now): void {
     this.votersChanged(now);
-    const { name, standing, deadline } = this.#role;
+    const { name, electionState, deadline } = this.#role;
     if (deadline === undefined || now.monotonicMs < deadline) return;
     if (name === 'Prospective') this.#lose('timeout', now);
-    else if (name === 'Resigned') this.#become('timeout', { epoch: quorumEpoch(standing.epoch + 1) }, now);
-    else this.#become('timeout', standing, now);
+    else if (name === 'Resigned')
+      this.#become('timeout', { epoch: quorumEpoch(electionState.epoch + 1) }, now);
+    else this.#become('timeout', electionState, now);
   }
 
   #lose(event: 'timeout' | 'no majority', now: Now): void {
-    const { standing } = this.#role;
-    if (standing.leader?.address !== undefined) this.#become('leader found', standing, now);
-    else this.#become(event, standing, now);
+    const { electionState } = this.#role;
+    if (electionState.leader?.address !== undefined) this.#become('leader found', electionState, now);
+    else this.#become(event, electionState, now);
   }
 
   #count(now: Now): void {
-    const { name, standing } = this.#role;
+    const { name, electionState } = this.#role;
     const { voters, self } = this.#parts;
     const { majority, ids } = voters();
     if (name !== 'Prospective' && name !== 'Candidate') return;
     const isSure = name === 'Prospective' && !this.#parts.preVotes;
     if (isSure || ids.filter((id) => this.#granted.has(id)).length >= majority) {
-      const epoch = quorumEpoch(standing.epoch + 1);
+      const epoch = quorumEpoch(electionState.epoch + 1);
       if (name === 'Prospective') this.#become('majority', { epoch, voted: self }, now);
-      else this.#become('majority', { epoch: standing.epoch, leader: { id: self.id } }, now);
+      else this.#become('majority', { epoch: electionState.epoch, leader: { id: self.id } }, now);
     } else if (name === 'Prospective' && ids.length - this.#refused.size < majority)
       this.#lose('no majority', now);
   }
 
-  #become(event: QuorumEvent, standing: Standing, now: Now): void {
+  #become(event: QuorumEvent, electionState: ElectionState, now: Now): void {
     const before = this.#role;
     const name = roleRules[before.name].after[event];
     assert(name !== undefined, `a ${before.name} does not meet the event "${event}"`); // QUO-002
     const isElected = name === 'Candidate' && this.#parts.voters().ids.length === 1; // Its leadership is written next.
-    if (!isElected && !isSame(standing, before.standing)) this.#parts.remember(standing); // QUO-001
-    this.#role = { name, standing, deadline: this.#deadline(event, name, before, now), hearsLeader: false };
+    // A node that forgot its vote in a crash could vote again, and the epoch would have two leaders.
+    if (!isElected && !isSame(electionState, before.electionState)) this.#parts.persistState(electionState); // QUO-001
+    this.#role = {
+      name,
+      electionState,
+      deadline: this.#deadline(event, name, before, now),
+      hearsLeader: false,
+    };
     const asks = name === 'Prospective' || name === 'Candidate';
     if (name !== 'Leader') this.#granted = new Set(asks ? [this.#parts.self.id] : []);
     this.#refused = new Set();
@@ -248,5 +257,5 @@ export class Election {
   }
 }
 
-const isSame = (one: Standing, other: Standing): boolean =>
+const isSame = (one: ElectionState, other: ElectionState): boolean =>
   one.epoch === other.epoch && one.leader?.id === other.leader?.id && one.voted?.id === other.voted?.id;

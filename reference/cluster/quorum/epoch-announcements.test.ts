@@ -20,7 +20,7 @@ test('announces the epoch to silent voters only', () => {
   };
   const role = {
     name: 'Leader',
-    standing: { epoch: quorumEpoch(1) },
+    electionState: { epoch: quorumEpoch(1) },
     deadline: undefined,
     hearsLeader: false,
   } as const;

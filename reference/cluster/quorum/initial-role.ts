@@ -9,7 +9,7 @@
  */
 import { quorumEpoch, ZERO_UUID } from '../../core/base/ids.ts';
 import type { QuorumState, Refusal } from './quorum-state.ts';
-import type { Role, Standing } from './roles/role.ts';
+import type { ElectionState, Role } from './roles/role.ts';
 import type { VoterHistory } from './voter-history.ts';
 import type { ReplicaKey, VoterSet } from './voter-set.ts';
 
@@ -23,16 +23,17 @@ export interface Beginning {
 export function initialRole(
   state: QuorumState | undefined,
   { self, voters, lastEpoch }: Beginning,
-): Pick<Role, 'name' | 'standing'> {
-  const standing = standingOf(state, voters, lastEpoch);
-  const { leader, epoch } = standing;
-  if (!voters.has(self)) return { name: 'Observer', standing };
-  if (voters.ids.length === 1) return { name: 'Unattached', standing: { epoch } };
-  if (leader?.id === self.id) return { name: 'Resigned', standing: { epoch, leader: { id: leader.id } } }; // QUO-003
-  return { name: leader?.address === undefined ? 'Unattached' : 'Follower', standing };
+): Pick<Role, 'name' | 'electionState'> {
+  const electionState = electionStateOf(state, voters, lastEpoch);
+  const { leader, epoch } = electionState;
+  if (!voters.has(self)) return { name: 'Observer', electionState };
+  if (voters.ids.length === 1) return { name: 'Unattached', electionState: { epoch } };
+  if (leader?.id === self.id)
+    return { name: 'Resigned', electionState: { epoch, leader: { id: leader.id } } }; // QUO-003
+  return { name: leader?.address === undefined ? 'Unattached' : 'Follower', electionState };
 }
 
-function standingOf(state: QuorumState | undefined, voters: VoterSet, lastEpoch: number): Standing {
+function electionStateOf(state: QuorumState | undefined, voters: VoterSet, lastEpoch: number): ElectionState {
   const epoch = quorumEpoch(Math.max(state?.leaderEpoch ?? 0, lastEpoch)); // CKP-012
   if (state === undefined || state.leaderEpoch < lastEpoch) return { epoch };
   const { leaderId, votedId, votedDirectoryId = ZERO_UUID } = state;

@@ -122,7 +122,7 @@ export class LeaderState {
     return `${id}:${voter?.directoryId === ZERO_UUID ? ZERO_UUID : directoryId}`;
   }
 
-  /** Of the other voters so many complete a majority. */
+  /** The number of other voters needed for a majority. */
   #othersNeeded(): number {
     const { self, voters } = this.#parts;
     return voters().majority - (voters().has(self) ? 1 : 0);
@@ -139,6 +139,7 @@ export class LeaderState {
     const { voters } = this.#parts.voters();
     const ends = voters.map((voter) => this.#progressOfVoter(voter) ?? offset(0)).sort((a, b) => b - a);
     const replicated = ends[this.#parts.voters().majority - 1];
+    // A record of an earlier epoch can still be replaced, even if a majority has it.
     if (replicated === undefined || replicated <= this.epochStartOffset) return; // QUO-005
     if (replicated > (this.#highWatermark ?? -1)) this.#highWatermark = replicated;
   }

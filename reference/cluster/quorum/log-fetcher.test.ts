@@ -7,12 +7,12 @@ import type { Now } from '../../core/base/actor.ts';
 import { monotonicMs, offset, quorumEpoch, wallMs, ZERO_UUID } from '../../core/base/ids.ts';
 import { parseBrokerConfig } from '../../core/config/broker-config.ts';
 import { isConfigError } from '../../core/config/config-value.ts';
-import { nodeCompression } from '../../hosts/node/compression.ts';
-import { nodeDigest } from '../../hosts/node/digest.ts';
+import { nodeCompression } from '../../hosts/node/ports/compression.ts';
+import { nodeDigest } from '../../hosts/node/ports/digest.ts';
 import { SimDisk } from '../../hosts/sim/sim-disk.ts';
 import type { Channels } from '../../network/channels/channels.ts';
 import { Disconnected } from '../../network/channels/disconnected.ts';
-import { openMetadataLog } from '../../node/server/open-metadata-log.ts';
+import { openMetadataLog } from '../../node/kraft/open-metadata-log.ts';
 import { isLogError } from '../../storage/log/log-results.ts';
 import { seededRandom } from '../../testing/disk-random.ts';
 import { MetadataFault } from '../metadata/record-framing.ts';
@@ -48,7 +48,7 @@ beforeEach(() => {
   committed = 0;
   asked = [];
   const voters = VoterSet.parse('1@a:1,2@b:2,3@c:3') as VoterSet;
-  const standing = { epoch: quorumEpoch(3), leader: { id: LEADER, address: voters.address(LEADER) } };
+  const electionState = { epoch: quorumEpoch(3), leader: { id: LEADER, address: voters.address(LEADER) } };
   election = new Election(
     {
       self,
@@ -56,11 +56,11 @@ beforeEach(() => {
       timeouts,
       preVotes: true,
       draw: () => 0,
-      remember: () => {},
+      persistState: () => {},
       logEnd: () => ({ epoch: 2, endOffset: 4 }),
       entered: (_role, _before, now) => fetcher.restart(now),
     },
-    { name: 'Follower', standing },
+    { name: 'Follower', electionState },
   );
   const channels = {
     open: (options: { address: () => unknown }) => {
@@ -72,7 +72,12 @@ beforeEach(() => {
     },
   };
   fetcher = new LogFetcher({
-    ...{ self, clusterId: 'c', log, election, timeouts, fetchVersion: 18 },
+    self,
+    clusterId: 'c',
+    log,
+    election,
+    timeouts,
+    fetchVersion: 18,
     channels: channels as unknown as Channels,
     draw: () => 1,
     others: () => [voters.address(2)!, voters.address(3)!],

@@ -176,7 +176,7 @@ export class LogFetcher {
   #take(partition: PartitionReply, now: Now): void {
     const { election, log, changed, copied, needsSnapshot } = this.#parts;
     const { divergingEpoch, snapshotId, records } = partition;
-    election.heard(now);
+    election.onFetchResponse(now);
     this.#looksAround = false;
     this.#askAt = now.monotonicMs;
     if (divergingEpoch.endOffset >= 0) this.#truncate(divergingEpoch, now);

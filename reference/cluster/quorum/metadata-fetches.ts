@@ -27,7 +27,7 @@ export interface ServedQuorum {
   readonly epoch: QuorumEpoch;
   readonly leader: KnownLeader | undefined;
   /** This node is the leader of the epoch. */
-  readonly leads: boolean;
+  readonly isLeader: boolean;
   /** `undefined` until this leader has committed something. */
   readonly highWatermark: Offset | undefined;
   readonly latestSnapshot?: SnapshotId | undefined;
@@ -90,7 +90,7 @@ export class MetadataFetches implements Actor {
       voter.fetched?.({ id: replicaId, directoryId: partition.replicaDirectoryId }, offset(fetchOffset), now);
     const maxBytes = Math.max(0, body.maxBytes);
     const answer = (): void => {
-      if (!voter.leads)
+      if (!voter.isLeader)
         respond.answer(this.#answer({ errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER }, apiVersion));
       else {
         const records = voter.log.regionFrom(offset(fetchOffset), maxBytes) ?? new Uint8Array(0);
@@ -128,7 +128,7 @@ export class MetadataFetches implements Actor {
 
   #hasNews({ fetchOffset, epoch, knownHighWatermark }: Waiting): boolean {
     const { voter } = this.#options;
-    if (!voter.leads || voter.epoch !== epoch) return true;
+    if (!voter.isLeader || voter.epoch !== epoch) return true;
     return fetchOffset < voter.log.logEndOffset || knownHighWatermark < (voter.highWatermark ?? -1);
   }
 
@@ -142,7 +142,7 @@ export class MetadataFetches implements Actor {
     const { voter } = this.#options;
     const errorCode = faultOf(body.maxWaitMs, partition, voter.epoch);
     if (errorCode !== errorCodes.NONE) return { errorCode };
-    if (!voter.leads) return { errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER }; // QUO-058
+    if (!voter.isLeader) return { errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER }; // QUO-058
     const fetchOffset = Number(partition.fetchOffset);
     const { latestSnapshot, log } = voter;
     const isBehind = fetchOffset === 0 || fetchOffset < log.logStartOffset;

@@ -46,9 +46,9 @@ function snapshotApi(
   snapshots: Snapshots,
 ): ApiDefinition {
   const quorum = () => {
-    const { epoch, leads, leader } = node;
+    const { epoch, isLeader, leader } = node;
     const address = leader?.id === self.id ? ownAddress : leader?.address;
-    return { epoch, leads, leader: leader && { id: leader.id, address } };
+    return { epoch, isLeader, leader: leader && { id: leader.id, address } };
   };
   const alive = (replica: ReplicaKey, now: Now): void => node.leaderState?.alive(replica, now);
   return defineApi('FetchSnapshot', fetchSnapshotHandler({ clusterId, snapshots, quorum, alive }));

@@ -2,12 +2,12 @@
  * The metadata quorum as the controller of a node and its snapshots see it.
  *
  *     quorum.start(listener, now);            // gives every committed batch to the listener from now on
- *     if (quorum.isLeader) { quorum.append(records, now); quorum.flush(now); }
+ *     if (quorum.isLeaderAnnounced) { quorum.append(records, now); quorum.flush(now); }
  *
  * Shape   `raft-node.ts` implements `Quorum`, and the controller `QuorumListener`; `snapshots.ts` has the snapshots of a node. All calls
  *         are synchronous and come within turns.
  * Units   offsets count records, ends are exclusive.
- * Errors  `append` without leadership is a broken invariant: ask `isLeader` first. `DiskFault` and `MetadataFault` end the node.
+ * Errors  `append` without leadership is a broken invariant: ask `isLeaderAnnounced` first. `DiskFault` and `MetadataFault` end the node.
  * Source  KIP-595, KIP-630; kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/RaftClient.java
  */
 import type { Now } from '../../core/base/actor.ts';
@@ -27,7 +27,7 @@ export interface Quorum {
   /** Where the leader serves other controllers and brokers. */
   readonly leaderAddress: NodeAddress | undefined;
   /** This node leads, and its listener has been told by `elected`. */
-  readonly isLeader: boolean;
+  readonly isLeaderAnnounced: boolean;
   /** 0: the voters are static. 1: they are in the log, and can be changed. */
   readonly kraftVersion: number;
   /** Gives what is committed to the listener. A quorum of one voter has elected it when this returns. */

@@ -22,7 +22,6 @@ import { Election } from './election.ts';
 import { epochRecords } from './epoch-records.ts';
 import { completeVoters, upgradeRecords } from './kraft-version.ts';
 import { LeaderState } from './leader-state.ts';
-import { type LeftBehind, readLeftBehind } from './left-behind.ts';
 import { LogFetcher } from './log-fetcher.ts';
 import type { ServedQuorum } from './metadata-fetches.ts';
 import type { LoggedBatch, MetadataLog } from './metadata-log.ts';
@@ -31,8 +30,9 @@ import type { Quorum, QuorumListener, SnapshotId } from './quorum.ts';
 import { type Refusal, writeQuorumState } from './quorum-state.ts';
 import type { RaftNodeOptions } from './raft-options.ts';
 import type { StoredSnapshot } from './read-snapshot.ts';
+import { type RecoveredState, recoverState } from './recovered-state.ts';
 import { RoleMessages } from './role-messages.ts';
-import type { KnownLeader, Role, Standing } from './roles/role.ts';
+import type { ElectionState, KnownLeader, Role } from './roles/role.ts';
 import { SnapshotFetcher } from './snapshot-fetcher.ts';
 import type { Snapshots } from './snapshots.ts';
 import type { VoterHistory } from './voter-history.ts';
@@ -54,13 +54,13 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
   #leading: LeaderState | undefined;
   readonly #history: VoterHistory;
   readonly #waits = new CommitWaits();
-  #isElected = false;
+  #isLeaderAnnounced = false;
   #isLeaving = false;
   #isCaughtUp = false;
   #committedOffset: Offset | undefined;
   readonly #feed: CommitFeed;
 
-  private constructor(options: RaftNodeOptions, { history, role, snapshot }: LeftBehind) {
+  private constructor(options: RaftNodeOptions, { history, role, snapshot }: RecoveredState) {
     this.#options = options;
     this.#history = history;
     this.log = options.log;
@@ -76,7 +76,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
         timeouts,
         preVotes: !isBefore4,
         draw,
-        remember: (standing) => this.#remember(standing),
+        persistState: (electionState) => this.#persistState(electionState),
         logEnd: () => ({ epoch: log.lastEpoch, endOffset: log.logEndOffset }),
         entered: (entered, before, now) => this.#entered(entered, before, now),
       },
@@ -114,18 +114,21 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     });
     if (options.snapshots !== undefined)
       this.#snapshotFetcher = new SnapshotFetcher({
-        ...{ self, clusterId, channels, snapshots: options.snapshots },
+        self,
+        clusterId,
+        channels,
+        snapshots: options.snapshots,
         requestTimeoutMs: timeouts.requestMs,
         maxBytes: options.snapshotPieceBytes ?? SNAPSHOT_PIECE_BYTES,
         leaderEpoch: () => this.epoch,
-        heard: (now) => this.election.heard(now),
+        onFetchResponse: (now) => this.election.onFetchResponse(now),
         done: (snapshot, now) => this.#received(snapshot, now),
       });
   }
 
   /** Reads what the last process has written. */
   static open(options: RaftNodeOptions): RaftNode | Refusal {
-    const left = readLeftBehind(options);
+    const left = recoverState(options);
     return 'refused' in left ? left : new RaftNode(options, left);
   }
 
@@ -159,12 +162,13 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     return this.leader?.address;
   }
 
-  get leads(): boolean {
+  get isLeader(): boolean {
     return this.#leading !== undefined;
   }
 
-  get isLeader(): boolean {
-    return this.#isElected;
+  /** The first record of its epoch is committed, and the listener has been told. */
+  get isLeaderAnnounced(): boolean {
+    return this.#isLeaderAnnounced;
   }
 
   get highWatermark(): Offset | undefined {
@@ -190,8 +194,8 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
   }
 
   /** As far as this node knows, too few voters are there to elect a leader. */
-  get isDeserted(): boolean {
-    return this.#messages.isDeserted;
+  get isMajorityUnreachable(): boolean {
+    return this.#messages.isMajorityUnreachable;
   }
 
   /** After `leave`: the node can be closed. One that has led waits for its successor, if there can be one. */
@@ -199,7 +203,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     const { name } = this.election.role;
     const isAlone = this.voters.others(this.#options.self).length === 0;
     if (!this.#isLeaving || isAlone) return this.#isLeaving;
-    return name === 'Resigned' ? this.isDeserted : name !== 'Leader';
+    return name === 'Resigned' ? this.isMajorityUnreachable : name !== 'Leader';
   }
 
   start(listener: QuorumListener, now: Now): void {
@@ -208,12 +212,12 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     if (isAlone) this.#commit(this.log.logEndOffset, now); // It is the majority that has all of it.
     this.election.begin(now);
     const { role } = this.election;
-    if (isAlone) this.election.hurry(now);
+    if (isAlone) this.election.expireTimeout(now);
     else if (role.name === 'Resigned') this.#messages.resigned(role, []);
   }
 
   append(records: readonly MetadataRecord[], now: Now): LoggedBatch {
-    assert(this.#isElected, 'only the leader appends');
+    assert(this.#isLeaderAnnounced, 'only the leader appends');
     const batch = this.log.append(records, this.epoch, now);
     this.#feed.appended(batch);
     return batch;
@@ -229,7 +233,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
 
   /** Appends another set of voters. It is in force at once; `done` tells whether it was committed. */
   changeVoters(voters: VoterSet, done: (isCommitted: boolean) => void, now: Now): void {
-    assert(this.leads, 'only the leader changes the voters');
+    assert(this.isLeader, 'only the leader changes the voters');
     this.#appendControl([{ type: 'KRAFT_VOTERS', value: voters.toRecord() }], now);
     this.#waits.add(this.log.logEndOffset, done);
     this.flush(now);
@@ -253,7 +257,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
   }
 
   resign(now: Now): void {
-    if (this.leads) this.election.resign(now);
+    if (this.isLeader) this.election.resign(now);
   }
 
   /** The node is about to stop: a leader asks the others to elect another one. */
@@ -297,7 +301,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     return this.#mayTimeOut ? this.election.role.deadline : undefined;
   }
 
-  #remember({ epoch, leader, voted }: Standing): void {
+  #persistState({ epoch, leader, voted }: ElectionState): void {
     const { disk, directory } = this.#options;
     writeQuorumState(disk, directory, {
       leaderId: leader?.id ?? -1,
@@ -340,7 +344,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
   /** The first batch of the epoch says who leads. What was in the log before is committed with it. */
   #lead(role: Role, now: Now): void {
     const { self, timeouts } = this.#options;
-    const { epoch } = role.standing;
+    const { epoch } = role.electionState;
     const epochStartOffset = this.log.logEndOffset;
     const checkQuorumMs = Math.floor(timeouts.fetchMs * 1.5);
     this.#leading = new LeaderState(
@@ -366,9 +370,9 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
   }
 
   #stopLeading(now: Now): void {
-    const wasElected = this.#isElected;
+    const wasElected = this.#isLeaderAnnounced;
     this.#leading = undefined;
-    this.#isElected = false;
+    this.#isLeaderAnnounced = false;
     this.#feed.forget();
     this.#waits.resigned();
     if (wasElected) this.#listener?.resigned(now);
@@ -392,8 +396,8 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     const isRemoved = this.votersOffset < committedOffset && !this.voters.has(this.#options.self);
     if (isRemoved)
       this.resign(now); // QUO-012
-    else if (!this.#isElected && !this.#isLeaving) {
-      this.#isElected = true;
+    else if (!this.#isLeaderAnnounced && !this.#isLeaving) {
+      this.#isLeaderAnnounced = true;
       this.#listener?.elected(this.epoch, now);
     }
   }

@@ -41,7 +41,7 @@ export class RoleMessages {
   }
 
   /** So many voters have gone that there can be no leader. */
-  get isDeserted(): boolean {
+  get isMajorityUnreachable(): boolean {
     const { requests, voters } = this.#parts;
     const { ids, majority } = voters();
     return ids.length - requests.peers.gone.size < majority;
@@ -62,7 +62,7 @@ export class RoleMessages {
 
   /** A follower tells its leader once in an epoch where it listens. */
   introduce(role: Role): void {
-    const { leader } = role.standing;
+    const { leader } = role.electionState;
     if (role.name !== 'Follower' || leader === undefined || this.#introducedAs === role) return;
     this.#introducedAs = role;
     introduce(this.#parts.requests, leader.id, role);

@@ -56,7 +56,7 @@ export function askForVote(
   const { self, clusterId, peers, preVotes, election } = parts;
   const partition = {
     partitionIndex: 0,
-    replicaEpoch: role.standing.epoch,
+    replicaEpoch: role.electionState.epoch,
     replicaId: self.id,
     replicaDirectoryId: self.directoryId,
     voterDirectoryId: voter.directoryId,
@@ -75,7 +75,7 @@ export function askForVote(
       const answer = reply.topics[0]?.partitions[0];
       if (election().role !== role) return;
       const isGranted = answer?.errorCode === errorCodes.NONE && answer.voteGranted;
-      election().counted(voter.id, isGranted, now);
+      election().recordVote(voter.id, isGranted, now);
     },
   });
 }
@@ -83,7 +83,7 @@ export function askForVote(
 /** Tells a voter that this node leads. */
 export function beginEpoch(parts: CollectionParts, voter: Voter, role: Role, done: (now: Now) => void): void {
   const { self, clusterId, peers, election, endpoints } = parts;
-  const { epoch: leaderEpoch } = role.standing;
+  const { epoch: leaderEpoch } = role.electionState;
   const partition = {
     partitionIndex: 0,
     voterDirectoryId: voter.directoryId,
@@ -108,7 +108,7 @@ export function introduce(parts: CollectionParts, leaderId: number, role: Role):
   const { self, clusterId, peers, election, endpoints } = parts;
   const body = {
     clusterId,
-    currentLeaderEpoch: role.standing.epoch,
+    currentLeaderEpoch: role.electionState.epoch,
     voterId: self.id,
     voterDirectoryId: self.directoryId,
     listeners: endpoints,
@@ -130,7 +130,7 @@ export function endEpoch(
     candidateId: id,
     candidateDirectoryId: directoryId,
   }));
-  const { epoch: leaderEpoch } = role.standing;
+  const { epoch: leaderEpoch } = role.electionState;
   const partition = { partitionIndex: 0, leaderId: self.id, leaderEpoch, preferredCandidates };
   const topics = [{ topicName: CLUSTER_METADATA_TOPIC, partitions: [partition] }];
   peers.ask(voter.id, {

@@ -38,7 +38,7 @@ function leader() {
   file.append([feature], at());
   file.complete(at());
   snapshots.written(ID);
-  const quorum = { epoch: 3, leader: { id: 1, address: LEADER }, leads: true };
+  const quorum = { epoch: 3, leader: { id: 1, address: LEADER }, isLeader: true };
   const alive: number[] = [];
   const handler = fetchSnapshotHandler({
     clusterId: CLUSTER_ID,
@@ -83,7 +83,7 @@ function fetcherOf(ask: ReturnType<typeof leader>['ask'], isLost = (): boolean =
     requestTimeoutMs: 1_000,
     maxBytes: 100,
     leaderEpoch: () => 3,
-    heard: () => undefined,
+    onFetchResponse: () => undefined,
     done: (snapshot) => results.push(snapshot),
   });
   return { fetcher, snapshots, results, pieces };
@@ -137,6 +137,6 @@ test.each([
 test('refuses another cluster, and everything when it does not lead', () => {
   const { ask, quorum } = leader();
   expect(ask(request({}, { clusterId: 'other' })).errorCode).toBe(104);
-  quorum.leads = false;
+  quorum.isLeader = false;
   expect(ask(request()).topics[0]?.partitions[0]?.errorCode).toBe(6);
 });

@@ -31,7 +31,7 @@ export interface SnapshotFetcherParts {
   readonly maxBytes: number;
   readonly leaderEpoch: () => number;
   /** A piece has come: the leader lives. */
-  readonly heard: (now: Now) => void;
+  readonly onFetchResponse: (now: Now) => void;
   readonly done: (snapshot: StoredSnapshot | undefined, now: Now) => void;
 }
 
@@ -101,7 +101,7 @@ export class SnapshotFetcher {
       this.#end(undefined, now);
       return;
     }
-    this.#parts.heard(now);
+    this.#parts.onFetchResponse(now);
     receiver.append(bytes);
     if (receiver.sizeBytes < Number(piece.size)) this.#ask(id, receiver);
     else this.#end(receiver.complete(), now);

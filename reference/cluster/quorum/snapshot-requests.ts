@@ -24,7 +24,7 @@ export interface SnapshotRequestsOptions {
     readonly epoch: number;
     readonly leader: { readonly id: number; readonly address?: NodeAddress | undefined } | undefined;
     /** This node is the leader. */
-    readonly leads: boolean;
+    readonly isLeader: boolean;
   };
   /** A replica that loads a snapshot follows this leader. */
   readonly alive?: (replica: { readonly id: number; readonly directoryId: string }, now: Now) => void;
@@ -71,10 +71,10 @@ function pieceOf(
   return { errorCode, snapshotId: id, size: file.sizeBytes, position: from, unalignedRecords };
 }
 
-function faultOf({ epoch, leads }: ReturnType<SnapshotRequestsOptions['quorum']>, asked: number): number {
+function faultOf({ epoch, isLeader }: ReturnType<SnapshotRequestsOptions['quorum']>, asked: number): number {
   if (asked < epoch) return errorCodes.FENCED_LEADER_EPOCH; // QUO-066
   if (asked > epoch) return errorCodes.UNKNOWN_LEADER_EPOCH;
-  return leads ? errorCodes.NONE : errorCodes.NOT_LEADER_OR_FOLLOWER;
+  return isLeader ? errorCodes.NONE : errorCodes.NOT_LEADER_OR_FOLLOWER;
 }
 
 function answered(

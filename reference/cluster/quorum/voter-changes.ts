@@ -45,7 +45,7 @@ const refusal = (errorCode: number, errorMessage: string): Refused => ({ errorCo
 function refusalOf({ node, clusterId }: VoterChangeParts, asked: string | null): Refused | undefined {
   if (asked !== null && asked !== clusterId)
     return refusal(errorCodes.INCONSISTENT_CLUSTER_ID, 'The request is for another cluster');
-  if (!node.leads)
+  if (!node.isLeader)
     return refusal(errorCodes.NOT_LEADER_OR_FOLLOWER, 'This node does not lead the metadata quorum');
   if (node.leaderState?.highWatermark === undefined)
     return refusal(errorCodes.REQUEST_TIMED_OUT, 'The leader has not committed a record of its epoch yet');
@@ -150,7 +150,7 @@ export const updateVoterHandler =
   ({ body }, respond, now) => {
     const { node, ownAddress } = parts;
     const { leader, epoch } = node;
-    const address = node.leads ? ownAddress : leader?.address;
+    const address = node.isLeader ? ownAddress : leader?.address;
     const currentLeader = { leaderId: leader?.id ?? -1, leaderEpoch: epoch, host: '', port: -1, ...address };
     const errorCode = updateFault(parts, body);
     const { voterId: id, voterDirectoryId: directoryId, listeners: endpoints } = body;

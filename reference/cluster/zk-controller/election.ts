@@ -17,7 +17,7 @@ import {
 import { CONTROLLER_EPOCH_PATH, CONTROLLER_PATH } from '../../zookeeper/znodes/paths.ts';
 import { ask, type Steps } from './steps.ts';
 
-export interface Leadership {
+export interface ControllerTerm {
   readonly epoch: number;
   /** The version of `/controller_epoch` with this epoch. */
   readonly epochVersion: number;
@@ -42,7 +42,7 @@ export function* namedController({
 }
 
 /** Returns `undefined` if another broker was faster. @requirement CEL-001 CEL-002 */
-export function* race(candidate: Candidate, now: WallMs): Steps<Leadership | undefined> {
+export function* race(candidate: Candidate, now: WallMs): Steps<ControllerTerm | undefined> {
   const last = yield* readEpoch();
   if (last === undefined) return undefined;
   const epoch = last.epoch + 1;
@@ -66,7 +66,7 @@ export function* race(candidate: Candidate, now: WallMs): Steps<Leadership | und
   return current?.epoch === epoch ? current : undefined;
 }
 
-function* readEpoch(): Steps<Leadership | undefined> {
+function* readEpoch(): Steps<ControllerTerm | undefined> {
   for (;;) {
     const answer = yield* ask({ op: 'getData', path: CONTROLLER_EPOCH_PATH });
     if (!isZkFailure(answer)) {

@@ -27,7 +27,10 @@ const brokerEpoch = (id: number): number => cluster.zookeeper.database.znodes.ge
 function alterIsr(isr: readonly number[], wrong: object = {}, sender = cluster.state(TOPIC, 0)!.leader) {
   const { leaderEpoch } = cluster.state(TOPIC, 0)!;
   const partition = {
-    ...{ partitionIndex: 0, leaderEpoch, newIsr: [], leaderRecoveryState: 0 },
+    partitionIndex: 0,
+    leaderEpoch,
+    newIsr: [],
+    leaderRecoveryState: 0,
     newIsrWithEpochs: isr.map((brokerId) => ({ brokerId, brokerEpoch: -1 })),
     partitionEpoch: versionOf(partitionStatePath(TOPIC, 0)),
     ...wrong,

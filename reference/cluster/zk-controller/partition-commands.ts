@@ -64,7 +64,9 @@ export function* electLeadersCommand(
   const replicaElectionResults = [...groupBy(wanted, ({ topic }) => topic)].map(([topic, ofOne]) => ({
     topic,
     partitionResult: ofOne.map(({ partition: partitionId, errorCode, errorMessage }) => ({
-      ...{ partitionId, errorCode, errorMessage },
+      partitionId,
+      errorCode,
+      errorMessage,
     })),
   }));
   return { errorCode: errorCodes.NONE, replicaElectionResults };

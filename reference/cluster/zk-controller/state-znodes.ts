@@ -58,6 +58,7 @@ export function* writeStates(
     control,
     changes.map(({ partition, state }) => {
       const data = encodePartitionState(state);
+      // Without the version this write could bring back a replica that the leader has just removed from the ISR.
       return { op: 'setData', path: statePath(partition), data, version: state.partitionEpoch } as const; // STM-005
     }),
   );

@@ -28,7 +28,7 @@ import { ClusterState } from '../state-machines/cluster-state.ts';
 import { learnDeletedReplicas, learnFailedReplicas } from './broker-notifications.ts';
 import type { Control } from './control.ts';
 import { balanceLeaders } from './elect-leaders.ts';
-import { type Leadership, namedController, race } from './election.ts';
+import { type ControllerTerm, namedController, race } from './election.ts';
 import { setUpFeatures, takeOver } from './failover.ts';
 import { electMissingLeaders } from './lost-replicas.ts';
 import { StepRunner, type Steps } from './steps.ts';
@@ -194,7 +194,7 @@ export class ZkController implements Actor, ZkSessionListener {
       this.#balanceAt = later(this.#now!.monotonicMs, FIRST_BALANCE_MS);
   }
 
-  #lead(leadership: Leadership, features: ReadonlyMap<string, number>): Control {
+  #lead(leadership: ControllerTerm, features: ReadonlyMap<string, number>): Control {
     const { brokerId, channels, config, random } = this.#options;
     const cluster = new ClusterState();
     const senders = new ControlSenders({
@@ -207,7 +207,13 @@ export class ZkController implements Actor, ZkSessionListener {
       },
     });
     const control: Control = {
-      ...{ brokerId, cluster, senders, config, random, features, ...leadership },
+      brokerId,
+      cluster,
+      senders,
+      config,
+      random,
+      features,
+      ...leadership,
       leaderAndIsrAnswered: (id, answer) => ofThis(() => learnFailedReplicas(control, id, answer)),
       replicasStopped: (id, answer, stopped) =>
         ofThis(() => learnDeletedReplicas(control, id, answer, stopped)),

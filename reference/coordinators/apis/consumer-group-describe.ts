@@ -33,13 +33,13 @@ export const consumerGroupDescribeHandler =
       if (!(group instanceof ConsumerGroup))
         return notFound(groupId, `Group ${groupId} is not a consumer group.`);
       return {
-        ...{
-          groupId,
-          errorCode: errorCodes.NONE,
-          authorizedOperations,
-          assignorName: assignorOf(group, config()),
-        },
-        ...{ groupState: group.state, groupEpoch: group.epoch, assignmentEpoch: group.targetEpoch },
+        groupId,
+        errorCode: errorCodes.NONE,
+        authorizedOperations,
+        assignorName: assignorOf(group, config()),
+        groupState: group.state,
+        groupEpoch: group.epoch,
+        assignmentEpoch: group.targetEpoch,
         members: [...group.members.values()].map((member) =>
           describe(member, group.targets.get(member.id) ?? NOTHING, image()),
         ),
@@ -49,7 +49,9 @@ export const consumerGroupDescribeHandler =
   };
 
 const notFound = (groupId: string, errorMessage: string): Described => ({
-  ...{ groupId, errorCode: errorCodes.GROUP_ID_NOT_FOUND, errorMessage },
+  groupId,
+  errorCode: errorCodes.GROUP_ID_NOT_FOUND,
+  errorMessage,
 });
 
 /** A member still has what it was told to give up. */
@@ -58,9 +60,14 @@ const describe = (
   target: Assignment,
   image: MetadataImage,
 ): NonNullable<Described['members']>[number] => ({
-  ...{ memberId: member.id, instanceId: member.instanceId, rackId: member.rackId, memberEpoch: member.epoch },
-  ...{ clientId: member.clientId, clientHost: member.clientHost },
-  ...{ subscribedTopicNames: member.topics, subscribedTopicRegex: member.expression },
+  memberId: member.id,
+  instanceId: member.instanceId,
+  rackId: member.rackId,
+  memberEpoch: member.epoch,
+  clientId: member.clientId,
+  clientHost: member.clientHost,
+  subscribedTopicNames: member.topics,
+  subscribedTopicRegex: member.expression,
   assignment: { topicPartitions: named(allOf(member), image) },
   targetAssignment: { topicPartitions: named(target, image) },
   memberType: member.classic === null ? 1 : 0,

@@ -38,7 +38,9 @@ const noGroup = (groupId: string, apiVersion: number, why: string): Described =>
   apiVersion < ERROR_FOR_NO_GROUP_SINCE
     ? { groupId, groupState: 'Dead' }
     : {
-        ...{ groupId, groupState: 'Dead', errorCode: errorCodes.GROUP_ID_NOT_FOUND },
+        groupId,
+        groupState: 'Dead',
+        errorCode: errorCodes.GROUP_ID_NOT_FOUND,
         errorMessage: `Group ${groupId} ${why}.`,
       };
 
@@ -47,8 +49,10 @@ function describe(group: Group): Described {
   const { id: groupId, state: groupState, protocolType, protocolName } = group;
   const isStable = groupState === 'Stable';
   const members = [...group.members.values()].map((member) => ({
-    ...{ memberId: member.id, groupInstanceId: member.instanceId },
-    ...{ clientId: member.clientId, clientHost: member.clientHost },
+    memberId: member.id,
+    groupInstanceId: member.instanceId,
+    clientId: member.clientId,
+    clientHost: member.clientHost,
     memberMetadata: isStable ? metadataFor(member, protocolName) : NO_ASSIGNMENT,
     memberAssignment: member.assignment,
   }));

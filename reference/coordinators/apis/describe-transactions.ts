@@ -20,8 +20,13 @@ export const describeTransactionsHandler =
       if (typeof found === 'number') return { transactionalId, errorCode: found };
       const { state: transactionState, producerId, producerEpoch, partitions } = found;
       return {
-        ...{ transactionalId, errorCode: errorCodes.NONE, transactionState, producerId, producerEpoch },
-        ...{ transactionTimeoutMs: found.timeoutMs, transactionStartTimeMs: found.startedAtMs },
+        transactionalId,
+        errorCode: errorCodes.NONE,
+        transactionState,
+        producerId,
+        producerEpoch,
+        transactionTimeoutMs: found.timeoutMs,
+        transactionStartTimeMs: found.startedAtMs,
         topics: [...byTopic(partitions.values())].map(([topic, numbers]) => ({ topic, partitions: numbers })),
       };
     });

@@ -35,7 +35,11 @@ interface Verdict {
 }
 
 const refused = (errorCode: number, errorMessage: string): Verdict => ({
-  ...{ errorCode, errorMessage, nodeId: -1, host: '', port: -1 }, // WIRE-021
+  errorCode,
+  errorMessage,
+  nodeId: -1,
+  host: '',
+  port: -1, // WIRE-021
 });
 
 export function findCoordinatorHandler(context: CoordinatorContext): ApiHandler<'FindCoordinator'> {

@@ -12,8 +12,13 @@ export const joinGroupHandler =
   ({ apiVersion, body, clientId, clientAddress = '' }, respond, now) => {
     const { groupId, memberId, groupInstanceId: instanceId, sessionTimeoutMs, protocolType } = body;
     const command = {
-      ...{ groupId, memberId, instanceId, clientId, clientHost: `/${clientAddress}` },
-      ...{ sessionTimeoutMs, protocolType },
+      groupId,
+      memberId,
+      instanceId,
+      clientId,
+      clientHost: `/${clientAddress}`,
+      sessionTimeoutMs,
+      protocolType,
       rebalanceTimeoutMs: apiVersion === 0 ? sessionTimeoutMs : body.rebalanceTimeoutMs,
       // The bytes of the request are valid in this turn only.
       protocols: body.protocols.map(({ name, metadata }) => ({ name, metadata: Uint8Array.from(metadata) })),

@@ -17,7 +17,9 @@ export const leaveGroupHandler =
       respond.answer({ errorCode: left[0]! }); // GRP-016
     else {
       const members = names.map(({ memberId: id, groupInstanceId }, i) => ({
-        ...{ memberId: id, groupInstanceId, errorCode: left[i]! },
+        memberId: id,
+        groupInstanceId,
+        errorCode: left[i]!,
       }));
       respond.answer({ errorCode: errorCodes.NONE, members }); // GRP-016
     }

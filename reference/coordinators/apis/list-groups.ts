@@ -18,7 +18,9 @@ export const listGroupsHandler =
       return;
     }
     const listed = all.map((group) => ({
-      ...{ groupId: group.id, groupState: group.state, protocolType: group.protocolType ?? '' },
+      groupId: group.id,
+      groupState: group.state,
+      protocolType: group.protocolType ?? '',
       groupType: group instanceof ConsumerGroup ? 'consumer' : 'classic',
     }));
     const states = new Set(body.statesFilter.map((name) => name.trim().toLowerCase()));

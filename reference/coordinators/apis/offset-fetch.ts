@@ -148,7 +148,11 @@ function topicAnswer(
 }
 
 const noOffset = (partitionIndex: number, errorCode = 0): PartitionAnswer => ({
-  ...{ partitionIndex, committedOffset: -1, committedLeaderEpoch: -1, metadata: '', errorCode },
+  partitionIndex,
+  committedOffset: -1,
+  committedLeaderEpoch: -1,
+  metadata: '',
+  errorCode,
 });
 
 /** Version 1 has no code for the group. */

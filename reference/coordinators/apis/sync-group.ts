@@ -16,7 +16,9 @@ export const syncGroupHandler =
       return;
     }
     const command = {
-      ...{ groupId: body.groupId, memberId: body.memberId, instanceId: body.groupInstanceId },
+      groupId: body.groupId,
+      memberId: body.memberId,
+      instanceId: body.groupInstanceId,
       generation: body.generationId,
       protocolType: hasProtocol ? body.protocolType : undefined,
       protocolName: hasProtocol ? body.protocolName : undefined,

@@ -61,7 +61,10 @@ export function readOffsetValue(bytes: Uint8Array, recordOffset: number): Stored
   const { value } = codec('OffsetCommitValue', version).decode(bytes, BODY_AT);
   const { offset, leaderEpoch, metadata, commitTimestamp, expireTimestamp, topicId } = value;
   const committed = {
-    ...{ offset, leaderEpoch, metadata, recordOffset },
+    offset,
+    leaderEpoch,
+    metadata,
+    recordOffset,
     committedAtMs: timeOf(commitTimestamp),
     expiresAtMs: timeOf(expireTimestamp),
   };

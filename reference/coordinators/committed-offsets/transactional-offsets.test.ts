@@ -4,8 +4,8 @@
  */
 import { expect, test } from 'vitest';
 import { buildBatch } from '../../core/records/build-batch.ts';
-import { nodeCompression } from '../../hosts/node/compression.ts';
-import { nodeDigest } from '../../hosts/node/digest.ts';
+import { nodeCompression } from '../../hosts/node/ports/compression.ts';
+import { nodeDigest } from '../../hosts/node/ports/digest.ts';
 import type { Partition } from '../../partitions/replication/partition.ts';
 import { GroupRig } from '../../testing/group-rig.ts';
 import { WALL_MS } from '../../testing/replica-rig.ts';

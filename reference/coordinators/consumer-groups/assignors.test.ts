@@ -17,8 +17,10 @@ const some = fc.subarray(topicIds);
 
 const readersOf = (drawn) =>
   drawn.map(({ topicIds: read, isStatic }, i) => ({
-    ...{ id: `m${i}`, instanceId: isStatic ? `i${i}` : null },
-    ...{ topicIds: new Set(read), target: new Map() },
+    id: `m${i}`,
+    instanceId: isStatic ? `i${i}` : null,
+    topicIds: new Set(read),
+    target: new Map(),
   }));
 
 const sizeOf = (assignment) => [...assignment.values()].reduce((sum, partitions) => sum + partitions.size, 0);
@@ -96,7 +98,10 @@ const namesOf = (assignment) =>
 
 const answerTo = ({ assignor, members, topics }) => {
   const readers = members.map(({ id, instance = null, topics: read, current }) => ({
-    ...{ id, instanceId: instance, topicIds: new Set(read), target: assignmentOf(current) },
+    id,
+    instanceId: instance,
+    topicIds: new Set(read),
+    target: assignmentOf(current),
   }));
   const counts = new Map(Object.entries(topics).map(([topic, { partitions }]) => [topic, partitions]));
   return ASSIGNORS.get(assignor)(readers, counts);

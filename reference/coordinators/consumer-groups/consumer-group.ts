@@ -72,7 +72,7 @@ export class ConsumerGroup {
     if (this.members.size === 0) return 'Empty';
     if (this.epoch !== this.targetEpoch) return 'Assigning';
     for (const { epoch, progress } of this.members.values())
-      if (epoch !== this.targetEpoch || progress !== 'stable') return 'Reconciling';
+      if (epoch !== this.targetEpoch || progress !== 'STABLE') return 'Reconciling';
     return 'Stable';
   }
 

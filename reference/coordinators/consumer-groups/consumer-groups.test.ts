@@ -77,7 +77,9 @@ test('a group that changes to the other protocol and back keeps its members and 
   const rig = rigWithTopics({ t: 4 });
   const join = (memberId, ...owned) =>
     rig.join(group, {
-      ...{ memberId, sessionTimeoutMs: 60_000, rebalanceTimeoutMs: 60_000 },
+      memberId,
+      sessionTimeoutMs: 60_000,
+      rebalanceTimeoutMs: 60_000,
       protocols: [{ name: 'range', metadata: subscriptionTo('t', owned) }],
     });
   const classic = join('');

@@ -60,7 +60,9 @@ export function heartbeat(
     (command.subscribedTopicNames !== null || command.subscribedTopicRegex !== null);
   const isTold = memberEpoch === JOINS || saysAll || !isSame(former.assigned, member.assigned);
   return {
-    ...{ errorCode: errorCodes.NONE, memberId, memberEpoch: member.epoch },
+    errorCode: errorCodes.NONE,
+    memberId,
+    memberEpoch: member.epoch,
     heartbeatIntervalMs: settingOf(group.id, 'consumer.heartbeat.interval.ms', tools.config(), tools.image()),
     assignment: isTold ? { topicPartitions: listOf(member.assigned) } : null,
   };
@@ -68,8 +70,10 @@ export function heartbeat(
 
 /** A field that is absent stands for what the member has said before. @requirement CGP-021 */
 const subscriptionOf = (former: ConsumerMember, command: HeartbeatCommand): Subscription => ({
-  ...{ instanceId: command.instanceId ?? former.instanceId, rackId: command.rackId ?? former.rackId },
-  ...{ clientId: command.clientId, clientHost: command.clientHost },
+  instanceId: command.instanceId ?? former.instanceId,
+  rackId: command.rackId ?? former.rackId,
+  clientId: command.clientId,
+  clientHost: command.clientHost,
   rebalanceTimeoutMs:
     command.rebalanceTimeoutMs === -1 ? former.rebalanceTimeoutMs : command.rebalanceTimeoutMs,
   topics: command.subscribedTopicNames ? [...new Set(command.subscribedTopicNames)].sort() : former.topics,
@@ -95,11 +99,13 @@ export function replaceStatic(changes: Changes, former: ConsumerMember, memberId
   changes.put(
     { kind: 'ConsumerGroupMemberMetadata', memberId, value: metadataOf(former) },
     {
-      ...{ kind: 'ConsumerGroupTargetAssignmentMember', memberId },
+      kind: 'ConsumerGroupTargetAssignmentMember',
+      memberId,
       value: { topicPartitions: target === undefined ? [] : listOf(target) },
     },
     {
-      ...{ kind: 'ConsumerGroupCurrentMemberAssignment', memberId },
+      kind: 'ConsumerGroupCurrentMemberAssignment',
+      memberId,
       value: currentValueOf({ ...former, epoch: JOINS, previousEpoch: JOINS }),
     },
   );

@@ -34,14 +34,14 @@ export interface Subscription {
 /** How far the member has come towards its target. */
 export type Progress =
   /** It has all that it is to have. */
-  | 'stable'
+  | 'STABLE'
   /** It has to give up partitions first. */
-  | 'revoking'
+  | 'UNREVOKED_PARTITIONS'
   /** Partitions that it is to have are still with other members. */
-  | 'waiting';
+  | 'UNRELEASED_PARTITIONS';
 
 /** Which partitions the member has. */
-export interface Current {
+export interface CurrentAssignment {
   readonly epoch: number;
   readonly previousEpoch: number;
   readonly progress: Progress;
@@ -50,27 +50,42 @@ export interface Current {
   readonly revoking: Owned;
 }
 
-export interface ConsumerMember extends Subscription, Current {
+export interface ConsumerMember extends Subscription, CurrentAssignment {
   readonly id: string;
 }
 
 export const STATIC_MEMBER_AWAY = -2;
 
-const PROGRESS: readonly Progress[] = ['stable', 'revoking', 'waiting'];
+const PROGRESS: readonly Progress[] = ['STABLE', 'UNREVOKED_PARTITIONS', 'UNRELEASED_PARTITIONS'];
 
 export const newMember = (id: string): ConsumerMember => ({
-  ...{ id, instanceId: null, rackId: null, clientId: '', clientHost: '', rebalanceTimeoutMs: -1 },
-  ...{ topics: [], expression: '', assignor: null, classic: null, ...NO_PARTITIONS },
+  id,
+  instanceId: null,
+  rackId: null,
+  clientId: '',
+  clientHost: '',
+  rebalanceTimeoutMs: -1,
+  topics: [],
+  expression: '',
+  assignor: null,
+  classic: null,
+  ...NO_PARTITIONS,
 });
 
 /** Of a member that has just come. */
-export const NO_PARTITIONS: Current = {
-  ...{ epoch: 0, previousEpoch: 0, progress: 'stable', assigned: NOTHING, revoking: NOTHING },
+export const NO_PARTITIONS: CurrentAssignment = {
+  epoch: 0,
+  previousEpoch: 0,
+  progress: 'STABLE',
+  assigned: NOTHING,
+  revoking: NOTHING,
 };
 
 export const metadataOf = (member: Subscription): MetadataValue => ({
-  ...{ instanceId: member.instanceId, rackId: member.rackId },
-  ...{ clientId: member.clientId, clientHost: member.clientHost },
+  instanceId: member.instanceId,
+  rackId: member.rackId,
+  clientId: member.clientId,
+  clientHost: member.clientHost,
   subscribedTopicNames: member.topics,
   subscribedTopicRegex: member.expression,
   rebalanceTimeoutMs: member.rebalanceTimeoutMs,
@@ -79,8 +94,10 @@ export const metadataOf = (member: Subscription): MetadataValue => ({
 });
 
 export const subscriptionOf = (value: MetadataValue): Subscription => ({
-  ...{ instanceId: value.instanceId, rackId: value.rackId },
-  ...{ clientId: value.clientId, clientHost: value.clientHost },
+  instanceId: value.instanceId,
+  rackId: value.rackId,
+  clientId: value.clientId,
+  clientHost: value.clientHost,
   topics: value.subscribedTopicNames,
   expression: value.subscribedTopicRegex ?? '',
   rebalanceTimeoutMs: value.rebalanceTimeoutMs,
@@ -99,8 +116,9 @@ const lasting = ({ sessionTimeoutMs, supportedProtocols }: ClassicMemberMetadata
   })),
 });
 
-export const currentValueOf = (current: Current): CurrentValue => ({
-  ...{ memberEpoch: current.epoch, previousMemberEpoch: current.previousEpoch },
+export const currentValueOf = (current: CurrentAssignment): CurrentValue => ({
+  memberEpoch: current.epoch,
+  previousMemberEpoch: current.previousEpoch,
   state: PROGRESS.indexOf(current.progress),
   assignedPartitions: withEpochs(current.assigned),
   partitionsPendingRevocation: withEpochs(current.revoking),
@@ -110,9 +128,10 @@ const withEpochs = (owned: Owned): CurrentValue['assignedPartitions'] =>
   listOf(owned).map((list) => ({ ...list, assignmentEpochs: [...owned.get(list.topicId)!.values()] }));
 
 /** A state of a later release is taken for one that still has to give something up. */
-export const currentOf = (value: CurrentValue): Current => ({
-  ...{ epoch: value.memberEpoch, previousEpoch: value.previousMemberEpoch },
-  progress: PROGRESS[value.state] ?? 'revoking',
+export const currentOf = (value: CurrentValue): CurrentAssignment => ({
+  epoch: value.memberEpoch,
+  previousEpoch: value.previousMemberEpoch,
+  progress: PROGRESS[value.state] ?? 'UNREVOKED_PARTITIONS',
   assigned: ownedOf(value.assignedPartitions, value.memberEpoch),
   revoking: ownedOf(value.partitionsPendingRevocation, value.memberEpoch),
 });
@@ -141,7 +160,7 @@ export const isSameSubscription = (one: Subscription, other: Subscription): bool
 export const isSameList = (one: readonly string[], other: readonly string[]): boolean =>
   one.length === other.length && one.every((each, i) => each === other[i]);
 
-export const isSameCurrent = (one: Current, other: Current): boolean =>
+export const isSameCurrent = (one: CurrentAssignment, other: CurrentAssignment): boolean =>
   one.epoch === other.epoch &&
   one.previousEpoch === other.previousEpoch &&
   one.progress === other.progress &&

@@ -7,7 +7,7 @@
  * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.modern.consumer.CurrentAssignmentBuilder; KIP-848
  */
 import { type Assignment, includes, NOTHING, type Owned, type TopicPartitions } from './assignment.ts';
-import type { Current } from './member.ts';
+import type { CurrentAssignment } from './member.ts';
 
 export interface Situation {
   readonly target: Assignment;
@@ -20,23 +20,26 @@ export interface Situation {
   isFree(topicId: string, partition: number): boolean;
 }
 
-export function reconcile(current: Current, situation: Situation): Current {
+export function reconcile(current: CurrentAssignment, situation: Situation): CurrentAssignment {
   const { progress, revoking, epoch } = current;
-  const mustWait = progress === 'revoking' && stillHas(situation.owned, revoking); // CGP-002
-  if (!mustWait && (progress !== 'stable' || epoch !== situation.targetEpoch))
+  const mustWait = progress === 'UNREVOKED_PARTITIONS' && stillHas(situation.owned, revoking); // CGP-002
+  if (!mustWait && (progress !== 'STABLE' || epoch !== situation.targetEpoch))
     return next(current, situation);
   return situation.hasNewSubscription ? withoutOtherTopics(current, situation) : current;
 }
 
-function next(current: Current, situation: Situation): Current {
+function next(current: CurrentAssignment, situation: Situation): CurrentAssignment {
   const { target, targetEpoch, topicIds, owned, isFree } = situation;
   const isWanted = (topicId: string, partition: number): boolean =>
     topicIds.has(topicId) && includes(target, topicId, partition);
   const [kept, others] = split(current.assigned, isWanted);
   if (others.size > 0 && stillHas(owned, others))
     return {
-      ...{ epoch: current.epoch, previousEpoch: current.epoch },
-      ...{ progress: 'revoking', assigned: kept, revoking: others },
+      epoch: current.epoch,
+      previousEpoch: current.epoch,
+      progress: 'UNREVOKED_PARTITIONS',
+      assigned: kept,
+      revoking: others,
     };
   const assigned = new Map([...kept].map(([topicId, partitions]) => [topicId, new Map(partitions)]));
   let isWaiting = false;
@@ -48,20 +51,23 @@ function next(current: Current, situation: Situation): Current {
       else isWaiting = true;
     }
   return {
-    ...{ epoch: targetEpoch, previousEpoch: current.epoch, assigned, revoking: NOTHING },
-    progress: isWaiting ? 'waiting' : 'stable',
+    epoch: targetEpoch,
+    previousEpoch: current.epoch,
+    assigned,
+    revoking: NOTHING,
+    progress: isWaiting ? 'UNRELEASED_PARTITIONS' : 'STABLE',
   };
 }
 
 /** The target is still that of the former subscription: only what the member reads no longer is taken at once. */
-function withoutOtherTopics(current: Current, { topicIds, owned }: Situation): Current {
+function withoutOtherTopics(current: CurrentAssignment, { topicIds, owned }: Situation): CurrentAssignment {
   const [assigned, others] = split(current.assigned, (topicId) => topicIds.has(topicId));
   if (others.size === 0) return current;
   const revoking = new Map([...current.revoking].map(([topicId, all]) => [topicId, new Map(all)]));
   for (const [topicId, partitions] of others)
     for (const [partition, epoch] of partitions) add(revoking, topicId, partition, epoch);
   const moved = { ...current, previousEpoch: current.epoch, assigned };
-  return stillHas(owned, revoking) ? { ...moved, progress: 'revoking', revoking } : moved;
+  return stillHas(owned, revoking) ? { ...moved, progress: 'UNREVOKED_PARTITIONS', revoking } : moved;
 }
 
 function stillHas(owned: readonly TopicPartitions[] | undefined, revoking: Owned): boolean {

@@ -36,7 +36,7 @@ export function limitRevocation(
   tools: ConsumerGroupTools,
   now: Now,
 ): void {
-  if (progress !== 'revoking') group.timers.cancel(id, 'revocation', tools.timers);
+  if (progress !== 'UNREVOKED_PARTITIONS') group.timers.cancel(id, 'revocation', tools.timers);
   else if (classic === null) limitTime(group, id, 'revocation', rebalanceTimeoutMs, tools, now);
 }
 

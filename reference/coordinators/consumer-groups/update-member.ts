@@ -129,12 +129,15 @@ function takeStep(
   const isFree = (topicId: string, partition: number): boolean =>
     (group.ownerOf(topicId, partition) ?? memberId) === memberId;
   const next = reconcile(member, {
-    ...{ target: group.targets.get(memberId) ?? NOTHING, targetEpoch: group.targetEpoch },
-    ...{ topicIds, hasNewSubscription, owned },
+    target: group.targets.get(memberId) ?? NOTHING,
+    targetEpoch: group.targetEpoch,
+    topicIds,
+    hasNewSubscription,
+    owned,
     isFree,
   });
   assert(
-    next.progress === 'revoking' || next.revoking.size === 0 || next.revoking === member.revoking,
+    next.progress === 'UNREVOKED_PARTITIONS' || next.revoking.size === 0 || next.revoking === member.revoking,
     'a member is told to give up partitions only in the state for it',
   );
   if (!isSameCurrent(next, member))

@@ -64,8 +64,14 @@ export function joinConsumerGroup(
     }
     awaitSync(group, memberId, tools, then);
     reply({
-      ...{ errorCode, generationId, memberId, leader: '', skipAssignment: false, members: [] },
-      ...{ protocolType: group.protocolType, protocolName: protocols[0]!.name },
+      errorCode,
+      generationId,
+      memberId,
+      leader: '',
+      skipAssignment: false,
+      members: [],
+      protocolType: group.protocolType,
+      protocolName: protocols[0]!.name,
     });
   });
 }
@@ -124,7 +130,7 @@ export function syncConsumerGroup(
   const { protocolType = group.protocolType, protocolName = protocol!.name } = command;
   if (protocolType !== group.protocolType || protocolName !== protocol!.name)
     reply(syncError(errorCodes.INCONSISTENT_GROUP_PROTOCOL));
-  else if (group.targetEpoch !== member.epoch && member.progress !== 'revoking') {
+  else if (group.targetEpoch !== member.epoch && member.progress !== 'UNREVOKED_PARTITIONS') {
     awaitJoin(group, member, tools, now);
     reply(syncError(errorCodes.REBALANCE_IN_PROGRESS));
   } else {
@@ -153,8 +159,8 @@ export function heartbeatConsumerGroup(
   keepSession(group, member, tools, now);
   const mustJoin =
     member.epoch !== group.targetEpoch ||
-    member.progress === 'revoking' ||
-    (member.progress === 'waiting' && !isWaiting(group, member));
+    member.progress === 'UNREVOKED_PARTITIONS' ||
+    (member.progress === 'UNRELEASED_PARTITIONS' && !isWaiting(group, member));
   if (mustJoin) awaitJoin(group, member, tools, now);
   return mustJoin ? errorCodes.REBALANCE_IN_PROGRESS : errorCodes.NONE;
 }

@@ -43,8 +43,14 @@ export const subscriptionOf = (
   { instanceId, clientId, clientHost, protocols, sessionTimeoutMs, rebalanceTimeoutMs }: ClassicClient,
   { topics, rackId }: Messages['ConsumerProtocolSubscription'],
 ): Subscription => ({
-  ...{ instanceId, rackId, clientId, clientHost, rebalanceTimeoutMs },
-  ...{ topics: [...new Set(topics)].sort(), expression: '', assignor: null },
+  instanceId,
+  rackId,
+  clientId,
+  clientHost,
+  rebalanceTimeoutMs,
+  topics: [...new Set(topics)].sort(),
+  expression: '',
+  assignor: null,
   classic: { sessionTimeoutMs, supportedProtocols: protocols },
 });
 

@@ -24,15 +24,22 @@ export const readGroupKey = (key: Uint8Array): string =>
 /** @requirement GOF-003 */
 export function groupValue(group: Group, assignments: ReadonlyMap<string, Uint8Array>): Uint8Array {
   const members = [...group.members.values()].map((member) => ({
-    ...{ memberId: member.id, groupInstanceId: member.instanceId },
-    ...{ clientId: member.clientId, clientHost: member.clientHost },
-    ...{ rebalanceTimeout: member.rebalanceTimeoutMs, sessionTimeout: member.sessionTimeoutMs },
+    memberId: member.id,
+    groupInstanceId: member.instanceId,
+    clientId: member.clientId,
+    clientHost: member.clientHost,
+    rebalanceTimeout: member.rebalanceTimeoutMs,
+    sessionTimeout: member.sessionTimeoutMs,
     subscription: metadataFor(member, group.protocolName),
     assignment: assignments.get(member.id) ?? NO_ASSIGNMENT,
   }));
   const { protocolType, generation, protocolName: protocol, leaderId: leader, stateSinceMs } = group;
   const value = {
-    ...{ protocolType: protocolType ?? '', generation, protocol, leader, members },
+    protocolType: protocolType ?? '',
+    generation,
+    protocol,
+    leader,
+    members,
     currentStateTimestamp: stateSinceMs ?? -1,
   };
   return versioned(VALUE_VERSION, codec('GroupMetadataValue', VALUE_VERSION).encode(value));
@@ -58,12 +65,17 @@ export function restoreGroup(group: Group, bytes: Uint8Array): void {
 function restoredMember(stored: MemberMetadata, protocol: string): Member {
   const { rebalanceTimeout, sessionTimeout } = stored;
   return {
-    ...{ id: stored.memberId, instanceId: stored.groupInstanceId },
-    ...{ clientId: stored.clientId, clientHost: stored.clientHost },
+    id: stored.memberId,
+    instanceId: stored.groupInstanceId,
+    clientId: stored.clientId,
+    clientHost: stored.clientHost,
     sessionTimeoutMs: sessionTimeout,
     rebalanceTimeoutMs: rebalanceTimeout === -1 ? sessionTimeout : rebalanceTimeout,
     protocols: [{ name: protocol, metadata: Uint8Array.from(stored.subscription) }],
     assignment: Uint8Array.from(stored.assignment),
-    ...{ isNew: false, join: undefined, sync: undefined, session: undefined },
+    isNew: false,
+    join: undefined,
+    sync: undefined,
+    session: undefined,
   };
 }

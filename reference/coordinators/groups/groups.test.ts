@@ -8,8 +8,8 @@ import { expect, test } from 'vitest';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { codec } from '../../core/protocol/codec.ts';
 import { buildBatch } from '../../core/records/build-batch.ts';
-import { nodeCompression } from '../../hosts/node/compression.ts';
-import { nodeDigest } from '../../hosts/node/digest.ts';
+import { nodeCompression } from '../../hosts/node/ports/compression.ts';
+import { nodeDigest } from '../../hosts/node/ports/digest.ts';
 import type { Partition } from '../../partitions/replication/partition.ts';
 import { type AskedGroup, GroupRig } from '../../testing/group-rig.ts';
 import { partitionOfKey } from '../log/partition-of-key.ts';
@@ -63,7 +63,9 @@ function runSteps(steps) {
   const rig = new GroupRig();
   const asked: AskedGroup<{ errorCode: number; memberId?: string; generationId?: number }>[] = [];
   const members = names.map((name, index) => ({
-    ...{ instanceId: index < 2 ? name : null, memberId: '', generation: -1 },
+    instanceId: index < 2 ? name : null,
+    memberId: '',
+    generation: -1,
   }));
   for (const { who, what } of steps) {
     const member = members[who]!;

@@ -128,8 +128,18 @@ function forgetId(group: Group, id: string, tools: GroupTools, now: Now): void {
 function memberOf(id: string, command: JoinCommand, join: Reply): Member {
   const { instanceId, clientId, clientHost, sessionTimeoutMs, rebalanceTimeoutMs, protocols } = command;
   return {
-    ...{ id, instanceId, clientId, clientHost, sessionTimeoutMs, rebalanceTimeoutMs, protocols, join },
-    ...{ assignment: NO_ASSIGNMENT, isNew: true, sync: undefined, session: undefined },
+    id,
+    instanceId,
+    clientId,
+    clientHost,
+    sessionTimeoutMs,
+    rebalanceTimeoutMs,
+    protocols,
+    join,
+    assignment: NO_ASSIGNMENT,
+    isNew: true,
+    sync: undefined,
+    session: undefined,
   };
 }
 

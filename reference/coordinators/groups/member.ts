@@ -58,12 +58,21 @@ export interface Member {
 export const NO_ASSIGNMENT = new Uint8Array(0);
 
 export const joinError = (errorCode: number, memberId: string): JoinAnswer => ({
-  ...{ errorCode, memberId, generationId: -1, protocolType: null, protocolName: null },
-  ...{ leader: '', skipAssignment: false, members: [] },
+  errorCode,
+  memberId,
+  generationId: -1,
+  protocolType: null,
+  protocolName: null,
+  leader: '',
+  skipAssignment: false,
+  members: [],
 });
 
 export const syncError = (errorCode: number): SyncAnswer => ({
-  ...{ errorCode, protocolType: null, protocolName: null, assignment: NO_ASSIGNMENT },
+  errorCode,
+  protocolType: null,
+  protocolName: null,
+  assignment: NO_ASSIGNMENT,
 });
 
 /** What the member says for this protocol. */

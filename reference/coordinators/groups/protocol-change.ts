@@ -39,7 +39,7 @@ export function toConsumerGroup(from: Group, { image, hashes }: ConsumerGroupToo
       return undefined;
     const topicPartitions = partitionsIn(assignment.assignedPartitions, image());
     const assigned = sinceEpoch(assignmentOf(topicPartitions), epoch);
-    const current = { epoch, previousEpoch: epoch, progress: 'stable', assigned, revoking: NOTHING } as const;
+    const current = { epoch, previousEpoch: epoch, progress: 'STABLE', assigned, revoking: NOTHING } as const;
     changes.put(
       {
         kind: 'ConsumerGroupMemberMetadata',
@@ -75,8 +75,18 @@ export function toClassicGroup(
     const { id, instanceId, clientId, clientHost, rebalanceTimeoutMs, classic } = member;
     const { sessionTimeoutMs, supportedProtocols: protocols } = classic!;
     group.add({
-      ...{ id, instanceId, clientId, clientHost, rebalanceTimeoutMs, sessionTimeoutMs, protocols },
-      ...{ assignment: NO_ASSIGNMENT, isNew: false, join: undefined, sync: undefined, session: undefined },
+      id,
+      instanceId,
+      clientId,
+      clientHost,
+      rebalanceTimeoutMs,
+      sessionTimeoutMs,
+      protocols,
+      assignment: NO_ASSIGNMENT,
+      isNew: false,
+      join: undefined,
+      sync: undefined,
+      session: undefined,
     });
   }
   group.generation = generation;

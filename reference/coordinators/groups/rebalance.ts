@@ -123,8 +123,13 @@ export function answerJoin(
   const { join } = member;
   group.setJoin(member, undefined);
   join?.({
-    ...{ errorCode: errorCodes.NONE, generationId: group.generation, leader: leader ?? '', skipAssignment },
-    ...{ protocolType: group.protocolType, protocolName: group.protocolName, memberId: member.id },
+    errorCode: errorCodes.NONE,
+    generationId: group.generation,
+    leader: leader ?? '',
+    skipAssignment,
+    protocolType: group.protocolType,
+    protocolName: group.protocolName,
+    memberId: member.id,
     members: withMembers ? group.joinedMembers() : [], // GRP-004
   });
 }

@@ -80,5 +80,8 @@ function assign(group: Group, { generation, assignments }: SyncCommand, tools: G
 }
 
 const assignmentOf = ({ protocolType, protocolName }: Group, { assignment }: Member): SyncAnswer => ({
-  ...{ errorCode: errorCodes.NONE, protocolType, protocolName, assignment },
+  errorCode: errorCodes.NONE,
+  protocolType,
+  protocolName,
+  assignment,
 });

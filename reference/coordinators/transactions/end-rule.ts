@@ -2,8 +2,9 @@
  * Whether a producer may end its transaction.
  *
  * Shape   a pure function: yes, that it is done already, or an error code.
- * Errors  48 for a transaction that is not open or has the other result, 49, 51 and 90 as in `transaction-coordinator.ts`.
- *         OURS: while markers are written, the next epoch is answered with 51 or 48; Apache Kafka 4.3.1 takes it for a fenced one.
+ * Errors  INVALID_TXN_STATE for a transaction that is not open or has the other result, INVALID_PRODUCER_ID_MAPPING for another
+ *         producer id, PRODUCER_FENCED for another epoch, CONCURRENT_TRANSACTIONS while its state changes. OURS: while markers are
+ *         written, the next epoch gets CONCURRENT_TRANSACTIONS or INVALID_TXN_STATE; Apache Kafka 4.3.1 takes it for a fenced one.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala#endTransaction; KIP-890, KAFKA-18401
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
@@ -44,7 +45,7 @@ export function endRule(
   return raisesEpoch && !committed && isEmpty ? 'end' : errorCodes.INVALID_TXN_STATE;
 }
 
-/** The epoch of the request was over with the last transaction: by the same request before, or by an abort of the coordinator. */
+/** Whether this is a retry of an EndTxn that already raised the epoch, or follows an abort of the coordinator that raised it. */
 function namesEndedEpoch(before: Transaction, { producerId, producerEpoch }: EndCommand): boolean {
   if (before.state === 'Empty' || before.state === 'Ongoing') return false;
   if (before.producerId === producerId) return before.producerEpoch === producerEpoch + 1; // TXN-021

@@ -66,7 +66,9 @@ export interface Identity {
 }
 
 export const refusedWith = (errorCode: number): Identity => ({
-  ...{ errorCode, producerId: -1, producerEpoch: -1 },
+  errorCode,
+  producerId: -1,
+  producerEpoch: -1,
 });
 
 export interface ProducerName {
@@ -101,7 +103,10 @@ export class TransactionCoordinator implements Actor {
       ending: (entry: TransactionEntry, then: Now) => this.#complete(entry, then),
     };
     this.#log = new CoordinatorLog({
-      ...{ topic: TRANSACTION_TOPIC, replicas, ports, config },
+      topic: TRANSACTION_TOPIC,
+      replicas,
+      ports,
+      config,
       open: (writer) => new TransactionShard(writer, shardOptions),
     });
     this.#every('transaction.abort.timed.out.transaction.cleanup.interval.ms', now, (then) =>

@@ -28,7 +28,8 @@ export function transactionValue(transaction: Transaction, version: number): Uin
   const { state, partitions, isRaised } = transaction;
   const topics = byTopic(partitions.values());
   const value = {
-    ...{ producerId: transaction.producerId, producerEpoch: transaction.producerEpoch },
+    producerId: transaction.producerId,
+    producerEpoch: transaction.producerEpoch,
     transactionTimeoutMs: transaction.timeoutMs,
     transactionStatus: TRANSACTION_STATES.indexOf(state),
     transactionPartitions:
@@ -57,10 +58,15 @@ export function readTransactionValue(bytes: Uint8Array): Transaction | undefined
     partitionIds.map((partition) => ({ topic, partition })),
   );
   return {
-    ...{ state, producerId: value.producerId, producerEpoch: value.producerEpoch, isRaised },
+    state,
+    producerId: value.producerId,
+    producerEpoch: value.producerEpoch,
+    isRaised,
     lastProducerEpoch: -1,
-    ...{ previousProducerId: value.previousProducerId, nextProducerId: value.nextProducerId },
-    ...{ timeoutMs: value.transactionTimeoutMs, partitions: partitionsOf(names) },
+    previousProducerId: value.previousProducerId,
+    nextProducerId: value.nextProducerId,
+    timeoutMs: value.transactionTimeoutMs,
+    partitions: partitionsOf(names),
     startedAtMs: timeOf(value.transactionStartTimestampMs),
     updatedAtMs: timeOf(value.transactionLastUpdateTimestampMs),
   };

@@ -76,9 +76,17 @@ export const isExhausted = (epoch: number): boolean => epoch >= GREATEST_EPOCH -
 
 /** An id of which nothing was known. */
 export const firstOf = (producerId: Int64, timeoutMs: number, nowMs: number): Transaction => ({
-  ...{ state: 'Empty', producerId, producerEpoch: 0, lastProducerEpoch: NONE },
-  ...{ previousProducerId: NONE, nextProducerId: NONE, timeoutMs, partitions: noPartitions },
-  ...{ startedAtMs: NONE, updatedAtMs: nowMs, isRaised: false },
+  state: 'Empty',
+  producerId,
+  producerEpoch: 0,
+  lastProducerEpoch: NONE,
+  previousProducerId: NONE,
+  nextProducerId: NONE,
+  timeoutMs,
+  partitions: noPartitions,
+  startedAtMs: NONE,
+  updatedAtMs: nowMs,
+  isRaised: false,
 });
 
 /** A producer begins, or goes on after an error: the next epoch. `recovers` lets it repeat its request. */

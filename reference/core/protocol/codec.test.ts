@@ -102,7 +102,11 @@ describe('messages', () => {
     };
     const parts = fetch.encodeParts(message);
     expect(parts.map((part) => (part instanceof Uint8Array ? 'bytes' : 'file'))).toEqual([
-      ...['bytes', 'file', 'bytes', 'file', 'bytes'],
+      'bytes',
+      'file',
+      'bytes',
+      'file',
+      'bytes',
     ]);
     const whole = Buffer.concat(
       parts.map((part) => (part instanceof Uint8Array ? part : new Uint8Array(part.length))),
@@ -117,7 +121,7 @@ describe('messages', () => {
 describe('headers', () => {
   test('ApiVersions: reads the request header in any version; the response header has no tags', () => {
     expect([0, 2, 3, 4, 99, 32_767].map((version) => requestHeaderVersion(18, version))).toEqual([
-      ...[1, 1, 2, 2, 2, 2],
+      1, 1, 2, 2, 2, 2,
     ]);
     expect(requestHeaderVersion(18, -1)).toBe(1);
     expect([0, 3, 99].map((version) => responseHeaderVersion(18, version))).toEqual([0, 0, 0]);
@@ -133,7 +137,12 @@ describe('headers', () => {
   test('WIRE-003, WIRE-007, WIRE-010: reads a nullable client id and tagged fields', () => {
     const plain = decodeRequestHeader(unhex('0003 0009 fffffffe 0001 78 00'));
     expect(plain).toEqual({
-      ...{ apiKey: 3, apiVersion: 9, correlationId: -2, clientId: 'x', headerVersion: 2, end: 12 },
+      apiKey: 3,
+      apiVersion: 9,
+      correlationId: -2,
+      clientId: 'x',
+      headerVersion: 2,
+      end: 12,
     });
     expect(decodeRequestHeader(unhex('0003 0008 00000001 ffff')).clientId).toBe('');
     const tagged = decodeRequestHeader(unhex('0003 0009 00000001 0000 01 8f4e 03 aabbcc'));

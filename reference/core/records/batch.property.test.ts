@@ -5,8 +5,8 @@
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { nodeCompression } from '../../hosts/node/compression.ts';
-import { nodeDigest } from '../../hosts/node/digest.ts';
+import { nodeCompression } from '../../hosts/node/ports/compression.ts';
+import { nodeDigest } from '../../hosts/node/ports/digest.ts';
 import { int64 } from '../protocol/int64.ts';
 import { isIntact } from './batch-cursor.ts';
 import * as header from './batch-header.ts';

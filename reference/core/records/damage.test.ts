@@ -6,8 +6,8 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { nodeCompression } from '../../hosts/node/compression.ts';
-import { nodeDigest } from '../../hosts/node/digest.ts';
+import { nodeCompression } from '../../hosts/node/ports/compression.ts';
+import { nodeDigest } from '../../hosts/node/ports/digest.ts';
 import { DecompressionFailed } from '../ports/codecs.ts';
 import { batchesIn, batchSizeAt, isIntact } from './batch-cursor.ts';
 import { ATTRIBUTES_AT, BATCH_OVERHEAD_BYTES, magic } from './batch-header.ts';

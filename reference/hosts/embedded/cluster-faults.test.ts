@@ -6,9 +6,9 @@ import { Kafka, logLevel } from 'kafkajs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { buildBatch } from '../../core/records/build-batch.ts';
 import { WireClient } from '../../testing/wire-client.ts';
-import { nodeCompression } from '../node/compression.ts';
-import { nodeDigest } from '../node/digest.ts';
-import { type StartedCluster, startCluster } from '../node/start-cluster.ts';
+import { type StartedCluster, startCluster } from '../node/launch/start-cluster.ts';
+import { nodeCompression } from '../node/ports/compression.ts';
+import { nodeDigest } from '../node/ports/digest.ts';
 
 let cluster: StartedCluster;
 let client: WireClient;
@@ -84,7 +84,8 @@ test('a planned fault can be ended before it happens', async () => {
 test('kafkajs tries again after a retriable error', async () => {
   await createTopic('again');
   const kafka = new Kafka({
-    ...{ brokers: [...cluster.bootstrap], logLevel: logLevel.NOTHING },
+    brokers: [...cluster.bootstrap],
+    logLevel: logLevel.NOTHING,
     retry: { initialRetryTime: 10 },
   });
   const producer = kafka.producer();

@@ -43,7 +43,9 @@ class SimClient {
 }
 
 const produce = (value: string, index: number): Draft<Messages['ProduceRequest']> => ({
-  ...{ acks: -1, timeoutMs: 1_000, transactionalId: null },
+  acks: -1,
+  timeoutMs: 1_000,
+  transactionalId: null,
   topicData: [{ name: 'orders', partitionData: [{ index, records: batchOf([value]) }] }],
 });
 
@@ -52,7 +54,10 @@ const fetch = (
   fetchOffset: number,
   maxWaitMs: number,
 ): Draft<Messages['FetchRequest']> => ({
-  ...{ replicaId: -1, maxWaitMs, minBytes: 1, maxBytes: 1_000_000 },
+  replicaId: -1,
+  maxWaitMs,
+  minBytes: 1,
+  maxBytes: 1_000_000,
   topics: [{ topic: 'orders', partitions: [{ partition, fetchOffset, partitionMaxBytes: 1_000_000 }] }],
 });
 

@@ -12,8 +12,8 @@ import { Purgatory } from '../../core/purgatory/purgatory.ts';
 import { ApiRegistry } from '../../network/requests/api-registry.ts';
 import type { Request, Respond } from '../../network/requests/handler.ts';
 import { requestPipeline } from '../../network/requests/pipeline.ts';
-import { nodeCompression } from '../node/compression.ts';
-import { nodeDigest } from '../node/digest.ts';
+import { nodeCompression } from '../node/ports/compression.ts';
+import { nodeDigest } from '../node/ports/digest.ts';
 import { SimCluster } from './sim-cluster.ts';
 import type { NodeMaker } from './sim-node.ts';
 

@@ -16,7 +16,7 @@ import type { Now } from '../../core/base/actor.ts';
 import { assert } from '../../core/base/assert.ts';
 import { monotonicMs, wallMs } from '../../core/base/ids.ts';
 import type { Compression, Digest } from '../../core/ports/codecs.ts';
-import { nodeExpressions } from '../node/expressions.ts';
+import { nodeExpressions } from '../node/ports/expressions.ts';
 import { type Fault, type Order, ordersOf } from './faults.ts';
 import { SimDisk } from './sim-disk.ts';
 import type { SimLine } from './sim-line.ts';
@@ -74,7 +74,9 @@ export class SimCluster {
     this.#links = new SimLinks(this.#random, options.faults ?? []);
     this.#orders = ordersOf(options.faults ?? []);
     this.#wires = new SimWires({
-      ...{ links: this.#links, trace: this.trace, sent: options.sent },
+      links: this.#links,
+      trace: this.trace,
+      sent: options.sent,
       nowMs: () => this.#nowMs,
       hasNode: (id) => this.#nodes.has(id),
     });

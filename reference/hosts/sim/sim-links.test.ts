@@ -27,7 +27,8 @@ test('messages of a late API are overtaken by those of others', () => {
     return ask(cluster, broker, 'Metadata', 12, asked)?.topics[0]?.errorCode === 0;
   };
   cluster.setLink(controller, late, {
-    ...{ isCut: false, delayMs: 0 },
+    isCut: false,
+    delayMs: 0,
     lateApis: new Map([[apiKeys.Fetch, 8_000]]),
   });
   createTopic(cluster, 2, 'orders', [1, 2, 3]);

@@ -1,8 +1,8 @@
 /** Goal: work without an end is a failure and no hang. Method: a node whose only actor always has mail. */
 import { expect, test } from 'vitest';
 import type { Actor } from '../../core/base/actor.ts';
-import { nodeCompression } from '../node/compression.ts';
-import { nodeDigest } from '../node/digest.ts';
+import { nodeCompression } from '../node/ports/compression.ts';
+import { nodeDigest } from '../node/ports/digest.ts';
 import { SimCluster } from './sim-cluster.ts';
 
 test('a node that stops the virtual clock ends, and says which actor does', () => {

@@ -11,11 +11,11 @@ import { MetadataFault } from '../../cluster/metadata/record-framing.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';
 import { InvariantBroken } from '../../core/base/assert.ts';
 import type { NodeAddress, PeerListener } from '../../core/ports/network.ts';
-import type { Lifecycle, NodePorts } from '../../node/server/node.ts';
+import type { Lifecycle, NodePorts } from '../../node/broker/node.ts';
 import type { SimDisk } from './sim-disk.ts';
 import type { SimLine } from './sim-line.ts';
 
-export type { NodePorts } from '../../node/server/node.ts';
+export type { NodePorts } from '../../node/broker/node.ts';
 
 /** A core that runs. One without a state serves from the beginning and stops within `close`. */
 export interface RunningNode extends Partial<Lifecycle> {

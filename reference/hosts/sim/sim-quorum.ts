@@ -25,13 +25,13 @@ import { Channels } from '../../network/channels/channels.ts';
 import { ApiRegistry } from '../../network/requests/api-registry.ts';
 import { defineApi } from '../../network/requests/define-api.ts';
 import { requestPipeline } from '../../network/requests/pipeline.ts';
-import { withVersions } from '../../node/broker/registry.ts';
-import { CurrentConfig } from '../../node/server/current-config.ts';
-import { snapshotUpkeep } from '../../node/server/metadata-snapshots.ts';
-import { openRaft } from '../../node/server/open-raft.ts';
-import { pipelineConfig } from '../../node/server/pipeline-config.ts';
-import { nodeCompression } from '../node/compression.ts';
-import { nodeDigest } from '../node/digest.ts';
+import { withVersions } from '../../node/apis/registry.ts';
+import { CurrentConfig } from '../../node/broker/current-config.ts';
+import { pipelineConfig } from '../../node/broker/pipeline-config.ts';
+import { snapshotUpkeep } from '../../node/kraft/metadata-snapshots.ts';
+import { openRaft } from '../../node/kraft/open-raft.ts';
+import { nodeCompression } from '../node/ports/compression.ts';
+import { nodeDigest } from '../node/ports/digest.ts';
 import type { Fault } from './faults.ts';
 import { SimCluster } from './sim-cluster.ts';
 import { type NodeMaker, SIM_HOST, simPort } from './sim-node.ts';
@@ -189,7 +189,7 @@ class Writer implements Actor {
   }
 
   hasMail(): boolean {
-    return this.#node.isLeader && this.#writesAt === undefined;
+    return this.#node.isLeaderAnnounced && this.#writesAt === undefined;
   }
 
   nextDeadline(): MonotonicMs | undefined {
@@ -197,7 +197,7 @@ class Writer implements Actor {
   }
 
   turn(now: Now): void {
-    if (!this.#node.isLeader) {
+    if (!this.#node.isLeaderAnnounced) {
       this.#writesAt = undefined;
       return;
     }

@@ -1,9 +1,9 @@
 /** Goal: a controller that has lost its disk gets the metadata back as a snapshot. Method: a cluster in the simulator. */
 import { expect, test } from 'vitest';
-import { ControllerServer } from '../../node/server/controller-server.ts';
+import { ControllerServer } from '../../node/kraft/controller-server.ts';
 import { createTopic } from '../../testing/sim-client.ts';
-import { nodeCompression } from '../node/compression.ts';
-import { nodeDigest } from '../node/digest.ts';
+import { nodeCompression } from '../node/ports/compression.ts';
+import { nodeDigest } from '../node/ports/digest.ts';
 import { SimCluster } from './sim-cluster.ts';
 import { SimDisk } from './sim-disk.ts';
 import { SimRandom } from './sim-random.ts';

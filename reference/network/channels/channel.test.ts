@@ -3,10 +3,10 @@
  * Method: two nodes in the simulator, node 1 asks node 2. The faults are data. The last test does the same on sockets.
  */
 import { afterEach, expect, test } from 'vitest';
-import { nodeCompression } from '../../hosts/node/compression.ts';
-import { nodeDigest } from '../../hosts/node/digest.ts';
-import { EventLoop } from '../../hosts/node/event-loop.ts';
-import { NodeNetwork } from '../../hosts/node/sockets.ts';
+import { nodeCompression } from '../../hosts/node/ports/compression.ts';
+import { nodeDigest } from '../../hosts/node/ports/digest.ts';
+import { EventLoop } from '../../hosts/node/ports/event-loop.ts';
+import { NodeNetwork } from '../../hosts/node/ports/sockets.ts';
 import type { Fault } from '../../hosts/sim/faults.ts';
 import { SimCluster } from '../../hosts/sim/sim-cluster.ts';
 import { SIM_HOST, simPort } from '../../hosts/sim/sim-node.ts';

@@ -63,7 +63,10 @@ function bench(
   const range = { min: 0, max: 2 };
   const apis = new ApiRegistry([
     {
-      ...{ apiKey: 18, name: 'ApiVersions', advertised: range, served: range },
+      apiKey: 18,
+      name: 'ApiVersions',
+      advertised: range,
+      served: range,
       handler: (request: Request, respond: Respond<unknown>) => {
         seen.push(`versions ${request.clientId}`);
         respond.answer({ errorCode: 0, apiKeys: [] });
@@ -71,7 +74,10 @@ function bench(
       unsupported: (_request, respond: Respond<unknown>) => respond.answer({ errorCode: 35, apiKeys: [] }),
     },
     {
-      ...{ apiKey: 10, name: 'FindCoordinator', advertised: range, served: range },
+      apiKey: 10,
+      name: 'FindCoordinator',
+      advertised: range,
+      served: range,
       handler: (request: Request<{ key: string }>, respond: Respond<unknown>) => {
         seen.push(request.body.key);
         if (request.body.key === 'bad') respond.close('bad');
@@ -94,7 +100,11 @@ function bench(
     }
   };
   return {
-    ...{ network, pipeline, parked, seen, work },
+    network,
+    pipeline,
+    parked,
+    seen,
+    work,
     deliver(connection, bytes, ms) {
       shared.set(bytes);
       pipeline.server.received(connection, shared.subarray(0, bytes.length));

@@ -27,9 +27,9 @@ import {
 import { noteFollower } from '../fetch/note-follower.ts';
 import type { PartitionResult } from '../fetch/read-partition.ts';
 import { heldBack, recordSent } from '../fetch/throttled-followers.ts';
+import { FetchSessions, type SessionAnswer } from '../fetch-sessions/fetch-sessions.ts';
+import { SessionCache } from '../fetch-sessions/session-cache.ts';
 import { ReplicationThrottle } from '../replication/replication-throttle.ts';
-import { FetchSessions, type SessionAnswer } from '../sessions/fetch-sessions.ts';
-import { SessionCache } from '../sessions/session-cache.ts';
 import { LeaderHints } from './leader-hints.ts';
 import type { PartitionContext } from './partition-context.ts';
 

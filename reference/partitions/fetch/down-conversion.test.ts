@@ -18,8 +18,12 @@ test('DIR-005: a disk failure during conversion fails only its partition', () =>
   const topicData = [{ name: 'orders', partitionData: [{ index: 0, records: batchOf(['a']) }] }];
   rig.ask('Produce', 9, { acks: -1, timeoutMs: 0, topicData });
   const params: FetchParams = {
-    ...{ version: 3, isolation: 'read_uncommitted', replicaId: -1, maxWaitMs: 0 },
-    ...{ minBytes: 1, maxBytes: 1_000_000 },
+    version: 3,
+    isolation: 'read_uncommitted',
+    replicaId: -1,
+    maxWaitMs: 0,
+    minBytes: 1,
+    maxBytes: 1_000_000,
   };
   const target = { topic: 'orders', topicId: ORDERS, partition: 0, currentLeaderEpoch: -1 };
   const read = () =>

@@ -42,7 +42,9 @@ function ask(from: readonly From[], options: Ask = {}) {
   const { version = 12, topic = 'orders', topicId = ORDERS, ...rest } = options;
   const name = version >= 13 ? { topicId } : { topic };
   const partitions = from.map((one) => ({
-    ...{ partition: one.partition, fetchOffset: one.offset, partitionMaxBytes: one.maxBytes ?? 1_000_000 },
+    partition: one.partition,
+    fetchOffset: one.offset,
+    partitionMaxBytes: one.maxBytes ?? 1_000_000,
     ...(one.epoch === undefined ? {} : { currentLeaderEpoch: one.epoch }),
     ...(one.lastEpoch === undefined ? {} : { lastFetchedEpoch: one.lastEpoch }),
   }));
@@ -100,7 +102,9 @@ test('limits: the first partition with records gives one whole batch, the others
     '2 NONE hw=1 [0]',
   ]);
   expect(read(all.map((one) => ({ ...one, maxBytes: 0 })))).toEqual([
-    ...['0 NONE hw=0 []', '1 NONE hw=2 [0]', '2 NONE hw=1 []'],
+    '0 NONE hw=0 []',
+    '1 NONE hw=2 [0]',
+    '2 NONE hw=1 []',
   ]);
   expect(read([{ partition: 1, offset: 0, maxBytes: -1 }])).toEqual(['1 UNKNOWN_SERVER_ERROR hw=-1 []']);
   const records = ask([{ partition: 1, offset: 0, maxBytes: size + 10 }]).answer.responses[0]!.partitions[0]!

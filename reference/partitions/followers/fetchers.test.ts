@@ -36,7 +36,10 @@ beforeEach(() => {
   rig = new ReplicaRig();
   asked = [];
   fetchers = new Fetchers({
-    ...{ nodeId: 1, replicas: rig.replicas, config: () => rig.config, brokerEpoch: () => 10 },
+    nodeId: 1,
+    replicas: rig.replicas,
+    config: () => rig.config,
+    brokerEpoch: () => 10,
     channelTo: (to) => ({
       ask: (api, version, request, answered) =>
         void asked.push({ to, api, version, request: request as never, answered: answered as never }),
@@ -68,7 +71,11 @@ function question() {
 }
 
 const nothing = {
-  ...{ partitionIndex: 0, errorCode: 0, highWatermark: 0, logStartOffset: 0, records: null },
+  partitionIndex: 0,
+  errorCode: 0,
+  highWatermark: 0,
+  logStartOffset: 0,
+  records: null,
   divergingEpoch: { epoch: -1, endOffset: -1 },
 };
 const responses = (...partitions: object[]) => [

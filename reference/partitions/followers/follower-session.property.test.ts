@@ -115,7 +115,9 @@ class Replicas {
     };
     const follower = this.#follower;
     this.#fetchers = new Fetchers({
-      ...{ nodeId: FOLLOWER, replicas: follower.replicas, config: () => follower.config },
+      nodeId: FOLLOWER,
+      replicas: follower.replicas,
+      config: () => follower.config,
       brokerEpoch: () => FOLLOWER * 10,
       channelTo: () => ({
         ask: (_api, version, request, answered) =>

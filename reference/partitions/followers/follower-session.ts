@@ -12,7 +12,7 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { ZERO_UUID } from '../../core/base/ids.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
-import { FIRST_EPOCH, nextEpoch } from '../sessions/fetch-session.ts';
+import { FIRST_EPOCH, nextEpoch } from '../fetch-sessions/fetch-session.ts';
 import type { FollowedPartition, Position } from './followed-partition.ts';
 
 const NO_SESSION = 0;
@@ -71,7 +71,8 @@ export class FollowerSession {
       return asked;
     });
     const fields = {
-      ...{ sessionId: this.#id, sessionEpoch: this.#epoch },
+      sessionId: this.#id,
+      sessionEpoch: this.#epoch,
       topics: byTopic(listed, ({ position }) => position),
       forgottenTopicsData: byTopic(this.#forgetOthers(wanted), ({ position }) => position.partition),
     };

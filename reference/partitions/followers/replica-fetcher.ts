@@ -110,7 +110,8 @@ export class ReplicaFetcher {
       maxWaitMs: settings.number('replica.fetch.wait.max.ms'),
       minBytes: settings.number('replica.fetch.min.bytes'),
       maxBytes: settings.number('replica.fetch.response.max.bytes'),
-      ...{ isolationLevel: 0, rackId: '' },
+      isolationLevel: 0,
+      rackId: '',
       ...fields,
     };
     const newest = settings.layers.release === '3.9.2' ? FETCH_VERSION_3_9 : FETCH_VERSION;
@@ -141,6 +142,7 @@ export class ReplicaFetcher {
     if (asked === undefined || effects.has(asked.followed)) return;
     const { followed, position } = asked;
     if (!this.#isCurrent(followed)) {
+      // An answer from an earlier leader epoch may have records that the new leader does not have.
       this.#session.doubt(key); // REP-013
       return;
     }

@@ -32,12 +32,20 @@ beforeEach(() => {
   asked = [];
   rig.replicas.publish(new MetadataDelta(), cache.image, rig.now);
   const fetchers = new Fetchers({
-    ...{ nodeId: 1, replicas: rig.replicas, config: () => rig.config, brokerEpoch: () => 40 },
+    nodeId: 1,
+    replicas: rig.replicas,
+    config: () => rig.config,
+    brokerEpoch: () => 40,
     channelTo: (to) => ({ ask: () => void asked.push(to), close: () => undefined }),
   });
   context = {
-    ...{ nodeId: 1, fence: new ControlFence(() => 40), cache, replicas: rig.replicas, fetchers },
-    ...{ changed: () => undefined, isStopping: () => false },
+    nodeId: 1,
+    fence: new ControlFence(() => 40),
+    cache,
+    replicas: rig.replicas,
+    fetchers,
+    changed: () => undefined,
+    isStopping: () => false,
   };
 });
 
@@ -59,8 +67,15 @@ function ask<Name extends Api>(name: Name, version: number, body: object): Messa
 }
 
 const stateOf = (change: object) => ({
-  ...{ partitionIndex: 0, controllerEpoch: 5, leader: 1, leaderEpoch: 0, isr: [1, 2], partitionEpoch: 0 },
-  ...{ replicas: [1, 2], isNew: true, ...change },
+  partitionIndex: 0,
+  controllerEpoch: 5,
+  leader: 1,
+  leaderEpoch: 0,
+  isr: [1, 2],
+  partitionEpoch: 0,
+  replicas: [1, 2],
+  isNew: true,
+  ...change,
 });
 
 /** The code of the request and those of its partitions. */
@@ -116,7 +131,8 @@ test('a stale broker epoch is found before a stale controller epoch, and neither
   const bothStale = { brokerEpoch: 39, controllerEpoch: 4 };
   expect(leaderAndIsr(newer, bothStale)).toEqual(['STALE_BROKER_EPOCH', 'STALE_BROKER_EPOCH']);
   expect(leaderAndIsr(newer, { controllerEpoch: 4 })).toEqual([
-    ...['STALE_CONTROLLER_EPOCH', 'STALE_CONTROLLER_EPOCH'],
+    'STALE_CONTROLLER_EPOCH',
+    'STALE_CONTROLLER_EPOCH',
   ]);
   expect(stopReplica([{ deletePartition: true }], bothStale)).toEqual(['STALE_BROKER_EPOCH']);
   expect(stopReplica([{ deletePartition: true }], { controllerEpoch: 4 })).toEqual([
@@ -165,7 +181,9 @@ test('an equal or older leader epoch is stale, and a foreign topic id is found b
 
 test('a partition without a replica here is unknown, also if its number is impossible', () => {
   expect(leaderAndIsr([{ replicas: [2, 3], leader: 2 }, { partitionIndex: -1 }])).toEqual([
-    ...['NONE', 'UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_OR_PARTITION'],
+    'NONE',
+    'UNKNOWN_TOPIC_OR_PARTITION',
+    'UNKNOWN_TOPIC_OR_PARTITION',
   ]);
   expect(folders()).toEqual([]);
 });
@@ -203,7 +221,9 @@ test('StopReplica keeps the log, or renames its directory', () => {
   expect(stopReplica([{ partitionIndex: 1 }])).toEqual(['NONE', 'NONE']);
   expect(folders()).toEqual(['orders-0', 'orders-1']);
   expect(stopReplica([{ deletePartition: true }, { partitionIndex: 1, deletePartition: true }])).toEqual([
-    ...['NONE', 'NONE', 'NONE'],
+    'NONE',
+    'NONE',
+    'NONE',
   ]);
   expect(folders().map((name) => /-delete$/.test(name))).toEqual([true, true]);
   expect(role()).toBe('UNKNOWN_TOPIC_OR_PARTITION');

@@ -42,7 +42,7 @@ export function leaderAndIsrHandler(context: ControlContext): ApiHandler<'Leader
     const assigned = partitionsIn(body, errorCode);
     if (errorCode === errorCodes.NONE) {
       if (body.isKRaftController && body.type === FULL) setAsideStrays(context, assigned, now);
-      obey(context, assigned, body.isKRaftController, now);
+      becomeLeaderOrFollower(context, assigned, body.isKRaftController, now);
     }
     respond.answer({ errorCode, ...resultsOf(assigned, apiVersion) });
   };
@@ -66,7 +66,7 @@ function partitionsIn(
   return [...assigned.values()];
 }
 
-function obey(
+function becomeLeaderOrFollower(
   context: ControlContext,
   assigned: readonly Assigned[],
   isKRaftController: boolean,
@@ -75,14 +75,14 @@ function obey(
   const { nodeId, fetchers, changed, isStopping } = context;
   const accepted: Assigned[] = [];
   for (const one of assigned) {
-    const verdict = verdictOn(context, one, isKRaftController);
+    const verdict = validatePartitionState(context, one, isKRaftController);
     if (verdict === undefined) accepted.push(one);
     else one.errorCode = verdict;
   }
   const leads = accepted.filter(({ state }) => state.leader === nodeId);
   const follows = accepted.filter(({ state }) => state.leader !== nodeId);
   for (const { topic, partition } of leads) fetchers.stop(topic, partition);
-  for (const one of [...leads, ...follows]) one.errorCode = become(context, one, now);
+  for (const one of [...leads, ...follows]) one.errorCode = applyPartitionState(context, one, now);
   if (isStopping()) for (const { topic, partition } of follows) fetchers.stop(topic, partition);
   else fetchers.follow(follows, now);
   const delta = new MetadataDelta();
@@ -92,7 +92,7 @@ function obey(
 }
 
 /** Why the partition stays as it is; 0 also if only its topic id changes. `undefined`: the state is newer. */
-function verdictOn(
+function validatePartitionState(
   { replicas, nodeId, fence }: ControlContext,
   assigned: Assigned,
   isKRaftController: boolean,
@@ -111,6 +111,7 @@ function verdictOn(
   // A KRaft controller repeats what the one before it has said.
   if (state.leaderEpoch > epoch || (isKRaftController && state.leaderEpoch === epoch))
     return state.replicas.includes(nodeId) ? undefined : errorCodes.UNKNOWN_TOPIC_OR_PARTITION; // CTL-014
+  // A late request of an earlier epoch could make this broker a second leader.
   if (state.leaderEpoch < epoch || known === undefined) return errorCodes.STALE_CONTROLLER_EPOCH; // CTL-012
   if (hasId && !hadId) {
     replicas.identify(topic, topicId);
@@ -136,7 +137,11 @@ function setAsideStrays(
 }
 
 /** Takes over the state. A follower needs a leader that is alive, but has its log in any case. */
-function become({ replicas, cache, nodeId, fence }: ControlContext, assigned: Assigned, now: Now): number {
+function applyPartitionState(
+  { replicas, cache, nodeId, fence }: ControlContext,
+  assigned: Assigned,
+  now: Now,
+): number {
   const { partition: number, state } = assigned;
   const partition = replicas.open(identityOf(replicas, assigned), number, now, state.isNew);
   if (partition === undefined) return errorCodes.KAFKA_STORAGE_ERROR;
@@ -173,7 +178,9 @@ const imageOf = (state: PartitionState): PartitionImage => ({
 function resultsOf(assigned: readonly Assigned[], apiVersion: number): Answer {
   if (apiVersion < FIRST_VERSION_BY_ID) {
     const errors = assigned.map(({ topic, partition, errorCode }) => ({
-      ...{ topicName: topic, partitionIndex: partition, errorCode },
+      topicName: topic,
+      partitionIndex: partition,
+      errorCode,
     }));
     return { partitionErrors: errors };
   }

@@ -126,8 +126,14 @@ function brokerOf({
     (one, other) => Number(one.name !== CLIENT_LISTENER) - Number(other.name !== CLIENT_LISTENER),
   );
   return {
-    ...{ id, rack, epoch: -1, incarnationId: '', endPoints: first, logDirs: [] },
-    ...{ fenced: false, inControlledShutdown: false },
+    id,
+    rack,
+    epoch: -1,
+    incarnationId: '',
+    endPoints: first,
+    logDirs: [],
+    fenced: false,
+    inControlledShutdown: false,
   };
 }
 

@@ -54,14 +54,19 @@ function partitionsIn(body: Messages['StopReplicaRequest']): Stopped[] {
   const older = { leaderEpoch: NO_EPOCH, isDeleted: body.deletePartitions };
   return [
     ...body.ungroupedPartitions.map(({ topicName, partitionIndex }) => ({
-      ...{ topic: topicName, partition: partitionIndex, ...older },
+      topic: topicName,
+      partition: partitionIndex,
+      ...older,
     })),
     ...body.topics.flatMap(({ name, partitionIndexes }) =>
       partitionIndexes.map((partition) => ({ topic: name, partition, ...older })),
     ),
     ...body.topicStates.flatMap(({ topicName, partitionStates }) =>
       partitionStates.map(({ partitionIndex, leaderEpoch, deletePartition }) => ({
-        ...{ topic: topicName, partition: partitionIndex, leaderEpoch, isDeleted: deletePartition },
+        topic: topicName,
+        partition: partitionIndex,
+        leaderEpoch,
+        isDeleted: deletePartition,
       })),
     ),
   ];

@@ -36,7 +36,8 @@ function list(
   topic = 'orders',
 ) {
   const partitions = timestamps.map((timestamp, i) => ({
-    ...{ partitionIndex: i, timestamp },
+    partitionIndex: i,
+    timestamp,
     ...(epoch === undefined ? {} : { currentLeaderEpoch: epoch }),
   }));
   const answer = rig.ask('ListOffsets', version, {

@@ -56,7 +56,10 @@ test('offsets are those before the append, and go on', () => {
 test('the fields of a good answer', () => {
   const [topic] = ask([[0, batchOf(['a'])]]).answer.responses;
   expect(topic!.partitionResponses[0]).toMatchObject({
-    ...{ logAppendTimeMs: -1, logStartOffset: 0, recordErrors: [], errorMessage: null },
+    logAppendTimeMs: -1,
+    logStartOffset: 0,
+    recordErrors: [],
+    errorMessage: null,
   });
   rig.topic('stamped', '0000000000000000000000000000000b', {
     config: { 'message.timestamp.type': 'LogAppendTime' },

@@ -23,9 +23,9 @@ import { fenced } from '../../core/fencing/epoch-rules.ts';
 import { type AppendInfo, isLogError, type LogError, logError } from '../../storage/log/log-results.ts';
 import type { PartitionLog } from '../../storage/log/partition-log.ts';
 import type { MarkerRequest } from '../../storage/markers/marker.ts';
-import type { FollowerPosition } from './follower-progress.ts';
-import type { IsrAnswer, IsrProposal } from './isr-port.ts';
-import { type LeaderContext, Leadership } from './leadership.ts';
+import type { FollowerPosition } from '../isr/follower-progress.ts';
+import type { IsrAnswer, IsrProposal } from '../isr/isr-port.ts';
+import { type LeaderContext, PartitionLeader } from '../isr/partition-leader.ts';
 
 export class Partition {
   readonly topic: string;
@@ -40,7 +40,7 @@ export class Partition {
   /** Set by the coordinator whose records this partition holds: it follows each marker at once. */
   markerAppended: ((marker: MarkerRequest, endOffset: number) => void) | undefined;
   /** While this replica leads. */
-  #leadership: Leadership | undefined;
+  #leadership: PartitionLeader | undefined;
 
   constructor(context: LeaderContext, log: PartitionLog) {
     this.#context = context;
@@ -120,7 +120,7 @@ export class Partition {
       const refused = this.log.assignEpochStartOffset(image.leaderEpoch); // LEC-001
       if (refused !== undefined) return refused;
       const { logEndOffset } = this.log;
-      this.#leadership = new Leadership(this.#context, image, logEndOffset, now.monotonicMs);
+      this.#leadership = new PartitionLeader(this.#context, image, logEndOffset, now.monotonicMs);
     }
     this.#leadership.advanceHighWatermark(this.log, now);
     return undefined;

@@ -6,8 +6,14 @@ import { Journal } from '../journal.ts';
 import { MetadataChecks } from './metadata-checks.ts';
 
 const healthy: PartitionImage = {
-  ...{ partition: 0, replicas: [1, 2, 3], isr: [1, 2], eligibleLeaders: [], directories: [] },
-  ...{ leader: 1, leaderEpoch: leaderEpoch(4), partitionEpoch: partitionEpoch(9) },
+  partition: 0,
+  replicas: [1, 2, 3],
+  isr: [1, 2],
+  eligibleLeaders: [],
+  directories: [],
+  leader: 1,
+  leaderEpoch: leaderEpoch(4),
+  partitionEpoch: partitionEpoch(9),
 };
 const later = { ...healthy, partitionEpoch: partitionEpoch(10) };
 

@@ -4,7 +4,7 @@ import { simQuorum } from '../../hosts/sim/sim-quorum.ts';
 import { QuorumHistory } from './quorum-history.ts';
 
 const leaderOf = (history: QuorumHistory, ids: readonly number[]): number | undefined =>
-  ids.find((id) => history.node(id)?.isLeader);
+  ids.find((id) => history.node(id)?.isLeaderAnnounced);
 
 test.each([1, 3, 5])('%i voters elect a leader, and all learn what it commits', (voters) => {
   const history = new QuorumHistory();

@@ -45,8 +45,8 @@ export class QuorumHistory implements QuorumWatch {
 
   step(): void {
     for (const [id, { election }] of this.#nodes) {
-      const { name, standing } = election.role;
-      const { epoch, voted } = standing;
+      const { name, electionState } = election.role;
+      const { epoch, voted } = electionState;
       if (name === 'Leader') this.#once(this.#leaders, epoch, id, `epoch ${epoch} has the leaders`);
       if (voted !== undefined)
         this.#once(this.#votes, `${id}:${epoch}`, voted.id, `node ${id} votes in epoch ${epoch} for`);

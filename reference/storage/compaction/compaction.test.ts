@@ -304,8 +304,14 @@ describe('scheduling', () => {
 
 test('CMP-022: allocates no memory for a wrong record count with a valid checksum', () => {
   const rules = {
-    ...{ map: new OffsetMap(240, 0.9), mapEnd: 100, upperEnd: 100, transactions: new CleanedTransactions() },
-    ...{ nowMs: T0, deleteRetentionMs: 0, lastOf: new Map(), renewsOldFormats: true },
+    map: new OffsetMap(240, 0.9),
+    mapEnd: 100,
+    upperEnd: 100,
+    transactions: new CleanedTransactions(),
+    nowMs: T0,
+    deleteRetentionMs: 0,
+    lastOf: new Map(),
+    renewsOldFormats: true,
   };
   const filter = new BatchFilter(rules, { compression, digest });
   const bytes = batchOf([record('v', T0, 'k')]);

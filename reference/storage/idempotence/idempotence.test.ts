@@ -6,7 +6,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { offset } from '../../core/base/ids.ts';
-import { nodeDigest } from '../../hosts/node/digest.ts';
+import { nodeDigest } from '../../hosts/node/ports/digest.ts';
 import { batchOf, record } from '../../testing/disk-log.ts';
 import { batchEndingAt, newProducerEntry } from './producer-entry.ts';
 import { decodeSnapshot, encodeSnapshot } from './producer-snapshot.ts';

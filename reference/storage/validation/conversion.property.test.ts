@@ -86,7 +86,10 @@ function fileOf(content: Uint8Array): DiskFile {
       into.set(part);
       return part.length;
     },
-    ...{ write: unused, truncate: unused, sync: unused, close: unused },
+    write: unused,
+    truncate: unused,
+    sync: unused,
+    close: unused,
   };
 }
 

@@ -4,8 +4,8 @@
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { nodeCompression } from '../../hosts/node/compression.ts';
-import { nodeDigest } from '../../hosts/node/digest.ts';
+import { nodeCompression } from '../../hosts/node/ports/compression.ts';
+import { nodeDigest } from '../../hosts/node/ports/digest.ts';
 import { SimCluster } from '../../hosts/sim/sim-cluster.ts';
 import { SIM_HOST, simPort } from '../../hosts/sim/sim-node.ts';
 import { zooKeeperMaker } from '../../hosts/sim/sim-zookeeper.ts';
@@ -24,7 +24,9 @@ function inMemory() {
 function overTheNetwork() {
   const clients = [];
   const cluster = new SimCluster({
-    ...{ seed: 1, compression: nodeCompression(), digest: nodeDigest() },
+    seed: 1,
+    compression: nodeCompression(),
+    digest: nodeDigest(),
     make(id, ports, config, now) {
       if (id === SERVER) return zooKeeperMaker(id, ports, config, now);
       const servers = [{ host: SIM_HOST, port: simPort(SERVER) }];
@@ -84,7 +86,9 @@ function play({ clients, work }, steps) {
   let heard = [[], []];
   for (const [at, client] of clients.entries())
     client.listen({
-      ...{ connected: () => undefined, disconnected: () => undefined, expired: () => undefined },
+      connected: () => undefined,
+      disconnected: () => undefined,
+      expired: () => undefined,
       watched: (event) => heard[at].push(event),
     });
   work();

@@ -3,8 +3,8 @@
  * Method: clients and server as nodes of the simulator. The last test does the same on sockets.
  */
 import { expect, test } from 'vitest';
-import { nodeCompression } from '../../hosts/node/compression.ts';
-import { nodeDigest } from '../../hosts/node/digest.ts';
+import { nodeCompression } from '../../hosts/node/ports/compression.ts';
+import { nodeDigest } from '../../hosts/node/ports/digest.ts';
 import type { Fault } from '../../hosts/sim/faults.ts';
 import { SimCluster } from '../../hosts/sim/sim-cluster.ts';
 import { SIM_HOST, simPort } from '../../hosts/sim/sim-node.ts';
@@ -102,8 +102,11 @@ test('after a lost connection the session goes on, and a missed change is report
   ask(2, { op: 'create', path: '/a', data, mode: 'persistent' });
   cluster.advance(4_700);
   expect(heard.splice(0)).toEqual([
-    ...['1 create: ok', '1 exists: no-node', '2 create: ok'],
-    ...['1 getData: connection-loss', '1 disconnected'],
+    '1 create: ok',
+    '1 exists: no-node',
+    '2 create: ok',
+    '1 getData: connection-loss',
+    '1 disconnected',
   ]);
   cluster.advance(1_500);
   expect(heard.splice(0)).toEqual(['1 connected', '1 /a created']);
@@ -154,7 +157,10 @@ test.each(['clean', 'kill', 'crash'] as const)(
     expect(cluster.startNode(SERVER, {})).toBeUndefined();
     cluster.advance(2_000);
     expect(heard.filter((line) => line.startsWith('1'))).toEqual([
-      ...['1 create: ok', '1 disconnected', '1 connected', '1 exists: ok'],
+      '1 create: ok',
+      '1 disconnected',
+      '1 connected',
+      '1 exists: ok',
     ]);
     expect(clients.get(1)!.sessionId).toBe(sessionId);
   },

@@ -202,7 +202,8 @@ export class ZooKeeperClient implements ZkConnection, PeerListener {
       protocolVersion: 0,
       lastZxidSeen: this.#lastZxid,
       timeoutMs: this.#options.sessionTimeoutMs,
-      ...{ sessionId, password },
+      sessionId,
+      password,
     };
     this.#send([messages.frame((output) => messages.connectRequest.write(output, request))], now);
   }

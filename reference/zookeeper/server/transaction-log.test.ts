@@ -3,7 +3,7 @@
  * Method: a log on a simulated disk, whose file is cut or changed at every byte.
  */
 import { beforeEach, expect, test } from 'vitest';
-import { nodeDigest } from '../../hosts/node/digest.ts';
+import { nodeDigest } from '../../hosts/node/ports/digest.ts';
 import { SimDisk } from '../../hosts/sim/sim-disk.ts';
 import { seededRandom } from '../../testing/disk-random.ts';
 import { ZkDatabase } from '../tree/zk-database.ts';

@@ -6,8 +6,8 @@
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { nodeCompression } from '../../hosts/node/compression.ts';
-import { nodeDigest } from '../../hosts/node/digest.ts';
+import { nodeCompression } from '../../hosts/node/ports/compression.ts';
+import { nodeDigest } from '../../hosts/node/ports/digest.ts';
 import { SimCluster } from '../../hosts/sim/sim-cluster.ts';
 import { SIM_HOST, simPort } from '../../hosts/sim/sim-node.ts';
 import { zooKeeperMaker } from '../../hosts/sim/sim-zookeeper.ts';

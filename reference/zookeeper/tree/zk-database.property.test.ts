@@ -90,9 +90,13 @@ const listed = (database) =>
   [...database.znodes.entries()]
     .filter(([one]) => !one.startsWith('/zookeeper'))
     .map(([one, { data: content, version: number, childrenCreated, ephemeralOwner, children }]) => ({
-      ...{ path: one, data: content, version: number, owner: ephemeralOwner },
+      path: one,
+      data: content,
+      version: number,
+      owner: ephemeralOwner,
       // The root has a child of its own, which was never created.
-      ...{ created: childrenCreated, children: [...children].filter((name) => name !== 'zookeeper').sort() },
+      created: childrenCreated,
+      children: [...children].filter((name) => name !== 'zookeeper').sort(),
     }))
     .sort((a, b) => (a.path < b.path ? -1 : 1));
 

@@ -4,8 +4,13 @@ import { member, SESSION_TIMEOUT_MS, show, whenAskedToLeave } from './member.ts'
 
 const { servers, topic, groupId, instanceId } = member;
 const consumer = new Consumer({
-  ...{ clientId: 'member', groupId, bootstrapBrokers: servers, deserializers: stringDeserializers },
-  ...{ maxWaitTime: 200, retries: 100, retryDelay: 100 },
+  clientId: 'member',
+  groupId,
+  bootstrapBrokers: servers,
+  deserializers: stringDeserializers,
+  maxWaitTime: 200,
+  retries: 100,
+  retryDelay: 100,
   ...(process.env.GROUP_PROTOCOL === 'consumer'
     ? { groupProtocol: 'consumer' as const }
     : { sessionTimeout: SESSION_TIMEOUT_MS, heartbeatInterval: 500 }),

@@ -5,7 +5,7 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { freePorts } from '../../../adapters/common/processes.ts';
-import { startCluster } from '../../../reference/hosts/node/start-cluster.ts';
+import { startCluster } from '../../../reference/hosts/node/launch/start-cluster.ts';
 import { cached, runTool } from '../../support/tool-cache.ts';
 
 const folder = import.meta.dirname;

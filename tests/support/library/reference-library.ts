@@ -15,7 +15,7 @@ import { buildBatch } from '../../../reference/core/records/build-batch.ts';
 import { readLegacy } from '../../../reference/core/records/legacy.ts';
 import { readRecords } from '../../../reference/core/records/read-batch.ts';
 import { varlongSize, writeVarlong } from '../../../reference/core/records/varint.ts';
-import { nodeDisk } from '../../../reference/hosts/node/node-disk.ts';
+import { nodeDisk } from '../../../reference/hosts/node/ports/node-disk.ts';
 import { readRegion } from '../../../reference/hosts/sim/read-parts.ts';
 import { SimDisk } from '../../../reference/hosts/sim/sim-disk.ts';
 import { OffsetIndex } from '../../../reference/storage/index/offset-index.ts';
@@ -96,8 +96,10 @@ const codec: Handlers = {
     const messages = batchesIn(bytes).positions.flatMap((at) => {
       const { records } = readLegacy(bytes, at, header.sizeInBytes(bytes, at), compression);
       return records.map(({ offset: position, timestamp, key, value }) => ({
-        ...{ offset: String(position), timestamp: String(timestamp) },
-        ...{ key: orNull(key, toBase64), value: orNull(value, toBase64) },
+        offset: String(position),
+        timestamp: String(timestamp),
+        key: orNull(key, toBase64),
+        value: orNull(value, toBase64),
       }));
     });
     return { messages };

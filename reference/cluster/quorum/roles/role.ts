@@ -46,7 +46,7 @@ export interface KnownLeader {
 }
 
 /** What a node must not forget: the file `quorum-state` holds it. */
-export interface Standing {
+export interface ElectionState {
   readonly epoch: QuorumEpoch;
   readonly leader?: KnownLeader | undefined;
   /** Who got this node's vote in this epoch. */
@@ -55,7 +55,7 @@ export interface Standing {
 
 export interface Role {
   readonly name: RoleName;
-  readonly standing: Standing;
+  readonly electionState: ElectionState;
   /** `undefined`: the role does not end by itself. */
   deadline: MonotonicMs | undefined;
   /** The leader has answered a Fetch in this role, and has not said that it leaves. */

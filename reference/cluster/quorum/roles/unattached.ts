@@ -14,8 +14,8 @@ export const unattached: RoleRules = {
 };
 
 /** One vote in an epoch, none against a leader, and none for a log that lacks records of this one. */
-export function grantsOnce({ standing }: Role, { candidate, isPreVote, isUpToDate }: Ballot): boolean {
-  const { leader, voted } = standing;
+export function grantsOnce({ electionState }: Role, { candidate, isPreVote, isUpToDate }: Ballot): boolean {
+  const { leader, voted } = electionState;
   if (isPreVote) return isUpToDate;
   if (voted === undefined) return leader === undefined && isUpToDate;
   const isSameDirectory = voted.directoryId === ZERO_UUID || voted.directoryId === candidate.directoryId;

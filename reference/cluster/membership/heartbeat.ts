@@ -1,0 +1,98 @@
+/**
+ * BrokerHeartbeat: the next state of a broker, from what it wants and what the cluster needs.
+ *
+ * Shape   `nextState` is the table; `decideHeartbeat` gives the records of the change and the answer.
+ * Units   metadata offsets are those of the last record that a broker has applied.
+ * Errors  77 for a broker that is not registered with this epoch.
+ * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/BrokerHeartbeatManager.java#calculateNextBrokerState,
+ *         ReplicationControlManager.java#processBrokerHeartbeat; KIP-631
+ */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import type { Messages } from '../../core/protocol/codec.ts';
+import type { ClusterView } from '../controller/cluster-view.ts';
+import type { Decision } from '../controller/decision.ts';
+import type { BrokerImage } from '../metadata/image.ts';
+import type { MetadataRecord } from '../metadata/records.ts';
+import { fenceRecords, leavingRecords, unfenceRecords } from './registration.ts';
+
+export type HeartbeatRequest = Messages['BrokerHeartbeatRequest'];
+
+export interface HeartbeatAnswer {
+  readonly errorCode: number;
+  readonly isCaughtUp: boolean;
+  readonly isFenced: boolean;
+  readonly shouldShutDown: boolean;
+}
+
+/** `SHUTDOWN_NOW` ends the session: the process may end. */
+export type BrokerState = 'FENCED' | 'UNFENCED' | 'CONTROLLED_SHUTDOWN' | 'SHUTDOWN_NOW';
+
+interface HeartbeatInput {
+  readonly wantFence: boolean;
+  readonly wantShutDown: boolean;
+  /** It has applied the record of its own registration. */
+  readonly isCaughtUp: boolean;
+  readonly leads: boolean;
+  /** Every active broker knows the leaders that took over. */
+  readonly othersKnow: boolean;
+}
+
+export function nextState(state: BrokerState, input: HeartbeatInput): BrokerState {
+  const { wantFence, wantShutDown, isCaughtUp, leads, othersKnow } = input;
+  switch (state) {
+    case 'FENCED':
+      if (wantShutDown) return 'SHUTDOWN_NOW'; // REG-033
+      // With old metadata the broker could act as the leader of partitions that have moved.
+      return !wantFence && isCaughtUp ? 'UNFENCED' : 'FENCED'; // REG-004
+    case 'UNFENCED':
+      if (wantShutDown) return wantFence || !leads ? 'SHUTDOWN_NOW' : 'CONTROLLED_SHUTDOWN'; // REG-006, REG-033
+      return wantFence ? 'FENCED' : 'UNFENCED'; // REG-032
+    default:
+      return leads || !othersKnow ? 'CONTROLLED_SHUTDOWN' : 'SHUTDOWN_NOW'; // REG-006, REG-034
+  }
+}
+
+const stateOf = ({ fenced, inControlledShutdown }: BrokerImage): BrokerState => {
+  if (fenced) return 'FENCED';
+  return inControlledShutdown ? 'CONTROLLED_SHUTDOWN' : 'UNFENCED';
+};
+
+export interface HeartbeatDecision {
+  readonly next: BrokerState | undefined;
+  readonly answer: HeartbeatAnswer;
+}
+
+/** `othersKnow` says whether every active broker has applied the record at which this one began to leave. */
+export function decideHeartbeat(
+  { brokerId, brokerEpoch, currentMetadataOffset, wantFence, wantShutDown }: HeartbeatRequest,
+  view: ClusterView,
+  othersKnow: boolean,
+): Decision<HeartbeatDecision> {
+  const errorCode = view.brokerEpochFault(brokerId, brokerEpoch);
+  const broker = view.image.brokers.get(brokerId);
+  if (broker === undefined || errorCode !== errorCodes.NONE) {
+    const answer = { errorCode, isCaughtUp: false, isFenced: true, shouldShutDown: false };
+    return { result: { next: undefined, answer }, records: [] };
+  }
+  const isCaughtUp = currentMetadataOffset >= broker.epoch; // REG-035
+  const input = { wantFence, wantShutDown, isCaughtUp, leads: leads(view, brokerId), othersKnow };
+  const next = nextState(stateOf(broker), input);
+  const answer = {
+    errorCode,
+    isCaughtUp,
+    isFenced: next === 'FENCED' || next === 'SHUTDOWN_NOW',
+    shouldShutDown: next === 'SHUTDOWN_NOW',
+  };
+  return { result: { next, answer }, records: recordsOf(next, view, brokerId) };
+}
+
+function leads(view: ClusterView, broker: number): boolean {
+  for (const { partition } of view.partitionsOf(broker)) if (partition.leader === broker) return true;
+  return false;
+}
+
+/** None where the broker is in that state already. */
+function recordsOf(next: BrokerState, view: ClusterView, broker: number): MetadataRecord[] {
+  if (next === 'UNFENCED') return unfenceRecords(view, broker);
+  return next === 'CONTROLLED_SHUTDOWN' ? leavingRecords(view, broker) : fenceRecords(view, broker);
+}

@@ -1,0 +1,150 @@
+/**
+ * The brokers that are there: who has a session, and whose has ended.
+ *
+ * Shape   an actor beside the controller. Sessions are not in the log: a controller that becomes active gives every broker a new one.
+ * Units   monotonic milliseconds.
+ * Errors  those of registrations and heartbeats, as values.
+ * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/BrokerHeartbeatManager.java; KIP-631. OURS: what a broker
+ *         fetches of the metadata log also shows what it knows, so that a clean stop does not wait for the next heartbeats;
+ *         and a clean stop ends the session, so that the next process can register at once.
+ */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import type { Actor, Now } from '../../core/base/actor.ts';
+import { later, type MonotonicMs } from '../../core/base/ids.ts';
+import type { ClusterView } from '../controller/cluster-view.ts';
+import type { Controller } from '../controller/controller.ts';
+import type { BrokerImage } from '../metadata/image.ts';
+import { decideHeartbeat, type HeartbeatAnswer, type HeartbeatRequest } from './heartbeat.ts';
+import { decideRegistration, type Registered, type RegistrationRequest } from './register-broker.ts';
+import { fenceRecords } from './registration.ts';
+
+export interface MembershipOptions {
+  readonly controller: Controller;
+  readonly clusterId: string;
+  /** `broker.session.timeout.ms` */
+  readonly sessionTimeoutMs: () => number;
+  /** `zookeeper.metadata.migration.enable` */
+  readonly migrates?: boolean;
+  /** Of a node that is the whole cluster. This broker ends with its controller, so it needs no session. */
+  readonly ownBrokerId?: number | undefined;
+}
+
+interface Session {
+  endsAt: MonotonicMs;
+  /** The last metadata record that the broker has applied, as far as it has told. */
+  metadataOffset: number;
+  /** The record at which it began to leave. */
+  leavingOffset: number;
+}
+
+export class Membership implements Actor {
+  readonly name = 'membership';
+  readonly #options: MembershipOptions;
+  readonly #sessions = new Map<number, Session>();
+
+  constructor(options: MembershipOptions) {
+    this.#options = options;
+  }
+
+  /** The controller becomes active: every broker that was there has a full session. @requirement REG-017 */
+  start(now: Now): void {
+    this.#sessions.clear();
+    for (const { id, fenced } of this.#options.controller.image.brokers.values()) {
+      if (!fenced) this.#touch(id, now);
+    }
+  }
+
+  /** Another node is the controller. */
+  stop(): void {
+    this.#sessions.clear();
+  }
+
+  register(request: RegistrationRequest, reply: (registered: Registered) => void): void {
+    const { controller, clusterId, migrates, ownBrokerId } = this.#options;
+    const isOwn = request.brokerId === ownBrokerId;
+    controller.submit((view, now, nextOffset) => {
+      // The session of a broker that was unregistered does not keep its id.
+      const hasSession = this.#sessions.has(request.brokerId) && view.image.brokers.has(request.brokerId);
+      const decision = decideRegistration(request, view, nextOffset, {
+        clusterId,
+        hasSession,
+        migrates,
+        isOwn,
+      });
+      if (decision.result.errorCode === errorCodes.NONE) this.#touch(request.brokerId, now);
+      return decision;
+    }, reply);
+  }
+
+  heartbeat(request: HeartbeatRequest, reply: (answer: HeartbeatAnswer) => void): void {
+    const { brokerId, currentMetadataOffset } = request;
+    this.#options.controller.submit((view, now, nextOffset) => {
+      this.#noteLeaving(view.image.brokers.get(brokerId), nextOffset);
+      const { result, records } = decideHeartbeat(request, view, this.#othersKnow(brokerId, view));
+      if (result.next === 'SHUTDOWN_NOW') this.#sessions.delete(brokerId);
+      else if (result.next !== undefined) {
+        const session = this.#touch(brokerId, now);
+        session.metadataOffset = Math.max(session.metadataOffset, Number(currentMetadataOffset));
+        if (result.next === 'CONTROLLED_SHUTDOWN' && records.length > 0)
+          session.leavingOffset = nextOffset + records.length - 1;
+      }
+      return { result: result.answer, records };
+    }, reply);
+  }
+
+  /** A broker asks for the metadata log from `offset` on: it knows everything before. */
+  fetches(broker: number, offset: number): void {
+    const session = this.#sessions.get(broker);
+    if (session !== undefined) session.metadataOffset = Math.max(session.metadataOffset, offset - 1);
+  }
+
+  hasMail(): boolean {
+    return false;
+  }
+
+  nextDeadline(): MonotonicMs | undefined {
+    let nearest: MonotonicMs | undefined;
+    for (const { endsAt } of this.#sessions.values()) {
+      if (nearest === undefined || endsAt < nearest) nearest = endsAt;
+    }
+    return nearest;
+  }
+
+  /** One broker after the other, so that each election knows who has gone before. @requirement REG-005 */
+  turn(now: Now): void {
+    for (const [broker, { endsAt }] of this.#sessions) {
+      if (endsAt > now.monotonicMs) continue;
+      this.#sessions.delete(broker);
+      this.#options.controller.submit(
+        (view) => ({
+          result: undefined,
+          records: this.#sessions.has(broker) ? [] : fenceRecords(view, broker),
+        }),
+        () => undefined,
+      );
+    }
+  }
+
+  #touch(broker: number, now: Now): Session {
+    const known = this.#sessions.get(broker);
+    const endsAt = later(now.monotonicMs, this.#options.sessionTimeoutMs());
+    const session = known ?? { endsAt, metadataOffset: -1, leavingOffset: -1 };
+    session.endsAt = endsAt;
+    if (broker !== this.#options.ownBrokerId) this.#sessions.set(broker, session);
+    return session;
+  }
+
+  /** A broker that began to leave under the last controller: the record is in the log, no matter where. */
+  #noteLeaving(broker: BrokerImage | undefined, nextOffset: number): void {
+    const session = broker?.inControlledShutdown === true ? this.#sessions.get(broker.id) : undefined;
+    if (session !== undefined && session.leavingOffset < 0) session.leavingOffset = nextOffset - 1;
+  }
+
+  #othersKnow(leaving: number, view: ClusterView): boolean {
+    const leavingOffset = this.#sessions.get(leaving)?.leavingOffset ?? -1;
+    for (const [id, { metadataOffset }] of this.#sessions) {
+      if (id !== leaving && view.isActive(id) && metadataOffset < leavingOffset) return false;
+    }
+    return true;
+  }
+}

@@ -1,0 +1,107 @@
+/**
+ * BrokerRegistration: may this process be the broker with this id, and with which epoch.
+ *
+ * Shape   a pure function of the request and the view; whether the last process still has a session is told.
+ * Units   the broker epoch is the offset of the record, so every later registration has a larger one.
+ * Errors  104 for another cluster, 101 while the last process has a session, 102 for a broker of the other mode, 119 for log directories that are missing,
+ *         repeated or another broker's, 35 for a feature of the cluster that the broker does not support.
+ * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java#registerBroker;
+ *         KIP-631, KIP-966; the order of checks as Apache Kafka 4.3.1 answers
+ */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import type { Messages } from '../../core/protocol/codec.ts';
+import type { ClusterView } from '../controller/cluster-view.ts';
+import type { Decision } from '../controller/decision.ts';
+import { withoutBroker } from '../controller/partition-changes.ts';
+import type { MetadataImage } from '../metadata/image.ts';
+import { migrationStateOf, migrationStates } from '../metadata/migration-state.ts';
+import type { MetadataRecord } from '../metadata/records.ts';
+import { fenceRecords, registerRecord } from './registration.ts';
+
+export type RegistrationRequest = Messages['BrokerRegistrationRequest'];
+
+export interface Registered {
+  readonly errorCode: number;
+  /** −1 after an error. */
+  readonly brokerEpoch: number;
+}
+
+export interface RegistrationContext {
+  readonly clusterId: string;
+  readonly hasSession: boolean;
+  /** `zookeeper.metadata.migration.enable` */
+  readonly migrates?: boolean | undefined;
+  /** OURS: a node that is the whole cluster accepts its own broker, also on a log of Apache Kafka with features that it does not serve. */
+  readonly isOwn?: boolean;
+}
+
+/** Ids below it mean "unassigned", "lost" and the like. */
+const RESERVED_DIRECTORY = /^0{30}/;
+
+export function decideRegistration(
+  request: RegistrationRequest,
+  view: ClusterView,
+  nextOffset: number,
+  context: RegistrationContext,
+): Decision<Registered> {
+  const { brokerId, incarnationId } = request;
+  const known = view.image.brokers.get(brokerId);
+  const isSame = known?.incarnationId === incarnationId; // GUA-012
+  const errorCode = context.isOwn === true ? errorCodes.NONE : faultOf(request, view.image, context, isSame);
+  if (errorCode !== errorCodes.NONE) return { result: { errorCode, brokerEpoch: -1 }, records: [] };
+  const cleanUp = known === undefined || isSame ? [] : endOfLastLife(request, view, known.epoch);
+  const brokerEpoch = isSame ? known.epoch : nextOffset + cleanUp.length; // REG-002
+  const state = isSame ? known : { fenced: true, inControlledShutdown: false }; // REG-002, REG-031
+  const registration = registerRecord(view.image, {
+    brokerId,
+    isMigratingZkBroker: request.isMigratingZkBroker,
+    incarnationId,
+    brokerEpoch,
+    endPoints: request.listeners,
+    features: request.features,
+    rack: request.rack,
+    fenced: state.fenced,
+    inControlledShutdown: state.inControlledShutdown,
+    logDirs: [...request.logDirs].sort(),
+  });
+  return { result: { errorCode, brokerEpoch }, records: [...cleanUp, registration] };
+}
+
+/** @requirement REG-030 */
+function faultOf(
+  { brokerId, clusterId, isMigratingZkBroker, logDirs, features }: RegistrationRequest,
+  image: MetadataImage,
+  context: RegistrationContext,
+  isSame: boolean,
+): number {
+  if (clusterId !== context.clusterId) return errorCodes.INCONSISTENT_CLUSTER_ID; // REG-001
+  // Two processes with one id would both act as the replicas of this broker.
+  if (context.hasSession && !isSame) return errorCodes.DUPLICATE_BROKER_REGISTRATION; // REG-003
+  const isAwaited = isMigratingZkBroker
+    ? context.migrates === true // MIG-017
+    : migrationStateOf(image) !== migrationStates.preMigration; // MIG-004
+  if (!isAwaited) return errorCodes.BROKER_ID_NOT_REGISTERED;
+  const others = [...image.brokers.values()].filter(({ id }) => id !== brokerId);
+  const isTaken = (id: string): boolean => others.some((broker) => broker.logDirs.includes(id));
+  const isSound = logDirs.length > 0 && new Set(logDirs).size === logDirs.length;
+  if (!isSound || logDirs.some((id) => RESERVED_DIRECTORY.test(id) || isTaken(id)))
+    return errorCodes.INVALID_REGISTRATION; // REG-001
+  const supports = ([name, level]: readonly [string, number]): boolean => {
+    const range = features.find((feature) => feature.name === name);
+    return range !== undefined && range.minSupportedVersion <= level && level <= range.maxSupportedVersion;
+  };
+  return [...image.features].every(supports) ? errorCodes.NONE : errorCodes.UNSUPPORTED_VERSION; // REG-001
+}
+
+/** Another process has the id now. What the last one led ends, and what it had not flushed may be lost. */
+function endOfLastLife(
+  { brokerId, previousBrokerEpoch }: RegistrationRequest,
+  view: ClusterView,
+  lastEpoch: number,
+): MetadataRecord[] {
+  // After an unclean stop the broker may lack committed records, so it must not stay eligible as leader.
+  const isClean = Number(previousBrokerEpoch) === lastEpoch;
+  return isClean || !view.keepsEligibleLeaders
+    ? fenceRecords(view, brokerId)
+    : withoutBroker(view, brokerId, { hasCrashed: true }); // ELE-015: the registration that follows says that it is fenced.
+}

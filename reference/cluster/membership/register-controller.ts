@@ -1,0 +1,29 @@
+/**
+ * ControllerRegistration: a controller tells the active one where it listens and which features it supports.
+ *
+ * Shape   a pure function of the request and the metadata. The last registration of a controller replaces the one before.
+ * Errors  35 while the metadata.version of the cluster has no record for it.
+ * Source  KIP-919; kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java#registerController
+ */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import type { Draft, Messages } from '../../core/protocol/codec.ts';
+import type { Decision } from '../controller/decision.ts';
+import type { MetadataImage } from '../metadata/image.ts';
+import { hasControllerRegistrations } from '../metadata/metadata-version.ts';
+
+type Answer = Draft<Messages['ControllerRegistrationResponse']>;
+
+export function decideControllerRegistration(
+  { listeners: endPoints, ...registration }: Messages['ControllerRegistrationRequest'],
+  image: MetadataImage,
+): Decision<Answer> {
+  if (!hasControllerRegistrations(image)) {
+    const errorMessage = 'The current MetadataVersion is too old to support controller registrations.';
+    return { result: { errorCode: errorCodes.UNSUPPORTED_VERSION, errorMessage }, records: [] }; // REG-039
+  }
+  const value = { ...registration, endPoints };
+  return {
+    result: { errorCode: errorCodes.NONE, errorMessage: null },
+    records: [{ type: 'RegisterControllerRecord', version: 0, value }],
+  };
+}

@@ -1,0 +1,36 @@
+/**
+ * What the last process of a node has left: its role, the voters it knows, and its newest snapshot.
+ *
+ * Shape   one function, called before the node takes part.
+ * Errors  a directory of another quorum is refused in words. `DiskFault` and `MetadataFault` pass.
+ * Source  kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft/KafkaRaftClient.java#initialize
+ */
+import { initialRole, refusalAlone, refusalOf } from './initial-role.ts';
+import { type QuorumState, type Refusal, readQuorumState } from './quorum-state.ts';
+import type { RaftNodeOptions } from './raft-options.ts';
+import type { StoredSnapshot } from './read-snapshot.ts';
+import type { Role } from './roles/role.ts';
+import { VoterHistory } from './voter-history.ts';
+
+export interface RecoveredState {
+  readonly history: VoterHistory;
+  readonly role: Pick<Role, 'name' | 'electionState'>;
+  readonly snapshot: StoredSnapshot | undefined;
+}
+
+export function recoverState(options: RaftNodeOptions): RecoveredState | Refusal {
+  const { disk, directory, self, log, snapshots, firstVoters = [] } = options;
+  const history = new VoterHistory(options.voters);
+  const snapshot = snapshots?.load();
+  const first = log.logEndOffset === 0 ? firstVoters : [];
+  const known = snapshot?.control.length ? snapshot.control : first;
+  history.read(log, snapshot?.id.endOffset ?? 0, known);
+  const state: QuorumState | undefined | Refusal = readQuorumState(disk, directory);
+  if (state !== undefined && 'refused' in state) return state;
+  const { voters } = history;
+  const role = initialRole(state, { self, voters, lastEpoch: log.lastEpoch });
+  const refused = options.isAlone
+    ? refusalAlone(state, history, { self, directory })
+    : refusalOf(state, history, directory);
+  return refused ?? { history, role, snapshot };
+}

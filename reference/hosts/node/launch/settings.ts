@@ -1,0 +1,61 @@
+/**
+ * Parses the settings of a node before it runs, and writes the warnings about them.
+ *
+ * Errors  `StartRefused` with a sentence.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/Kafka.scala
+ */
+import type { ReleaseName } from '../../../../spec/protocol/api-keys.ts';
+import { type BrokerConfig, parseBrokerConfig } from '../../../core/config/broker-config.ts';
+import { isConfigError } from '../../../core/config/config-value.ts';
+import { StartRefused, sentence } from './start-refused.ts';
+
+/** Settings that have an option of their own here. */
+const OPTIONS_OF_THEIR_OWN = new Map([
+  ['log.dir', 'the data directory'],
+  ['log.dirs', 'the data directory'],
+
+  ['node.id', 'the node id'],
+  ['broker.id', 'the node id'],
+  ['process.roles', 'the mode'],
+]);
+
+export function parseConfig(texts: Readonly<Record<string, string>>, release?: ReleaseName): BrokerConfig {
+  for (const name of Object.keys(texts)) {
+    const own = OPTIONS_OF_THEIR_OWN.get(name);
+    if (own !== undefined)
+      throw new StartRefused('config', `${name} is not a setting here: ${own} has an option of its own`);
+  }
+  const config = parseBrokerConfig(texts, release, warnOnce);
+  if (isConfigError(config)) throw new StartRefused('config', sentence(config.message));
+  return config;
+}
+
+/** The settings that all nodes of a cluster get. */
+export function parseClusterConfig(
+  texts: Readonly<Record<string, string>>,
+  release?: ReleaseName,
+): BrokerConfig {
+  const ofOne = ['listeners', 'advertised.listeners'].find((name) => name in texts);
+  if (ofOne !== undefined)
+    throw new StartRefused(
+      'config',
+      `Several nodes cannot have the same ${ofOne}: start each node with its own settings.`,
+    );
+  return parseConfig(texts, release);
+}
+
+/** The nodes of a cluster have the same settings, and say the same about them. */
+const written = new Set<string>();
+
+/** Writes a line to standard error, unless this process has written it before. */
+export function reportOnce(line: string): void {
+  if (written.has(line)) return;
+  written.add(line);
+  process.stderr.write(`${line}\n`);
+}
+
+/** Text of users stands in a warning: control characters are left out. */
+export function warnOnce(warning: string): void {
+  const line = warning.replace(/\p{Cc}/gu, ' ');
+  reportOnce(`Warning: ${line}${/[.?]$/.test(line) ? '' : '.'}`);
+}

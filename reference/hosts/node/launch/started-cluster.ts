@@ -1,0 +1,72 @@
+/** What a cluster is started with, and what is known of it then. */
+import type { ReleaseName } from '../../../../spec/protocol/api-keys.ts';
+import type { ClusterFaults } from '../../embedded/cluster-faults.ts';
+
+export interface ClusterOptions {
+  /**
+   * The log directory, or several of them, in Kafka's own layout; made when missing. Without this option the
+   * cluster has a temporary directory and removes it when it stops.
+   */
+  readonly dataDirectory?: string | readonly string[];
+  /** 0, the default, takes a free one. */
+  readonly port?: number;
+  readonly host?: string;
+  readonly nodeId?: number;
+  /**
+   * The number of brokers, by default 1. With more there is also a controller of its own. The brokers take the ids from 1 and, if
+   * `port` is given, the ports from there on.
+   */
+  readonly brokers?: number;
+  /** With several brokers: the number of controllers, by default 1. One of three can fail. */
+  readonly controllers?: number;
+  /** For a fresh directory; 22 characters of base64url. */
+  readonly clusterId?: string;
+  /** Kafka's names and values, as in server.properties. */
+  readonly config?: Readonly<Record<string, string | number | bigint | boolean>>;
+  /** Whose APIs are served, in its versions; 4.3 unless said otherwise. */
+  readonly release?: '4.3' | '3.9' | ReleaseName;
+}
+
+export interface StartedNode {
+  readonly id: number;
+  readonly port: number;
+  /** That of this process: use `killBroker` to end one broker. */
+  readonly pid: number;
+  /** The first log directory. */
+  readonly dataDir: string;
+}
+
+/** A broker keeps its port and its data. A call for a broker that is in the wanted state already does nothing. */
+export interface BrokerControls {
+  /** Other replicas take over what the broker leads; then it stops. */
+  stopBroker(id: number): Promise<void>;
+  /** Ends the broker at once, as SIGKILL does. The controller notices it after `broker.session.timeout.ms`. */
+  killBroker(id: number): Promise<void>;
+  /** Resolves when all running brokers know each other. After a kill the old session must end first. */
+  startBroker(id: number): Promise<void>;
+  /** `stopBroker`, then `startBroker`. */
+  restartBroker(id: number): Promise<void>;
+  /**
+   * Makes a broker the leader of a partition, by default any other one, and returns its id when all running brokers show it. A broker
+   * without a replica gets that of the old leader.
+   */
+  moveLeader(topic: string, partition: number, to?: number): Promise<number>;
+}
+
+export interface StartedCluster extends BrokerControls {
+  /** `host:port` of each node. */
+  readonly bootstrap: readonly string[];
+  readonly clusterId: string;
+  /** The brokers. */
+  readonly nodes: readonly StartedNode[];
+  /** The first controller, if it is a node of its own. */
+  readonly controller?: StartedNode;
+  /** All controllers that are nodes of their own. */
+  readonly controllers?: readonly StartedNode[];
+  /** Makes requests fail and time pass, for tests of clients. */
+  readonly faults: ClusterFaults;
+  /** Resolves when the cluster has failed by itself; never when it is stopped. */
+  readonly failed: Promise<Error>;
+  /** Stops in good order. A second call waits for the first. */
+  stop(): Promise<void>;
+}

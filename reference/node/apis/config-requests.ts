@@ -1,0 +1,126 @@
+/**
+ * The part that AlterConfigs and IncrementalAlterConfigs share: checks the form of the request, then broker
+ * settings, and forwards the remaining resources to the controller.
+ *
+ * Shape   `alterConfigs` answers once, with one result per resource, in the order of the request.
+ * Errors  42 for a malformed resource, another broker or an invalid broker setting; 40 for an unknown logger.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ConfigAdminManager.scala#preprocess
+ */
+
+import type { AlteredResource } from '../../cluster/metadata/admin.ts';
+import { changedSettings, DELETE, type ResourceChange } from '../../core/config/change-config.ts';
+import { isConfigError } from '../../core/config/config-value.ts';
+import { dynamicFault } from '../../core/config/dynamic-config.ts';
+import { GROUP_RESOURCE, hasGroupSettings } from '../../core/config/group-config.ts';
+import { BROKER, BROKER_LOGGER, TOPIC } from '../../core/config/resource.ts';
+import type { Request } from '../../network/requests/handler.ts';
+import type { BrokerContext } from './broker-context.ts';
+
+/** One result in the response of both APIs. */
+export interface AnsweredResource extends AlteredResource {
+  readonly resourceType: number;
+  readonly resourceName: string;
+}
+
+const refused = (errorCode: number, errorMessage: string): AlteredResource => ({ errorCode, errorMessage });
+
+/** @requirement CFG-013 */
+export function alterConfigs(
+  context: BrokerContext,
+  request: Request<{ readonly validateOnly: boolean }>,
+  resources: readonly ResourceChange[],
+  reply: (answers: readonly AnsweredResource[]) => void,
+): void {
+  const { validateOnly } = request.body;
+  const all = byIdentity(resources);
+  const results = resources.map((resource) => preprocessed(context, resource, all));
+  const left = resources.filter((_, index) => results[index] === undefined);
+  const answer = (altered: readonly AlteredResource[]): void => {
+    const rest = altered[Symbol.iterator]();
+    reply(
+      resources.map(({ type, name }, index) => {
+        const result = results[index] ?? (rest.next().value as AlteredResource);
+        return { ...result, resourceType: type, resourceName: name };
+      }),
+    );
+  };
+  if (left.length === 0) answer([]);
+  else context.controller.alterConfigs({ resources: left, validateOnly, client: request }, answer);
+}
+
+const identityOf = ({ type, name }: ResourceChange): string => `${type} ${name}`;
+
+function byIdentity(resources: readonly ResourceChange[]): ReadonlyMap<string, readonly ResourceChange[]> {
+  const all = new Map<string, ResourceChange[]>();
+  for (const resource of resources) {
+    const same = all.get(identityOf(resource));
+    if (same === undefined) all.set(identityOf(resource), [resource]);
+    else same.push(resource);
+  }
+  return all;
+}
+
+/** The result of a resource, or `undefined` if the controller must decide. */
+function preprocessed(
+  context: BrokerContext,
+  resource: ResourceChange,
+  all: ReturnType<typeof byIdentity>,
+): AlteredResource | undefined {
+  const same = all.get(identityOf(resource))!;
+  if (same.length > 1) return refused(42, 'Each resource must appear at most once.'); // CFG-012
+  const form = formFault(resource);
+  if (form !== undefined) return refused(42, form); // CFG-012
+  switch (resource.type) {
+    case TOPIC:
+      return undefined;
+    case GROUP_RESOURCE:
+      return hasGroupSettings(context.config()) ? undefined : unknownType(resource);
+    case BROKER:
+      return brokerFault(context, resource);
+    case BROKER_LOGGER:
+      return resource.replace ? unknownType(resource) : loggerFault(context, resource);
+    default:
+      return unknownType(resource); // CFG-012
+  }
+}
+
+const unknownType = ({ type }: ResourceChange): AlteredResource =>
+  refused(42, `Unknown resource type ${type}`);
+
+function formFault({ changes }: ResourceChange): string | undefined {
+  const names = changes.map(({ name }) => name);
+  if (new Set(names).size < names.length) return 'Error due to duplicate config keys';
+  const nulls = changes.filter(({ operation, value }) => operation !== DELETE && value === null);
+  if (nulls.length === 0) return undefined;
+  return `Null value not supported for : ${nulls.map(({ name }) => name).join(', ')}`;
+}
+
+function brokerFault(context: BrokerContext, resource: ResourceChange): AlteredResource | undefined {
+  const { name } = resource;
+  const named = name === '' ? undefined : nodeFault(context.nodeId, name);
+  if (named !== undefined) return refused(42, named); // CFG-023
+  const config = context.config();
+  const settings = changedSettings(context.image().configOf(BROKER, name), resource, config.layers.release);
+  if (isConfigError(settings)) return refused(settings.error, settings.message);
+  const fault = dynamicFault(settings, name === '' ? 'cluster' : 'own', config);
+  return fault === undefined ? undefined : refused(42, fault); // CFG-024
+}
+
+/** OURS: Kafka also accepts "01" as 1, and then stores settings that no broker reads. */
+function nodeFault(nodeId: number, name: string): string | undefined {
+  if (!/^[+-]?\d+$/.test(name)) return `Node id must be an integer, but it is: ${name}`;
+  return name === String(nodeId)
+    ? undefined
+    : `Unexpected broker id, expected ${nodeId}, but received ${name}`;
+}
+
+/** OURS: this broker has no loggers whose level could be changed. */
+function loggerFault({ nodeId }: BrokerContext, { name, changes }: ResourceChange): AlteredResource {
+  if (name !== String(nodeId)) {
+    return refused(42, `Unexpected node id. Expected ${nodeId}, but received ${name}`);
+  }
+  const [first] = changes;
+  return first === undefined
+    ? { errorCode: 0, errorMessage: null }
+    : refused(40, `Logger ${first.name} does not exist!`);
+}

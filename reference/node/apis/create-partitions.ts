@@ -1,0 +1,22 @@
+/**
+ * CreatePartitions: decided by the controller.
+ *
+ * Shape   translation both ways; the controller decides.
+ * Units   the timeout is milliseconds.
+ * Errors  per topic, the controller's.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handle, KIP-195, KIP-590
+ */
+import type { ApiHandler } from '../../network/requests/define-api.ts';
+import type { AdministrativeContext } from './broker-context.ts';
+
+/** @requirement TOP-013 TOP-036 */
+export function createPartitionsHandler({
+  controller,
+}: AdministrativeContext): ApiHandler<'CreatePartitions'> {
+  return ({ body }, respond) => {
+    const { topics, timeoutMs, validateOnly } = body;
+    controller.createPartitions({ topics, timeoutMs, validateOnly }, (results) =>
+      respond.answer({ results }),
+    );
+  };
+}

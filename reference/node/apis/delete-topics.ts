@@ -1,0 +1,58 @@
+/**
+ * DeleteTopics: by name, since version 6 also by id; decided by the controller.
+ *
+ * Shape   translation both ways; the controller decides.
+ * Units   the timeout is milliseconds.
+ * Errors  73 (42 before version 3) for every topic where deletion is switched off; else per topic, the controller's.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala#deleteTopics; KIP-516
+ */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import type { DeletedTopic, TopicToDelete } from '../../cluster/metadata/admin.ts';
+import { ZERO_UUID } from '../../core/base/ids.ts';
+import type { Draft, Messages } from '../../core/protocol/codec.ts';
+import type { ApiHandler } from '../../network/requests/define-api.ts';
+import type { AdministrativeContext } from './broker-context.ts';
+
+type Body = Messages['DeleteTopicsRequest'];
+type Answer = Draft<Messages['DeleteTopicsResponse']>;
+
+const FIRST_VERSION_WITH_IDS = 6;
+const FIRST_VERSION_WITH_DELETION_DISABLED = 3;
+
+/** @requirement TOP-010 TOP-021 TOP-022 */
+export function deleteTopicsHandler({
+  controller,
+  config,
+}: AdministrativeContext): ApiHandler<'DeleteTopics'> {
+  return ({ apiVersion, body }, respond) => {
+    const topics = requested(body, apiVersion);
+    if (!config().boolean('delete.topic.enable')) {
+      respond.answer({ responses: topics.map((topic) => topicAnswer(switchedOff(topic, apiVersion))) });
+      return;
+    }
+    controller.deleteTopics({ topics, timeoutMs: body.timeoutMs }, (deleted) =>
+      respond.answer({ responses: deleted.map(topicAnswer) }),
+    );
+  };
+}
+
+function requested(body: Body, apiVersion: number): TopicToDelete[] {
+  if (apiVersion < FIRST_VERSION_WITH_IDS) {
+    return body.topicNames.map((name) => ({ name, topicId: undefined }));
+  }
+  return body.topics.map(({ name, topicId }) => ({
+    name: name ?? undefined,
+    topicId: topicId === ZERO_UUID ? undefined : topicId,
+  }));
+}
+
+function switchedOff({ name, topicId }: TopicToDelete, apiVersion: number): DeletedTopic {
+  const named = apiVersion >= FIRST_VERSION_WITH_DELETION_DISABLED;
+  const errorCode = named ? errorCodes.TOPIC_DELETION_DISABLED : errorCodes.INVALID_REQUEST;
+  return { name: name ?? null, topicId: topicId ?? ZERO_UUID, errorCode, errorMessage: null };
+}
+
+function topicAnswer(topic: DeletedTopic): NonNullable<Answer['responses']>[number] {
+  const { name, topicId, errorCode, errorMessage } = topic;
+  return { name, topicId, errorCode, errorMessage };
+}

@@ -1,0 +1,17 @@
+/**
+ * UnregisterBroker: an administrator removes a broker from the cluster. ZooKeeper mode has none.
+ *
+ * Errors  102 for an id that is not registered.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala#handleUnregisterBroker
+ */
+import type { Controller } from '../../cluster/controller/controller.ts';
+import { decideUnregistration } from '../../cluster/membership/unregister-broker.ts';
+import { type ApiDefinition, defineApi } from '../../network/requests/define-api.ts';
+
+export const unregisterBrokerApi = (controller: Controller): ApiDefinition =>
+  defineApi('UnregisterBroker', ({ body }, respond) =>
+    controller.submit(
+      (view) => decideUnregistration(body.brokerId, view),
+      (answer) => respond.answer(answer),
+    ),
+  );

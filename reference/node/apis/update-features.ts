@@ -1,0 +1,13 @@
+/**
+ * UpdateFeatures: decided by the controller. ZooKeeper mode has none.
+ *
+ * Errors  those of the decision.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala#handleUpdateFeatures
+ */
+import type { Controller } from '../../cluster/controller/controller.ts';
+import { type ApiDefinition, defineApi } from '../../network/requests/define-api.ts';
+
+export const updateFeaturesApi = (controller: Controller): ApiDefinition =>
+  defineApi('UpdateFeatures', ({ body, apiVersion }, respond) =>
+    controller.updateFeatures(body, apiVersion, (answer) => respond.answer(answer)),
+  );

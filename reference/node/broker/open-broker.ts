@@ -1,0 +1,141 @@
+/**
+ * Creates the actors of a broker and connects them: replicas, fetchers, coordinators, request pipeline and cleaner. Every broker is made
+ * here. The modes differ in where its metadata come from, and in how it reaches the controller.
+ *
+ * Shape   the logs are loaded by the caller, before or afterwards. The caller also publishes metadata to the replicas and coordinators.
+ * Errors  none.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/BrokerServer.scala#startup
+ */
+import type { BrokerToController } from '../../cluster/metadata/admin.ts';
+import { liveBrokers } from '../../cluster/metadata/image.ts';
+import { GroupCoordinator } from '../../coordinators/groups/group-coordinator.ts';
+import { TransactionCoordinator } from '../../coordinators/transactions/transaction-coordinator.ts';
+import type { Actor, Now } from '../../core/base/actor.ts';
+import { nodeId as asNodeId } from '../../core/base/ids.ts';
+import type { BrokerConfig } from '../../core/config/broker-config.ts';
+import { Purgatory } from '../../core/purgatory/purgatory.ts';
+import type { Channels } from '../../network/channels/channels.ts';
+import { LocalChannel } from '../../network/channels/local-channel.ts';
+import type { ApiRegistry } from '../../network/requests/api-registry.ts';
+import type { ApiDefinition } from '../../network/requests/define-api.ts';
+import { requestPipeline } from '../../network/requests/pipeline.ts';
+import type { SocketServer } from '../../network/requests/socket-server.ts';
+import { Fetchers } from '../../partitions/followers/fetchers.ts';
+import type { IsrPort } from '../../partitions/isr/isr-port.ts';
+import { ReplicaManager } from '../../partitions/replication/replica-manager.ts';
+import { LogCleaner } from '../../storage/compaction/log-cleaner.ts';
+import type { LogManager } from '../../storage/directories/log-manager.ts';
+import { inOrder, type MetadataPublisher } from '../apis/broker-metadata.ts';
+import { creatableTopic } from '../apis/creatable-topic.ts';
+import { buildRegistry, type NodeContext } from '../apis/registry.ts';
+import { BrokerLinks } from './broker-links.ts';
+import type { CurrentConfig } from './current-config.ts';
+import { LogMaintenance } from './log-maintenance.ts';
+import type { NodeOptions } from './node.ts';
+import { channelTo, coordinatorChannelTo } from './peer-channels.ts';
+import { pipelineConfig } from './pipeline-config.ts';
+
+/** What a node has opened before its broker. */
+export interface BrokerParts {
+  readonly options: NodeOptions;
+  readonly clusterId: string;
+  readonly logs: LogManager;
+  readonly current: CurrentConfig;
+  readonly channels: Channels;
+}
+
+/** The metadata log in KRaft mode; the UpdateMetadata requests of the controller in ZooKeeper mode. */
+export interface MetadataSource extends Pick<NodeContext, 'image' | 'kraftVersion' | 'zookeeperMode'> {
+  /** Of the metadata log: the node ends if it fails. */
+  readonly directory?: string;
+}
+
+/** How a broker reaches the controller. */
+export interface ControllerAccess {
+  readonly brokerEpoch: () => number;
+  /** Decides what the broker asks for itself: internal topics, settings and producer ids. */
+  readonly controller: BrokerToController;
+  readonly isrChanges: IsrPort & Actor;
+  /** The APIs that the controller decides, and those by which it directs the broker. */
+  readonly apis: (partitions: Pick<Broker, 'replicas' | 'fetchers'>) => readonly ApiDefinition[];
+}
+
+export interface Broker {
+  /** The host delivers connections and bytes to it. */
+  readonly server: SocketServer;
+  readonly replicas: ReplicaManager;
+  readonly fetchers: Fetchers;
+  readonly groups: GroupCoordinator;
+  /** Both coordinators. */
+  readonly coordinators: MetadataPublisher;
+  readonly actors: readonly Actor[];
+  /** Flushes the logs, writes checkpoints and the marker of a clean stop. */
+  close(brokerEpoch: number, now: Now): void;
+}
+
+export function openBroker(
+  { options, clusterId, logs, current, channels }: BrokerParts,
+  { directory, ...metadata }: MetadataSource,
+  { brokerEpoch, controller, isrChanges, apis: controllerApis }: ControllerAccess,
+  now: Now,
+): Broker {
+  const { nodeId, ports, intercept, explain } = options;
+  const { image } = metadata;
+  const config = (): BrokerConfig => current.config;
+  const peers = { channels, nodeId, image, config };
+
+  const replicas = new ReplicaManager({
+    nodeId: asNodeId(nodeId),
+    logs,
+    configOf: (topic) => current.logConfig(image(), topic),
+    produces: new Purgatory('produce-purgatory', now.monotonicMs),
+    fetches: new Purgatory('fetch-purgatory', now.monotonicMs),
+    lagTimeMaxMs: () => config().number('replica.lag.time.max.ms'),
+    isr: isrChanges,
+  });
+  const fetchers = new Fetchers({ nodeId, replicas, config, brokerEpoch, channelTo: channelTo(peers) });
+  const cleaner = new LogCleaner({ logs, config, ports });
+  const moved = replicas.moved.bind(replicas);
+  const maintenance = new LogMaintenance({ logs, metadataDirectory: directory, moved });
+
+  const toItself = new LocalChannel(() => apis);
+  const link = new BrokerLinks((id) => (id === nodeId ? toItself : coordinatorChannelTo(peers, id)));
+  const shared = { nodeId, replicas, config, image, controller };
+  const groups = new GroupCoordinator({ ...shared, ports }, now);
+  const transactions = new TransactionCoordinator({ ...shared, ports, link }, now);
+
+  const context: NodeContext = {
+    ...shared,
+    ...metadata,
+    clusterId,
+    groups,
+    transactions,
+    admission: transactions.gate,
+    internalTopic: (name) => creatableTopic(name, config(), [...liveBrokers(image())].length),
+    compression: ports.compression,
+    expressions: ports.expressions,
+    random: ports.random,
+  };
+  const apis: ApiRegistry = buildRegistry(context, controllerApis({ replicas, fetchers }));
+  const { server, actors } = requestPipeline({
+    network: ports.network,
+    apis: intercept === undefined ? apis : apis.withHandlers(intercept),
+    config: pipelineConfig(current),
+    explain,
+  });
+
+  const ofPartitions = [replicas.produces, replicas.fetches, replicas.isr, isrChanges, fetchers];
+  return {
+    server,
+    replicas,
+    fetchers,
+    groups,
+    coordinators: inOrder(groups, transactions),
+    actors: [...actors, channels, ...ofPartitions, groups, transactions, toItself, cleaner, maintenance],
+    close(lastEpoch, then) {
+      channels.closeAll();
+      cleaner.close();
+      logs.close({ brokerEpoch: lastEpoch }, then);
+    },
+  };
+}

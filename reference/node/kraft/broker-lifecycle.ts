@@ -1,0 +1,225 @@
+/**
+ * The lifecycle of a broker in KRaft mode: it learns the metadata, opens its logs, registers, serves, and leaves.
+ *
+ * Shape   the states below; an actor moves from one to the next when the controller has answered.
+ * Units   monotonic milliseconds; the metadata offset is that of the last record applied.
+ * Errors  a controller that does not answer is asked again. A registration that can never succeed is a `MetadataFault`, one that
+ *         takes too long is `NodeUnavailable`.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/BrokerLifecycleManager.scala, BrokerServer.scala#startup, #shutdown
+ */
+import { errorCodes, errorName } from '../../../spec/protocol/errors.ts';
+import { MetadataFault } from '../../cluster/metadata/record-framing.ts';
+import type { Actor, Now } from '../../core/base/actor.ts';
+import { later, type MonotonicMs, monotonicMs } from '../../core/base/ids.ts';
+import type { Draft, Messages } from '../../core/protocol/codec.ts';
+import type { Sender } from '../../network/channels/channel.ts';
+import { isDisconnected } from '../../network/channels/disconnected.ts';
+import { NodeUnavailable } from '../broker/node.ts';
+
+export type BrokerState =
+  /** The metadata log is read. */
+  | 'NOT_RUNNING'
+  /** The logs are loaded, and the controller has to accept this process. */
+  | 'STARTING'
+  /** It is registered and fenced, and applies its own registration. */
+  | 'RECOVERY'
+  /** Clients are served. */
+  | 'RUNNING'
+  /** Others take over what it leads. */
+  | 'PENDING_CONTROLLED_SHUTDOWN'
+  | 'SHUTTING_DOWN';
+
+export interface BrokerLifecycleOptions {
+  readonly controller: Sender;
+  readonly brokerId: number;
+  /** Without the epoch of the last process, which is in `load`. */
+  readonly registration: Draft<Messages['BrokerRegistrationRequest']>;
+  readonly heartbeatIntervalMs: () => number;
+  readonly isCaughtUp: () => boolean;
+  readonly metadataOffset: () => number;
+  /** Opens the logs, and tells with which epoch they were closed cleanly; −1 if they were not. */
+  readonly load: (now: Now) => number;
+  /** The replicas follow the metadata from now on. */
+  readonly follow: (now: Now) => void;
+  /** So many controllers have stopped that nobody can answer. */
+  readonly isMajorityUnreachable: () => boolean;
+  /**
+   * `initial.broker.registration.timeout.ms`. Absent for a broker in ZooKeeper mode: it serves without this registration, and goes on
+   * asking for it.
+   */
+  readonly registrationTimeoutMs?: number;
+}
+
+/** While something is to change soon the controller hears from the broker this often. */
+const SOON_MS = 10;
+const REGISTER_AGAIN_MS = 500;
+/** A broker that finds no controller leaves without it. */
+const LEAVE_FOR_MS = 5_000;
+/** Refusals that no repetition changes. */
+const NEVER: ReadonlySet<number> = new Set([
+  errorCodes.INCONSISTENT_CLUSTER_ID,
+  errorCodes.INVALID_REGISTRATION,
+  errorCodes.UNSUPPORTED_VERSION,
+]);
+
+export class BrokerLifecycle implements Actor {
+  readonly name = 'broker-lifecycle';
+  readonly #options: BrokerLifecycleOptions;
+  #state: BrokerState = 'NOT_RUNNING';
+  #lastEpoch = -1;
+  #epoch = -1;
+  #asks = false;
+  #wakeAt: MonotonicMs | undefined = monotonicMs(0);
+  #follows = false;
+  #hasBegun = false;
+  /** Why the last attempt to register has failed. */
+  #obstacle = 'no active controller has answered. Start the controllers, and check their addresses';
+  /** When the state cannot go on any longer. */
+  #endsAt: MonotonicMs | undefined;
+
+  constructor(options: BrokerLifecycleOptions) {
+    this.#options = options;
+  }
+
+  get state(): BrokerState {
+    return this.#state;
+  }
+
+  /** −1 before the registration. */
+  get epoch(): number {
+    return this.#epoch;
+  }
+
+  /** Begins to leave; the state is `SHUTTING_DOWN` when the process may end. */
+  stop(now: Now): void {
+    if (this.#state === 'PENDING_CONTROLLED_SHUTDOWN' || this.#state === 'SHUTTING_DOWN') return;
+    const isKnown = this.#epoch >= 0;
+    this.#state = isKnown ? 'PENDING_CONTROLLED_SHUTDOWN' : 'SHUTTING_DOWN';
+    this.#endsAt = isKnown ? later(now.monotonicMs, LEAVE_FOR_MS) : undefined;
+    this.#wakeAt = now.monotonicMs;
+  }
+
+  /** A broker that has known its cluster waits: another process may have taken the port of a controller. */
+  foreignCluster(): void {
+    if (this.#state === 'NOT_RUNNING') this.#refused(errorCodes.INCONSISTENT_CLUSTER_ID);
+  }
+
+  hasMail(): boolean {
+    const { isCaughtUp, isMajorityUnreachable } = this.#options;
+    return (
+      (this.#state === 'NOT_RUNNING' && (!this.#hasBegun || isCaughtUp())) ||
+      (this.#state === 'PENDING_CONTROLLED_SHUTDOWN' && isMajorityUnreachable())
+    );
+  }
+
+  nextDeadline(): MonotonicMs | undefined {
+    if (this.#state === 'SHUTTING_DOWN') return undefined;
+    return this.#asks || this.#state === 'NOT_RUNNING' ? this.#endsAt : this.#wakeAt;
+  }
+
+  turn(now: Now): void {
+    if (this.#isBeforeRegistration && !this.#hasBegun) this.#limitRegistration(now);
+    if (this.#state === 'NOT_RUNNING' && this.#options.isCaughtUp()) {
+      this.#lastEpoch = this.#options.load(now);
+      this.#state = 'STARTING';
+      this.#hasBegun = false; // The time for the logs does not count.
+      return;
+    }
+    if (this.#state === 'PENDING_CONTROLLED_SHUTDOWN' && this.#options.isMajorityUnreachable())
+      this.#giveUp();
+    if (this.#endsAt !== undefined && now.monotonicMs >= this.#endsAt) this.#giveUp();
+    if (this.#asks || this.#state === 'NOT_RUNNING' || this.#state === 'SHUTTING_DOWN') return;
+    if (this.#state === 'STARTING') this.#register();
+    else if (this.#state === 'RECOVERY' && this.#options.metadataOffset() < this.#epoch)
+      this.#wakeAt = later(now.monotonicMs, SOON_MS);
+    else this.#sendHeartbeat(now);
+  }
+
+  get #isBeforeRegistration(): boolean {
+    return this.#state === 'NOT_RUNNING' || (this.#state === 'STARTING' && this.#epoch < 0);
+  }
+
+  #limitRegistration(now: Now): void {
+    const { registrationTimeoutMs } = this.#options;
+    this.#hasBegun = true;
+    if (registrationTimeoutMs !== undefined) this.#endsAt = later(now.monotonicMs, registrationTimeoutMs);
+  }
+
+  #refused(errorCode: number): void {
+    this.#obstacle = `the controller has answered ${errorName(errorCode)}`;
+    if (!NEVER.has(errorCode) || this.#options.registrationTimeoutMs === undefined) return;
+    const isForeign = errorCode === errorCodes.INCONSISTENT_CLUSTER_ID;
+    const hint = isForeign
+      ? `. This broker has the cluster id ${this.#options.registration.clusterId}: give it that of the controller`
+      : '';
+    throw new MetadataFault(`the controller does not accept this broker: ${errorName(errorCode)}${hint}`);
+  }
+
+  /** Nobody has answered for too long. */
+  #giveUp(): void {
+    this.#endsAt = undefined;
+    if (this.#state === 'PENDING_CONTROLLED_SHUTDOWN') this.#state = 'SHUTTING_DOWN';
+    else {
+      const limit = `initial.broker.registration.timeout.ms (${this.#options.registrationTimeoutMs} ms)`;
+      throw new NodeUnavailable(`this broker was not registered within ${limit}: ${this.#obstacle}`);
+    }
+  }
+
+  #register(): void {
+    const body = { ...this.#options.registration, previousBrokerEpoch: this.#lastEpoch };
+    this.#asks = true;
+    this.#options.controller.send('BrokerRegistration', 4, body, (reply, now) => {
+      this.#asks = false;
+      if (this.#state !== 'STARTING') return;
+      if (!isDisconnected(reply) && reply.errorCode === errorCodes.NONE) {
+        this.#epoch = Number(reply.brokerEpoch);
+        this.#state = 'RECOVERY';
+        this.#endsAt = undefined;
+        this.#wakeAt = now.monotonicMs;
+        return;
+      }
+      if (!isDisconnected(reply)) this.#refused(reply.errorCode);
+      this.#wakeAt = later(now.monotonicMs, REGISTER_AGAIN_MS); // REG-003: the last process may still have its session.
+    });
+  }
+
+  #sendHeartbeat(now: Now): void {
+    const { controller, brokerId, metadataOffset, follow } = this.#options;
+    if (this.#state === 'RECOVERY' && !this.#follows) {
+      follow(now);
+      this.#follows = true;
+    }
+    this.#asks = true;
+    const body = {
+      brokerId,
+      brokerEpoch: this.#epoch,
+      currentMetadataOffset: metadataOffset(),
+      wantFence: false,
+      wantShutDown: this.#state === 'PENDING_CONTROLLED_SHUTDOWN',
+    };
+    controller.send('BrokerHeartbeat', 1, body, (reply, then) => {
+      this.#asks = false;
+      this.#wakeAt = later(
+        then.monotonicMs,
+        this.#onHeartbeatResponse(isDisconnected(reply) ? undefined : reply),
+      );
+    });
+  }
+
+  /** Returns the time until the next heartbeat. */
+  #onHeartbeatResponse(reply: Messages['BrokerHeartbeatResponse'] | undefined): number {
+    // The channel waits before it connects again, and finds the next controller.
+    if (reply === undefined || reply.errorCode === errorCodes.NOT_CONTROLLER) return SOON_MS;
+    if (reply.errorCode === errorCodes.STALE_BROKER_EPOCH && this.#state !== 'PENDING_CONTROLLED_SHUTDOWN') {
+      this.#state = 'STARTING'; // The controller does not know this process any more.
+      return 0;
+    }
+    if (this.#state === 'PENDING_CONTROLLED_SHUTDOWN') {
+      if (reply.shouldShutDown || reply.errorCode !== errorCodes.NONE) this.#state = 'SHUTTING_DOWN';
+      return SOON_MS;
+    }
+    if (reply.errorCode !== errorCodes.NONE || reply.isFenced) return SOON_MS;
+    this.#state = 'RUNNING';
+    return this.#options.heartbeatIntervalMs();
+  }
+}

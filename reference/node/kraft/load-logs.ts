@@ -1,0 +1,30 @@
+/**
+ * Loads the logs of a broker in KRaft mode. Deletes those of deleted topics. Logs of partitions that it should not have are kept under
+ * another name.
+ *
+ * Errors  a refusal to start is a value.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/metadata/BrokerMetadataPublisher.scala#initializeManagers
+ */
+import type { Now } from '../../core/base/actor.ts';
+import type { BrokerMetadata } from '../apis/broker-metadata.ts';
+import type { Refused } from '../broker/node.ts';
+import type { BrokerParts } from '../broker/open-broker.ts';
+
+export function loadLogs(
+  { options, logs, current }: BrokerParts,
+  metadata: BrokerMetadata,
+  now: Now,
+): Refused | undefined {
+  const { deleted } = metadata;
+  logs.reconfigure(current.config);
+  const refused = logs.load((topic) => current.logConfig(metadata.image, topic), now);
+  if (refused !== undefined) return refused;
+  for (const log of [...logs.logs()]) {
+    const { topic, partition, topicId } = log;
+    const image = metadata.image.topics.get(topic)?.partitions.get(partition);
+    const isWanted = image?.replicas.includes(options.nodeId) === true;
+    if (topicId !== undefined && deleted.has(topicId)) logs.deleteLog(topic, partition, now);
+    else if (!isWanted) logs.deleteLog(topic, partition, now, true); // RCV-029
+  }
+  return undefined;
+}

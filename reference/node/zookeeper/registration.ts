@@ -1,0 +1,68 @@
+/**
+ * Registers a broker: an ephemeral znode in `/brokers/ids`, whose czxid is the broker epoch.
+ *
+ * Shape   steps that wait for ZooKeeper.
+ * Errors  a refusal is a sentence: the id or an address belongs to another broker that is alive.
+ * Source  kafka@3.9:core/src/main/scala/kafka/zk/KafkaZkClient.scala#registerBroker, #CheckedEphemeral;
+ *         server/KafkaServer.scala#createBrokerInfo; KIP-380, KAFKA-7165
+ */
+
+import type { Endpoint } from '../../cluster/metadata/records.ts';
+import { ask, askAll, type Steps } from '../../cluster/zk-controller/steps.ts';
+import { ANY_VERSION, isZkFailure } from '../../zookeeper/api/zookeeper.ts';
+import { decodeBroker } from '../../zookeeper/znodes/broker.ts';
+import { BROKER_IDS_PATH, brokerPath } from '../../zookeeper/znodes/paths.ts';
+import type { Refused } from '../broker/node.ts';
+
+export interface OwnSessions {
+  readonly current: () => bigint | undefined;
+  /** Of this process: its znode may still be there. */
+  readonly previous: () => bigint | undefined;
+}
+
+/** Refuses if another broker has one of the addresses. */
+export function* checkAddresses(
+  brokerId: number,
+  endPoints: readonly Endpoint[],
+): Steps<Refused | undefined> {
+  const listed = yield* ask({ op: 'getChildren', path: BROKER_IDS_PATH });
+  const others = isZkFailure(listed) ? [] : listed.children.filter((id) => id !== String(brokerId));
+  const answers = yield* askAll(
+    others.map((id) => ({ op: 'getData', path: `${BROKER_IDS_PATH}/${id}` }) as const),
+  );
+  const own = new Set(endPoints.map(addressOf));
+  for (const [at, answer] of answers.entries()) {
+    const registered = isZkFailure(answer) ? undefined : decodeBroker(answer.data);
+    const taken = registered?.endpoints.map(addressOf).find((address) => own.has(address));
+    if (taken !== undefined)
+      return { refused: `broker ${others[at]} is registered at ${taken}`, unavailable: true };
+  }
+  return undefined;
+}
+
+const addressOf = ({ host, port }: Endpoint): string => `${host}:${port}`;
+
+/** Gives the broker epoch. */
+export function* register(
+  brokerId: number,
+  data: Uint8Array,
+  { current, previous }: OwnSessions,
+): Steps<number | Refused> {
+  const path = brokerPath(brokerId);
+  const operations = [
+    { op: 'create', path, data: null, mode: 'ephemeral' },
+    { op: 'setData', path, data, version: 0 },
+  ] as const;
+  for (;;) {
+    const answer = yield* ask({ op: 'multi', operations });
+    if (!isZkFailure(answer)) return (answer.results[1] as { stat: { czxid: number } }).stat.czxid;
+    if (answer.failed !== 'node-exists') return { refused: `ZooKeeper refuses ${path}: ${answer.failed}` };
+    const found = yield* ask({ op: 'exists', path });
+    if (isZkFailure(found)) continue; // It has gone meanwhile.
+    const { ephemeralOwner, czxid } = found.stat;
+    if (ephemeralOwner === current()) return czxid; // The answer to the first write was lost.
+    if (ephemeralOwner !== previous())
+      return { refused: `another process is registered as broker ${brokerId}`, unavailable: true }; // MEM-004
+    yield* ask({ op: 'delete', path, version: ANY_VERSION });
+  }
+}

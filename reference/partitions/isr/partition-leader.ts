@@ -1,0 +1,266 @@
+/**
+ * One leadership of a partition: its followers, the in-sync replicas, and the high watermark that follows from both.
+ *
+ * Shape   `Partition` makes one in each leader epoch. The controller alone changes the ISR. While a change is proposed,
+ *         the leader counts every replica that may be in the ISR, before or after (KIP-497); one change is proposed at a
+ *         time.
+ * Units   offsets count records; monotonic milliseconds.
+ * Errors  none; an answer that fits no proposal is ignored. A broken invariant asserts.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala#maybeExpandIsr, #maybeShrinkIsr,
+ *         #maybeIncrementLeaderHW, #submitAlterPartition; KIP-497, KIP-841, KIP-903
+ */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import type { BrokerImage, PartitionImage } from '../../cluster/metadata/image.ts';
+import type { Now } from '../../core/base/actor.ts';
+import { assert } from '../../core/base/assert.ts';
+import { type NodeId, type Offset, offset, type PartitionEpoch, ZERO_UUID } from '../../core/base/ids.ts';
+import { fenced } from '../../core/fencing/epoch-rules.ts';
+import type { PartitionLog } from '../../storage/log/partition-log.ts';
+import { closestReplica, type ReadableFollower } from './closest-replica.ts';
+import { type FollowerPosition, FollowerProgress } from './follower-progress.ts';
+import { effectiveMinIsr, nextHighWatermark } from './high-watermark.ts';
+import type { IsrAnswer, IsrPort, IsrProposal } from './isr-port.ts';
+
+/** The epoch of a broker that the metadata do not tell, as in ZooKeeper mode. */
+const UNKNOWN_EPOCH = -1;
+
+/** What a leader knows of its cluster. */
+export interface LeaderContext {
+  readonly nodeId: NodeId;
+  readonly broker: (id: number) => BrokerImage | undefined;
+  /** `replica.lag.time.max.ms` */
+  readonly lagTimeMaxMs: () => number;
+  /** Without it the ISR stays as the metadata say. */
+  readonly isr?: IsrPort;
+}
+
+/** After these the controller has a newer state, which the metadata will bring. */
+const WAIT_FOR_METADATA: ReadonlySet<number> = new Set([
+  errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
+  errorCodes.UNKNOWN_TOPIC_ID,
+  errorCodes.FENCED_LEADER_EPOCH,
+  errorCodes.INVALID_UPDATE_VERSION,
+  errorCodes.INVALID_REQUEST,
+  errorCodes.NEW_LEADER_ELECTED,
+]);
+
+export class PartitionLeader {
+  /** Where the log ended when this leader epoch began. */
+  readonly startOffset: Offset;
+  readonly #context: LeaderContext;
+  #followers: ReadonlyMap<number, FollowerProgress> = NO_FOLLOWERS;
+  #image: PartitionImage;
+  #pending: IsrProposal | undefined;
+  #maximalIsr: readonly number[];
+  /** The highest one that this leader has had. */
+  #highWatermark = 0;
+
+  constructor(context: LeaderContext, image: PartitionImage, startOffset: Offset, nowMs: number) {
+    this.#context = context;
+    this.startOffset = startOffset;
+    this.#image = image;
+    this.#maximalIsr = image.isr;
+    this.#followReplicas(nowMs);
+  }
+
+  /** As the controller has committed it. */
+  get isr(): readonly number[] {
+    return this.#image.isr;
+  }
+
+  get partitionEpoch(): PartitionEpoch {
+    return this.#image.partitionEpoch;
+  }
+
+  /** Every replica that is in the ISR, or will be if the controller accepts the proposed change. */
+  get maximalIsr(): readonly number[] {
+    return this.#maximalIsr;
+  }
+
+  /** The metadata bring a newer state of the same leadership. */
+  update(image: PartitionImage, now: Now): void {
+    if (image.partitionEpoch <= this.#image.partitionEpoch) return; // The answer of the controller was faster.
+    this.#commit(image);
+    this.#followReplicas(now.monotonicMs);
+  }
+
+  /** Whether the broker may fetch as a replica: 0, or the error code. */
+  checkFollower(replicaId: number, brokerEpoch: number, hasLeaderEpoch: boolean): number {
+    if (!this.#followers.has(replicaId))
+      return hasLeaderEpoch ? errorCodes.UNKNOWN_LEADER_EPOCH : errorCodes.NOT_LEADER_OR_FOLLOWER; // FET-028
+    // The position of an earlier process says nothing: the broker may have lost records since.
+    const registered = this.#context.broker(replicaId)?.epoch ?? brokerEpoch;
+    return errorCodes[fenced('Fetch.replicaEpoch', brokerEpoch, registered)]; // FEN-001
+  }
+
+  /** A follower has fetched: it may belong into the ISR. */
+  fetched(replicaId: number, position: FollowerPosition, log: PartitionLog, now: Now): void {
+    const follower = this.#followers.get(replicaId);
+    if (follower === undefined) return;
+    follower.fetched(position, log.logEndOffset, now.monotonicMs);
+    const { fetchOffset } = position;
+    // A new leader's high watermark may be too low: records up to the start of its epoch may be committed already.
+    const isInSync = fetchOffset >= log.highWatermark && fetchOffset >= this.startOffset; // ISR-003
+    const mayJoin = !this.isr.includes(replicaId) && isInSync && this.#isEligible(replicaId, follower);
+    if (mayJoin) this.#propose([...this.isr, replicaId], log, now); // GUA-009
+  }
+
+  /** A follower that has everything and has said so before: true if its Fetch changes nothing but the time. */
+  fetchedAgain(replicaId: number, position: FollowerPosition, log: PartitionLog, now: Now): boolean {
+    const follower = this.#followers.get(replicaId);
+    const hasNews =
+      follower?.isAt(position) !== true ||
+      log.highWatermark < log.logEndOffset ||
+      !this.isr.includes(replicaId);
+    if (!hasNews) follower.fetched(position, log.logEndOffset, now.monotonicMs);
+    return !hasNews;
+  }
+
+  /** The follower that a consumer in this rack should read from, if there is one with the offset. */
+  closestReplica(clientRack: string, fetchOffset: number): number | undefined {
+    const readable: ReadableFollower[] = [];
+    for (const [id, { logEndOffset, logStartOffset, lastCaughtUpMs }] of this.#followers) {
+      const broker = this.#context.broker(id);
+      const isInSync = this.isr.includes(id) && broker?.fenced === false; // FET-035
+      if (isInSync && logStartOffset <= fetchOffset && fetchOffset <= logEndOffset)
+        readable.push({ id, rack: broker.rack, logEndOffset, lastCaughtUpMs });
+    }
+    return closestReplica(clientRack, this.#context.broker(this.#context.nodeId)?.rack, readable);
+  }
+
+  /** Proposes an ISR without the followers that are behind for too long. @requirement ISR-001 */
+  removeLagging(log: PartitionLog, now: Now): void {
+    const kept = this.isr.filter((id) => {
+      const follower = this.#followers.get(id);
+      return follower === undefined || this.#isCaughtUp(follower, log, now.monotonicMs);
+    });
+    if (kept.length < this.isr.length) this.#propose(kept, log, now);
+  }
+
+  answered(proposal: IsrProposal, answer: IsrAnswer, now: Now): void {
+    if (proposal !== this.#pending) return; // The metadata were faster, or this is an earlier leadership.
+    const { errorCode, leaderEpoch, partitionEpoch, isr } = answer;
+    if (errorCode === errorCodes.NONE) {
+      const isNewer = partitionEpoch >= this.#image.partitionEpoch;
+      if (leaderEpoch !== this.#image.leaderEpoch || !isNewer) return;
+      this.#commit({
+        ...this.#image,
+        isr,
+        partitionEpoch: partitionEpoch as PartitionImage['partitionEpoch'],
+      });
+    } else if (
+      errorCode === errorCodes.INELIGIBLE_REPLICA ||
+      errorCode === errorCodes.OPERATION_NOT_ATTEMPTED
+    )
+      this.#commit(this.#image);
+    else if (!WAIT_FOR_METADATA.has(errorCode)) this.#context.isr?.propose(proposal, now);
+  }
+
+  /** Moves the high watermark as far as the replicas allow; answers whether it moved. */
+  advanceHighWatermark(log: PartitionLog, now: Now): boolean {
+    assert(log.logEndOffset >= this.startOffset, 'the log of a leader is never truncated');
+    assert(log.highWatermark >= this.#highWatermark, 'the high watermark of a leader never goes back');
+    const next = nextHighWatermark({
+      highWatermark: log.highWatermark,
+      logEndOffset: log.logEndOffset,
+      isrSize: this.isr.length,
+      effectiveMinIsr: this.minIsr(log), // ISR-005
+      followerEndOffsets: this.#followers.size === 0 ? NO_ENDS : this.#countedEnds(log, now.monotonicMs),
+    });
+    if (next !== undefined) log.updateHighWatermark(next);
+    this.#highWatermark = log.highWatermark;
+    return next !== undefined;
+  }
+
+  minIsr(log: PartitionLog): number {
+    return effectiveMinIsr(log.config.minInsyncReplicas, this.#image.replicas.length);
+  }
+
+  /** The greatest log start offset that the leader and all living followers have. @requirement DRC-007 */
+  lowWatermark(log: PartitionLog): number {
+    let lowest: number = log.logStartOffset;
+    for (const [id, { logStartOffset }] of this.#followers) {
+      const isAlive = this.#context.broker(id)?.fenced === false;
+      if (isAlive && logStartOffset < lowest) lowest = logStartOffset;
+    }
+    return lowest;
+  }
+
+  /** A follower that has caught up and may join counts already: it must not miss a record when it does. */
+  #countedEnds(log: PartitionLog, nowMs: number): Offset[] {
+    const ends: Offset[] = [];
+    for (const [id, follower] of this.#followers) {
+      const counts =
+        this.#maximalIsr.includes(id) ||
+        (this.#isCaughtUp(follower, log, nowMs) && this.#isEligible(id, follower));
+      if (counts) ends.push(offset(follower.logEndOffset));
+    }
+    return ends;
+  }
+
+  #isCaughtUp(follower: FollowerProgress, log: PartitionLog, nowMs: number): boolean {
+    return follower.isCaughtUp(log.logEndOffset, nowMs, this.#context.lagTimeMaxMs());
+  }
+
+  /** @requirement ISR-007 */
+  #isEligible(id: number, { brokerEpoch }: FollowerProgress): boolean {
+    const broker = this.#context.broker(id);
+    if (broker === undefined || broker.fenced || broker.inControlledShutdown) return false;
+    return brokerEpoch === -1 || broker.epoch === UNKNOWN_EPOCH || brokerEpoch === broker.epoch;
+  }
+
+  #propose(isr: readonly number[], { topic, topicId = ZERO_UUID }: PartitionLog, now: Now): void {
+    const { isr: port, nodeId, broker } = this.#context;
+    // With two open proposals the leader would not know which replicas the controller may count as in sync.
+    if (port === undefined || this.#pending !== undefined) return; // ISR-006
+    const changed = [...isr, ...this.isr].filter((id) => isr.includes(id) !== this.isr.includes(id));
+    assert(
+      changed.length > 0 && changed.every((id) => this.#followers.has(id)),
+      'a leader proposes to add or remove followers, and never itself',
+    );
+    const { partition, leaderEpoch, partitionEpoch } = this.#image;
+    const epochOf = (id: number): number => {
+      const registered = broker(id)?.epoch;
+      if (id === nodeId || registered === UNKNOWN_EPOCH) return registered ?? UNKNOWN_EPOCH;
+      return this.#followers.get(id)?.brokerEpoch ?? UNKNOWN_EPOCH;
+    };
+    const proposal: IsrProposal = {
+      topic,
+      topicId,
+      partition,
+      leaderEpoch,
+      partitionEpoch,
+      recoveryState: 0,
+      isr: isr.map((brokerId) => ({ brokerId, brokerEpoch: epochOf(brokerId) })),
+    };
+    this.#pending = proposal;
+    // The controller may elect a joining replica, or keep a leaving one, before its answer is here: both must have every record.
+    this.#maximalIsr = [...new Set([...this.isr, ...isr])]; // ISR-004
+    port.propose(proposal, now);
+  }
+
+  #commit(image: PartitionImage): void {
+    assert(image.leaderEpoch === this.#image.leaderEpoch, 'a leadership has one leader epoch');
+    assert(image.partitionEpoch >= this.#image.partitionEpoch, 'an ISR never replaces a newer one');
+    this.#image = image;
+    this.#pending = undefined;
+    this.#maximalIsr = image.isr;
+  }
+
+  /** New replicas begin without a position; what is known of the others stays. */
+  #followReplicas(nowMs: number): void {
+    const { replicas, isr } = this.#image;
+    if (replicas.length === 1) {
+      this.#followers = NO_FOLLOWERS;
+      return;
+    }
+    const others = replicas.filter((id) => id !== this.#context.nodeId);
+    this.#followers = new Map(
+      others.map((id) => [id, this.#followers.get(id) ?? new FollowerProgress(isr.includes(id), nowMs)]),
+    );
+  }
+}
+
+/** Shared by all partitions with one replica. */
+const NO_FOLLOWERS: ReadonlyMap<number, FollowerProgress> = new Map();
+const NO_ENDS: readonly Offset[] = [];
