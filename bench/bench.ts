@@ -4,29 +4,31 @@
  *
  * Shape   both brokers are started and get 2 million records to warm up. Then they run each workload in turns, so that
  *         other load on the machine affects both. Memory, start times, the codec and the time of all cases follow.
- *         Medians are printed with their spread and the goals. `--write` writes docs/generated/bench.md; `--profile` runs
+ *         Medians are printed with their spread. `--write` writes its sections of docs/generated/bench.md; `--profile` runs
  *         only the reference broker and writes a CPU profile. Missing tools are named.
  * Units   in each row.
- * Errors  exit code 64 for invalid flags, 69 for a missing tool. A missed goal is no error, because machines differ.
+ * Errors  exit code 64 for invalid flags, 69 for a missing tool.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { loadavg, tmpdir } from 'node:os';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { flagsOf } from '../tools/flags.ts';
 import { type BenchBroker, referenceCommand, startApache, startReference } from './lib/brokers.ts';
 import { buildClients, type Clients } from './lib/clients.ts';
 import { choice, conclude } from './lib/ending.ts';
-import { type Goal, lifeGoals, type Measured, workloadGoals } from './lib/goals.ts';
-import { type CodecRaces, page } from './lib/page.ts';
+import type { Speed } from './lib/measure.ts';
+import { publish, type Section } from './lib/page.ts';
 import { residentMb } from './lib/process-cost.ts';
+import { speedTable } from './lib/report.ts';
+import { comparison, lifeRows, type Measured, type Row, workloadRows } from './lib/rows.ts';
 import { type Numbers, type Workload, workloads } from './lib/workloads.ts';
 
 const root = join(import.meta.dirname, '..');
 const parts = ['produce', 'consume', 'partitions', 'single', 'connections', 'wide', 'alone'];
 const help = `npm run bench [-- --quick] [--write] [--only ID,ID] [--profile FOLDER]
 The reference beside Apache Kafka 4.3.1 with its full JIT.
-  --write            renews docs/generated/bench.md
+  --write            renews its sections of docs/generated/bench.md
   --only ID,ID       ${parts.join(', ')}
   --profile FOLDER   runs the reference alone and leaves a CPU profile there`;
 const { values: flags } = flagsOf(help, {
@@ -112,18 +114,18 @@ async function compare(clients: Clients): Promise<Measured[]> {
       ledgers,
     );
     const [ofApache, ofReference] = [ledgers.get(apache)!, ledgers.get(reference)!];
-    const rows = Object.entries(workloadGoals)
-      .map(([key, goal]) => ({ ...goal, apache: ofApache.of(key), reference: ofReference.of(key) }))
+    const rows = Object.entries(workloadRows)
+      .map(([key, row]) => ({ ...row, apache: ofApache.of(key), reference: ofReference.of(key) }))
       .filter((measured) => measured.reference.length > 0);
-    const life = (goal: Goal, [theirs, ours]: readonly number[]): Measured => ({
-      ...goal,
+    const life = (row: Row, [theirs, ours]: readonly number[]): Measured => ({
+      ...row,
       apache: [theirs!],
       reference: [ours!],
     });
     return [
       ...rows,
-      life(lifeGoals.idle, idle),
-      life(lifeGoals.loaded, loaded),
+      life(lifeRows.idle, idle),
+      life(lifeRows.loaded, loaded),
       await starts(apache, reference),
     ];
   } finally {
@@ -139,11 +141,11 @@ async function starts(apache: BenchBroker, first: BenchBroker): Promise<Measured
     seconds.push(broker.secondsToFirstAck);
     await broker.stop();
   }
-  return { ...lifeGoals.firstAck, apache: [apache.secondsToFirstAck], reference: seconds };
+  return { ...lifeRows.firstAck, apache: [apache.secondsToFirstAck], reference: seconds };
 }
 
 /** Compares the codec with those of two clients, and measures the time of all cases. No broker process is needed. */
-function alone(): { rows: Measured[]; races: CodecRaces } {
+function alone(): Section[] {
   const folder = mkdtempSync(join(tmpdir(), 'ktck-bench-'));
   const node = (...args: string[]): number => {
     const began = performance.now();
@@ -153,18 +155,30 @@ function alone(): { rows: Measured[]; races: CodecRaces } {
   };
   const report = join(folder, 'codec.json');
   node('bench/codec.bench.ts', ...(quick ? ['--quick'] : []), '--json', report);
-  const races = JSON.parse(readFileSync(report, 'utf8')) as CodecRaces;
-  const { encode, decode } = races;
+  const { encode, decode } = JSON.parse(readFileSync(report, 'utf8')) as Record<'encode' | 'decode', Speed[]>;
   const slice = node(referenceCommand, 'run', 'builtin:reference', '--out', join(folder, 'run'));
   rmSync(folder, { recursive: true, force: true });
-  const one = (goal: Goal, value: number): Measured => ({ ...goal, apache: [], reference: [value] });
-  const rows = [
-    one(lifeGoals.encode, Math.max(...encode.slice(0, 2).map((each) => each.operationsPerSecond)) / 1e6),
-    one(lifeGoals.decode, decode[0]!.bytesPerSecond / 1e9),
-    one(lifeGoals.slice, slice),
+  const codecs = [
+    'The codec of the reference beside those of two clients, in one thread.',
+    speedTable('encode 1,000 records of 100 B', 'records', encode),
+    speedTable('decode 1,000 records of 1 KiB', 'records', decode),
   ];
-  return { rows, races };
+  return [
+    { title: 'Codec', text: codecs.join('\n\n') },
+    {
+      title: 'All cases on the reference',
+      text: `\`ktck run builtin:reference\` takes ${slice.toFixed(0)} s.`,
+    },
+  ];
 }
+
+const oneBroker = (rows: readonly Measured[]): Section => ({
+  title: 'One broker',
+  text: `The reference (\`${referenceCommand}\`) beside Apache Kafka 4.3.1 with C2 and 1 GB of heap: both warmed with ${warmRecords / 1e6} M records, then ${rounds} alternating
+rounds. Medians, with minimum and maximum where there are three or more values.
+
+${comparison(rows)}`,
+});
 
 /** The same work on the reference alone, under the profiler of V8. */
 async function profile(clients: Clients, folder: string): Promise<void> {
@@ -181,16 +195,12 @@ async function profile(clients: Clients, folder: string): Promise<void> {
 }
 
 async function main(): Promise<void> {
-  const loadBefore = loadavg()[0]!;
   const clients = buildClients();
   try {
     if (flags.profile !== undefined) return await profile(clients, flags.profile);
-    const compared = await compare(clients);
-    const { rows, races } = chosen('alone') ? alone() : { rows: [], races: undefined };
-    const how = { command: referenceCommand, quick, warmRecords, rounds, loadBefore };
-    const text = page(how, [...compared, ...rows], races);
-    process.stdout.write(text);
-    if (flags.write) writeFileSync(join(root, 'docs/generated/bench.md'), text);
+    const isCompared = parts.some((part) => part !== 'alone' && chosen(part));
+    const compared = isCompared ? [oneBroker(await compare(clients))] : [];
+    publish('bench', [...compared, ...(chosen('alone') ? alone() : [])], flags.write);
   } finally {
     rmSync(clients.folder, { recursive: true, force: true });
   }

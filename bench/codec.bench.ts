@@ -4,7 +4,7 @@
  *     node bench/codec.bench.ts [--quick] [--json FILE]
  *
  * Shape   three comparisons: encoding batches of 100-byte records; decoding batches of 1 KiB records, with the CRC and
- *         every record; encoding and decoding messages. Goals are printed; a missed one is no error.
+ *         every record; encoding and decoding messages.
  * Units   records, messages and bytes per second.
  * Errors  an assertion stops a codec that decodes wrong values.
  */
@@ -128,17 +128,17 @@ function messages(): Promise<Speed[]> {
   );
 }
 
-function show(title: string, unit: string, speeds: readonly Speed[], goal: string): void {
-  console.log(`\n${title} (goal: ${goal})\n`);
+function show(title: string, unit: string, speeds: readonly Speed[]): void {
+  console.log(`\n${title}\n`);
   console.log(speedTable('', unit, speeds));
 }
 
 const encoded = await encoding();
 const decoded = await decoding();
 const both = await messages();
-show(`Encode ${RECORDS} records of 100 B`, 'records', encoded, '5 M records/s');
-show(`Decode ${RECORDS} records of 1 KiB`, 'records', decoded, '1 GB/s, verified');
-show('Messages', 'messages', both, 'a microsecond for a small one');
+show(`Encode ${RECORDS} records of 100 B`, 'records', encoded);
+show(`Decode ${RECORDS} records of 1 KiB`, 'records', decoded);
+show('Messages', 'messages', both);
 console.log(`\n${machineLine()}`);
 
 const report = { machine: machine(), options, encode: encoded, decode: decoded, messages: both };

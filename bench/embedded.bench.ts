@@ -6,16 +6,14 @@
  * Errors  exit code 64 for invalid flags.
  */
 import { spawnSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
-import { cpus } from 'node:os';
-import { join } from 'node:path';
 import { startCluster } from '../index.ts';
 import { flagsOf } from '../tools/flags.ts';
 import { median } from './lib/measure.ts';
+import { publish } from './lib/page.ts';
 
 const help = `npm run bench:embedded [-- --write]
 The time of startCluster().
-  --write   renews docs/generated/bench-embedded.md`;
+  --write   renews its sections of docs/generated/bench.md`;
 const { values: flags } = flagsOf(help, {
   options: { write: { type: 'boolean', default: false }, starts: { type: 'string' } },
 });
@@ -56,10 +54,7 @@ else {
   const row = (name: string, all: readonly Start[]): string =>
     `| ${name} | ${spread(all.map(({ ms }) => ms))} | ${spread(all.map(({ cpuMs }) => cpuMs))} |`;
   const text = [
-    '# Start of the embedded broker',
-    '',
-    `\`startCluster()\` until clients can connect, in ms: median, minimum and maximum. The goal is 50 ms. Written by \`npm run bench:embedded -- --write\``,
-    `on ${cpus().length} cores of ${cpus()[0]!.model}.`,
+    '`startCluster()` until clients can connect, in ms: median, minimum and maximum.',
     '',
     '| start | ms | processor ms |',
     '|---|---|---|',
@@ -73,6 +68,5 @@ else {
     ),
     '',
   ].join('\n');
-  process.stdout.write(text);
-  if (flags.write) writeFileSync(join(import.meta.dirname, '../docs/generated/bench-embedded.md'), text);
+  publish('bench:embedded', [{ title: 'Start of the embedded broker', text }], flags.write);
 }

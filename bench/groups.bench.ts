@@ -2,14 +2,12 @@
  * `npm run bench:groups [-- --write] [--only reference]`: rebalances, commits and the memory of groups, on the reference broker, Apache
  * Kafka 4.3.1 and kfake, with the same client.
  *
- * Shape   one broker after the other; medians of the rebalances. `--write` writes docs/generated/bench-groups.md.
+ * Shape   one broker after the other; medians of the rebalances. `--write` writes its sections of docs/generated/bench.md.
  * Units   in each row.
  * Errors  exit code 64 for invalid flags, 69 for a missing tool.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
-import { cpus } from 'node:os';
 import { join } from 'node:path';
 import { freePorts } from '../adapters/common/processes.ts';
 import { RawClient } from '../conformance/clients/raw-client.ts';
@@ -20,12 +18,12 @@ import { type BenchBroker, startApache, startReference } from './lib/brokers.ts'
 import { conclude } from './lib/ending.ts';
 import { findCoordinator, GroupOfMembers } from './lib/group-members.ts';
 import { median } from './lib/measure.ts';
+import { publish } from './lib/page.ts';
 import { cpuSeconds, residentMb } from './lib/process-cost.ts';
 
-const root = join(import.meta.dirname, '..');
 const help = `npm run bench:groups [-- --write] [--only NAME]
 Groups of the reference broker beside Apache Kafka 4.3.1 and kfake.
-  --write       renews docs/generated/bench-groups.md
+  --write       renews its sections of docs/generated/bench.md
   --only NAME   reference, apache or kfake`;
 const { values: flags } = flagsOf(help, {
   options: { write: { type: 'boolean', default: false }, only: { type: 'string' } },
@@ -141,9 +139,7 @@ function page(results: ReadonlyMap<string, ReadonlyMap<string, string>>): string
     (row) => `| ${row} | ${names.map((name) => results.get(name)!.get(row)).join(' | ')} |`,
   );
   return [
-    '# Benchmarks of consumer groups',
-    '',
-    `Written by \`npm run bench:groups -- --write\` on ${cpus().length} cores of ${cpus()[0]!.model}. The client is the same for all; medians of ${rebalances} rebalances,`,
+    `The client is the same for all; medians of ${rebalances} rebalances,`,
     'which begin when the leader joins again. A member sends its requests as fast as they are answered.',
     '',
     `| | ${names.join(' | ')} |`,
@@ -164,7 +160,5 @@ await conclude(async () => {
       await broker.stop();
     }
   }
-  const text = page(results);
-  process.stdout.write(text);
-  if (flags.write) writeFileSync(join(root, 'docs/generated/bench-groups.md'), text);
+  publish('bench:groups', [{ title: 'Consumer groups', text: page(results) }], flags.write);
 });

@@ -3,25 +3,24 @@
  * the cluster, the reference beside Apache Kafka.
  *
  * Shape   three controllers of Apache Kafka, then three of the reference, each alone on the machine. `--write` writes
- *         docs/generated/bench-metadata.md.
+ *         its sections of docs/generated/bench.md.
  * Errors  exit code 64 for invalid flags, 69 if Java or Maven is missing.
  */
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+
 import { flagsOf } from '../tools/flags.ts';
 import { choice, conclude } from './lib/ending.ts';
+import { publish, type Section } from './lib/page.ts';
 import { startApacheQuorum, startReferenceQuorum } from './lib/quorum-clusters.ts';
-import { machineLine, rate, table } from './lib/report.ts';
+import { rate, table } from './lib/report.ts';
 import { changes, events, type Measured, measureSizes } from './metadata/failovers.ts';
 import { loads, measureLoads } from './metadata/snapshot-loads.ts';
 
-const root = join(import.meta.dirname, '..');
 const parts = ['quorum', 'snapshots'] as const;
 const help = `npm run bench:metadata [-- --quick] [--only PART] [--write]
 Failovers of the active controller, single changes, and loading snapshots, the reference beside Apache Kafka 4.3.1.
   --quick   1,000 and 10,000 partitions, one round
   --only    one of ${parts.join(', ')}
-  --write   renews docs/generated/bench-metadata.md`;
+  --write   renews its sections of docs/generated/bench.md`;
 const { values: flags } = flagsOf(help, {
   options: {
     quick: { type: 'boolean', default: false },
@@ -75,27 +74,27 @@ function rowsOf(
   );
 }
 
-async function quorumText(): Promise<string> {
+async function quorumSections(): Promise<Section[]> {
   const results = await measureQuorums();
   const products = [...results.keys()];
-  return `## Failover of the active controller
-Three controllers, and partitions with two replicas on simulated brokers. Milliseconds from the signal until another controller has committed a
-change; median of ${rounds}. A killed controller is missed after controller.quorum.fetch.timeout.ms, 2,000 ms by default, which is part of the
-figures. In [ZooKeeper mode](bench-zookeeper.md) a new controller reads every partition first, so its time grows with the cluster.
+  const failovers = `Three controllers, and partitions with two replicas on simulated brokers. Milliseconds from the signal until another controller has committed a
+change; median of ${rounds}. Apache Kafka misses a killed controller after controller.quorum.fetch.timeout.ms, 2,000 ms by default, which is part of
+its figures. In [ZooKeeper mode](#elections-in-zookeeper-mode) a new controller reads every partition first, so its time grows with the cluster.
 
 ${table(
   ['event', 'partitions', ...products],
   rowsOf(results, events, ({ failoverMs }) => failoverMs),
-)}
-
-## One change
-CPU time of the active controller, in microseconds, for one request with one change: mean of ${changesEach} after as many others.
+)}`;
+  const oneChange = `CPU time of the active controller, in microseconds, for one request with one change: mean of ${changesEach} after as many others.
 
 ${table(
   ['change', 'partitions', ...products],
   rowsOf(results, changes, ({ cpuMicroseconds }) => cpuMicroseconds),
-)}
-`;
+)}`;
+  return [
+    { title: 'Failover of the active controller', text: failovers },
+    { title: 'One change of the metadata', text: oneChange },
+  ];
 }
 
 function snapshotText(): string {
@@ -111,8 +110,7 @@ function snapshotText(): string {
       `${(reference / apache).toPrecision(2)} ×`,
     ];
   });
-  return `## Loading a snapshot
-A node that starts, or that has lost its metadata log, loads a snapshot: it checks the file, decodes the records and makes its image of the
+  return `A node that starts, or that has lost its metadata log, loads a snapshot: it checks the file, decodes the records and makes its image of the
 cluster. Records per second of one process that has loaded the file ${loads / 2} times before; Apache Kafka 4.3.1's own classes with C2 and 1 GB of
 heap. Median of ${rounds} alternating rounds. Both load the file that the reference has written. Topics have 10 partitions with 3 replicas.
 
@@ -121,13 +119,7 @@ ${table(['partitions', 'records', 'Apache Kafka 4.3.1', 'reference', 'ratio'], r
 }
 
 await conclude(async () => {
-  const texts = ['# Benchmarks of the metadata\n'];
-  if (isWanted('quorum')) texts.push(await quorumText());
-  if (isWanted('snapshots')) texts.push(snapshotText());
-  texts.push(
-    `${machineLine()}. Made by \`npm run bench:metadata -- ${flags.quick ? '--quick ' : ''}--write\`.\n`,
-  );
-  const text = texts.join('\n');
-  process.stdout.write(text);
-  if (flags.write) writeFileSync(join(root, 'docs/generated/bench-metadata.md'), text);
+  const sections: Section[] = isWanted('quorum') ? await quorumSections() : [];
+  if (isWanted('snapshots')) sections.push({ title: 'Loading a snapshot', text: snapshotText() });
+  publish('bench:metadata', sections, flags.write);
 });

@@ -2,7 +2,7 @@
  * `npm run bench:replication [-- --quick] [--write]`: three brokers that replicate, the reference beside Apache Kafka 4.3.1.
  *
  * Shape   both clusters run at the same time and do the same work in turns, after a warm-up. `--write` writes
- *         docs/generated/bench-replication.md.
+ *         its sections of docs/generated/bench.md.
  * Units   in each row.
  * Errors  exit code 64 for invalid flags, 69 for a missing tool.
  */
@@ -21,15 +21,14 @@ import {
 } from './lib/clusters.ts';
 import { conclude } from './lib/ending.ts';
 import { acknowledged, produceFrame } from './lib/frames.ts';
-import { type Goal, type Measured, row } from './lib/goals.ts';
+import { publish } from './lib/page.ts';
 import { cpuSeconds } from './lib/process-cost.ts';
-import { machineLine, table } from './lib/report.ts';
+import { comparison } from './lib/rows.ts';
 
-const root = join(import.meta.dirname, '..');
 const help = `npm run bench:replication [-- --quick] [--write]
 Three brokers of the reference beside three of Apache Kafka 4.3.1.
   --quick   a tenth of the records, two rounds
-  --write   renews docs/generated/bench-replication.md`;
+  --write   renews its sections of docs/generated/bench.md`;
 const { values: flags } = flagsOf(help, {
   options: { quick: { type: 'boolean', default: false }, write: { type: 'boolean', default: false } },
 });
@@ -38,18 +37,14 @@ const { rounds, records, warmRecords, requestSeconds } = flags.quick
   ? { rounds: 2, records: 50_000, warmRecords: 200_000, requestSeconds: 1 }
   : { rounds: 4, records: 500_000, warmRecords: 2_000_000, requestSeconds: 4 };
 
-const goals = {
-  cpu: { title: 'produce 100 B records, acks=all: CPU-s of the brokers per M', better: 'less', goal: 0.7 },
-  perSecond: { title: 'the same: records/s', better: 'more' },
-  p50Us: { title: 'one small produce at a time, acks=all: p50 µs', better: 'less', goal: 1 },
-  p99Us: { title: 'the same: p99 µs', better: 'less' },
-  failoverMs: {
-    title: 'from the kill of a leader to the next acknowledged record, ms',
-    better: 'less',
-    goal: 1,
-  },
+const rows = {
+  cpu: { title: 'produce 100 B records, acks=all: CPU-s of the brokers per M', digits: 2 },
+  perSecond: { title: 'the same: records/s', digits: 0 },
+  p50Us: { title: 'one small produce at a time, acks=all: p50 µs', digits: 0 },
+  p99Us: { title: 'the same: p99 µs', digits: 0 },
+  failoverMs: { title: 'from the kill of a leader to the next acknowledged record, ms', digits: 0 },
 } as const;
-type Row = keyof typeof goals;
+type Row = keyof typeof rows;
 type Numbers = Record<Row, number>;
 
 const say = (line: string): void => void process.stderr.write(`${line}\n`);
@@ -178,21 +173,16 @@ async function measure(
 }
 
 function page(apache: Results, reference: Results): string {
-  const rows = (Object.keys(goals) as Row[]).map((name): Measured => {
-    const goal: Goal = { kind: 'ratio', digits: name === 'cpu' ? 2 : 0, ...goals[name] };
-    return { ...goal, apache: apache[name], reference: reference[name] };
-  });
-  const head = ['', 'Apache Kafka 4.3.1', 'reference', 'ratio', 'goal (stretch)', 'reached'];
-  return `# Benchmarks of replication
-
-Three brokers with three replicas and \`min.insync.replicas=2\`, the reference beside Apache Kafka 4.3.1 with C2, in one run on the same cores:
+  const measured = (Object.keys(rows) as Row[]).map((name) => ({
+    ...rows[name],
+    apache: apache[name],
+    reference: reference[name],
+  }));
+  return `Three brokers with three replicas and \`min.insync.replicas=2\`, the reference beside Apache Kafka 4.3.1 with C2, in one run on the same cores:
 both warmed with ${warmRecords / 1e6} M records, then ${rounds} alternating rounds. Medians, with minimum and maximum. A killed broker is missed after
 \`broker.session.timeout.ms=${sessionTimeoutMs}\`, which is most of the last row.
 
-${table(head, rows.map(row))}
-
-${machineLine()}. Made by \`npm run bench:replication -- --write\`.
-`;
+${comparison(measured)}`;
 }
 
 await conclude(async () => {
@@ -202,8 +192,7 @@ await conclude(async () => {
     clusters.push(await startApacheCluster(), await startReferenceCluster());
     const results = await measure(clients, clusters);
     const text = page(results.get(clusters[0]!)!, results.get(clusters[1]!)!);
-    process.stdout.write(text);
-    if (flags.write) writeFileSync(join(root, 'docs/generated/bench-replication.md'), text);
+    publish('bench:replication', [{ title: 'Replication', text }], flags.write);
   } finally {
     for (const cluster of clusters) await cluster.stop();
     rmSync(clients.folder, { recursive: true, force: true });

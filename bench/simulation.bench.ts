@@ -2,12 +2,11 @@
  * `npm run bench:simulation [-- --quick] [--write]`: the speed of the simulator and of the model, and what replicated partitions cost a broker
  * that has nothing to do.
  *
- * Shape   one process, one thread; each part first runs once without being counted. `--write` writes docs/generated/bench-simulation.md.
+ * Shape   one process, one thread; each part first runs once without being counted. `--write` writes its sections of docs/generated/bench.md.
  * Units   CPU-seconds of this process.
  * Errors  exit code 64 for invalid flags.
  */
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+
 import { checkReplication, smallBounds } from '../conformance/model/replication/model.ts';
 import { variants } from '../conformance/model/replication/variants.ts';
 import { startSimulated } from '../reference/hosts/sim/start-simulated.ts';
@@ -17,15 +16,15 @@ import { simulate } from '../reference/simulation/simulation.ts';
 import { ask } from '../reference/testing/sim-client.ts';
 import { flagsOf } from '../tools/flags.ts';
 import { choice, conclude } from './lib/ending.ts';
-import { machineLine, table } from './lib/report.ts';
+import { publish, type Section } from './lib/page.ts';
+import { table } from './lib/report.ts';
 
-const root = join(import.meta.dirname, '..');
 const parts = ['simulator', 'model', 'idle'] as const;
 const help = `npm run bench:simulation [-- --quick] [--only PART] [--write]
 The speed of the simulator and of the model, and the cost of idle partitions.
   --quick   a minute of virtual time, 1,000 partitions
   --only    one of ${parts.join(', ')}
-  --write   renews docs/generated/bench-simulation.md`;
+  --write   renews its sections of docs/generated/bench.md`;
 const { values: flags } = flagsOf(help, {
   options: {
     quick: { type: 'boolean', default: false },
@@ -66,8 +65,7 @@ function simulatorText(): string {
     simulated('clients, no faults', []),
     simulated('clients and all kinds of faults', faultKinds),
   ];
-  return `## Simulator
-\`ktck sim\` with three brokers, one controller, clients and all checks. An event is the turn of an actor or news of a connection; most requests
+  return `\`ktck sim\` with three brokers, one controller, clients and all checks. An event is the turn of an actor or news of a connection; most requests
 are several events. All messages are encoded and decoded, and all logs are written to simulated disks.
 
 ${table(['run', 'events per CPU-second', 'virtual seconds per CPU-second'], rows)}
@@ -81,8 +79,7 @@ function modelText(): string {
   const seconds = cpuSecondsOf(() => {
     states = search();
   });
-  return `## Model
-\`ktck model\` searches all ${count(states)} states of the rules since KIP-320 in ${seconds.toFixed(2)} CPU-seconds. TLC needed 20.5 CPU-seconds for the same
+  return `\`ktck model\` searches all ${count(states)} states of the rules since KIP-320 in ${seconds.toFixed(2)} CPU-seconds. TLC needed 20.5 CPU-seconds for the same
 states of the [TLA+ model](https://github.com/hachikuji/kafka-specification), with one worker.
 `;
 }
@@ -106,8 +103,7 @@ function idleText(): string {
   idle();
   const withThem = idle();
   const millisecondsOf = (seconds: number): string => ((seconds * 1_000) / brokers / idleSeconds).toFixed(2);
-  return `## Idle partitions
-CPU time of a broker for each second in which no client sends anything: heartbeats, fetches of followers, and checkpoints. Three brokers and
+  return `CPU time of a broker for each second in which no client sends anything: heartbeats, fetches of followers, and checkpoints. Three brokers and
 their controller in the simulator, three replicas of each partition. The work of the operating system for sockets is not in it.
 
 ${table(
@@ -121,14 +117,9 @@ ${table(
 }
 
 await conclude(async () => {
-  const texts = ['# Benchmarks of the simulator\n'];
-  if (isWanted('simulator')) texts.push(simulatorText());
-  if (isWanted('model')) texts.push(modelText());
-  if (isWanted('idle')) texts.push(idleText());
-  texts.push(
-    `${machineLine()}. Made by \`npm run bench:simulation -- ${flags.quick ? '--quick ' : ''}--write\`.\n`,
-  );
-  const text = texts.join('\n');
-  process.stdout.write(text);
-  if (flags.write) writeFileSync(join(root, 'docs/generated/bench-simulation.md'), text);
+  const sections: Section[] = [];
+  if (isWanted('simulator')) sections.push({ title: 'Simulator', text: simulatorText() });
+  if (isWanted('model')) sections.push({ title: 'Model', text: modelText() });
+  if (isWanted('idle')) sections.push({ title: 'Idle partitions', text: idleText() });
+  publish('bench:simulation', sections, flags.write);
 });

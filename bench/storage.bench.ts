@@ -3,9 +3,9 @@
  * of the reference broker with Apache Kafka 4.3.1's own storage classes, on the same bytes and directories.
  *
  * Shape   each measurement runs in its own process, in turns for both; medians are printed. `--write` writes
- *         docs/generated/bench-storage.md and its diagrams.
+ *         its sections of docs/generated/bench.md and its diagrams.
  * Units   megabytes (10⁶) per CPU-second of the process; seconds; microseconds; megabytes of resident memory.
- * Errors  exit code 64 for invalid flags, 69 if Java or Maven is missing. A missed goal is no error.
+ * Errors  exit code 64 for invalid flags, 69 if Java or Maven is missing.
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -22,15 +22,17 @@ import { curve } from './lib/curve.ts';
 import { choice, conclude } from './lib/ending.ts';
 import { acknowledged, produceFrame } from './lib/frames.ts';
 import { median } from './lib/measure.ts';
+import { publish, type Section } from './lib/page.ts';
 import { residentMb } from './lib/process-cost.ts';
-import { machineLine, table } from './lib/report.ts';
+import { table } from './lib/report.ts';
+
 import { copies } from './storage/copies.ts';
 
 const root = join(import.meta.dirname, '..');
 const parts = ['append', 'read', 'clean', 'load', 'lookup', 'memory', 'copies'];
 const help = `npm run bench:storage [-- --quick] [--write] [--only PART,PART]
 The reference's log beside Apache Kafka 4.3.1's own storage classes.
-  --write            renews docs/generated/bench-storage.md and the curves beside it
+  --write            renews its sections of docs/generated/bench.md and the curves beside it
   --only PART,PART   ${parts.join(', ')}`;
 const { values: flags } = flagsOf(help, {
   options: {
@@ -102,12 +104,11 @@ function batchFile(name: string, batches: number, recordsEach: number): string {
   return file;
 }
 
-type Row = readonly [string, string, string, string, string];
+type Row = readonly [string, string, string, string];
 
 /** Measures both in turns; the ratio is that of the reference broker to Apache Kafka. */
 function raced(
   title: string,
-  aim: string,
   run: (side: Side) => number,
   apache: Side,
   { digits = 0, turns = rounds }: { readonly digits?: number; readonly turns?: number } = {},
@@ -122,7 +123,7 @@ function raced(
     );
   }
   const [mine, other] = [median(ours), median(theirs)];
-  return [title, other.toFixed(digits), mine.toFixed(digits), `${(mine / other).toFixed(2)} ×`, aim];
+  return [title, other.toFixed(digits), mine.toFixed(digits), `${(mine / other).toFixed(2)} ×`];
 }
 
 const megabytesPerCpuSecond = ({ bytes, cpuSeconds }: Numbers): number => bytes! / 1e6 / cpuSeconds!;
@@ -145,15 +146,14 @@ function bytesRows(apache: Side): Row[] {
       written = directory;
       return megabytesPerCpuSecond(numbers);
     };
-    if (chosen('append'))
-      rows.push(raced(`append, batches of ${name}: MB per CPU-s`, '≥ 1 ×', append, apache));
+    if (chosen('append')) rows.push(raced(`append, batches of ${name}: MB per CPU-s`, append, apache));
     if (written === '') {
       written = freshDirectory();
       reference('append', written, file, amount);
     }
     const read = (side: Side): number => megabytesPerCpuSecond(side('read', written, total));
     if (chosen('read'))
-      rows.push(raced(`read in pieces of 1 MiB, the same batches: MB per CPU-s`, '≥ 1 ×', read, apache));
+      rows.push(raced(`read in pieces of 1 MiB, the same batches: MB per CPU-s`, read, apache));
     rmSync(written, { recursive: true });
   }
   return rows;
@@ -174,7 +174,7 @@ function loadRows(apache: Side): Row[] {
     const after = how === 'clean' ? 'a clean stop' : 'a kill, one round';
     // Apache Kafka needs about nine minutes for ten thousand segments after a kill, so this runs once.
     const turns = how === 'clean' ? rounds : 1;
-    return raced(`open ${segments} segments after ${after}: s`, '≤ 1 ×', load, apache, { digits: 2, turns });
+    return raced(`open ${segments} segments after ${after}: s`, load, apache, { digits: 2, turns });
   });
 }
 
@@ -192,7 +192,7 @@ function cleanRow(apache: Side): Row {
     for (const copy of copies) rmSync(copy, { recursive: true });
     return megabytes / cpuSeconds!;
   };
-  return raced('compaction of 100,000 keys: MB of log per CPU-s', '≥ 1 ×', cleaning, apache);
+  return raced('compaction of 100,000 keys: MB of log per CPU-s', cleaning, apache);
 }
 
 interface Point {
@@ -244,30 +244,29 @@ async function memoryRows(): Promise<Row[]> {
   };
   const theirs = await residentAfterEach(startApache);
   const ours = await residentAfterEach(startReference);
-  const row = (title: string, added: (resident: readonly number[]) => number, aim: string): Row => {
+  const row = (title: string, added: (resident: readonly number[]) => number): Row => {
     const [mine, other] = [added(ours), added(theirs)];
-    return [title, other.toFixed(1), mine.toFixed(1), `${(mine / other).toFixed(2)} ×`, aim];
+    return [title, other.toFixed(1), mine.toFixed(1), `${(mine / other).toFixed(2)} ×`];
   };
   const further = (resident: readonly number[]): number =>
     (resident.at(-1)! - resident[1]!) / (thousands - 1);
   return [
-    row('the first 1,000 partitions with a record each: MB of memory', ([idle, one]) => one! - idle!, ''),
-    row('each further 1,000 partitions: MB of memory', further, '≤ 0.2 ×'),
+    row('the first 1,000 partitions with a record each: MB of memory', ([idle, one]) => one! - idle!),
+    row('each further 1,000 partitions: MB of memory', further),
   ];
 }
 
 async function copyRows(): Promise<Row[]> {
   const { produced, fetched, converted } = await copies();
-  const row = (title: string, ours: number, aim: string): Row => [title, '–', ours.toFixed(2), '–', aim];
+  const row = (title: string, ours: number): Row => [title, '–', ours.toFixed(2), '–'];
   return [
-    row('bytes copied in memory for a byte produced (the head of a large frame is)', produced, '< 1'),
-    row('bytes copied in memory for a byte fetched', fetched, '0'),
-    row('the same, converted down for Fetch v3', converted, 'as few as can be'),
+    row('bytes copied in memory for a byte produced (the head of a large frame is)', produced),
+    row('bytes copied in memory for a byte fetched', fetched),
+    row('the same, converted down for Fetch v3', converted),
   ];
 }
 
 function lookupText(points: readonly Point[]): string {
-  if (points.length === 0) return '';
   const us = (ns: number): string => (ns / 1_000).toFixed(1);
   const rows = points.map(({ segments, apache, reference: ours }) => [
     String(segments),
@@ -283,9 +282,7 @@ function lookupText(points: readonly Point[]): string {
     'time, Apache Kafka: µs',
     'time, reference: µs',
   ];
-  return `
-## Lookups against the number of segments
-A lookup finds the batch that holds an offset, or the first record at or after a time. By offset it should grow like the logarithm: a
+  return `A lookup finds the batch that holds an offset, or the first record at or after a time. By offset it should grow like the logarithm: a
 straight line here, where each step to the right is ten times as many segments. By time every segment's greatest time is looked at in
 turn, as in Kafka, because they need not increase: that part grows with the number of segments.
 
@@ -295,17 +292,11 @@ ${table(head, rows)}
 `;
 }
 
-function page(rows: readonly Row[], points: readonly Point[]): string {
-  return `# Benchmarks of the storage
+function storageText(rows: readonly Row[]): string {
+  return `The log of the reference broker beside the storage classes of Apache Kafka 4.3.1, each in its own process, with the same bytes and copies of the
+same directories; medians of ${rounds} alternating rounds, each after a warm-up of half its size.
 
-The log of the reference broker beside the storage classes of Apache Kafka 4.3.1, each in its own process, with the same bytes and copies of the
-same directories; medians of ${rounds} alternating rounds, each after a warm-up of half its size. The aims are not tests.
-
-${table(['', 'Apache Kafka 4.3.1', 'reference', 'ratio', 'aim'], rows)}
-${lookupText(points)}
-${machineLine()}.
-Made by \`npm run bench:storage -- ${quick ? '--quick ' : ''}--write\`.
-`;
+${table(['', 'Apache Kafka 4.3.1', 'reference', 'ratio'], rows)}`;
 }
 
 async function main(): Promise<void> {
@@ -316,10 +307,11 @@ async function main(): Promise<void> {
   if (chosen('memory')) rows.push(...(await memoryRows()));
   if (chosen('copies')) rows.push(...(await copyRows()));
   if (chosen('load')) rows.push(...loadRows(apache));
-  const text = page(rows, points);
-  process.stdout.write(text);
+  const sections: Section[] = rows.length > 0 ? [{ title: 'Storage', text: storageText(rows) }] : [];
+  if (points.length > 0)
+    sections.push({ title: 'Lookups against the number of segments', text: lookupText(points) });
+  publish('bench:storage', sections, flags.write);
   if (!flags.write) return;
-  writeFileSync(join(root, 'docs/generated/bench-storage.md'), text);
   const line = (name: string, ns: (point: Point) => number) => ({
     name,
     points: points.map((point) => [point.segments, ns(point) / 1_000] as const),

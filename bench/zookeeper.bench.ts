@@ -3,28 +3,29 @@
  * Kafka 3.9.2 on one ZooKeeper server.
  *
  * Shape   for each number of partitions a broker stops, a broker is killed, and the controller is killed. Then the controller's requests for
- *         one killed broker are counted. `--write` writes docs/generated/bench-zookeeper.md.
+ *         one killed broker are counted. `--write` writes its sections of docs/generated/bench.md.
  * Units   milliseconds since the signal was sent.
  * Errors  exit code 64 for invalid flags, 69 for a missing tool.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+
 import { flagsOf } from '../tools/flags.ts';
 import { conclude } from './lib/ending.ts';
-import { machineLine, table } from './lib/report.ts';
+import { publish, type Section } from './lib/page.ts';
+import { table } from './lib/report.ts';
 import { sessionTimeoutMs, withRecordedCluster, withZkClusters } from './lib/zk-clusters.ts';
 import { countRequests, events, grow, measure } from './lib/zk-elections.ts';
 
-const root = join(import.meta.dirname, '..');
 const help = `npm run bench:zookeeper [-- --quick] [--requests] [--write]
 Elections in ZooKeeper mode, the reference beside Apache Kafka 3.9.2.
   --quick      without 10,000 partitions
   --requests   only the requests for one failure
-  --write      renews docs/generated/bench-zookeeper.md`;
+  --elections  only the elections
+  --write      renews its sections of docs/generated/bench.md`;
 const { values: flags } = flagsOf(help, {
   options: {
     quick: { type: 'boolean', default: false },
     requests: { type: 'boolean', default: false },
+    elections: { type: 'boolean', default: false },
     write: { type: 'boolean', default: false },
   },
 });
@@ -61,26 +62,17 @@ function elections(results: ReadonlyMap<string, readonly string[]>): string {
   const head = ['partitions', 'event', ...names.flatMap((name) => [`${name}: first`, 'last'])];
   const rows = [...results].map(([row, numbers]) => [...row.split('|'), ...numbers]);
   return [
-    '# Benchmarks of ZooKeeper mode',
-    '',
     'Three brokers, two replicas of each partition. Milliseconds from the signal that ends a broker to the first and to the last new leader of its',
     `partitions, as another broker's Metadata shows them. ZooKeeper ends the session of a killed broker after ${sessionTimeoutMs} ms, which is part of`,
     'the figures. Apache Kafka runs with C2 and 1 GB of heap for each broker. Both use the same ZooKeeper server, one after the other; each figure is',
     'one measurement.',
     '',
     table(head, rows),
-    '',
-    `${machineLine()}. Made by \`npm run bench:zookeeper -- ${flags.quick ? '--quick ' : ''}--write\`.`,
-    '',
-    '',
   ].join('\n');
 }
 
-const requestsTitle = '## Requests for one failure';
-
 const requests = (counts: readonly (readonly string[])[]): string =>
   [
-    requestsTitle,
     'LeaderAndIsr, UpdateMetadata and StopReplica requests that the controller sends to the remaining brokers when one is killed. Their number grows',
     'with the brokers, not with the partitions.',
     '',
@@ -108,13 +100,12 @@ async function measureElections(): Promise<ReadonlyMap<string, readonly string[]
   return results;
 }
 
-const page = join(root, 'docs/generated/bench-zookeeper.md');
-
 await conclude(async () => {
-  const first = flags.requests
-    ? readFileSync(page, 'utf8').split(requestsTitle)[0]!
-    : elections(await measureElections());
-  const text = first + requests(await requestCounts());
-  process.stdout.write(text);
-  if (flags.write) writeFileSync(page, text);
+  const isBoth = flags.requests === flags.elections;
+  const sections: Section[] = [];
+  if (isBoth || flags.elections)
+    sections.push({ title: 'Elections in ZooKeeper mode', text: elections(await measureElections()) });
+  if (isBoth || flags.requests)
+    sections.push({ title: 'Requests for one failure', text: requests(await requestCounts()) });
+  publish('bench:zookeeper', sections, flags.write);
 });

@@ -5,6 +5,7 @@
  * Shape   clone → pages (staged as Markdown) → TypeDoc → placeholders resolved, listings written → scripts and search index → crawl.
  * Errors  a dead link, a dead anchor or any warning of TypeDoc ends the build with exit code 1.
  */
+
 import {
   cpSync,
   existsSync,
@@ -23,6 +24,7 @@ import type { Ledger } from '../conformance/ledger/model.ts';
 import { flagsOf, refuse } from '../tools/flags.ts';
 import { writeScripts, writeSearchIndex } from './builder/assets.ts';
 import { crawlSite } from './builder/crawl.ts';
+import { formerPages } from './builder/former-pages.ts';
 import { descriptionOf, withHead } from './builder/head.ts';
 import { listingUrl, picturesIn, type Resolver, resolvePlaceholders, rewriteLinks } from './builder/links.ts';
 import { folderPage, listingPage } from './builder/listing.ts';
@@ -148,6 +150,7 @@ const places = await documentCode({
 const listings = finishPages(ledger, pages, places);
 await writeScripts(out, ledger, pages);
 await writeSearchIndex(out, pages);
+for (const [url, html] of formerPages()) put(join(out, url), html);
 const dead = crawlSite(out);
 for (const { page, link, why } of dead) say(`${page}: ${link}: ${why}`);
 say(`docs/site/index.html: ${pages.length} pages, ${listings} listings, ${dead.length} dead links.`);

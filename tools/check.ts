@@ -1,11 +1,13 @@
 /**
  * `npm run check`: format, types, import rules, dead code, the ledger and generated files. All steps run; the exit code is 1 if one failed.
  */
+
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { collectLedger } from '../conformance/ledger/collect.ts';
 import { audit } from '../conformance/ledger/gates.ts';
 import { flagsOf } from './flags.ts';
+import { faultsOfMeasuredPages } from './measured-pages.ts';
 
 const help = `Checks format, types, import rules, dead code, generated files and the ledger. Changes no file.
 
@@ -52,4 +54,6 @@ for (const [step, command, ...args] of commands) {
 }
 const findings = audit(await collectLedger(root));
 conclude('ledger', findings.length === 0, findings.map((one) => `  ${one.gate}: ${one.message}`).join('\n'));
+const stale = faultsOfMeasuredPages(root);
+conclude('measured pages', stale.length === 0, stale.join('\n'));
 process.exitCode = failed === 0 ? 0 : 1;

@@ -2,9 +2,11 @@
  * Goal    the table shows a pass only where the report has one.
  * Method  small reports made here.
  */
+
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { catalogue, imageGroups } from '../conformance/corruption/catalogue.ts';
+import { withoutCommit } from '../conformance/ledger/measured-commit.ts';
 import type { CaseResult } from '../conformance/runner/result.ts';
 import { columnOf, pageOf } from './crash-images.ts';
 
@@ -32,7 +34,7 @@ test('a failure belongs to the image it names, or to all images if the case ende
 test('the committed page matches the committed verdicts', () => {
   const read = (name: string): string =>
     readFileSync(new URL(`../docs/generated/${name}`, import.meta.url), 'utf8');
-  expect(pageOf(JSON.parse(read('crash-images.json')))).toBe(read('crash-images.md'));
+  expect(pageOf(JSON.parse(read('crash-images.json')))).toBe(withoutCommit(read('crash-images.md')));
 });
 
 test('the page has a row for every image and lists the failures', () => {

@@ -4,6 +4,7 @@
  * Shape   `--subjects` names the brokers; `--write` renews their columns in `docs/generated/crash-images.json` and the page made of it.
  * Errors  exit 1 where a result differs from the specification, 69 where no broker could be started.
  */
+
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -11,6 +12,7 @@ import { CommandError, exitCodeOfError, exitCodes, sentenceOf } from '../cli/exi
 import { runSubject } from '../cli/run/run-subject.ts';
 import { catalogue, imageGroups } from '../conformance/corruption/catalogue.ts';
 import type { Image } from '../conformance/corruption/image.ts';
+import { withCommit } from '../conformance/ledger/measured-commit.ts';
 import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
 import type { Report } from '../conformance/runner/result.ts';
 import { flagsOf } from './flags.ts';
@@ -121,7 +123,7 @@ async function main(): Promise<void> {
   if (values.write) {
     mkdirSync(folder, { recursive: true });
     writeFileSync(dataPath, `${JSON.stringify(columns, null, 1)}\n`);
-    writeFileSync(pagePath, pageOf(columns));
+    writeFileSync(pagePath, withCommit(pageOf(columns)));
   }
   process.exitCode = red === 0 ? 0 : 1;
 }

@@ -3,8 +3,10 @@
  *
  * Shape   a generator returns its files as path → text.
  */
+
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { loadMutants } from '../adapters/reference/mutant-adapter.ts';
 import { chapterPages } from '../conformance/ledger/chapter-text.ts';
 import { collectLedger, lockPath } from '../conformance/ledger/collect.ts';
 import { renewLock } from '../conformance/ledger/lock.ts';
@@ -18,6 +20,7 @@ import {
   zkRecordingsFolder,
 } from '../conformance/recording/page.ts';
 import { pictureFiles } from '../docs/pictures/index.ts';
+import { killMatrixPage } from './mutants/kill-matrix.ts';
 import { libraryExamples, libraryLineSchema, operationsPage, requirementsJson } from './operations-page.ts';
 
 export interface Generator {
@@ -73,7 +76,12 @@ const recordings: Generator = {
 
 const pictures: Generator = { name: 'pictures', generate: async () => pictureFiles() };
 
-export const generators: readonly Generator[] = [ledger, operations, recordings, pictures];
+const killMatrix: Generator = {
+  name: 'kill matrix',
+  generate: async () => new Map([['docs/generated/kill-matrix.md', killMatrixPage(await loadMutants())]]),
+};
+
+export const generators: readonly Generator[] = [ledger, operations, recordings, pictures, killMatrix];
 
 /** Generators that are programs of their own; each writes its files, or with `--check` ends with 1 when they are out of date. */
 export const generatorPrograms: readonly string[] = [

@@ -9,8 +9,6 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { loadMutants, type Mutant } from '../adapters/reference/mutant-adapter.ts';
 import { newestRelease } from '../cli/run/run-subject.ts';
@@ -20,7 +18,7 @@ import { withCompileCache } from './compile-cache.ts';
 import { flagsOf, refuse, wholeNumber } from './flags.ts';
 import { inParallel, tryMutant } from './mutants/kill.ts';
 import { isKilledByVectors } from './mutants/kill-by-vectors.ts';
-import { matrix, type Outcome, summary } from './mutants/kill-matrix.ts';
+import { type Outcome, recordOthers, summary } from './mutants/kill-matrix.ts';
 import type { KillResult } from './mutants/kill-result.ts';
 import { recordKilled, selectChanged } from './mutants/mutant-selection.ts';
 
@@ -31,7 +29,7 @@ const help = `Runs mutants (the reference with one fault each) against the cases
   npm run mutants -- --own --write        also records which of them are killed as everything stands now
   npm run mutants -- --own --changed      only what changed since that record, and a sample of the rest; also with --write
   npm run mutants -- --only PRD-002       mutants whose id contains PRD-002
-  npm run mutants -- --write              also renews docs/generated/kill-matrix.md and the record
+  npm run mutants -- --write              also renews the records from which npm run update writes kill-matrix.md
   npm run mutants -- --jobs 4             four processes side by side instead of two
   npm run mutants -- --own --share 2/4    the second of four shares, in this process
   npm run mutants -- --share 2/4 --ndjson its outcomes as lines of JSON
@@ -187,11 +185,7 @@ async function main(): Promise<number> {
   const survived = outcomes.some(({ result }) => !result.killed);
   const killed = outcomes.filter(({ result }) => result.killed).map(({ mutant }) => mutant);
   if (values.write) recordKilled(killed, all);
-  if (values.write && !values.own) {
-    const path = join(import.meta.dirname, '../docs/generated/kill-matrix.md');
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, matrix(outcomes));
-  }
+  if (values.write && !values.own) recordOthers(outcomes);
   return survived ? 1 : 0;
 }
 

@@ -4,11 +4,13 @@
  *
  * Errors  exit 1 if a difference has no known reason, 69 if a subject cannot be started.
  */
+
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { exitCodes } from '../cli/exit.ts';
 import { withSubject } from '../cli/subjects/own-subject.ts';
 import { SubjectUnavailable } from '../conformance/driver/operations.ts';
+import { currentCommit } from '../conformance/ledger/measured-commit.ts';
 import { differencesOf, type Recorded, reasonFor } from '../conformance/recording/compare.ts';
 import { recordingsFolder, zkRecordingsFolder } from '../conformance/recording/page.ts';
 import { record } from '../conformance/recording/record.ts';
@@ -60,7 +62,7 @@ async function recorded(name: string): Promise<Recorded> {
       ? await stepsOn(subjects[product], name)
       : (before?.[product] ?? []);
   const { title } = all[name]!;
-  return { title, apache: await on('apache'), reference: await on('reference') };
+  return { title, commit: currentCommit(), apache: await on('apache'), reference: await on('reference') };
 }
 
 let unknown = 0;

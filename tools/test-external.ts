@@ -6,6 +6,7 @@
  *         failures of other products are compared with the committed ones and must be the same.
  * Errors  exit 1 when a step failed, 64 for invalid flags, 130 when interrupted, else 0; a skipped step does not fail the run.
  */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, globSync } from 'node:fs';
@@ -17,6 +18,7 @@ import { continuedRun, settledVerdicts } from '../cli/run/continued-run.ts';
 import type { SubjectRun } from '../cli/run/run-report.ts';
 import { type RunRequest, runSubject } from '../cli/run/run-subject.ts';
 import { SubjectUnavailable } from '../conformance/driver/operations.ts';
+import { currentCommit } from '../conformance/ledger/measured-commit.ts';
 import {
   type CommittedVerdicts,
   committedVerdicts,
@@ -122,6 +124,7 @@ async function runSuite(subject: ExternalSubject): Promise<Ending> {
       writeVerdicts(folder, file, {
         ...found,
         subject: asked,
+        commit: currentCommit(),
         ...(brief ? { limits: 'Each case ran with one value of its axes.' } : {}),
       });
     }

@@ -1,51 +1,58 @@
 /**
- * Writes the results as a Markdown page: the brokers, the codecs, and the machine.
+ * The page docs/generated/bench.md. Each benchmark renews its own sections and keeps the others.
  *
- * Shape   `page(how, measured, races)` returns the whole text of docs/generated/bench.md.
+ * Shape   a section ends with the machine, the command and the commit.
  */
-import { spawnSync } from 'node:child_process';
-import { type Measured, row } from './goals.ts';
-import type { Speed } from './measure.ts';
-import { machine, machineLine, speedTable, table } from './report.ts';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { loadavg } from 'node:os';
+import { withCommit } from '../../conformance/ledger/measured-commit.ts';
+import { machineLine } from './report.ts';
 
-/** The conditions of the measurement. */
-export interface How {
-  /** The program of the reference broker: bundle or sources. */
-  readonly command: string;
-  readonly quick: boolean;
-  readonly warmRecords: number;
-  readonly rounds: number;
-  readonly loadBefore: number;
+const titles = [
+  'One broker',
+  'Transactions',
+  'Replication',
+  'Consumer groups',
+  'Storage',
+  'Lookups against the number of segments',
+  'Codec',
+  'Failover of the active controller',
+  'One change of the metadata',
+  'Loading a snapshot',
+  'Elections in ZooKeeper mode',
+  'Requests for one failure',
+  'Start of the embedded broker',
+  'Idle partitions',
+  'Simulator',
+  'Model',
+  'All cases on the reference',
+] as const;
+
+export interface Section {
+  readonly title: (typeof titles)[number];
+  readonly text: string;
 }
 
-/** The result of `bench/codec.bench.ts --json`. */
-export interface CodecRaces {
-  readonly encode: readonly Speed[];
-  readonly decode: readonly Speed[];
-}
+const introduction = `# Benchmarks
 
-/** The whole page. */
-export function page(how: How, measured: readonly Measured[], races?: CodecRaces): string {
-  const java = spawnSync('java', ['-version'], { encoding: 'utf8' }).stderr.split('\n')[0]?.trim();
-  const head = ['', 'Apache Kafka 4.3.1', 'reference', 'ratio', 'goal (stretch)', 'reached'];
-  const busy = how.loadBefore > machine().cores / 2 ? ' (a busy machine: read the numbers with caution)' : '';
-  return `# Benchmarks
-
-The reference (\`${how.command}\`) beside Apache Kafka 4.3.1 with C2 and 1 GB of heap, in one run: both warmed with
-${how.warmRecords / 1e6} M records, then ${how.rounds} alternating rounds. Medians, with minimum and maximum where there are three or more values.
-Clients and brokers share the machine, so CPU-seconds of the broker process say more than rates. The goals are not tests.
-
-${table(head, measured.map(row))}
-${races === undefined ? '' : codecs(races)}
-${machineLine()}, ${java ?? 'no java'}. Load average before the run: ${how.loadBefore.toFixed(1)}${busy}.
-Made by \`npm run bench -- ${how.quick ? '--quick ' : ''}--write\`.
+Each section is one run on one machine, which clients and brokers share: compare figures within a section. CPU time of a broker says more than a rate.
 `;
+
+const file = new URL('../../docs/generated/bench.md', import.meta.url);
+const loadBefore = loadavg()[0]!;
+
+/** The page with these sections in place of the earlier ones. */
+export function withSections(page: string, sections: readonly string[]): string {
+  const all = [...sections, ...page.split(/\n(?=## )/)];
+  const kept = titles.flatMap((title) => all.find((section) => section.startsWith(`## ${title}\n`)) ?? []);
+  return [introduction, ...kept].join('\n');
 }
 
-const codecs = ({ encode, decode }: CodecRaces): string => `
-## The codec beside those of two clients, one thread
-
-${speedTable('encode 1,000 records of 100 B', 'records', encode)}
-
-${speedTable('decode 1,000 records of 1 KiB', 'records', decode)}
-`;
+/** Prints the sections, and with `--write` puts them into the page. */
+export function publish(script: string, sections: readonly Section[], write: boolean): void {
+  const command = ['npm run', script, '--', ...process.argv.slice(2)].join(' ');
+  const how = `${machineLine()}; load average before the run: ${loadBefore.toFixed(1)}. Made by \`${command}\`.`;
+  const texts = sections.map(({ title, text }) => withCommit(`## ${title}\n${text.trim()}\n\n${how}`));
+  process.stdout.write(texts.join('\n'));
+  if (write) writeFileSync(file, withSections(readFileSync(file, 'utf8'), texts));
+}

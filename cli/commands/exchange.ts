@@ -1,8 +1,10 @@
 /** `ktck exchange`: partition directories of one product opened by another, in every direction. */
+
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Command, InvalidArgumentError } from 'commander';
+import { withCommit } from '../../conformance/ledger/measured-commit.ts';
 import { Exchange, type ExchangeOptions } from '../exchange/exchange.ts';
 import type { Stop } from '../exchange/partner.ts';
 import { type Exchanged, exchangePage, findingsOf, tableOf } from '../exchange/report.ts';
@@ -78,7 +80,7 @@ function commit({ partitions, wholes }: Exchanged): void {
     wholes: wholes.length > 0 ? wholes : before.wholes,
   };
   writeFileSync(data, `${JSON.stringify(after, null, 1)}\n`);
-  writeFileSync(join(generated, 'exchange.md'), exchangePage(after));
+  writeFileSync(join(generated, 'exchange.md'), withCommit(exchangePage(after)));
 }
 
 function list(text: string): string[] {

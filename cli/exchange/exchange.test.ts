@@ -2,8 +2,10 @@
  * Tests the exchange of directories between simulated reference brokers, after a clean stop and after a kill, and the comparison with
  * changed contents. `npm run exchange` includes the other products.
  */
+
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { withoutCommit } from '../../conformance/ledger/measured-commit.ts';
 import type { ParsedBatch } from '../../conformance/wire/batch.ts';
 import { Exchange } from './exchange.ts';
 import {
@@ -95,7 +97,7 @@ test('reports records that the reader lost, changed or moved', () => {
 test('the committed page matches the committed results', () => {
   const read = (name: string): string =>
     readFileSync(new URL(`../../docs/generated/${name}`, import.meta.url), 'utf8');
-  expect(exchangePage(JSON.parse(read('exchange.json')))).toBe(read('exchange.md'));
+  expect(exchangePage(JSON.parse(read('exchange.json')))).toBe(withoutCommit(read('exchange.md')));
 });
 
 test('accepts a log start offset that was not yet in its checkpoint, and marks failures in the table', () => {

@@ -23,7 +23,7 @@ export function matrixPage(ledger: Ledger): Page {
   const parts = [
     '# Matrix',
     '',
-    'Each product has a page that says what works and what does not. The numbers are requirements.',
+    'Each product has a page that says what works and what does not, and which commit was measured. The numbers are requirements.',
     '',
     stateTable(
       'product',

@@ -49,6 +49,7 @@ export function productPages(ledger: Ledger): Page[] {
     path: `docs/generated/${productPath(product)}`,
     text: `${[
       introduction(product),
+      measuredText(ledger, product),
       clientTable(product),
       failureList(ledger, product),
       versionTable(product),
@@ -67,6 +68,13 @@ function introduction({ verdicts }: Product): string {
 How this broker differs from the behaviour of Apache Kafka ${claims.release} that the [specification](${toRoot}spec/text) describes, under the
 ${profiles} [${claims.profiles.join(', ')}](../../verdicts.md#profiles). The numbers are requirements; the [matrix](../matrix.md) has each of them for all products.
 \`npm run test:external -- --only ${quoted(subject.address)}\` repeats the test.${runs > 0 ? ` ${runs} runs with different seeds gave ${same}.` : ''}${limits ? `\n\n${limits}` : ''}`;
+}
+
+/** The commit of the run, and how many of today's requirements it knows nothing of. */
+function measuredText({ requirements }: Ledger, { verdicts }: Product): string {
+  const inForce = [...requirements].filter(([, { status }]) => !status);
+  const known = inForce.filter(([id]) => id in verdicts.requirements).length;
+  return `Measured at commit ${verdicts.commit}. That run names ${known} of the ${inForce.length} requirements that are in force today.`;
 }
 
 /** A row for each name that has a requirement with a verdict. */

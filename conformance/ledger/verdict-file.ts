@@ -51,6 +51,8 @@ export interface CommittedVerdicts {
     readonly release: string;
     readonly mode?: string | undefined;
   };
+  /** Of this project, when the cases ran. */
+  readonly commit?: string;
   readonly counts: Readonly<Record<string, number>>;
   /** What the run left out, in a sentence. */
   readonly limits?: string | undefined;

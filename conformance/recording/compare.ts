@@ -9,6 +9,8 @@ import type { Step, Told } from './steps.ts';
 /** A committed scenario: its steps on both products. */
 export interface Recorded {
   readonly title: string;
+  /** Of this project, when the scenario ran. */
+  readonly commit?: string;
   readonly apache: readonly Step[];
   readonly reference: readonly Step[];
 }

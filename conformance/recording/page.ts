@@ -46,7 +46,7 @@ function section(name: string, recorded: Recorded, { subject, heading }: Mode): 
   });
   const table = ['| step | only | event | reason |', '|---|---|---|---|', ...rows].join('\n');
   return `${heading} ${recorded.title}
-\`ktck record ${subject} ${name} --diagram\`
+\`ktck record ${subject} ${name} --diagram\`, measured at commit ${recorded.commit}.
 
 ${fenced(diagramOf(recorded.apache))}
 

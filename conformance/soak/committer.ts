@@ -77,7 +77,8 @@ export class Committer {
 
   async #offsetOf(group: CoordinatorClient): Promise<number | undefined> {
     const topics = [{ name: this.#topic, partitionIndexes: [partition] }];
-    const body = { groupId: group.key, topics, requireStable: true }; // AMB-GOF-2
+    const stable = this.#client.version('OffsetFetch', 7) === 7 ? { requireStable: true } : {}; // AMB-GOF-2
+    const body = { groupId: group.key, topics, ...stable };
     const { answer, errorCode } = await group.ask('OffsetFetch', 7, body, errorOfPartition);
     return errorCode === 0 ? Number(firstPartition(answer!.topics)!.committedOffset) : undefined;
   }

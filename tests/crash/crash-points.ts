@@ -9,8 +9,10 @@
  * Units   a point is one image of the disk after a power failure. It is recovered, compared, and recovered again.
  * Errors  exit code 1 at the first lost or wrong record; the message names the history, the call and the seed.
  */
+
 import { writeFileSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
+import { withCommit } from '../../conformance/ledger/measured-commit.ts';
 import { flagsOf, wholeNumber } from '../../tools/flags.ts';
 import { STEPS } from './history.ts';
 import type { Counts, Share } from './share.ts';
@@ -121,7 +123,7 @@ async function main(): Promise<void> {
   const perSecond = Math.round(pointsOf(counts) / ((user + system) / 1e6));
   const faults = total(counts.faults);
   process.stdout.write(`\n${pointsOf(counts)} points, ${faults} faults, ${perSecond} points a CPU-second\n`);
-  if (values.write === true) writeFileSync(PAGE, page(asked, counts));
+  if (values.write === true) writeFileSync(PAGE, withCommit(page(asked, counts)));
 }
 
 if (import.meta.main) await main();

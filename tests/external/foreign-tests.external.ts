@@ -6,9 +6,11 @@
  *         `--write` renews its table.
  *         `--jobs N` runs N classes of Java tests at a time; `--results DIR` keeps their results, so that an interrupted run can go on.
  */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { withCommit, withoutCommit } from '../../conformance/ledger/measured-commit.ts';
 import { prepareFranzGo, runFranzGo } from '../foreign-tests/franz-go.ts';
 import { prepareJavaClients, runJavaClients } from '../foreign-tests/java-clients.ts';
 import type { Outcome } from '../foreign-tests/outcome.ts';
@@ -80,7 +82,7 @@ function tableOf(
 
 /** The table of a project as the page has it. */
 const committedTable = (name: string): string =>
-  readFileSync(page, 'utf8')
+  withoutCommit(readFileSync(page, 'utf8'))
     .split(/\n(?=## )/)
     .find((section) => section.startsWith(`## ${name}\n`)) ?? '';
 
@@ -104,8 +106,8 @@ async function session(): Promise<string> {
     '',
     ...tables,
   ].join('\n');
-  if (values.write) writeFileSync(page, text);
-  else if (readFileSync(page, 'utf8') !== text)
+  if (values.write) writeFileSync(page, withCommit(text));
+  else if (withoutCommit(readFileSync(page, 'utf8')) !== text)
     throw new Error('the results differ from docs/generated/foreign-tests.md');
   return 'the tests of other projects have their committed results';
 }

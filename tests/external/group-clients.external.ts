@@ -5,9 +5,11 @@
  *         `--write` renews docs/generated/group-clients.md, `--only kcat` takes the clients whose name contains the word, and `--broker`
  *         one broker alone, whose results are printed.
  */
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { withCommit } from '../../conformance/ledger/measured-commit.ts';
 import { groupClients } from '../group-clients/clients.ts';
 import { type ClientResults, clientsOn } from '../group-clients/session.ts';
 import { compared, pageOf } from '../group-clients/table.ts';
@@ -34,7 +36,7 @@ async function session(): Promise<string> {
   }
   const both = ['reference-process', apache].map((address) => clientsOn(address, chosen)); // Mostly they wait.
   const [reference, expected] = (await Promise.all(both)) as [ClientResults, ClientResults];
-  if (values.write && values.only === undefined) writeFileSync(page, pageOf(expected, reference));
+  if (values.write && values.only === undefined) writeFileSync(page, withCommit(pageOf(expected, reference)));
   const differences = compared(expected, reference);
   if (differences.length > 0) throw new Error(differences.join('; '));
   return `${chosen.length} clients get the same results as on ${apache}`;

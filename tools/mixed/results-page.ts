@@ -3,6 +3,7 @@
  *
  * Shape   a run of one mode renews its table and keeps the other.
  */
+import { withCommit } from '../../conformance/ledger/measured-commit.ts';
 import type { RoundsResult } from '../../conformance/soak/rounds.ts';
 import { type MixedCluster, type Mode, zkRelease } from './clusters.ts';
 import { kraftRelease } from './kraft-subject.ts';
@@ -59,7 +60,7 @@ function sectionOf(mode: Mode, results: ReadonlyMap<MixedCluster, RoundsResult>,
     `|${'---|'.repeat(names.length)}${'--:|'.repeat(columns.length)}---|`,
     ...rows,
   ];
-  return `${heading}\n${text}\n\n${table.join('\n')}\n\nMade by \`${command} --write\`.\n`;
+  return withCommit(`${heading}\n${text}\n\n${table.join('\n')}\n\nMade by \`${command} --write\`.`);
 }
 
 /** The page with a new table for this mode. */

@@ -5,11 +5,12 @@
  * Shape   `selectChanged(mutants, cases)`; the record `docs/generated/killed-mutants.json` maps the id of a mutant to the digest of
  *         everything that decides whether its case fails on it, apart from the runner itself.
  */
-import { spawnSync } from 'node:child_process';
+
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 import type { Mutant } from '../../adapters/reference/mutant-adapter.ts';
+import { currentCommit } from '../../conformance/ledger/measured-commit.ts';
 import { chanceOf } from '../../conformance/runner/chance.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { isKilledByVectors } from './kill-by-vectors.ts';
@@ -51,7 +52,7 @@ export function digestOf(mutant: Mutant): string {
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16);
 }
 
-const readRecord = (): Readonly<Record<string, string>> =>
+export const readRecord = (): Readonly<Record<string, string>> =>
   existsSync(recordPath) ? JSON.parse(readFileSync(recordPath, 'utf8')) : {};
 
 /** Notes that these mutants of `all` are killed as everything stands now. The others keep what was noted before. */
@@ -68,7 +69,7 @@ export function recordKilled(killed: readonly Mutant[], all: readonly Mutant[]):
 export function selectChanged(
   mutants: readonly Mutant[],
   record = readRecord(),
-  seed: string = commit(),
+  seed: string = currentCommit(),
 ): Selection {
   const changed = mutants.filter((mutant) => record[mutant.id] !== digestOf(mutant));
   const rest = mutants.filter((mutant) => !changed.includes(mutant));
@@ -77,10 +78,4 @@ export function selectChanged(
   while (drawn.size < Math.min(sampleSize, rest.length)) drawn.add(rest[random(rest.length)]!);
   const selected = mutants.filter((mutant) => changed.includes(mutant) || drawn.has(mutant));
   return { selected, changed: changed.length, leftOut: mutants.length - selected.length };
-}
-
-/** The commit of the clone; outside a clone always the same sample is drawn. */
-function commit(): string {
-  const asked = spawnSync('git', ['rev-parse', 'HEAD'], { cwd: root, encoding: 'utf8' });
-  return asked.status === 0 ? asked.stdout.trim() : 'no commit';
 }

@@ -1,0 +1,88 @@
+/**
+ * `npm run bench:transactions [-- --write]`: committed transactions per second, the reference beside Apache Kafka 4.3.1.
+ *
+ * Shape   a transaction is one Produce with one record and one EndTxn, as with `transaction.version` 2. Each producer has its own connection
+ *         and begins the next transaction as soon as the broker lets it. Both brokers run at the same time and work in turns.
+ * Units   in each row.
+ * Errors  exit code 64 for invalid flags, 69 for a missing tool. A missing record or marker ends the benchmark.
+ */
+import { RawClient } from '../conformance/clients/raw-client.ts';
+import { flagsOf } from '../tools/flags.ts';
+import { type BenchBroker, startApache, startReference } from './lib/brokers.ts';
+import { conclude } from './lib/ending.ts';
+import { publish } from './lib/page.ts';
+import { cpuSeconds } from './lib/process-cost.ts';
+import { comparison, type Measured } from './lib/rows.ts';
+import { TransactionalProducer } from './lib/transactional-producer.ts';
+
+const help = `npm run bench:transactions [-- --write]
+Transactions of 1 and of 50 producers, the reference beside Apache Kafka 4.3.1.
+  --write   renews its section of docs/generated/bench.md`;
+const { values: flags } = flagsOf(help, { options: { write: { type: 'boolean', default: false } } });
+
+const rounds = 3;
+const roundSeconds = 3;
+const warmSeconds = 20;
+
+interface Round {
+  readonly perSecond: number;
+  readonly cpuUs: number;
+}
+
+async function round(broker: BenchBroker, topic: string, count: number, seconds: number): Promise<Round> {
+  const client = await RawClient.connect(broker.bootstrap);
+  await client.createTopic(topic);
+  const producers = await Promise.all(
+    Array.from({ length: count }, (_, at) => TransactionalProducer.start(broker.bootstrap, `${topic}-${at}`)),
+  );
+  const cpuBefore = cpuSeconds(broker.pid);
+  const until = performance.now() + seconds * 1_000;
+  let committed = 0;
+  await Promise.all(
+    producers.map(async (producer) => {
+      for (; performance.now() < until; committed++) await producer.commitRecord(topic);
+      producer.close();
+    }),
+  );
+  const cpuUs = ((cpuSeconds(broker.pid) - cpuBefore) * 1e6) / committed;
+  await client.untilEnd(topic, BigInt(2 * committed));
+  client.close();
+  process.stderr.write(`${broker.name}, ${topic}: ${committed} transactions\n`);
+  return { perSecond: committed / seconds, cpuUs };
+}
+
+async function rowsFor(count: number, apache: BenchBroker, reference: BenchBroker): Promise<Measured[]> {
+  const theirs: Round[] = [];
+  const ours: Round[] = [];
+  for (let at = 0; at < rounds; at++) {
+    theirs.push(await round(apache, `of-${count}-${at}`, count, roundSeconds));
+    ours.push(await round(reference, `of-${count}-${at}`, count, roundSeconds));
+  }
+  const row = (title: string, of: keyof Round): Measured => ({
+    title,
+    digits: 0,
+    apache: theirs.map((each) => each[of]),
+    reference: ours.map((each) => each[of]),
+  });
+  return [
+    row(`${count === 1 ? 'one producer' : `${count} producers`}: transactions/s`, 'perSecond'),
+    row('the same: broker CPU µs a transaction', 'cpuUs'),
+  ];
+}
+
+await conclude(async () => {
+  const brokers: BenchBroker[] = [];
+  try {
+    for (const start of [startApache, startReference]) brokers.push(await start());
+    const [apache, reference] = brokers as [BenchBroker, BenchBroker];
+    for (const broker of brokers) await round(broker, 'warm', 50, warmSeconds);
+    const rows = [...(await rowsFor(1, apache, reference)), ...(await rowsFor(50, apache, reference))];
+    const text = `One broker. A transaction writes one record and commits, with \`transaction.version\` 2; a producer repeats a request at once that is refused
+because its last transaction is still being completed. Both warmed for ${warmSeconds} s, then ${rounds} alternating rounds. Medians, with minimum and maximum.
+
+${comparison(rows)}`;
+    publish('bench:transactions', [{ title: 'Transactions', text }], flags.write);
+  } finally {
+    for (const broker of brokers) await broker.stop();
+  }
+});
