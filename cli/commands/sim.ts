@@ -166,7 +166,9 @@ async function simAction(flags: SimFlags): Promise<void> {
   const { seed = Date.now() % 1_000_000, runs, jobs } = flags;
   const options = optionsOf(flags);
   const { mode, kinds, durationMs } = options;
-  const plans = Array.from({ length: runs }, (_, at) => planRun({ ...options, seed: seed + at }));
+  function* plans(): Iterable<RunPlan> {
+ for (let at = 0; at < runs; at++) yield planRun({ ...options, seed: seed + at });
+}
   let counts = noCounts();
   let last: { plan: RunPlan; result: SimulationResult } | undefined;
   const progress = (nowMs: number, soFar: Counts): void =>
@@ -179,7 +181,7 @@ async function simAction(flags: SimFlags): Promise<void> {
     else if (runs > 1) say(`Seed ${plan.seed}: ${result.violation?.message ?? 'no rule was broken'}`);
     return result.violation === undefined;
   };
-  const coverage = await runAll(plans, { jobs, progress, ended });
+  const coverage = await runAll(plans(), { jobs: Math.min(jobs, runs), progress, ended });
   const { plan, result } = last!;
   const missing = result.violation === undefined ? missingIn(counts, mode, kinds, durationMs * runs) : [];
   say(`\n${countsText(counts)}\n${coverageText(coverage)}\n${verdictText(mode, result.violation, missing)}`);

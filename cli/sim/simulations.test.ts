@@ -76,3 +76,12 @@ test.each([
   expect(saved.violation).toContain('does not start');
   expect(simulate(saved.plan)).toMatchObject({ hash: saved.trace, violation: { message: saved.violation } });
 });
+
+test('makes a plan only when it runs, so that any number of runs fits into memory', async () => {
+  let made = 0;
+  function* endless() {
+    for (;;) yield planOf(++made);
+  }
+  await runAll(endless(), { jobs: 1, progress: () => undefined, ended: () => false });
+  expect(made).toBe(1);
+});

@@ -30,25 +30,29 @@ export interface Simulations {
   readonly ended: (plan: RunPlan, result: SimulationResult) => boolean;
 }
 
-/** Returns how often each transition of the state tables was taken. */
-export async function runAll(plans: readonly RunPlan[], options: Simulations): Promise<StateCoverage> {
+/** Takes each plan when its turn has come. Returns how often each transition of the state tables was taken. */
+export async function runAll(plans: Iterable<RunPlan>, options: Simulations): Promise<StateCoverage> {
   const { jobs, progress, ended } = options;
-  if (jobs > 1 && plans.length > 1) return await runOnThreads(plans, options);
-  const coverage = watchStateTables(plans[0]!.mode);
-  for (const plan of plans) if (!ended(plan, simulate(plan, { progress }))) break;
-  return coverage;
+  if (jobs > 1) return await runOnThreads(plans[Symbol.iterator](), options);
+  let coverage: StateCoverage | undefined;
+  for (const plan of plans) {
+    coverage ??= watchStateTables(plan.mode);
+    if (!ended(plan, simulate(plan, { progress }))) break;
+  }
+  return coverage ?? {};
 }
 
-async function runOnThreads(plans: readonly RunPlan[], { jobs, ended }: Simulations): Promise<StateCoverage> {
-  const waiting = [...plans];
-  const workers = Array.from({ length: Math.min(jobs, plans.length) }, () => new Worker(workerUrl()));
+async function runOnThreads(plans: Iterator<RunPlan>, { jobs, ended }: Simulations): Promise<StateCoverage> {
+  let isOver = false;
+ const next = (): RunPlan | undefined => (isOver ? undefined : plans.next().value);
+ const workers = Array.from({ length: jobs }, () => new Worker(workerUrl()));
   const work = async (worker: Worker): Promise<StateCoverage> => {
     let coverage: StateCoverage = {};
-    for (let plan = waiting.shift(); plan !== undefined; plan = waiting.shift()) {
+    for (let plan = next(); plan !== undefined; plan = next()) {
       worker.postMessage(plan);
       const [answer] = (await once(worker, 'message')) as [Answer];
       coverage = answer.coverage;
-      if (!ended(plan, answer.result)) waiting.length = 0;
+      if (!ended(plan, answer.result)) isOver = true;
     }
     return coverage;
   };
