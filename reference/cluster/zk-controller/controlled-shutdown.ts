@@ -16,6 +16,9 @@ import type { Steps } from './steps.ts';
 
 export type ControlledShutdownAnswer = Draft<Messages['ControlledShutdownResponse']>;
 
+/** The brokers take over these partitions while the controller elects the next ones. */
+const ELECTIONS_AT_A_TIME = 500;
+
 /** @requirement SHD-002 */
 export function* handOver(
   control: Control,
@@ -32,7 +35,9 @@ export function* handOver(
   const partitions = [...cluster.partitionsOn(brokerId)].filter(isMoved);
   const isLed = ({ leaderAndIsr }: Partition): boolean => leaderAndIsr?.leader === brokerId;
   const followed = partitions.filter((partition) => !isLed(partition));
-  yield* bringOnline(control, partitions.filter(isLed), 'controlled-shutdown');
+  const led = partitions.filter(isLed);
+  for (let from = 0; from < led.length; from += ELECTIONS_AT_A_TIME)
+    yield* bringOnline(control, led.slice(from, from + ELECTIONS_AT_A_TIME), 'controlled-shutdown');
   const batch = new ControlBatch(control);
   for (const partition of followed) batch.stopReplica(brokerId, partition, false);
   batch.send();

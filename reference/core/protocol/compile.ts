@@ -56,13 +56,12 @@ export function compileStruct(plan: StructPlan): ValueCodec<Struct> {
 const valueOr = (value: unknown, fallback: unknown): unknown => (value === undefined ? fallback : value);
 
 function structReader(plan: StructPlan, tags: ReturnType<typeof tagsCodec> | undefined) {
-  const names = plan.fields.map((field) => field.name);
-  const reads = plan.fields.map((field): ((reader: Reader) => unknown) => {
-    if (field.place !== 'body') return () => field.fallback;
-    return compileField(field).read;
-  });
+  const body = plan.fields.filter((field) => field.place === 'body');
+  const names = body.map((field) => field.name);
+  const reads = body.map((field) => compileField(field).read);
+  const defaults: Struct = Object.fromEntries(plan.fields.map((field) => [field.name, field.fallback]));
   return (reader: Reader): Struct => {
-    const value: Struct = {};
+    const value = { ...defaults }; // A copy has its final shape at once.
     for (let i = 0; i < names.length; i++) value[names[i]!] = reads[i]!(reader);
     if (tags !== undefined) tags.read(reader, value);
     return value;
@@ -127,8 +126,8 @@ function arrayCodec(
         reader.malformed(`${count} elements cannot follow`); // WIRE-016
       }
       reader.makes(count);
-      const values: unknown[] = [];
-      for (let i = 0; i < count; i++) values.push(readElement(reader));
+      const values = new Array<unknown>(count); // One that grows takes room for 17 elements, and most have three.
+      for (let i = 0; i < count; i++) values[i] = readElement(reader);
       return values;
     },
     size(values) {

@@ -14,7 +14,7 @@ import { isLogError } from '../../storage/log/log-results.ts';
 import { Partition } from '../replication/partition.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import { type FetchOutcome, readAll } from './fetch.ts';
-import type { FetchParams, FetchTarget } from './fetch-params.ts';
+import { type FetchParams, type FetchTarget, isFollower } from './fetch-params.ts';
 import { boundOf, servingPartition } from './read-partition.ts';
 
 /** More than any segment holds: the whole of what there is gets counted. */
@@ -51,7 +51,10 @@ export class DelayedFetch implements DelayedOperation {
 
   canComplete(): boolean {
     this.#looks += 1;
-    if (this.#looks > 1) this.#found = undefined; // Something has happened to a partition.
+    if (this.#looks > 1)
+      this.#found = undefined; // Something has happened to a partition.
+    // The read has just found nothing for this follower, whose session may have thousands of partitions.
+    else if (this.#found !== undefined && isFollower(this.#params)) return false;
     let bytes = 0;
     for (const [index, target] of this.#targets.entries()) {
       const partition = servingPartition(this.#replicas, target, this.#params);
