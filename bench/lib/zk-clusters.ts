@@ -4,9 +4,10 @@
  * Shape   the cluster of Apache Kafka brings the server; the reference uses a chroot in it.
  * Errors  `SubjectUnavailable` if a toolchain is missing.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { apacheKafkaWith } from '../../adapters/apache-kafka/apache-kafka-adapter.ts';
 import { ManagedProcess } from '../../adapters/common/processes.ts';
 import { withSubject } from '../../cli/subjects/own-subject.ts';
@@ -113,7 +114,10 @@ async function withReference(
     await work({
       name: 'reference',
       ports: nodes.map((node) => node.port),
-      stop: async (id, how) => void process.kill(pids[id - 1]!, how === 'kill' ? 'SIGKILL' : 'SIGTERM'),
+      async stop(id, how) {
+        process.kill(pids[id - 1]!, how === 'kill' ? 'SIGKILL' : 'SIGTERM');
+        while (existsSync(`/proc/${pids[id - 1]}`)) await sleep(50);
+      },
       async restart(id) {
         const again = new ManagedProcess('sh', ['-c', `exec ${nodes[id - 1]!.start}`]);
         restarted.push(again);
