@@ -102,7 +102,7 @@ module.exports = {
       to: {
         path: '^(conformance|reference|cli|tools|bench|docs|tests)/',
         pathNot:
-          '^(conformance/(driver|wire|self|mutants)/|reference/(hosts|core/(base|ports|config)|node/broker)/)',
+          '^(conformance/(driver|wire|self|mutants|client/example)/|reference/(hosts|core/(base|ports|config)|node/broker)/)',
       },
     },
     {

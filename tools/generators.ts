@@ -20,6 +20,7 @@ import {
   zkRecordingsFolder,
 } from '../conformance/recording/page.ts';
 import { pictureFiles } from '../docs/pictures/index.ts';
+import { clientsPage } from './clients/clients-page.ts';
 import { killMatrixPage } from './mutants/kill-matrix.ts';
 import { libraryExamples, libraryLineSchema, operationsPage, requirementsJson } from './operations-page.ts';
 
@@ -41,6 +42,7 @@ const ledger: Generator = {
       ambiguitiesPage(collected),
       matrixPage(collected),
       ...productPages(collected),
+      { path: 'docs/generated/clients.md', text: clientsPage(collected) },
     ];
     const files = new Map(pages.map((page) => [page.path, page.text]));
     files.set(lockPath, `${JSON.stringify(lock, null, 1)}\n`);

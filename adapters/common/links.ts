@@ -9,7 +9,7 @@
  */
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import type { LinkFrame } from '../../conformance/driver/operations.ts';
-import { FrameSplitter } from './frames.ts';
+import { FrameSplitter } from '../../conformance/wire/frames.ts';
 
 const host = '127.0.0.1';
 /** A cut link holds at most about as much as the buffers of a real connection. */

@@ -107,7 +107,9 @@ export class LineExchange {
   #ended(how: string, operation: string): AdapterFault {
     const half =
       this.#size > 0 ? ` in the middle of the line ${shown(Buffer.concat(this.#chunks).toString())}` : '';
-    const last = this.#group.lastLines(1)[0]!;
+    // A stack trace ends with its frames, or with the version of the runtime.
+    const lines = this.#group.lastLines(30);
+    const last = lines.findLast((line) => /^[\w.]*(Error|Exception)\b/.test(line)) ?? lines.at(-1)!;
     const said = last === '' ? '' : ` (${last.trim().slice(0, 300)})`;
     return this.#fault(`${how}${half}${said}`, operation);
   }

@@ -7,8 +7,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Command } from 'commander';
+import { openClient } from '../../adapters/client/client-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
-import { checkedAnswer } from '../../conformance/driver/library/check-answer.ts';
+import { clientCases } from '../../conformance/client/client-cases.ts';
+import { lackingOperations } from '../../conformance/client/run-client.ts';
+import { clientOperations } from '../../conformance/driver/client-adapter.ts';
+import { checkedAnswer, requireForm } from '../../conformance/driver/library/check-answer.ts';
 import { type LibraryOperationName, libraryOperations } from '../../conformance/driver/library/operations.ts';
 import { AdapterFault, type LibrarySubject } from '../../conformance/driver/library/subject.ts';
 import type { AdapterOptions, Subject } from '../../conformance/driver/operations.ts';
@@ -26,11 +30,13 @@ import { helpText } from '../help.ts';
 import { claimsOf } from '../run/run-subject.ts';
 import { reachOf, stepsFor } from '../subjects/additions.ts';
 import { chosenAdapter } from '../subjects/chosen-adapter.ts';
+import { clientCommand, isClientAddress } from '../subjects/client-address.ts';
 import { addSubject, choiceOf, type SubjectFlags } from '../subjects/subject-flags.ts';
 
 const examples = `
 Examples:
   ktck doctor 'stdio:python3 adapter.py'
+  ktck doctor 'client:python3 client_adapter.py'
   ktck doctor 'exec:./my-broker --listen $KTCK_LISTEN'
   ktck doctor --subject ktck.subject.yaml
 
@@ -48,6 +54,7 @@ export const doctorCommand = (): Command =>
 async function examine(named: string | undefined, flags: SubjectFlags): Promise<void> {
   if (named?.startsWith('dir:'))
     throw new CommandError(exitCodes.usage, 'A directory needs no connection: use ktck run.');
+  if (isClientAddress(named)) return await examineClient(named!);
   const choice = choiceOf(named, flags);
   const { address, adapter } = await chosenAdapter(choice);
   const claims = claimsOf({ address, ...choice.described?.file.claims });
@@ -67,11 +74,7 @@ async function examine(named: string | undefined, flags: SubjectFlags): Promise<
       const isSound = await ('operations' in subject
         ? examineLibrary(subject)
         : examineBroker(subject, { claims, isSingle }));
-      if (!isSound) process.exitCode = 2;
-      const words = process.argv.slice(3).map(quoted).join(' ');
-      tell(
-        `\nNext:  ${isSound ? asTyped(`ktck run ${words}`) : 'correct the adapter, and run this command again'}`,
-      );
+      sayNext(isSound);
     } finally {
       await subject.stop();
     }
@@ -105,6 +108,36 @@ async function examineLibrary(subject: LibrarySubject): Promise<boolean> {
     }
   }
   return isSound;
+}
+
+/** Says what the adapter of a client offers, and checks the form of its answer to `events`. */
+async function examineClient(address: string): Promise<void> {
+  const subject = await openClient(address, clientCommand(address), 1);
+  const all = Object.keys(clientOperations);
+  const applicable = clientCases.filter((each) => lackingOperations(each, subject).length === 0);
+  tell(`${subject.name} ${subject.version} answers.`);
+  row('offers', all.filter((name) => subject.operations.has(name)).join(', ') || 'no operation of a client');
+  row('lacks', all.filter((name) => !subject.operations.has(name)).join(', ') || 'nothing');
+  row('cases', `${applicable.length} of ${clientCases.length} apply`);
+  const adapter = subject.newProcess();
+  let isSound = applicable.length > 0;
+  try {
+    requireForm('events', clientOperations.events.ok, await adapter.call('events', {}), subject.source);
+  } catch (error) {
+    if (!(error instanceof AdapterFault)) throw error;
+    row('wrong', error.message);
+    isSound = false;
+  }
+  await adapter.kill();
+  sayNext(isSound);
+}
+
+function sayNext(isSound: boolean): void {
+  if (!isSound) process.exitCode = 2;
+  const words = process.argv.slice(3).map(quoted).join(' ');
+  tell(
+    `\nNext:  ${isSound ? asTyped(`ktck run ${words}`) : 'correct the adapter, and run this command again'}`,
+  );
 }
 
 /** What the command line and the subject file say about a broker. */

@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { Command } from 'commander';
 import type { CaseDefinition } from '../../conformance/case.ts';
 
+import { clientCases } from '../../conformance/client/client-cases.ts';
 import { asTyped } from '../../conformance/reports/command-line.ts';
 import { mechanismOfRequirement } from '../../conformance/runner/mechanisms.ts';
 import { levelOf } from '../../conformance/runner/plan.ts';
@@ -18,6 +19,8 @@ import type { Requirement } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
+
+type Explained = Omit<CaseDefinition, 'run'>;
 
 const examples = `
 Examples:
@@ -31,7 +34,7 @@ export function explainCommand(): Command {
     .argument('<id>', 'requirement such as PRD-002, or the id of a case')
     .addHelpText('after', helpText(examples))
     .action(async (id: string) => {
-      const suite = await loadSuite();
+      const suite: readonly Explained[] = [...(await loadSuite()), ...clientCases];
       const definition = suite.find((each) => each.id === id);
       const known = id.toUpperCase() in requirements ? (id.toUpperCase() as RequirementId) : undefined;
       if (definition) process.stdout.write(explainCase(definition));
@@ -45,10 +48,7 @@ export function explainCommand(): Command {
 }
 
 /** A requirement with its cases. */
-export async function explainRequirement(
-  id: RequirementId,
-  suite: readonly CaseDefinition[],
-): Promise<string> {
+export async function explainRequirement(id: RequirementId, suite: readonly Explained[]): Promise<string> {
   const requirement: Requirement = requirements[id];
   const { level, profile, harm, title, text, why, applies, source, observed, ambiguity, status } =
     requirement;
@@ -91,7 +91,7 @@ async function inSources(id: RequirementId): Promise<{ code: string[]; mutants: 
 }
 
 /** A case with its requirements. */
-export function explainCase(definition: CaseDefinition): string {
+export function explainCase(definition: Explained): string {
   const axes = Object.entries(definition.axes ?? {}).map(([name, axis]) => `${name}: ${axisText(axis)}`);
   const needs = Object.entries(definition.minEvidence ?? {}).map(([counter, need]) => `${counter} ≥ ${need}`);
 

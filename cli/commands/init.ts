@@ -1,5 +1,5 @@
 /**
- * `ktck init --lang LANGUAGE`: writes an adapter for a library into the current folder.
+ * `ktck init --lang LANGUAGE` and `ktck init --client LIBRARY`: write an adapter for a library or a client into the current folder.
  *
  * Errors  `CommandError` 64 if the file exists already.
  */
@@ -16,6 +16,8 @@ interface Template {
   readonly example: string;
   readonly file: string;
   readonly subject: string;
+  /** For a client: the command that installs or compiles what the adapter needs. */
+  readonly prepare?: string;
 }
 
 const languages = {
@@ -46,24 +48,75 @@ const cargoExample: Template = {
   subject: "'stdio:cargo run -q --example ktck'",
 };
 
+const script = (program: string, file: string, prepare: string): Template => ({
+  example: `clients/${file}`,
+  file,
+  subject: `'client:${program} ${file}'`,
+  prepare,
+});
+
+/** Each case starts the adapter, so it is compiled once before. */
+const inGo = (library: string): Template => ({
+  example: `clients/${library}/main.go`,
+  file: 'ktck-adapter/main.go',
+  subject: "'client:./ktck-adapter/adapter'",
+  prepare: 'go mod tidy && go build -o ktck-adapter/adapter ./ktck-adapter',
+});
+
+const clients = {
+  java: {
+    example: 'clients/ClientAdapter.java',
+    file: 'ClientAdapter.java',
+    subject: '\'client:java -XX:TieredStopAtLevel=1 -cp "libs/*:." ClientAdapter\'',
+    prepare:
+      "javac -cp 'libs/*' ClientAdapter.java   # libs holds kafka-clients, jackson-databind and what they need",
+  },
+  librdkafka: script('python3', 'librdkafka_adapter.py', 'pip install confluent-kafka'),
+  'franz-go': inGo('franz-go'),
+  sarama: inGo('sarama'),
+  kafkajs: script('node', 'kafkajs-adapter.mjs', 'npm install kafkajs'),
+  platformatic: script('node', 'platformatic-adapter.mjs', 'npm install @platformatic/kafka'),
+  'kafka-python': script('python3', 'kafka_python_adapter.py', 'pip install kafka-python'),
+  aiokafka: script('python3', 'aiokafka_adapter.py', 'pip install aiokafka'),
+} as const satisfies Readonly<Record<string, Template>>;
+
+interface InitFlags {
+  readonly lang?: keyof typeof languages;
+  readonly client?: keyof typeof clients;
+}
+
 const examples = `
-The adapter tests a small library that is part of the file. Replace that by calls to yours.
+With --lang the adapter tests a small library that is part of the file. With --client it tests that client library. Replace these calls
+by calls to yours.
 
 Examples:
   ktck init --lang go
-  ktck doctor 'stdio:go run adapter.go'`;
+  ktck doctor 'stdio:go run adapter.go'
+  ktck init --client kafkajs`;
 
 /** The command. */
 export const initCommand = (): Command =>
   new Command('init')
-    .description('write an adapter for a codec, an index or a log, to begin with')
+    .description('write an adapter for a codec, an index, a log or a client, to begin with')
     .addOption(
       new Option('--lang <language>', 'language of the adapter')
         .choices(Object.keys(languages))
-        .makeOptionMandatory(),
+        .conflicts('client'),
+    )
+    .addOption(
+      new Option('--client <library>', 'client library whose adapter is nearest to yours').choices(
+        Object.keys(clients),
+      ),
     )
     .addHelpText('after', helpText(examples))
-    .action(({ lang }: { lang: keyof typeof languages }) => write(templateOf(lang)));
+    .action(({ lang, client }: InitFlags) => {
+      if (client !== undefined) return write(clients[client]);
+      if (lang !== undefined) return write(templateOf(lang));
+      throw new CommandError(
+        exitCodes.usage,
+        'Say which adapter: --lang for a codec, an index or a log, --client for a client library.',
+      );
+    });
 
 function templateOf(lang: keyof typeof languages): Template {
   if (lang === 'rust' && existsSync('Cargo.toml')) return cargoExample;
@@ -74,7 +127,7 @@ function templateOf(lang: keyof typeof languages): Template {
   return languages.javascript;
 }
 
-function write({ example, file, subject }: Template): void {
+function write({ example, file, subject, prepare }: Template): void {
   const folder = import.meta.url.endsWith('.ts') ? '../../examples/' : 'examples/';
   try {
     mkdirSync(dirname(file), { recursive: true });
@@ -88,11 +141,14 @@ function write({ example, file, subject }: Template): void {
     const why = code === 'EEXIST' ? 'exists already' : `cannot be written: ${message}`;
     throw new CommandError(exitCodes.usage, `${file} ${why}.`);
   }
-  process.stdout.write(`Wrote ${file}. It has a small library of its own, so that it works at once:
-
-  ${asTyped(`ktck doctor ${subject}`)}
-  ${asTyped(`ktck run ${subject}`)}
-
-Then replace the first part of the file by calls to your library.
-`);
+  const commands = [asTyped(`ktck doctor ${subject}`), asTyped(`ktck run ${subject}`)];
+  const [first, last] = prepare
+    ? ['Run it as it is:', 'Then replace the calls to the library by calls to yours.']
+    : [
+        'It has a small library of its own, so that it works at once:',
+        'Then replace the first part of the file by calls to your library.',
+      ];
+  process.stdout.write(
+    `Wrote ${file}. ${first}\n\n  ${[prepare ?? [], commands].flat().join('\n  ')}\n\n${last}\n`,
+  );
 }

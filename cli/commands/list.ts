@@ -1,5 +1,7 @@
-/** `ktck list [cases|library|requirements]`: lists the cases that a selection would run on a broker or a library, or all requirements. */
+/** `ktck list [cases|library|client|requirements]`: lists the cases that a selection would run on a broker, a library or a client, or all requirements. */
 import { Argument, Command } from 'commander';
+import type { CaseFacts } from '../../conformance/case.ts';
+import { clientCases } from '../../conformance/client/client-cases.ts';
 import { libraryCases } from '../../conformance/library/library-cases.ts';
 import { levelOf, selectCases } from '../../conformance/runner/plan.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
@@ -20,15 +22,16 @@ Each line of a case: level, id, requirements, and in brackets what it needs. ×N
 
 /** The command. */
 export function listCommand(): Command {
-  const what = new Argument('[what]', 'cases for brokers, cases for a library, or requirements')
-    .choices(['cases', 'library', 'requirements'])
+  const what = new Argument('[what]', 'cases for brokers, for a library, for a client, or requirements')
+    .choices(['cases', 'library', 'client', 'requirements'])
     .default('cases');
   return addSelection(new Command('list').description('list cases or requirements').addArgument(what))
     .option('--json', 'print one JSON document instead of lines')
     .addHelpText('after', helpText(examples))
     .action(async (kind: string, flags: ListFlags) => {
       if (kind === 'requirements') listRequirements(flags.json ?? false);
-      else if (kind === 'library') listLibraryCases(flags);
+      else if (kind === 'library') listWithOperations(libraryCases, flags);
+      else if (kind === 'client') listWithOperations(clientCases, flags);
       else await listCases(flags);
     });
 }
@@ -56,8 +59,11 @@ async function listCases(flags: ListFlags): Promise<void> {
   }
 }
 
-function listLibraryCases(flags: ListFlags): void {
-  const rows = selectCases(libraryCases, selectionOf(flags)).map((definition) => ({
+function listWithOperations(
+  cases: readonly (CaseFacts & { readonly operations: readonly string[] })[],
+  flags: ListFlags,
+): void {
+  const rows = selectCases(cases, selectionOf(flags)).map((definition) => ({
     id: definition.id,
     level: levelOf(definition),
     checks: definition.checks,

@@ -9,7 +9,7 @@ import type { Selection } from '../../conformance/runner/plan.ts';
 import { parseShard, type Shard } from '../../conformance/runner/shards.ts';
 import { type Level, type Profile, profiles } from '../../spec/requirements/define.ts';
 import { duration } from '../duration.ts';
-import { exitCodes } from '../exit.ts';
+import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { readBaseline } from '../io/baseline-file.ts';
 import { readReport, readReportSoFar } from '../io/read-report.ts';
@@ -24,7 +24,8 @@ import {
 import { continuedRun } from '../run/continued-run.ts';
 import { endingText } from '../run/run-ending.ts';
 import { type RunRequest, runSubject } from '../run/run-subject.ts';
-import { chosenAdapter } from '../subjects/chosen-adapter.ts';
+import { type Choice, chosenAdapter } from '../subjects/chosen-adapter.ts';
+import { isClientAddress } from '../subjects/client-address.ts';
 import { unknownRelease } from '../subjects/releases.ts';
 import { choiceOf } from '../subjects/subject-flags.ts';
 import { addressHelp } from '../subjects/subjects.ts';
@@ -55,6 +56,7 @@ interface RunFlags {
   evidence: 'failures' | 'all';
   rerunFailed?: string;
   continue?: string;
+  cluster?: string;
 }
 
 const examples = `
@@ -67,6 +69,7 @@ Examples:
   ktck run 'exec:./my-broker --listen $KTCK_LISTEN --data $KTCK_DATA_DIR'
   ktck run --subject ktck.subject.yaml
   ktck run 'stdio:python3 adapter.py'
+  ktck run 'client:python3 client_adapter.py'
   ktck run --adapter ./my-adapter.ts
   ktck run tcp:127.0.0.1:9092 --subject ktck.subject.yaml
   ktck run tcp:127.0.0.1:9092 --skip @known-slow.txt --level must
@@ -101,12 +104,12 @@ Exit codes:
 export function runCommand(): Command {
   return addSelection(
     new Command('run')
-      .description('test a broker against the specification and write a report')
+      .description('test a broker or a client against the specification and write a report')
       .argument('[subject]', 'what to test, for example tcp:127.0.0.1:9092'),
   )
     .option(
       '--profile <list>',
-      'requirement profiles to enforce: protocol, internal, disk, apache',
+      'requirement profiles to enforce: protocol, internal, disk, apache, client',
       profileList,
     )
     .option('--release <version>', 'Kafka release whose requirements apply, for example 3.9', release)
@@ -154,6 +157,10 @@ export function runCommand(): Command {
       'file that describes the broker and the command that starts it (ktck.subject.yaml)',
     )
     .option('--adapter <file>', 'JavaScript or TypeScript file that connects ktck with the subject')
+    .option(
+      '--cluster <address>',
+      'for client: the brokers behind the proxy, for example apache-kafka@4.3.1 (default: the reference)',
+    )
     .option('--baseline <file>', 'list of known failures, which do not count (see ktck baseline)')
     .addOption(formatOption())
     .addHelpText('after', helpText(examples))
@@ -183,6 +190,17 @@ function selectionIn(report: string): Pick<Selection, 'select' | 'skip'> {
   return { select, skip };
 }
 
+/** Some flags are only for brokers, and one is only for clients. */
+function refuseUnused({ subject, adapter, topic, allowCrash, cluster }: RunFlags, isClient: boolean): void {
+  const given = isClient ? { subject, adapter, topic: topic[0], 'allow-crash': allowCrash } : { cluster };
+  const [name] = Object.entries(given).find(([, value]) => value !== undefined) ?? [];
+  if (name !== undefined)
+    throw new CommandError(
+      exitCodes.usage,
+      `--${name} is ${isClient ? 'not' : 'only'} for a subject client:COMMAND: leave it out.`,
+    );
+}
+
 const interrupting = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 async function runAction(named: string | undefined, flags: RunFlags): Promise<void> {
@@ -202,11 +220,15 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
     adapter: file,
     ...rest
   } = flags;
-  const choice = choiceOf(named, { ...(file && { adapter: file }), ...(subject && { subject }) });
+  const isClient = isClientAddress(named);
+  refuseUnused(flags, isClient);
+  const choice: Choice = isClient
+    ? { address: named }
+    : choiceOf(named, { ...(file && { adapter: file }), ...(subject && { subject }) });
   const described = choice.described?.file;
   const claims = described?.claims;
   const known = baseline === undefined ? undefined : { path: baseline, baseline: readBaseline(baseline) };
-  const chosen = named?.startsWith('dir:') ? { address: named } : await chosenAdapter(choice);
+  const chosen = isClient || named?.startsWith('dir:') ? { address: named! } : await chosenAdapter(choice);
   prepareTargets(format);
   const earlier = rerunFailed === undefined ? undefined : readReport(rerunFailed);
   const select = earlier ? failedCases(earlier) : flags.select;

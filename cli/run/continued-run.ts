@@ -7,6 +7,7 @@
  */
 import { rmSync } from 'node:fs';
 import type { CaseDefinition, CaseFacts } from '../../conformance/case.ts';
+import { clientCases } from '../../conformance/client/client-cases.ts';
 import { libraryCases } from '../../conformance/library/library-cases.ts';
 import { type Baseline, marked } from '../../conformance/reports/baseline/baseline.ts';
 import { merged, subjectDifference } from '../../conformance/reports/merge/merge.ts';
@@ -43,7 +44,8 @@ export async function continuedRun(
       `${path} is shard ${invocation.shard} of a run: run it again with --shard, or continue the report of ktck merge.`,
     );
   const frames = readEvidence(path, earlier);
-  const all: readonly AnyCase[] = subject.kind === 'library' ? libraryCases : await loadSuite();
+  const all: readonly AnyCase[] =
+    { library: libraryCases, client: clientCases }[subject.kind] ?? (await loadSuite());
   const { selection, strict = false } = request;
   const selected = selectCases(all, selection);
   const kept = new Set(selected.filter((one) => isSettled(one, earlier, settled)).map(({ id }) => id));

@@ -2,7 +2,7 @@
  * Runs the cases on the subject at an address and writes the report; used by `ktck run`, `npm start` and the external tests.
  *
  * Shape   `runSubject(request)` opens the subject, runs the selection, writes the folder, stops the subject, returns the report. A broker
- *         gets the suite, a library the cases for libraries.
+ *         gets the suite, a library and a client their own cases.
  * Errors  a subject that cannot be opened is thrown as `SubjectUnavailable`; an interrupted run still has its footer.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { parseApacheAddress } from '../../adapters/apache-kafka/address.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
-import type { Adapter, AdapterOptions, Subject } from '../../conformance/driver/operations.ts';
+import type { AdapterOptions, Subject } from '../../conformance/driver/operations.ts';
 import { libraryCases } from '../../conformance/library/library-cases.ts';
 import { lackingFor, runLibrary } from '../../conformance/library/run-library.ts';
 import { evidenceOf } from '../../conformance/reports/evidence.ts';
@@ -26,42 +26,16 @@ import { Run } from '../../conformance/runner/run.ts';
 import type { RunListener, RunOptions } from '../../conformance/runner/run-options.ts';
 import { loadCases, loadSuite } from '../../conformance/runner/suite.ts';
 import type { Claims } from '../../conformance/runner/verdicts.ts';
-import type { Profile } from '../../spec/requirements/define.ts';
-import { type AnySubject, anyAdapterFor, referenceFor } from '../subjects/subjects.ts';
+import { isClientAddress } from '../subjects/client-address.ts';
+import { anyAdapterFor, referenceFor } from '../subjects/subjects.ts';
 import { chosenCases } from './chosen-cases.ts';
 import { defaultJobs } from './default-jobs.ts';
 import { runOnDirectory } from './run-directory.ts';
-import { type ReportRequest, RunReport, type SubjectRun } from './run-report.ts';
+import { RunReport, type SubjectRun } from './run-report.ts';
+import type { RunRequest } from './run-request.ts';
 import { type StopSignal, stopSignal } from './stop-signal.ts';
 
-/** Everything a run is asked for. */
-export interface RunRequest extends ReportRequest {
-  /** Opens the subject in place of the adapter that belongs to the address. */
-  readonly adapter?: Adapter<AnySubject>;
-  readonly profiles?: readonly Profile[];
-  /** What the subject calls itself, where a subject file says so. */
-  readonly name?: string;
-  readonly version?: string;
-  readonly release?: string;
-  readonly jobs?: number;
-  readonly seed?: number;
-  readonly allowRemote?: readonly string[];
-  readonly allowCrash?: boolean;
-  readonly failFast?: boolean;
-  /** Empty topics for cases whose topic the subject does not create. */
-  readonly topic?: readonly string[];
-  /** The process ends within this time, and leaves out what does not fit. */
-  readonly budget?: number;
-  /** Keep the frames of every case, not only of those that fail. */
-  readonly keepEveryFrame?: boolean;
-  /** `all`: keep what `ktck recheck` needs of cases that pass too. */
-  readonly evidence?: 'failures' | 'all';
-  /** Only the first value of each axis. */
-  readonly briefly?: boolean;
-  /** Only a few quick cases: these of a broker, or as many of a library. */
-  readonly few?: readonly string[];
-  readonly signal?: AbortSignal;
-}
+export type { RunRequest };
 
 /** The newest release that the specification covers. Subjects are tested as this release unless they name another. */
 export const newestRelease = '4.3.1';
@@ -73,8 +47,8 @@ const lastZooKeeperRelease = '3.9.2';
 export function claimsOf(request: Pick<RunRequest, 'address' | 'profiles' | 'release'>): Claims {
   const { address } = request;
   const known = /^(apache-kafka@|builtin:reference|builtin:mutant\/|reference-process|dir:)/.test(address);
-  const profiles =
-    request.profiles ?? (known ? (['protocol', 'disk', 'apache'] as const) : (['protocol'] as const));
+  const ofBrokers = known ? (['protocol', 'disk', 'apache'] as const) : (['protocol'] as const);
+  const profiles = request.profiles ?? (isClientAddress(address) ? (['client'] as const) : ofBrokers);
   const apache = parseApacheAddress(address);
   const named = typeof apache === 'string' ? undefined : apache;
   const isZk = named?.mode === 'zk' || named?.mode === 'mixed' || address.endsWith('?mode=zk');
@@ -87,8 +61,9 @@ export async function runSubject(request: RunRequest): Promise<SubjectRun> {
   if (request.address.startsWith('dir:'))
     return runOnDirectory(request, claimsOf(request), request.seed ?? 1);
   // Reports a wrong pattern before anything starts.
-  if (!request.few) selectCases([...(await loadSuite()), ...libraryCases], request.selection);
-  const adapter = request.adapter ?? (await anyAdapterFor(request.address));
+  const isClient = isClientAddress(request.address);
+  if (!request.few && !isClient) selectCases([...(await loadSuite()), ...libraryCases], request.selection);
+  const adapter = isClient ? undefined : (request.adapter ?? (await anyAdapterFor(request.address)));
   const workDirectory = mkdtempSync(join(tmpdir(), 'ktck-'));
   const removeFiles = (): void => rmSync(workDirectory, { recursive: true, force: true, maxRetries: 5 });
   process.once('exit', removeFiles); // After the handlers of the adapter, which kill its processes.
@@ -101,6 +76,8 @@ export async function runSubject(request: RunRequest): Promise<SubjectRun> {
     progress: (line) => request.progress.note(line),
   };
   try {
+    if (adapter === undefined)
+      return await (await import('./run-on-client.ts')).runOnClient(request, claimsOf(request), options);
     const subject = await adapter.open(request.address, options);
     const { name = subject.name, version = subject.version } = request;
     try {

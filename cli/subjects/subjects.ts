@@ -10,6 +10,7 @@ import type { LibrarySubject } from '../../conformance/driver/library/subject.ts
 import type { Adapter, Subject } from '../../conformance/driver/operations.ts';
 import type { OpenReference } from '../../conformance/runner/unusable-answers.ts';
 import { CommandError, exitCodes } from '../exit.ts';
+import { isClientAddress } from './client-address.ts';
 import { unknownRelease } from './releases.ts';
 
 /** The forms of an address, each with what it means. */
@@ -18,6 +19,7 @@ const addressForms: Readonly<Record<string, string>> = {
   'exec:<command>': 'a broker that ktck starts, for example exec:./my-broker',
   'file:<path>': 'a broker or cluster that its subject file starts',
   'stdio:<command>': 'a codec, index or log in any language, without a broker',
+  'client:<command>': 'a client library in any language, against the reference',
   'dir:<path>': 'a data directory, without a broker',
   'builtin:reference':
     'the reference broker, in a simulator; ?mode=zk adds ZooKeeper, ?controllers=3 that many controllers, ?brokers=3 that many brokers',
@@ -75,7 +77,7 @@ export type AnySubject = Subject | LibrarySubject;
 /** The adapter of a broker's address. */
 export async function adapterFor(address: string): Promise<Adapter> {
   if (address.startsWith('file:')) return await (await import('./file-adapter.ts')).adapterOfFile(address);
-  if (/^(stdio|dir):/.test(address))
+  if (/^(stdio|dir):/.test(address) || isClientAddress(address))
     throw new CommandError(exitCodes.usage, `${address} is no broker, and this command needs one.`);
   const fault = addressFault(address);
   if (fault !== undefined) throw new CommandError(exitCodes.usage, fault);

@@ -25,6 +25,7 @@ import type { CommittedVerdicts } from './verdict-file.ts';
 
 export const lockPath = 'spec/requirements/lock.json';
 export const verdictsPath = 'docs/generated/verdicts';
+export const clientVerdictsPath = 'docs/generated/client-verdicts';
 const anId = /\b[A-Z]{3,5}-\d{3}\b/g;
 
 const lines = (root: string, path: string): string[] => readFileSync(join(root, path), 'utf8').split('\n');
@@ -75,12 +76,15 @@ async function readCases(root: string): Promise<CaseEntry[]> {
     if (id !== frozen) throw new Error(`${path} calls itself ${id}: a case id is its path`);
     cases.push({ id, path, why, checks });
   }
+  for (const path of files(root, 'conformance/client/cases/*-cases.ts'))
+    for (const { id, why, checks } of await exportedArrays<CaseEntry>(root, path))
+      cases.push({ id, path, why, checks });
   return cases;
 }
 
 /** The committed verdicts of all products. */
-function readProducts(root: string): Product[] {
-  return files(root, `${verdictsPath}/*.json`).map((path) => ({
+function readProducts(root: string, folder: string): Product[] {
+  return files(root, `${folder}/*.json`).map((path) => ({
     file: basename(path, '.json'),
     verdicts: JSON.parse(readFileSync(join(root, path), 'utf8')) as CommittedVerdicts,
   }));
@@ -93,9 +97,9 @@ const verdictsOf = ({ verdicts }: Product): VerdictEntry[] =>
     state,
   }));
 
-/** Every place in the reference that names a requirement. */
+/** Every place in the reference and in the example client that names a requirement. */
 export const readMarks = (root: string): Mark[] =>
-  files(root, 'reference/**/*.ts')
+  files(root, '{reference,conformance/client/example}/**/*.ts')
     .filter((path) => !/\.test\.ts$|\/generated\//.test(path))
     .flatMap((path) => marksOf(path, lines(root, path)));
 
@@ -104,7 +108,8 @@ export const readMutants = (root: string): Promise<MutantEntry[]> =>
 
 /** Collects the whole ledger of the clone at `root`. */
 export async function collectLedger(root: string): Promise<Ledger> {
-  const products = readProducts(root);
+  const products = readProducts(root, verdictsPath);
+  const clients = readProducts(root, clientVerdictsPath);
   const lock = existsSync(join(root, lockPath)) ? JSON.parse(readFileSync(join(root, lockPath), 'utf8')) : {};
   return {
     requirements: new Map(Object.entries(requirements)),
@@ -116,7 +121,8 @@ export async function collectLedger(root: string): Promise<Ledger> {
     exemptions: new Map(Object.entries(exemptions)),
     lock: new Map(Object.entries(lock)),
     products,
-    verdicts: products.flatMap(verdictsOf),
+    clients,
+    verdicts: [...products, ...clients].flatMap(verdictsOf),
     ambiguities: await exportedArrays<Ambiguity>(root, 'spec/ambiguities/*.ts'),
     challenges: JSON.parse(readFileSync(join(root, 'spec/challenges.json'), 'utf8')),
     exists: (path) => existsSync(join(root, path)),

@@ -12,6 +12,8 @@ const symbol: Readonly<Record<string, string>> = {
   'not-selected': '·',
 };
 
+export const symbolOf = (state = ''): string => symbol[state] ?? state;
+
 /** The title of these chapters was their slug. Links to its anchor stay valid. */
 const formerAnchors: readonly string[] = ['controller', 'markers', 'legacy', 'groups'];
 
@@ -23,7 +25,7 @@ export function matrixPage(ledger: Ledger): Page {
   const parts = [
     '# Matrix',
     '',
-    'Each product has a page that says what works and what does not, and which commit was measured. The numbers are requirements.',
+    'Each product has a page that says what works and what does not, and which commit was measured. The numbers are requirements. [Client libraries](clients.md) have a matrix of their own.',
     '',
     stateTable(
       'product',
@@ -35,7 +37,7 @@ export function matrixPage(ledger: Ledger): Page {
     '✓ all cases passed · ✗ a case failed · ! a SHOULD is violated · ○ not testable · `·` does not apply · empty: was not run.',
     '',
   ];
-  for (const chapter of ledger.chapters) {
+  for (const chapter of ledger.chapters.filter(({ slug }) => slug !== 'clients')) {
     parts.push(
       `## ${chapter.title}`,
       '',
@@ -45,10 +47,7 @@ export function matrixPage(ledger: Ledger): Page {
     );
     for (const { id } of chapter.splices) {
       const title = ledger.requirements.get(id)?.title.replaceAll('|', '\\|') ?? '';
-      const cells = ledger.products.map(({ verdicts }) => {
-        const state = verdicts.requirements[id];
-        return state === undefined ? '' : (symbol[state] ?? state);
-      });
+      const cells = ledger.products.map(({ verdicts }) => symbolOf(verdicts.requirements[id]));
       parts.push(`| ${requirementLink(ledger, id)} ${title} | ${cells.join(' | ')} |`);
     }
     parts.push('');

@@ -88,6 +88,8 @@ export interface Ledger {
   readonly lock: ReadonlyMap<string, string>;
   readonly verdicts: readonly VerdictEntry[];
   readonly products: readonly Product[];
+  /** Client libraries. */
+  readonly clients: readonly Product[];
   readonly ambiguities: readonly Ambiguity[];
   /** The content of spec/challenges.json. */
   readonly challenges: unknown;

@@ -72,9 +72,9 @@ ${profiles} [${claims.profiles.join(', ')}](../../verdicts.md#profiles). The num
 
 /** The commit of the run, and how many of today's requirements it knows nothing of. */
 function measuredText({ requirements }: Ledger, { verdicts }: Product): string {
-  const inForce = [...requirements].filter(([, { status }]) => !status);
+  const inForce = [...requirements].filter(([, { status, profile }]) => !status && profile !== 'client');
   const known = inForce.filter(([id]) => id in verdicts.requirements).length;
-  return `Measured at commit ${verdicts.commit}. That run names ${known} of the ${inForce.length} requirements that are in force today.`;
+  return `Measured at commit ${verdicts.commit}. That run names ${known} of the ${inForce.length} requirements for brokers that are in force today.`;
 }
 
 /** A row for each name that has a requirement with a verdict. */
@@ -129,7 +129,7 @@ function causeText(ledger: Ledger, cause: readonly CommittedFailure[]): string {
   return `${kinds[verdict] ?? ''}**${titles.join('; ')}.** ${flowed(action)}${affects ? `\nAffects ${affects}.` : ''}${exampleText(example)}`;
 }
 
-function exampleText(example: CommittedFailure['example']): string {
+export function exampleText(example: CommittedFailure['example']): string {
   if (!example) return '';
   return `
 

@@ -145,8 +145,6 @@ function ledgerRow(
 
 /** The table of everything, chapter by chapter. */
 export function ledgerPage(ledger: Ledger): Page {
-  const subjects = [...new Set(ledger.verdicts.map((verdict) => verdict.subject))];
-  const head = ['id', 'title', 'level', 'profile', 'code', 'cases', 'mutants', ...subjects];
   const parts = [
     '# Ledger',
     '',
@@ -159,6 +157,13 @@ export function ledgerPage(ledger: Ledger): Page {
     '',
   );
   for (const chapter of ledger.chapters) {
+    const ids = new Set(chapter.splices.map(({ id }) => id));
+    const subjects = [
+      ...new Set(
+        ledger.verdicts.filter(({ requirement }) => ids.has(requirement)).map(({ subject }) => subject),
+      ),
+    ];
+    const head = ['id', 'title', 'level', 'profile', 'code', 'cases', 'mutants', ...subjects];
     parts.push(`## [${chapter.title}](${fromLedger(chapter.path)})`, '');
     parts.push(`| ${head.join(' | ')} |`, `|${head.map(() => '---').join('|')}|`);
     for (const splice of chapter.splices) {

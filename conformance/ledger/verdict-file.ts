@@ -86,6 +86,7 @@ export function committedVerdicts(
     requirements: Object.fromEntries(
       summary.requirements
         .filter(({ id }) => !summary.leftOut?.requirements.includes(id))
+        .filter(({ profile }) => (profile === 'client') === (header.subject.kind === 'client'))
         .map(({ id }) => [id, stateOf(id, results, claims)]),
     ),
     failures: failuresOf(results, read),

@@ -62,7 +62,7 @@ export async function runLibrary(options: LibraryRunOptions): Promise<RunOutcome
 }
 
 /** All combinations of the axis values that the patterns select. */
-function axesOf(definition: LibraryCase, patterns: readonly Pattern[]): Axis[] {
+export function axesOf(definition: Pick<LibraryCase, 'id' | 'axes'>, patterns: readonly Pattern[]): Axis[] {
   let product: Axis[] = [{}];
   for (const [name, values] of Object.entries(definition.axes ?? {}))
     product = product.flatMap((point) => values.map((value) => ({ ...point, [name]: value })));

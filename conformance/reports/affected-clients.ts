@@ -41,6 +41,7 @@ const requestsOf: Readonly<Record<string, readonly string[]>> = {
 /** The clients that one failure breaks, by name. */
 export function clientsBrokenBy(result: CaseResult, check?: CheckResult): readonly string[] {
   if (result.verdict === 'crash' || result.verdict === 'timeout') return everyClient;
+  if (result.surface === 'client') return [];
   if (check && ((isMisuse(check) && !isHarmful(check)) || isAboutFiles(check))) return [];
   const slug = check ? mechanismOfRequirement(check.req) : mechanismOf(result.caseId);
   const named = /\b([A-Z]\w+) v(\d+)\b/.exec(check?.checkId.endsWith('#unexpected') ? check.message : '');

@@ -30,8 +30,15 @@ export function correction(check: CheckResult): string {
     return diag === 'no-answer' ? `Answer each request: ${message}` : `Correct the answer: ${message}`;
   }
   const requirement = requirements[req as RequirementId];
-  return requirement === undefined ? message : `${changeFor(check)}. ${ruleFor(check, requirement)}`;
+  if (requirement === undefined) return message;
+  const change =
+    requirement.profile === 'client' ? `Correct the client: ${faultOfClient(check)}` : changeFor(check);
+  return `${change}. ${ruleFor(check, requirement)}`;
 }
+
+/** The checks of a client compare a sentence with "none"; a long one is cut, and is no JSON then. */
+const faultOfClient = ({ actual = '' }: CheckResult): string =>
+  actual.replace(/^"|"$/g, '').replaceAll('\\"', '"');
 
 /** Names a value only where it is the same in every run, such as an error code. */
 function changeFor({ path, expected = '', actual = '' }: CheckResult): string {
@@ -69,7 +76,7 @@ export function remedy({ verdict, caseId, reason = 'no reason was given' }: Case
     case 'timeout':
       return `Find out why the broker stopped answering during ${caseId}: ${reason}`;
     case 'harness-fault':
-      return `Correct the adapter, not the broker: ${reason}`;
+      return `Correct the adapter, not what it connects: ${reason}`;
     case 'kit-fault':
       return `Report this bug in ktck: ${reason}`;
     default:

@@ -56,7 +56,11 @@ export function evidenceOf(
     .flatMap(({ frame, wanted }) => frameEvidence(frame, [...wanted.values()], store));
 }
 
-function frameEvidence(frame: TranscriptFrame, paths: readonly Wanted[], store: FrameStore): Evidence[] {
+export function frameEvidence(
+  frame: TranscriptFrame,
+  paths: readonly Wanted[],
+  store: FrameStore,
+): Evidence[] {
   const { path, sha256 } = store.store(frame.bytes);
   const base = {
     kind: 'frame' as const,

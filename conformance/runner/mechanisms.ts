@@ -38,6 +38,7 @@ export const mechanisms = [
   { slug: 'quorum', title: 'Metadata quorum', areas: ['QUO'] },
   { slug: 'migration', title: 'Migration from ZooKeeper to KRaft', areas: ['MIG'] },
   { slug: 'guarantees', title: 'Guarantees of a cluster', areas: ['GUA'] },
+  { slug: 'clients', title: 'Client libraries', areas: ['CLT'] },
 ] as const;
 
 /** The mechanism of a case: the first part of its id. */

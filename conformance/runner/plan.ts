@@ -71,7 +71,7 @@ export function wantsAxis(patterns: readonly Pattern[], id: string, axis: AxisVa
 }
 
 /** The level of a case: the strictest level of its requirements. */
-export function levelOf(definition: CaseFacts): Level {
+export function levelOf(definition: Pick<CaseFacts, 'checks'>): Level {
   const levels = definition.checks.map((id) => requirements[id]?.level);
   return levels.includes('MUST') ? 'MUST' : levels.includes('SHOULD') ? 'SHOULD' : 'MAY';
 }

@@ -59,7 +59,7 @@ export interface CaseResult {
   readonly reqs: readonly string[];
   readonly level: Level;
   /** `library`: operations on a library without a broker. `disk`: files of a stopped broker. */
-  readonly surface: 'wire' | 'library' | 'disk';
+  readonly surface: 'wire' | 'library' | 'disk' | 'client';
   readonly axes: Readonly<Record<string, string | number | boolean>>;
   readonly verdict: Verdict;
   /** The verdict in the report whose evidence was judged again. */

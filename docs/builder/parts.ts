@@ -56,6 +56,7 @@ export const parts: Readonly<Record<string, Readonly<Record<string, readonly str
     transactions: ['exactly once'],
     markers: ['last stable offset'],
   },
+  Clients: { clients: ['client', 'client library'] },
 };
 
 /** The chapters in reading order, each with its part. Throws for a chapter that no part has. */

@@ -8,9 +8,9 @@
 export type Level = 'MUST' | 'SHOULD' | 'MAY';
 /**
  * Which subjects have to meet it: `protocol` every implementation, because clients depend on it; `internal` nodes that share a cluster with
- * those of Apache Kafka; `disk` drop-in directories; `apache` Apache Kafka itself, which includes `internal`.
+ * those of Apache Kafka; `disk` drop-in directories; `apache` Apache Kafka itself, which includes `internal`; `client` client libraries.
  */
-export const profiles = ['protocol', 'internal', 'disk', 'apache'] as const;
+export const profiles = ['protocol', 'internal', 'disk', 'apache', 'client'] as const;
 export type Profile = (typeof profiles)[number];
 /**
  * The worst direct effect of a violation, from the most harmful: `data` records or offsets are lost, repeated or wrong; `client` a client

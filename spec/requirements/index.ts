@@ -5,6 +5,7 @@ import { cel } from './cel.ts';
 import { cfg } from './cfg.ts';
 import { cgp } from './cgp.ts';
 import { ckp } from './ckp.ts';
+import { clt } from './clt.ts';
 import { cmp } from './cmp.ts';
 import { ctl } from './ctl.ts';
 import type { Requirement } from './define.ts';
@@ -100,6 +101,7 @@ const byId = {
   ...fea,
   ...mig,
   ...gua,
+  ...clt,
 };
 
 export type RequirementId = keyof typeof byId;

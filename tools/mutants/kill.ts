@@ -12,6 +12,7 @@ import type { CaseResult } from '../../conformance/runner/result.ts';
 import { Run } from '../../conformance/runner/run.ts';
 import type { RunListener } from '../../conformance/runner/run-options.ts';
 import { isKilledByVectors, tryOnVectors } from './kill-by-vectors.ts';
+import { isOfClient, tryOnClient } from './kill-client.ts';
 import type { KillResult } from './kill-result.ts';
 
 const silent: RunListener = {
@@ -38,6 +39,7 @@ export async function tryMutant(
   options: { readonly untilKilled: boolean; readonly seed?: number },
 ): Promise<KillResult> {
   if (isKilledByVectors(mutant)) return await tryOnVectors(mutant);
+  if (isOfClient(mutant)) return await tryOnClient(mutant);
   const beganMs = performance.now();
   const seed = options.seed ?? 1;
   const subject = await openMutant(mutant, `builtin:mutant/${mutant.id}`, seed);

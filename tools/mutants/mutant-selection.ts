@@ -10,10 +10,13 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 import type { Mutant } from '../../adapters/reference/mutant-adapter.ts';
+import { clientCases } from '../../conformance/client/client-cases.ts';
 import { currentCommit } from '../../conformance/ledger/measured-commit.ts';
+import { caseDigest } from '../../conformance/runner/case-result.ts';
 import { chanceOf } from '../../conformance/runner/chance.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { isKilledByVectors } from './kill-by-vectors.ts';
+import { isOfClient } from './kill-client.ts';
 
 const root = join(import.meta.dirname, '../..');
 const recordPath = join(root, 'docs/generated/killed-mutants.json');
@@ -47,7 +50,9 @@ export function digestOf(mutant: Mutant): string {
   const killer = isKilledByVectors(mutant)
     ? mutant.killedBy
     : `conformance/suites/${mutant.killedBy}.case.ts`;
-  const helpers = [...caseTexts(killer)].sort();
+  const helpers = isOfClient(mutant)
+    ? clientCases.filter(({ id }) => id === mutant.killedBy).map(caseDigest)
+    : [...caseTexts(killer)].sort();
   const parts = [mutant, level, text, read(mutant.file), helpers];
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16);
 }

@@ -5,7 +5,7 @@
  */
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { type LibraryAnswer, type LibraryOperationName, libraryOperations } from './operations.ts';
-import { object, text } from './shapes.ts';
+import { object, type Shape, text } from './shapes.ts';
 import { AdapterFault } from './subject.ts';
 
 const shownLength = 200;
@@ -25,13 +25,19 @@ export function checkedAnswer<Name extends LibraryOperationName>(
   answer: unknown,
   source: string,
 ): LibraryAnswer<Name> {
-  const fault = answerFault(operation, answer);
-  if (fault === undefined) return answer as LibraryAnswer<Name>;
-  throw new AdapterFault(`${source} answered ${operation} with ${shown(answer)}: ${fault}`);
+  requireForm(operation, libraryOperations[operation].ok, answer, source);
+  return answer as LibraryAnswer<Name>;
 }
 
-function answerFault(operation: LibraryOperationName, answer: unknown): string | undefined {
-  const kinds = { ok: libraryOperations[operation].ok.schema, error, unsupported };
+/** Throws unless the answer is `ok` with this shape, `error` or `unsupported`. */
+export function requireForm(operation: string, ok: Shape<unknown>, answer: unknown, source: string): void {
+  const fault = answerFault(ok, answer);
+  if (fault !== undefined)
+    throw new AdapterFault(`${source} answered ${operation} with ${shown(answer)}: ${fault}`);
+}
+
+function answerFault(ok: Shape<unknown>, answer: unknown): string | undefined {
+  const kinds = { ok: ok.schema, error, unsupported };
   const [kind, ...others] = Object.keys(kinds).filter(
     (name) => typeof answer === 'object' && answer !== null && Object.hasOwn(answer, name),
   );

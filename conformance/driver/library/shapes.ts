@@ -36,6 +36,10 @@ export const oneOf = <const Word extends string | number>(...words: readonly Wor
 export const orNull = <Value>({ schema }: Shape<Value>): Shape<Value | null> =>
   shape({ anyOf: [schema, { type: 'null' }] });
 
+export const anyOf = <const Shapes extends readonly Shape<unknown>[]>(
+  ...shapes: Shapes
+): Shape<ValueOf<Shapes[number]>> => shape({ anyOf: shapes.map(({ schema }) => schema) });
+
 export const list = <Value>({ schema }: Shape<Value>): Shape<readonly Value[]> =>
   shape({ type: 'array', items: schema });
 

@@ -13,6 +13,26 @@ function framed(message: Buffer): Buffer {
 }
 
 export const requests: Readonly<Record<string, Picture>> = {
+  clients: {
+    title:
+      'A consumer that advances only by the records that it delivers never passes a batch that compaction has emptied',
+    drawing: logs({
+      head: ['offset', 0, 1, 2, 3, 4, 5, 6, 7, 8],
+      rows: [
+        [
+          'the log',
+          ...cells('green', 'a', 'b', 'c'),
+          ...cells('absent', '', '', ''),
+          ...cells('blue', 'g', 'h', 'i'),
+        ],
+      ],
+      marks: [
+        [3, 'after the last record\nthat was delivered'],
+        [6, 'after the last batch\nthat was returned'],
+      ],
+    }),
+    legend: { green: 'delivered', blue: 'not delivered yet' },
+  },
   protocol: {
     title: 'The 27 bytes of a Metadata request: length, header and body',
     drawing: bytes(framed(fixture('wire/requests-4.3.1', 'MetadataRequest-v1-mixed-3')), [

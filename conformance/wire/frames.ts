@@ -5,9 +5,17 @@ export class FrameSplitter {
   #pieces: Buffer[] = [];
   #heldBytes = 0;
   #wantedBytes = lengthBytes;
+  readonly #mostBytes: number;
+  /** A length was negative or too large; nothing after it is a frame. */
+  isBroken = false;
+
+  constructor(mostBytes = Number.POSITIVE_INFINITY) {
+    this.#mostBytes = mostBytes;
+  }
 
   /** Adds bytes, and returns the payloads that are complete now. */
   take(bytes: Buffer): Buffer[] {
+    if (this.isBroken) return [];
     this.#pieces.push(bytes);
     this.#heldBytes += bytes.byteLength;
     if (this.#heldBytes < this.#wantedBytes) return [];
@@ -16,8 +24,10 @@ export class FrameSplitter {
     let at = 0;
     this.#wantedBytes = lengthBytes;
     while (whole.byteLength - at >= lengthBytes) {
-      this.#wantedBytes = lengthBytes + whole.readInt32BE(at);
-      if (whole.byteLength - at < this.#wantedBytes) break;
+      const length = whole.readInt32BE(at);
+      this.isBroken = length < 0 || length > this.#mostBytes;
+      this.#wantedBytes = lengthBytes + length;
+      if (this.isBroken || whole.byteLength - at < this.#wantedBytes) break;
       frames.push(whole.subarray(at + lengthBytes, at + this.#wantedBytes));
       at += this.#wantedBytes;
       this.#wantedBytes = lengthBytes;

@@ -1,0 +1,19 @@
+/**
+ * `client:COMMAND`: a client library in any language. The command speaks the lines of `stdio:`, and each case gets a process of its own.
+ *
+ * Errors  `SubjectUnavailable` if the command does not answer `hello`.
+ */
+import type { ClientSubject } from '../../conformance/driver/client-adapter.ts';
+import { StdioCommand } from '../stdio/stdio-command.ts';
+
+export async function openClient(
+  address: string,
+  command: string,
+  timeoutScale: number,
+): Promise<ClientSubject> {
+  const newProcess = (): StdioCommand => new StdioCommand(command, timeoutScale);
+  const first = newProcess();
+  const { name, version, operations } = await first.introduce();
+  await first.kill();
+  return { name, version, address, source: `\`${command}\``, operations: new Set(operations), newProcess };
+}

@@ -1,0 +1,34 @@
+/** The brokers behind the proxy of a client under test: the reference, inside this process, on real sockets. */
+import type { Adapter, NodeAddress } from '../../conformance/driver/operations.ts';
+import { type StartedCluster, startCluster } from '../../reference/hosts/node/launch/start-cluster.ts';
+import { socketOperations } from '../common/sockets.ts';
+import { subjectOf } from '../common/subject.ts';
+
+export const embeddedCluster: Adapter = {
+  scheme: 'embedded',
+  open: async (address) => {
+    let cluster: StartedCluster | undefined;
+    let nodes: NodeAddress[] = [];
+    const sockets = socketOperations((node) => nodes.find(({ id }) => id === node)!);
+    return subjectOf({
+      name: 'kafka-tck reference',
+      version: '0.1.0',
+      address,
+      capabilities: ['wire', 'config', 'nodes'],
+      clock: 'real',
+      handlers: {
+        ...sockets.handlers,
+        'cluster.start': async ({ config, nodes: brokers = 1 }) => {
+          cluster = await startCluster({ brokers, config });
+          nodes = cluster.nodes.map(({ id, port }) => ({ id, host: '127.0.0.1', port }));
+          return { nodes };
+        },
+      },
+      diagnostics: () => '',
+      stop: async () => {
+        sockets.closeAll();
+        await cluster?.stop();
+      },
+    });
+  },
+};

@@ -1,0 +1,99 @@
+/**
+ * A command that reads one JSON line for each operation and answers it with one line. The first operation is `hello`.
+ *
+ * Errors  `AdapterFault` if it ends, is silent or writes something else.
+ */
+import { Ajv2020 } from 'ajv/dist/2020.js';
+import { shown } from '../../conformance/driver/library/check-answer.ts';
+import { hello, libraryProtocol } from '../../conformance/driver/library/operations.ts';
+import type { ValueOf } from '../../conformance/driver/library/shapes.ts';
+import { AdapterFault } from '../../conformance/driver/library/subject.ts';
+import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { LineExchange, type Request } from './line-exchange.ts';
+
+/** A first start may compile the program. */
+const startTimeoutMs = 60_000;
+const answerTimeoutMs = 10_000;
+
+const ajv = new Ajv2020({ strict: true, strictRequired: false });
+
+type Hello = ValueOf<typeof hello.ok>;
+
+/** The command behind the address; a new process replaces one that was killed or broke the contract. */
+export class StdioCommand {
+  readonly #source: string;
+  readonly #command: string;
+  readonly #timeoutScale: number;
+  #exchange: LineExchange | undefined;
+  #lastId = 0;
+  #output = '';
+
+  constructor(command: string, timeoutScale: number) {
+    this.#source = `\`${command}\``;
+    this.#command = command;
+    this.#timeoutScale = timeoutScale;
+  }
+
+  async start(): Promise<Hello> {
+    const request = this.#request('hello', { protocol: libraryProtocol });
+    this.#exchange = new LineExchange(this.#source, this.#command, request);
+    const answer = await this.#answer(request, startTimeoutMs);
+    const validate = ajv.compile<Hello>(hello.ok.schema);
+    const facts = (answer as { ok?: unknown }).ok;
+    if (validate(facts)) return facts;
+    await this.kill();
+    const { instancePath, message } = validate.errors![0]!;
+    throw new AdapterFault(
+      `${this.#source} answered hello with ${shown(answer)}: "ok"${instancePath.replaceAll('/', '.')} ${message}`,
+    );
+  }
+
+  /** The first start. A command that cannot say hello is no subject. */
+  async introduce(): Promise<Hello> {
+    return await this.start().catch((error: unknown) => {
+      throw error instanceof AdapterFault ? new SubjectUnavailable(`${error.message}.`) : error;
+    });
+  }
+
+  async call(operation: string, args: object): Promise<unknown> {
+    if (!this.#exchange) await this.start();
+    const request = this.#request(operation, args);
+    this.#exchange!.send(request);
+    return await this.#answer(request, answerTimeoutMs);
+  }
+
+  async kill(): Promise<void> {
+    await this.#end('kill');
+  }
+
+  async stop(): Promise<void> {
+    await this.#end('clean');
+  }
+
+  takeOutput(): string {
+    const output = this.#output + (this.#exchange?.takeOutput() ?? '');
+    this.#output = '';
+    return output;
+  }
+
+  #request(operation: string, args: object): Request {
+    this.#lastId += 1;
+    return { id: this.#lastId, operation, args };
+  }
+
+  async #answer(request: Request, timeoutMs: number): Promise<unknown> {
+    try {
+      return await this.#exchange!.answer(request, timeoutMs * this.#timeoutScale);
+    } catch (error) {
+      await this.kill();
+      throw error;
+    }
+  }
+
+  async #end(how: 'clean' | 'kill'): Promise<void> {
+    const exchange = this.#exchange;
+    this.#exchange = undefined;
+    await exchange?.stop(how);
+    this.#output += exchange?.takeOutput() ?? '';
+  }
+}

@@ -1,0 +1,76 @@
+/**
+ * `ktck run 'client:COMMAND'`: starts the brokers, runs the cases for client libraries, and writes the report.
+ *
+ * Errors  `SubjectUnavailable` if the adapter does not answer or the brokers do not start; `CommandError` 64 without a command.
+ */
+import { availableParallelism } from 'node:os';
+import { openClient } from '../../adapters/client/client-adapter.ts';
+import { embeddedCluster } from '../../adapters/client/embedded-cluster.ts';
+import { clientCases } from '../../conformance/client/client-cases.ts';
+import { prepareCluster } from '../../conformance/client/prepare-cluster.ts';
+import { runClient } from '../../conformance/client/run-client.ts';
+import type { AdapterOptions } from '../../conformance/driver/operations.ts';
+import { caseName } from '../../conformance/runner/case-result.ts';
+import { recordedDurations } from '../../conformance/runner/durations.ts';
+import { endedInTime } from '../../conformance/runner/left-out.ts';
+import { mostRequirementsFirst } from '../../conformance/runner/rounds.ts';
+import type { Claims } from '../../conformance/runner/verdicts.ts';
+import { clientCommand } from '../subjects/client-address.ts';
+import { adapterFor } from '../subjects/subjects.ts';
+import { chosenCases } from './chosen-cases.ts';
+import { RunReport, type SubjectRun } from './run-report.ts';
+import type { RunRequest } from './run-request.ts';
+import { stopSignal } from './stop-signal.ts';
+
+/** A client mostly waits, once its process has started. */
+const casesPerCore = 4;
+
+export async function runOnClient(
+  request: RunRequest,
+  claims: Claims,
+  opening: AdapterOptions,
+): Promise<SubjectRun> {
+  const { address, selection, progress, budget, cluster, durations = recordedDurations } = request;
+  const { seed, timeoutScale = 1 } = opening;
+  const { cases: selected, facts } = chosenCases(clientCases, request);
+  const cases = budget ? mostRequirementsFirst(selected, ({ id }) => durations.of(id)) : selected;
+  const stop = stopSignal(request.signal, budget);
+  const subject = await openClient(address, clientCommand(address), timeoutScale);
+  const brokers = await (cluster === undefined ? embeddedCluster : await adapterFor(cluster)).open(
+    cluster ?? 'embedded',
+    opening,
+  );
+  try {
+    const session = await prepareCluster(brokers, claims.release);
+    const jobs = request.jobs ?? casesPerCore * availableParallelism();
+    const report = new RunReport(request);
+    report.opened(
+      { ...subject, kind: 'client', capabilities: [...subject.operations] },
+      clientCases,
+      claims,
+      { seed, jobs, ...facts },
+    );
+    const outcome = await runClient({
+      subject,
+      session,
+      cases,
+      select: selection.select,
+      claims,
+      seed,
+      jobs,
+      timeoutScale,
+      failFast: request.failFast ?? false,
+      signal: stop.signal,
+      started: (definition, axis) => {
+        stop.check();
+        progress.started(caseName(definition.id, axis));
+      },
+      judged: report.judged,
+      store: report.folder,
+      keepEveryFrame: request.keepEveryFrame ?? false,
+    });
+    return report.finish(budget ? endedInTime(outcome, cases, budget) : outcome);
+  } finally {
+    await brokers.stop();
+  }
+}

@@ -1,0 +1,35 @@
+import type { Adapter } from '../../conformance/driver/operations.ts';
+import type { Profile } from '../../spec/requirements/define.ts';
+import type { AnySubject } from '../subjects/subjects.ts';
+import type { ReportRequest } from './run-report.ts';
+
+/** Everything a run is asked for. */
+export interface RunRequest extends ReportRequest {
+  /** Opens the subject in place of the adapter that belongs to the address. */
+  readonly adapter?: Adapter<AnySubject>;
+  readonly profiles?: readonly Profile[];
+  /** What the subject calls itself, where a subject file says so. */
+  readonly name?: string;
+  readonly version?: string;
+  readonly release?: string;
+  readonly jobs?: number;
+  readonly seed?: number;
+  readonly allowRemote?: readonly string[];
+  readonly allowCrash?: boolean;
+  readonly failFast?: boolean;
+  /** Empty topics for cases whose topic the subject does not create. */
+  readonly topic?: readonly string[];
+  /** The process ends within this time, and leaves out what does not fit. */
+  readonly budget?: number;
+  /** Keep the frames of every case, not only of those that fail. */
+  readonly keepEveryFrame?: boolean;
+  /** `all`: keep what `ktck recheck` needs of cases that pass too. */
+  readonly evidence?: 'failures' | 'all';
+  /** Only the first value of each axis. */
+  readonly briefly?: boolean;
+  /** Only a few quick cases: these of a broker, or as many of a library. */
+  readonly few?: readonly string[];
+  /** The address of the brokers behind the proxy of a client; by default the reference in this process. */
+  readonly cluster?: string;
+  readonly signal?: AbortSignal;
+}

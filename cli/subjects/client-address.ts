@@ -1,0 +1,25 @@
+/** The addresses of client libraries: `client:COMMAND`, and in a clone the mutants of the example client. */
+import { fileURLToPath } from 'node:url';
+import { quoted } from '../../conformance/reports/command-line.ts';
+import { CommandError, exitCodes } from '../exit.ts';
+
+const scheme = 'client:';
+const ofMutants = 'builtin:mutant/';
+
+export const isClientAddress = (address = ''): boolean =>
+  address.startsWith(scheme) || address.startsWith(`${ofMutants}CLT-`);
+
+/** The command that starts the adapter. */
+export function clientCommand(address: string): string {
+  if (address.startsWith(ofMutants)) {
+    const program = fileURLToPath(new URL('../../adapters/client/mutant-client.ts', import.meta.url));
+    return [process.execPath, program, address.slice(ofMutants.length)].map(quoted).join(' ');
+  }
+  const command = address.slice(scheme.length).trim();
+  if (command === '')
+    throw new CommandError(
+      exitCodes.usage,
+      "The command is missing: write it like 'client:python3 client_adapter.py'.",
+    );
+  return command;
+}

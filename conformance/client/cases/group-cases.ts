@@ -1,0 +1,205 @@
+/** Cases on a member of a group, and on its committed offsets. */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { Member } from '../../suites/groups/members.ts';
+import { decodeMessage } from '../../wire/codec.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { type ClientCase, type ClientContext, consumerCase } from '../client-case.ts';
+import { Consumer } from '../consumer.ts';
+import { expectNone } from '../expect-none.ts';
+import { refusal, rowsOf, withPartitions, withRows } from '../proxy/answers.ts';
+import { Topic } from '../topic.ts';
+
+/** A consumer of six records in two batches, whose group has read the first batch. */
+async function afterAnotherMember(context: ClientContext): Promise<Consumer> {
+  const topic = await Topic.create(context);
+  await topic.write(3);
+  await topic.write(3);
+  const consumer = new Consumer(context, topic);
+  await consumer.startsAt(3);
+  await consumer.open({ isolation: 'read_committed' });
+  return consumer;
+}
+
+/** A second member with the subscription of the client joins until the client, which leads the group, has given it a partition. */
+async function partitionOfSecondMember({ client, proxy }: ClientContext, group: string): Promise<number> {
+  const protocols = rowsOf(proxy.sent('JoinGroup')[0]!.request.protocols).map(({ name, metadata }) => ({
+    name: name as string,
+    metadata: metadata as Uint8Array,
+  }));
+  const connection = await client.connect(await client.coordinatorOf('group', group));
+  const member = new Member(client, connection, group, { protocols, sessionTimeoutMs: 120_000 });
+  for (;;) {
+    await member.join();
+    const assignment = (await member.sync()).assignment as Uint8Array;
+    // All versions begin as version 0 does, after the number of the version.
+    const assigned =
+      assignment.length === 0
+        ? {}
+        : decodeMessage('ConsumerProtocolAssignment', 0, assignment, { start: 2 }).value;
+    const [partition] = rowsOf(assigned.assignedPartitions).flatMap(
+      ({ partitions }) => partitions as readonly number[],
+    );
+    if (partition !== undefined) return partition;
+    await member.heartbeatUntilError(); // With a cooperative assignor the client first gives the partition up, and then joins again.
+  }
+}
+
+export const groupCases: readonly ClientCase[] = [
+  consumerCase({
+    id: 'clients/committed-offset',
+    why: 'The group has a committed offset.',
+    checks: ['CLT-060', 'CLT-001'],
+    async run(context) {
+      const consumer = await afterAnotherMember(context);
+      await consumer.continues('CLT-060');
+    },
+  }),
+
+  consumerCase({
+    id: 'clients/offset-fetch-while-loading',
+    why: 'The first two answers to OffsetFetch say that the coordinator is loading.',
+    checks: ['CLT-061', 'CLT-001'],
+    async run(context) {
+      const { proxy } = context;
+      proxy.on(
+        'OffsetFetch',
+        (call) => (call.version >= 2 ? refusal(call, 'COORDINATOR_LOAD_IN_PROGRESS') : undefined),
+        { times: 2, unless: 'the client sends OffsetFetch v1, which has no error of its own' },
+      );
+      const consumer = await afterAnotherMember(context);
+      await consumer.continues('CLT-061');
+    },
+  }),
+
+  consumerCase({
+    id: 'clients/unstable-offset',
+    why: 'An open transaction has an offset of the group for two answers to OffsetFetch.',
+    checks: ['CLT-062', 'CLT-001'],
+    async run(context) {
+      const { proxy } = context;
+      const unstable = (row: Tree): Tree => ({
+        partitionIndex: row.partitionIndex!,
+        committedOffset: -1n,
+        errorCode: errorCodes.UNSTABLE_OFFSET_COMMIT,
+      });
+      proxy.on(
+        'OffsetFetch',
+        async ({ request, version, forward }) => {
+          if (request.requireStable !== true) return undefined;
+          const answer = await forward();
+          return version < 8
+            ? withPartitions(answer, unstable)
+            : withRows(answer, 'groups', (group) => withPartitions(group, unstable));
+        },
+        { times: 2, unless: 'the client does not ask for stable offsets' },
+      );
+      const consumer = await afterAnotherMember(context);
+      await consumer.continues('CLT-062');
+    },
+  }),
+
+  consumerCase({
+    id: 'clients/commit-after-last-record',
+    why: 'The consumer has read three records.',
+    checks: ['CLT-063'],
+    async run(context) {
+      const { expect, subject } = context;
+      const consumer = await Consumer.reading(context, await Topic.create(context));
+      let committed = -1;
+      const instead = await subject.until(async () => {
+        committed = await consumer.committed();
+        return committed >= 3;
+      });
+      expectNone(expect, 'CLT-063', [
+        committed !== 3 &&
+          `the committed offset is ${committed} after offsets 0 to 2${instead ? `; ${instead}` : ''}`,
+      ]);
+    },
+  }),
+
+  consumerCase({
+    id: 'clients/second-member',
+    why: 'A second member joins a group that reads two partitions.',
+    checks: ['CLT-064', 'CLT-001'],
+    async run(context) {
+      const { expect, subject } = context;
+      const topic = await Topic.create(context, 2);
+      const consumer = await Consumer.reading(context, topic);
+      let given: number | undefined;
+      partitionOfSecondMember(context, consumer.group).then(
+        (partition) => {
+          given = partition;
+        },
+        () => undefined,
+      ); // It ends with its connection if the client never joins.
+      const instead = await subject.until(() => given !== undefined);
+      if (given === undefined) {
+        const fault = `it had to give a partition to the second member, but ${instead}`;
+        expectNone(expect, 'CLT-064', [subject.errors.length === 0 && fault]);
+        return expectNone(expect, 'CLT-001', [subject.errors.length > 0 && fault]);
+      }
+      const kept = 1 - given;
+      const readsOwn = async (): Promise<boolean> => {
+        await topic.write(2, kept);
+        return (await subject.until(() => consumer.missing.length === 0)) === undefined;
+      };
+      // The first records show that the client has its assignment; the later ones give it two Fetch requests in which to go wrong.
+      if (await readsOwn()) {
+        await topic.write(2, given);
+        topic.records.splice(-2);
+        if (await readsOwn()) await topic.write(2, kept);
+      }
+      await consumer.continues('CLT-064');
+    },
+  }),
+
+  consumerCase({
+    id: 'clients/member-removed',
+    why: 'The coordinator has removed the member, as after a long pause.',
+    checks: ['CLT-065', 'CLT-001'],
+    async run(context) {
+      const { client, expect, proxy, subject } = context;
+      const topic = await Topic.create(context);
+      const consumer = await Consumer.reading(context, topic);
+      const memberId = proxy.sent('SyncGroup').at(-1)!.request.memberId!;
+      await client.request('LeaveGroup', 3, { groupId: consumer.group, members: [{ memberId }] });
+      const instead = await subject.until(
+        () => proxy.sent('SyncGroup').at(-1)!.request.memberId !== memberId,
+      );
+      const fault = instead && `it had to join again, but ${instead}`;
+      expectNone(expect, 'CLT-065', [subject.errors.length === 0 && fault]);
+      expectNone(expect, 'CLT-001', [subject.errors.length > 0 && fault]);
+    },
+  }),
+
+  consumerCase({
+    id: 'clients/sync-during-rebalance',
+    why: 'Another rebalance has begun before the first SyncGroup.',
+    checks: ['CLT-066', 'CLT-001'],
+    async run(context) {
+      const { proxy } = context;
+      const topic = await Topic.create(context);
+      proxy.on('SyncGroup', (call) => refusal(call, 'REBALANCE_IN_PROGRESS'), { times: 1 });
+      await topic.write(3);
+      const consumer = await Consumer.open(context, topic);
+      await consumer.continues('CLT-066');
+    },
+  }),
+
+  consumerCase({
+    id: 'clients/not-authorized',
+    why: 'The consumer may not use its group, or read its topic.',
+    checks: ['CLT-067'],
+    axes: { resource: ['group', 'topic'] },
+    async run(context) {
+      const { axis, proxy } = context;
+      const topic = await Topic.create(context);
+      if (axis.resource === 'group')
+        proxy.on('JoinGroup', (call) => refusal(call, 'GROUP_AUTHORIZATION_FAILED'));
+      else proxy.on('Fetch', (call) => refusal(call, 'TOPIC_AUTHORIZATION_FAILED'));
+      await topic.write(3);
+      const consumer = await Consumer.open(context, topic);
+      await consumer.reportsError('CLT-067');
+    },
+  }),
+];

@@ -1,0 +1,132 @@
+/** Cases on an idempotent producer. */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { type ClientCase, producerCase } from '../client-case.ts';
+import { expectNone } from '../expect-none.ts';
+import { Producer } from '../producer.ts';
+import { batchesIn, refusal, withRows } from '../proxy/answers.ts';
+import { Topic } from '../topic.ts';
+
+const idempotent = { idempotent: true };
+/** A client that sends a batch without waiting for the answer before has done so after this time. One that waits never does. */
+const pipelineMs = 300;
+
+export const idempotenceCases: readonly ClientCase[] = [
+  producerCase({
+    id: 'clients/stored-without-answer',
+    why: 'A batch is stored, and the producer does not learn it.',
+    checks: ['CLT-032', 'CLT-002'],
+    axes: { answer: ['closed', 'timed out'] },
+    async run(context) {
+      const { axis, proxy } = context;
+      const topic = await Topic.create(context);
+      const producer = await Producer.writing(context, topic, idempotent);
+      proxy.on(
+        'Produce',
+        async (call) => {
+          await call.forward();
+          return axis.answer === 'closed' ? 'close' : refusal(call, 'REQUEST_TIMED_OUT');
+        },
+        { times: 1 },
+      );
+      await producer.send(0, 0);
+      await producer.continues('CLT-032');
+    },
+  }),
+
+  producerCase({
+    id: 'clients/refused-batch-before-others',
+    why: 'The first of three batches is refused while the others are on their way.',
+    checks: ['CLT-033', 'CLT-002'],
+    async run(context) {
+      const { client, proxy, subject } = context;
+      const topic = await Topic.create(context);
+      const producer = await Producer.writing(context, topic, idempotent);
+      const first = proxy.gate('Produce');
+      proxy.on('Produce', (call) => refusal(call, 'NOT_ENOUGH_REPLICAS'), { times: 1 });
+      await producer.send();
+      await first.reached(subject);
+      for (let batches = 1; batches < 3; batches++) {
+        await producer.send();
+        await client.sleep(pipelineMs);
+      }
+      first.open();
+      await producer.continues('CLT-033');
+    },
+  }),
+
+  producerCase({
+    id: 'clients/sequence-after-a-failure',
+    why: 'A batch is stored and times out. The next attempt is denied, and the record after it is allowed again.',
+    checks: ['CLT-034'],
+    async run(context) {
+      const { proxy } = context;
+      const topic = await Topic.create(context);
+      const producer = await Producer.writing(context, topic, idempotent);
+      proxy.on(
+        'Produce',
+        async (call) => {
+          await call.forward();
+          return refusal(call, 'REQUEST_TIMED_OUT');
+        },
+        { times: 1 },
+      );
+      const denied = proxy.on('Produce', (call) => refusal(call, 'TOPIC_AUTHORIZATION_FAILED'), {
+        isOptional: true,
+      });
+      await producer.send();
+      await producer.results();
+      denied.end();
+      await producer.send();
+      await producer.reportsTruly('CLT-034');
+    },
+  }),
+
+  producerCase({
+    id: 'clients/topic-unknown-for-a-while',
+    why: 'A broker that has just started does not know the topic for two answers.',
+    checks: ['CLT-035', 'CLT-002'],
+    async run(context) {
+      const { proxy } = context;
+      const topic = await Topic.create(context);
+      const producer = await Producer.writing(context, topic, { ...idempotent, metadataMaxAgeMs: 1_000 });
+      const unknown = (row: Tree): Tree => ({
+        name: row.name!,
+        errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
+      });
+      // From version 13 on a Produce names the topic by its id.
+      proxy.on(
+        'Produce',
+        (call) => refusal(call, call.version >= 13 ? 'UNKNOWN_TOPIC_ID' : 'UNKNOWN_TOPIC_OR_PARTITION'),
+        { times: 2, isOptional: true },
+      );
+      proxy.on('Metadata', async ({ forward }) => withRows(await forward(), 'topics', unknown), {
+        times: 2,
+        unless: 'the client did not ask for Metadata after the error',
+      });
+      await producer.send();
+      await producer.results();
+      await producer.send();
+      await producer.continues('CLT-035');
+    },
+  }),
+
+  producerCase({
+    id: 'clients/producer-id-later',
+    why: 'The first two answers to InitProducerId say that the coordinator is loading.',
+    checks: ['CLT-036', 'CLT-002'],
+    async run(context) {
+      const { expect, proxy } = context;
+      const topic = await Topic.create(context);
+      proxy.on('InitProducerId', (call) => refusal(call, 'COORDINATOR_LOAD_IN_PROGRESS'), { times: 2 });
+      const producer = await Producer.open(context, topic, idempotent);
+      await producer.send();
+      await producer.continues('CLT-036');
+      const anonymous = proxy
+        .sent('Produce')
+        .flatMap(batchesIn)
+        .some(({ producerId }) => producerId < 0n);
+      expectNone(expect, 'CLT-036', [anonymous && 'it sent a batch without a producer id']);
+    },
+  }),
+];

@@ -1,0 +1,129 @@
+/** The client under test as a consumer in a group of its own, and the checks that most of its cases end with. */
+import type { RequirementId } from '../../spec/requirements/index.ts';
+import type { ClientArgs } from '../driver/client-adapter.ts';
+import { untilCommitted } from '../suites/groups/members.ts';
+import type { ClientContext } from './client-case.ts';
+import { expectNone } from './expect-none.ts';
+import { faultsOfReads, isSame } from './histories.ts';
+import { rowsOf } from './proxy/answers.ts';
+import { commonSettings } from './settings.ts';
+import type { Topic, TopicRecord } from './topic.ts';
+
+export class Consumer {
+  readonly group: string;
+  readonly #context: ClientContext;
+  readonly #topic: Topic;
+
+  constructor(context: ClientContext, topic: Topic) {
+    this.#context = context;
+    this.#topic = topic;
+    this.group = context.topicName('group');
+  }
+
+  /** A consumer that reads the topic from now on. */
+  static async open(
+    context: ClientContext,
+    topic: Topic,
+    settings: Partial<ClientArgs<'consumer.open'>> = {},
+  ): Promise<Consumer> {
+    const consumer = new Consumer(context, topic);
+    await consumer.open(settings);
+    return consumer;
+  }
+
+  /** A consumer that has read three records of each partition. */
+  static async reading(...[context, topic, settings]: Parameters<typeof Consumer.open>): Promise<Consumer> {
+    for (let partition = 0; partition < topic.partitions; partition++) await topic.write(3, partition);
+    const consumer = await Consumer.open(context, topic, settings);
+    await consumer.catchUp();
+    return consumer;
+  }
+
+  async open(settings: Partial<ClientArgs<'consumer.open'>> = {}): Promise<void> {
+    await this.#context.subject.call('consumer.open', {
+      ...commonSettings(this.#context, this.#topic),
+      topic: this.#topic.name,
+      group: this.group,
+      isolation: 'read_uncommitted',
+      reset: 'earliest',
+      ...settings,
+    });
+  }
+
+  get delivered(): TopicRecord[] {
+    return this.#context.subject.named('record');
+  }
+
+  /** The records of the topic that it has not delivered. */
+  get missing(): TopicRecord[] {
+    const { delivered } = this;
+    return this.#topic.records.filter((record) => !delivered.some((one) => isSame(one, record)));
+  }
+
+  async catchUp(): Promise<void> {
+    await this.#context.subject.prepares('read the records of the topic', () => this.missing.length === 0);
+  }
+
+  /** An earlier member has read partition 0 up to this offset, so that the records below it must not be delivered. */
+  async startsAt(offset: number): Promise<void> {
+    const { client } = this.#context;
+    const partitions = [{ partitionIndex: 0, committedOffset: BigInt(offset) }];
+    const body = { groupId: this.group, topics: [{ name: this.#topic.name, partitions }] };
+    await untilCommitted(client, async () => {
+      const { topics } = await client.request('OffsetCommit', 7, body);
+      return rowsOf(rowsOf(topics)[0]!.partitions).map(({ errorCode }) => errorCode);
+    });
+    this.#topic.records = this.#topic.records.filter((record) => record.offset >= offset);
+  }
+
+  /** The committed offset of partition 0. */
+  async committed(): Promise<number> {
+    const body = { groupId: this.group, topics: [{ name: this.#topic.name, partitionIndexes: [0] }] };
+    const { topics } = await this.#context.client.request('OffsetFetch', 7, body);
+    return Number(rowsOf(rowsOf(topics)[0]?.partitions)[0]?.committedOffset ?? -1);
+  }
+
+  /** Waits for the records of the topic. Returns what was wrong about those that came, and why others did not come. */
+  async outcome(): Promise<{ readonly wrong: string[]; readonly instead: string | undefined }> {
+    const { subject, proxy } = this.#context;
+    // After a rebalance or an error a consumer may begin again at its committed offset.
+    const mayRepeat = (): boolean => proxy.sent('SyncGroup').length > 1 || subject.errors.length > 0;
+    const wrong = (): string[] => faultsOfReads(this.#topic.records, this.delivered, mayRepeat());
+    const instead = await subject.until(() => this.missing.length === 0 || wrong().length > 0);
+    subject.requireFaults();
+    return {
+      wrong: wrong(),
+      instead:
+        instead &&
+        `it had to deliver offset ${this.missing[0]!.offset} of partition ${this.missing[0]!.partition}, but ${instead}`,
+    };
+  }
+
+  /** The requirement holds if the consumer delivers the right records or reports an error. CLT-001 asks for the records. */
+  async continues(requirement: RequirementId): Promise<void> {
+    const { expect, subject } = this.#context;
+    const { wrong, instead } = await this.outcome();
+    const hasError = subject.errors.length > 0;
+    const silent = instead === undefined || hasError ? [] : [`${instead}, and reported no error`];
+    expectNone(expect, requirement, [...wrong, ...silent]);
+    expectNone(expect, 'CLT-001', hasError ? [instead] : []);
+  }
+
+  /** The requirement asks for the right records, whatever the consumer reports. */
+  async delivers(requirement: RequirementId): Promise<void> {
+    const { wrong, instead } = await this.outcome();
+    expectNone(this.#context.expect, requirement, [...wrong, instead]);
+  }
+
+  /** The requirement asks for an error, and for no record. */
+  async reportsError(requirement: RequirementId): Promise<void> {
+    const { expect, subject } = this.#context;
+    const instead = await subject.until(() => subject.errors.length > 0 || this.delivered.length > 0);
+    subject.requireFaults();
+    const [first] = this.delivered;
+    expectNone(expect, requirement, [
+      first && `it delivered offset ${first.offset}`,
+      instead && `it had to report an error, but ${instead}`,
+    ]);
+  }
+}

@@ -1,0 +1,38 @@
+/**
+ * The example client as a subject: `ktck run 'client:node conformance/client/example/adapter.ts'`. It is a small client that meets every
+ * requirement of the chapter on clients, so that each mutant of it breaks one.
+ */
+import { createInterface } from 'node:readline';
+import type { ClientEvent } from '../../driver/client-adapter.ts';
+import { ExampleConsumer } from './consumer.ts';
+import { ExampleProducer } from './producer.ts';
+
+const events: ClientEvent[] = [];
+const emit = (event: ClientEvent): void => void events.push(event);
+let producer: ExampleProducer;
+
+const operations: Readonly<Record<string, (args: never) => unknown>> = {
+  hello: () => ({
+    protocol: 1,
+    name: 'kafka-tck example client',
+    version: '0.1.0',
+    operations: Object.keys(operations),
+  }),
+  'consumer.open': (settings) => {
+    new ExampleConsumer(settings, emit)
+      .run()
+      .catch(({ message }: Error) => emit({ event: 'ended', message }));
+  },
+  'producer.open': (settings) => {
+    producer = new ExampleProducer(settings, emit);
+  },
+  'producer.send': (sent) => producer.send(sent),
+  'producer.transaction': (step) => producer.transaction(step),
+  events: () => ({ events: events.splice(0) }),
+};
+
+for await (const line of createInterface({ input: process.stdin })) {
+  const { id, operation, args } = JSON.parse(line);
+  process.stdout.write(`${JSON.stringify({ id, ok: operations[operation]!(args as never) ?? {} })}\n`);
+}
+process.exit();

@@ -1,0 +1,116 @@
+/** The consumer of the example client: one loop that joins, fetches from each leader, delivers and commits. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { ClientArgs, ClientEvent } from '../../driver/client-adapter.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { rowsOf, textOf } from '../proxy/answers.ts';
+import { Cluster } from './cluster.ts';
+import { Fatal, nameOf, throwIfError } from './errors.ts';
+import { type Position, takeRecords } from './fetched-records.ts';
+import { Membership } from './membership.ts';
+
+const EARLIEST = -2n;
+const maxWaitMs = 100;
+const newSession = { sessionId: 0, sessionEpoch: 0 };
+
+export class ExampleConsumer {
+  readonly #settings: ClientArgs<'consumer.open'>;
+  readonly #emit: (event: ClientEvent) => void;
+  readonly #cluster: Cluster;
+  readonly #group: Membership;
+  readonly #positions = new Map<number, Position>();
+  /** By broker. */
+  readonly #sessions = new Map<number, typeof newSession>();
+
+  constructor(settings: ClientArgs<'consumer.open'>, emit: (event: ClientEvent) => void) {
+    this.#settings = settings;
+    this.#emit = emit;
+    this.#cluster = new Cluster(settings);
+    this.#group = new Membership(this.#cluster, settings.group, settings.topic);
+  }
+
+  /** Ends only with an error. */
+  async run(): Promise<never> {
+    for (;;) await this.#cluster.retrying(() => this.#poll());
+  }
+
+  async #poll(): Promise<void> {
+    await this.#cluster.renew(this.#settings.topic);
+    if (this.#group.assigned === undefined) {
+      await this.#group.join();
+      this.#positions.clear(); // CLT-064
+      this.#sessions.clear();
+    }
+    const led = this.#group.assigned!.filter((partition) => this.#leaderOf(partition) >= 0); // CLT-009, CLT-008
+    for (const partition of led) if (!this.#positions.has(partition)) await this.#begin(partition);
+    const partitions = [...this.#positions.keys()];
+    if (partitions.length === 0) await sleep(maxWaitMs);
+    for (const leader of new Set(partitions.map((partition) => this.#leaderOf(partition))))
+      await this.#fetch(
+        leader,
+        partitions.filter((partition) => this.#leaderOf(partition) === leader),
+      );
+    await this.#group.heartbeat();
+  }
+
+  #leaderOf(partition: number): number {
+    return this.#cluster.leaders.get(partition)?.id ?? -1;
+  }
+
+  async #begin(partition: number): Promise<void> {
+    const committed = await this.#group.committed(partition);
+    const offset = committed >= 0n ? committed : await this.#reset(partition); // CLT-060
+    this.#positions.set(partition, { offset, epoch: -1 });
+  }
+
+  async #reset(partitionIndex: number): Promise<bigint> {
+    if (this.#settings.reset === 'none') throw new Fatal('the partition has no position'); // CLT-055
+    const leader = await this.#cluster.broker(this.#leaderOf(partitionIndex));
+    const topics = [{ name: this.#settings.topic, partitions: [{ partitionIndex, timestamp: EARLIEST }] }];
+    const answer = await leader.ask('ListOffsets', { replicaId: -1, topics });
+    const [row] = rowsOf(rowsOf(answer.topics)[0]!.partitions);
+    throwIfError(row!.errorCode); // CLT-020
+    return row!.offset as bigint;
+  }
+
+  async #fetch(leader: number, numbers: readonly number[]): Promise<void> {
+    const broker = await this.#cluster.broker(leader);
+    const partitions = numbers.map((partition) => ({
+      partition,
+      currentLeaderEpoch: this.#cluster.leaders.get(partition)!.epoch,
+      fetchOffset: this.#positions.get(partition)!.offset,
+      lastFetchedEpoch: broker.version('Fetch') >= 12 ? this.#positions.get(partition)!.epoch : -1,
+      partitionMaxBytes: 1_000_000,
+    }));
+    const session = this.#sessions.get(leader) ?? newSession;
+    this.#sessions.delete(leader); // CLT-058
+    const isolationLevel = this.#settings.isolation === 'read_committed' ? 1 : 0;
+    const answer = await broker.ask('Fetch', {
+      ...session,
+      maxWaitMs,
+      minBytes: 1,
+      isolationLevel,
+      topics: [{ topic: this.#settings.topic, partitions }],
+    });
+    throwIfError(answer.errorCode);
+    const sessionId = answer.sessionId as number;
+    if (sessionId !== 0) this.#sessions.set(leader, { sessionId, sessionEpoch: session.sessionEpoch + 1 }); // CLT-057
+    const rows = rowsOf(answer.responses).flatMap((topic) => rowsOf(topic.partitions));
+    for (const row of rows) await this.#take(row); // CLT-059, CLT-068
+  }
+
+  async #take(row: Tree): Promise<void> {
+    const partition = row.partitionIndex as number;
+    const position = this.#positions.get(partition)!;
+    if (nameOf(row.errorCode) === 'OFFSET_OUT_OF_RANGE') {
+      position.offset = await this.#reset(partition); // CLT-054
+      return;
+    }
+    throwIfError(row.errorCode); // CLT-019, CLT-017
+    const { epoch = -1, endOffset } = (row.divergingEpoch ?? {}) as Tree;
+    if ((epoch as number) >= 0) position.offset = endOffset as bigint; // CLT-056
+    const records = takeRecords(row, position);
+    for (const { offset, value } of records)
+      this.#emit({ event: 'record', partition, offset: Number(offset), value: textOf(value) }); // CLT-052
+    if (records.length > 0) await this.#group.commit(partition, position.offset); // CLT-063
+  }
+}

@@ -1,0 +1,33 @@
+/** Takes the records for the application out of one partition of an answer to Fetch, and moves the position past what was read. */
+import { lastOffset, type ParsedRecord, readBatches } from '../../wire/batch.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { rowsOf } from '../proxy/answers.ts';
+import { Fatal } from './errors.ts';
+
+export interface Position {
+  /** Of the next record. */
+  offset: bigint;
+  /** The leader epoch of the last batch; −1 before the first. */
+  epoch: number;
+}
+
+export function takeRecords(partition: Tree, position: Position): ParsedRecord[] {
+  const { batches } = readBatches((partition.records ?? new Uint8Array(0)) as Uint8Array); // CLT-044, CLT-051
+  let pending = rowsOf(partition.abortedTransactions);
+  const aborting = new Set<unknown>();
+  const taken: ParsedRecord[] = [];
+  for (const batch of batches) {
+    if (!batch.crcValid || batch.error !== undefined)
+      throw new Fatal(`the batch at offset ${batch.baseOffset} is damaged`); // CLT-053
+    const hasBegun = ({ firstOffset }: Tree): boolean => (firstOffset as bigint) <= lastOffset(batch);
+    for (const { producerId } of pending.filter(hasBegun)) aborting.add(producerId);
+    pending = pending.filter((transaction) => !hasBegun(transaction));
+    if (batch.control) aborting.delete(batch.producerId); // CLT-050
+    const isAborted = batch.transactional && aborting.has(batch.producerId); // CLT-049
+    const isHidden = batch.control || isAborted; // CLT-048
+    if (!isHidden) taken.push(...batch.records.filter(({ offset }) => offset >= position.offset)); // CLT-047
+    position.offset = lastOffset(batch) + 1n; // CLT-045, CLT-046
+    position.epoch = batch.partitionLeaderEpoch;
+  }
+  return taken;
+}

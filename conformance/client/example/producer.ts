@@ -1,0 +1,85 @@
+/** The producer of the example client: one request at a time, in the order of the calls. */
+import type { ClientArgs, ClientEvent } from '../../driver/client-adapter.ts';
+import { buildBatch } from '../../wire/batch.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { rowsOf } from '../proxy/answers.ts';
+import { Cluster } from './cluster.ts';
+import { throwIfError } from './errors.ts';
+import { ProducerIdentity } from './producer-identity.ts';
+
+export class ExampleProducer {
+  readonly #settings: ClientArgs<'producer.open'>;
+  readonly #emit: (event: ClientEvent) => void;
+  readonly #cluster: Cluster;
+  readonly #identity: ProducerIdentity;
+  #work: Promise<void> = Promise.resolve();
+
+  constructor(settings: ClientArgs<'producer.open'>, emit: (event: ClientEvent) => void) {
+    this.#settings = settings;
+    this.#emit = emit;
+    this.#cluster = new Cluster(settings);
+    this.#identity = new ProducerIdentity(this.#cluster, settings);
+  }
+
+  send(sent: ClientArgs<'producer.send'>): void {
+    this.#work = this.#work.then(() => this.#deliver(sent)); // CLT-033
+  }
+
+  transaction({ action }: ClientArgs<'producer.transaction'>): void {
+    const step = (): Promise<void> =>
+      action === 'begin' ? this.#identity.obtain() : this.#identity.endTransaction(action === 'commit');
+    this.#work = this.#work
+      .then(() => this.#cluster.retrying(step))
+      .then(
+        () => this.#emit({ event: 'done' }),
+        ({ message }: Error) => this.#emit({ event: 'error', message }),
+      );
+  }
+
+  async #deliver({ topic, records }: ClientArgs<'producer.send'>): Promise<void> {
+    const open = new Map<number, string[]>();
+    for (const { partition, value } of records) open.set(partition, [...(open.get(partition) ?? []), value]);
+    try {
+      const deadlineMs = performance.now() + this.#settings.deliveryTimeoutMs;
+      while (open.size > 0) await this.#cluster.retrying(() => this.#attempt(topic, open), deadlineMs);
+    } catch (error) {
+      this.#identity.batchFailed();
+      for (const value of [...open.values()].flat())
+        this.#emit({ event: 'failed', value, message: (error as Error).message });
+    }
+  }
+
+  /** Sends the batches of one leader, and removes those that are stored. */
+  async #attempt(topic: string, open: Map<number, readonly string[]>): Promise<void> {
+    await this.#cluster.renew(topic);
+    await this.#identity.obtain(); // CLT-036
+    const leaderOf = (partition: number): number => this.#cluster.leaders.get(partition)?.id ?? -1;
+    const leader = leaderOf([...open.keys()][0]!);
+    const partitions = [...open.keys()].filter((partition) => leaderOf(partition) === leader);
+    const broker = await this.#cluster.broker(leader);
+    await this.#identity.addPartitions(topic, partitions);
+    const partitionData = partitions.map((index) => {
+      const records = open.get(index)!.map((value) => ({ value, timestamp: BigInt(Date.now()) }));
+      return { index, records: buildBatch({ ...this.#identity.headerFor(index), records }) };
+    });
+    const { transactionalId, requestTimeoutMs: timeoutMs } = this.#settings;
+    const answer = await broker.ask('Produce', {
+      transactionalId,
+      acks: -1,
+      timeoutMs,
+      topicData: [{ name: topic, partitionData }],
+    });
+    const rows = rowsOf(rowsOf(answer.responses)[0]!.partitionResponses);
+    const stored = rows.filter(({ errorCode }) => errorCode === 0); // CLT-024, CLT-028
+    for (const row of stored) this.#stored(row, open);
+    for (const row of rows) if (open.has(row.index as number)) throwIfError(row.errorCode); // CLT-035
+  }
+
+  #stored({ index, baseOffset }: Tree, open: Map<number, readonly string[]>): void {
+    const values = open.get(index as number)!;
+    open.delete(index as number);
+    this.#identity.advance(index as number, values.length); // CLT-032
+    for (const [at, value] of values.entries())
+      this.#emit({ event: 'sent', value, offset: Number(baseOffset) + at }); // CLT-031
+  }
+}

@@ -1,0 +1,110 @@
+/** Gives what a client has told the application to the history checker, and returns its findings as sentences. */
+import type { ClientEvent } from '../driver/client-adapter.ts';
+import { HistoryChecker } from '../history/check-history.ts';
+import type { Operation } from '../history/operations.ts';
+import type { TopicRecord } from './topic.ts';
+
+const topic = 'partition';
+const process = 'the client';
+
+function findings(operations: readonly Operation[]): string[] {
+  const checker = new HistoryChecker();
+  for (const operation of operations) checker.take(operation);
+  return checker
+    .end()
+    .anomalies.map(({ message }) =>
+      message
+        .replace('partition-', 'partition ')
+        .replace(/: it was acknowledged, and nobody has read it$/, ''),
+    );
+}
+
+/** The checker needs values that differ. */
+const uniqueValue = ({ offset, value }: TopicRecord): string =>
+  value || `${JSON.stringify(value)} at ${offset}`;
+
+export const isSame = (one: TopicRecord, other: TopicRecord): boolean =>
+  one.partition === other.partition && one.offset === other.offset && one.value === other.value;
+
+/** `expected` begins where the consumer has to begin. With `mayRepeat` it may go back to any of these records. */
+export function faultsOfReads(
+  expected: readonly TopicRecord[],
+  delivered: readonly TopicRecord[],
+  mayRepeat: boolean,
+): string[] {
+  const foreign = delivered.filter((record) => !expected.some((one) => isSame(one, record)));
+  if (foreign.length > 0) {
+    const [{ partition, offset, value }] = foreign as [TopicRecord];
+    return [
+      `it delivered ${JSON.stringify(value)} at offset ${offset} of partition ${partition}, which is not for this consumer`,
+    ];
+  }
+  const operations = expected.map((record): Operation => {
+    const { partition, offset } = record;
+    return {
+      op: 'send',
+      process: 'the runner',
+      topic,
+      partition,
+      values: [uniqueValue(record)],
+      result: 'ok',
+      offset,
+    };
+  });
+  const next = new Map<number, number>();
+  for (const record of delivered) {
+    const { partition, offset } = record;
+    const position = next.get(partition);
+    if (position === undefined || (mayRepeat && offset < position))
+      operations.push({ op: 'seek', process, topic, partition, offset: position === undefined ? 0 : offset });
+    operations.push({ op: 'poll', process, topic, partition, records: [[offset, uniqueValue(record)]] });
+    next.set(partition, offset + 1);
+  }
+  return findings(operations);
+}
+
+export interface SentRecord {
+  readonly partition: number;
+  readonly value: string;
+}
+
+/** A record whose send failed may be in the log: its answer may have been lost. Order and single copies hold for an idempotent producer. */
+export function faultsOfWrites(
+  sent: readonly SentRecord[],
+  events: readonly ClientEvent[],
+  stored: readonly TopicRecord[],
+  idempotent: boolean,
+): string[] {
+  const faults: string[] = [];
+  const operations: Operation[] = [];
+  for (const { partition, value } of sent) {
+    const reported = events.find((event) => event.event === 'sent' && event.value === value);
+    const copies = stored.filter((record) => record.value === value);
+    if (copies.some((copy) => copy.partition !== partition))
+      faults.push(`"${value}" is in another partition than ${partition}`);
+    else if (reported && copies.length === 0)
+      faults.push(`it reported "${value}" as sent, and the log does not have it`);
+    const result =
+      reported && copies[0]
+        ? ({ result: 'ok', offset: copies[0].offset } as const)
+        : ({ result: 'unknown' } as const);
+    operations.push({
+      op: 'send',
+      process: idempotent ? process : value,
+      topic,
+      partition,
+      values: [value],
+      idempotent,
+      ...result,
+    });
+  }
+  for (const record of stored)
+    operations.push({
+      op: 'poll',
+      process: 'the runner',
+      topic,
+      partition: record.partition,
+      records: [[record.offset, uniqueValue(record)]],
+    });
+  return [...faults, ...findings(operations)];
+}

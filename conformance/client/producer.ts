@@ -1,0 +1,133 @@
+/** The client under test as a producer, and the checks that most of its cases end with. */
+import type { RequirementId } from '../../spec/requirements/index.ts';
+import type { ClientArgs } from '../driver/client-adapter.ts';
+import { CaseEnded } from '../driver/endings.ts';
+import type { ClientContext } from './client-case.ts';
+import { expectNone } from './expect-none.ts';
+import { faultsOfWrites, type SentRecord } from './histories.ts';
+import { commonSettings } from './settings.ts';
+import type { Topic } from './topic.ts';
+
+type Settings = Partial<ClientArgs<'producer.open'>>;
+type Action = ClientArgs<'producer.transaction'>['action'];
+
+export class Producer {
+  readonly #sent: SentRecord[] = [];
+  readonly #context: ClientContext;
+  readonly #topic: Topic;
+  readonly #idempotent: boolean;
+
+  private constructor(context: ClientContext, topic: Topic, idempotent: boolean) {
+    this.#context = context;
+    this.#topic = topic;
+    this.#idempotent = idempotent;
+  }
+
+  static async open(context: ClientContext, topic: Topic, settings: Settings = {}): Promise<Producer> {
+    const { transactionalId = null, idempotent = transactionalId !== null } = settings;
+    await context.subject.call('producer.open', {
+      ...commonSettings(context, topic),
+      idempotent,
+      transactionalId,
+      requestTimeoutMs: 5_000,
+      deliveryTimeoutMs: 15_000,
+      ...settings,
+    });
+    return new Producer(context, topic, idempotent);
+  }
+
+  /** A producer that has stored a record in each partition, so that it has its metadata and its producer id. */
+  static async writing(context: ClientContext, topic: Topic, settings: Settings = {}): Promise<Producer> {
+    const producer = await Producer.open(context, topic, settings);
+    await producer.store(...Array.from({ length: topic.partitions }, (_, partition) => partition));
+    return producer;
+  }
+
+  /** Sends a new value to each of these partitions, by default one to partition 0, and returns the values. */
+  async send(...partitions: readonly number[]): Promise<string[]> {
+    const records = (partitions.length === 0 ? [0] : partitions).map((partition) => ({
+      partition,
+      value: this.#topic.newValues(1)[0]!,
+    }));
+    this.#sent.push(...records);
+    await this.#context.subject.call('producer.send', { topic: this.#topic.name, records });
+    return records.map(({ value }) => value);
+  }
+
+  /** Sends records that the case needs. */
+  async store(...partitions: readonly number[]): Promise<string[]> {
+    const values = await this.send(...partitions);
+    await this.#context.subject.prepares('send a record', () => this.#open.length === 0);
+    const failure = values.map((value) => this.failureOf(value)).find((message) => message !== undefined);
+    if (failure === undefined) return values;
+    throw new CaseEnded({
+      kind: 'inconclusive',
+      reason: `the client had to send a record first, but it reported "${failure}"`,
+    });
+  }
+
+  failureOf(value: string): string | undefined {
+    return this.#context.subject.named('failed').find((event) => event.value === value)?.message;
+  }
+
+  /** Those that have neither succeeded nor failed. */
+  get #open(): SentRecord[] {
+    const { events } = this.#context.subject;
+    return this.#sent.filter(
+      ({ value }) => !events.some((event) => 'value' in event && event.value === value),
+    );
+  }
+
+  /** Waits for the result of each record; returns why one has none. */
+  async results(): Promise<string | undefined> {
+    const { subject } = this.#context;
+    const instead = await subject.until(() => this.#open.length === 0);
+    if (instead === undefined || subject.errors.length > 0) return undefined;
+    return `it had to report a result for "${this.#open[0]!.value}", but ${instead}`;
+  }
+
+  /** The requirement holds if each record has a result, and the log agrees with the results. */
+  async reportsTruly(requirement: RequirementId): Promise<void> {
+    const { expect, subject } = this.#context;
+    const instead = await this.results();
+    subject.requireFaults();
+    const stored = await this.#topic.stored('read_uncommitted');
+    expectNone(expect, requirement, [
+      ...faultsOfWrites(this.#sent, subject.events, stored, this.#idempotent),
+      instead,
+    ]);
+  }
+
+  /** The same after a fault that passes: CLT-002 asks that no record fails. */
+  async continues(requirement: RequirementId): Promise<void> {
+    const { expect, subject } = this.#context;
+    await this.reportsTruly(requirement);
+    const [message] = [
+      ...subject.named('failed').map((event) => event.message),
+      ...(this.#open.length > 0 ? subject.errors : []),
+    ];
+    expectNone(expect, 'CLT-002', [message !== undefined && `it gave up a record with "${message}"`]);
+  }
+
+  /** Begins or ends a transaction. Returns `done`, `error`, or a sentence if the client reports neither. */
+  async transaction(action: Action): Promise<string> {
+    const { subject } = this.#context;
+    const [done, errors] = [subject.named('done').length, subject.errors.length];
+    await subject.call('producer.transaction', { action });
+    const isDone = (): boolean => subject.named('done').length > done;
+    const instead = await subject.until(() => isDone() || subject.errors.length > errors);
+    if (instead !== undefined) return `it had to ${action} or report an error, but ${instead}`;
+    return isDone() ? 'done' : 'error';
+  }
+
+  /** A step of a transaction that the case needs. */
+  async performs(action: Action): Promise<void> {
+    const result = await this.transaction(action);
+    if (result === 'done') return;
+    const why = result === 'error' ? `it reported "${this.#context.subject.errors.at(-1)}"` : result;
+    throw new CaseEnded({
+      kind: 'inconclusive',
+      reason: `the client had to ${action} a transaction first: ${why}`,
+    });
+  }
+}

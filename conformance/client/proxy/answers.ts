@@ -1,0 +1,113 @@
+/** Answers that a broker gives in an error, built from the request, and changes of real answers. */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { type ParsedBatch, parseBatches } from '../../wire/batch.ts';
+import type { Tree, Value } from '../../wire/tree.ts';
+import type { Call } from './fault.ts';
+
+export type ErrorName = keyof typeof errorCodes;
+
+export const rowsOf = (value: Value | undefined): readonly Tree[] => (value ?? []) as readonly Tree[];
+
+const picked = (row: Tree, ...names: readonly string[]): Tree =>
+  Object.fromEntries(Object.entries(row).filter(([name]) => names.includes(name)));
+
+const noRecords = new Uint8Array(0);
+const nowhere = { nodeId: -1, host: '', port: -1 };
+
+/** The answer of a broker that has done nothing. The error stands where Apache Kafka puts it. */
+export function refusal({ api, version, request }: Call, name: ErrorName): Tree {
+  const errorCode = errorCodes[name];
+  switch (api) {
+    case 'Produce':
+      return {
+        responses: rowsOf(request.topicData).map((topic) => ({
+          ...picked(topic, 'name', 'topicId'),
+          partitionResponses: rowsOf(topic.partitionData).map(({ index }) =>
+            refusedBatch(index as number, name),
+          ),
+        })),
+      };
+    case 'Fetch':
+      return {
+        responses: rowsOf(request.topics).map((topic) => ({
+          ...picked(topic, 'topic', 'topicId'),
+          partitions: rowsOf(topic.partitions).map(({ partition }) => ({
+            partitionIndex: partition!,
+            errorCode,
+            highWatermark: -1n,
+            abortedTransactions: null,
+            records: noRecords,
+          })),
+        })),
+      };
+    case 'ListOffsets':
+      return {
+        topics: rowsOf(request.topics).map((topic) => ({
+          name: topic.name!,
+          partitions: rowsOf(topic.partitions).map(({ partitionIndex }) => ({
+            partitionIndex: partitionIndex!,
+            errorCode,
+          })),
+        })),
+      };
+    case 'OffsetFetch':
+      if (version < 8) return { errorCode };
+      return { groups: rowsOf(request.groups).map(({ groupId }) => ({ groupId: groupId!, errorCode })) };
+    case 'FindCoordinator':
+      if (version < 4) return { errorCode, ...nowhere };
+      return {
+        coordinators: (request.coordinatorKeys as string[]).map((key) => ({ key, errorCode, ...nowhere })),
+      };
+    case 'JoinGroup':
+      return { errorCode, memberId: request.memberId!, protocolName: version >= 7 ? null : '' };
+    case 'InitProducerId':
+      return { errorCode, producerEpoch: -1 };
+    default:
+      return { errorCode };
+  }
+}
+
+export const refusedBatch = (index: number, name: ErrorName): Tree => ({
+  index,
+  errorCode: errorCodes[name],
+  baseOffset: -1n,
+});
+
+/** Replaces each row of a list in a tree. */
+export const withRows = (tree: Tree, list: string, change: (row: Tree) => Tree): Tree => ({
+  ...tree,
+  [list]: rowsOf(tree[list]).map(change),
+});
+
+/** Replaces each partition in the topics of an answer to Metadata or OffsetFetch. */
+export const withPartitions = (answer: Tree, change: (partition: Tree) => Tree): Tree =>
+  withRows(answer, 'topics', (topic) => withRows(topic, 'partitions', change));
+
+/** The offset from which a Fetch asks for its first partition. */
+export const fetchOffsetOf = ({ request }: Pick<Call, 'request'>): bigint | undefined =>
+  rowsOf(rowsOf(request.topics)[0]?.partitions)[0]?.fetchOffset as bigint | undefined;
+
+/** The answer to a Fetch with other bytes in place of its batches; `undefined` if it has none, or `change` returns none. */
+export async function withRecords(
+  call: Call,
+  change: (batches: readonly ParsedBatch[]) => Uint8Array | undefined,
+): Promise<Tree | undefined> {
+  let isChanged = false;
+  const changed = withRows(await call.forward(), 'responses', (topic) =>
+    withRows(topic, 'partitions', (partition) => {
+      const batches = parseBatches((partition.records ?? noRecords) as Uint8Array);
+      const records = batches.length === 0 ? undefined : change(batches);
+      isChanged ||= records !== undefined;
+      return records === undefined ? partition : { ...partition, records };
+    }),
+  );
+  return isChanged ? changed : undefined;
+}
+
+/** The batches in a Produce. */
+export const batchesIn = ({ request }: Pick<Call, 'request'>): ParsedBatch[] =>
+  rowsOf(request.topicData)
+    .flatMap(({ partitionData }) => rowsOf(partitionData))
+    .flatMap(({ records }) => parseBatches((records ?? noRecords) as Uint8Array, { tolerant: true }));
+
+export const textOf = (bytes: Uint8Array | null): string | null => bytes && Buffer.from(bytes).toString();

@@ -1,0 +1,191 @@
+/**
+ * One connection of the client to the proxy of one broker.
+ *
+ * Units   times are those of `performance.now()`.
+ */
+import type { Socket } from 'node:net';
+import { RawClient } from '../../clients/raw-client.ts';
+import { writtenVersion } from '../../driver/connection.ts';
+import type { NodeAddress } from '../../driver/operations.ts';
+import { framed } from '../../driver/session.ts';
+import { FrameSplitter } from '../../wire/frames.ts';
+import { decodeRequest, decodeResponse, encodeRequest, encodeResponse } from '../../wire/request.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { WireError } from '../../wire/wire-error.ts';
+import { rowsOf } from './answers.ts';
+import type { Call, Fault, Reaction } from './fault.ts';
+
+const UNSUPPORTED_VERSION = 35;
+/** No case makes a client send more in one request. */
+const mostFrameBytes = 16 * 1024 * 1024;
+/** A client that repeats a request without a pause is slowed down from this many requests on, so that memory stays bounded. */
+const manyExchanges = 5_000;
+
+/** One request of the client, and what it got. */
+export interface Exchange {
+  readonly api: string;
+  readonly version: number;
+  readonly node: number;
+  readonly connection: number;
+  readonly request: Tree;
+  readonly requestBytes: Uint8Array;
+  /** Where the body begins in them. */
+  readonly bodyStart: number;
+  readonly arrivedMs: number;
+  outcome?: Exclude<Reaction, undefined>;
+  responseBytes?: Uint8Array;
+  answeredMs?: number;
+  /** A fault has decided the outcome. */
+  isChanged?: boolean;
+}
+
+/** What all connections of a proxy share. */
+export interface ProxyState {
+  readonly nodes: readonly NodeAddress[];
+  readonly ports: ReadonlyMap<number, number>;
+  readonly faults: readonly Fault[];
+  readonly exchanges: Exchange[];
+  readonly grantsSessions: boolean;
+  failure: unknown;
+}
+
+/** The broker has closed the connection, so the proxy does too. */
+class BrokerClosed extends Error {}
+
+export class ProxyConnection {
+  readonly #proxy: ProxyState;
+  readonly #node: number;
+  readonly #number: number;
+  readonly #socket: Socket;
+  readonly #brokers = new Map<number, RawClient>();
+  #turn: Promise<void> = Promise.resolve();
+  /** The API of a request that gets no answer. */
+  #unanswered: string | undefined;
+
+  constructor(proxy: ProxyState, node: number, number: number, socket: Socket) {
+    this.#proxy = proxy;
+    this.#node = node;
+    this.#number = number;
+    this.#socket = socket;
+  }
+
+  serve(): void {
+    const frames = new FrameSplitter(mostFrameBytes);
+    this.#socket.on('error', () => this.#socket.destroy());
+    this.#socket.on('close', () => {
+      for (const broker of this.#brokers.values()) broker.close();
+    });
+    this.#socket.on('data', (bytes: Buffer) => {
+      const arrivedMs = performance.now();
+      for (const frame of frames.take(bytes))
+        this.#turn = this.#turn
+          .then(() => this.#handle(frame, arrivedMs))
+          .catch((error) => this.#failed(error));
+      if (frames.isBroken) this.#socket.destroy();
+    });
+  }
+
+  #failed(error: unknown): void {
+    if (!(error instanceof BrokerClosed)) this.#proxy.failure ??= error;
+    this.#socket.destroy();
+  }
+
+  async #handle(requestBytes: Uint8Array, arrivedMs: number): Promise<void> {
+    if (this.#socket.destroyed) return;
+    if (this.#proxy.exchanges.length > manyExchanges) await new Promise((resolve) => setTimeout(resolve, 20));
+    const decoded = decodedOrNot(requestBytes);
+    if (this.#unanswered !== undefined) {
+      // The client has given up waiting and repeats its request. Now the machine is back, and knows nothing of the connection.
+      if (decoded?.api === this.#unanswered) this.#socket.destroy();
+      return;
+    }
+    if (decoded === undefined)
+      return void this.#socket.write(framed(await this.#ask(this.#node, requestBytes)));
+    const { api, version, header, body: request, bodyStart } = decoded;
+    const exchange: Exchange = {
+      api,
+      version,
+      node: this.#node,
+      connection: this.#number,
+      request,
+      requestBytes,
+      bodyStart,
+      arrivedMs,
+    };
+    this.#proxy.exchanges.push(exchange);
+    const outcome = await this.#outcomeOf(exchange);
+    exchange.outcome = outcome;
+    exchange.answeredMs = performance.now();
+    if (outcome === 'close') this.#socket.destroy();
+    else if (outcome === 'silence') this.#unanswered = api;
+    else {
+      const written = api === 'ApiVersions' && outcome.errorCode === UNSUPPORTED_VERSION ? 0 : version;
+      const correlationId = header.correlationId as number;
+      exchange.responseBytes = encodeResponse(api, written, this.#withOwnPorts(outcome), { correlationId });
+      this.#socket.write(framed(exchange.responseBytes));
+    }
+  }
+
+  /** The first fault that reacts decides. */
+  async #outcomeOf(exchange: Exchange): Promise<Exclude<Reaction, undefined>> {
+    const { api, version, node, request } = exchange;
+    let forwarded: Promise<Tree> | undefined;
+    const forward = (to = node, body = request): Promise<Tree> => {
+      forwarded ??= this.#forward(exchange, to, body);
+      return forwarded;
+    };
+    const call: Call = { api, version, node, request, forward };
+    for (const fault of this.#proxy.faults) {
+      const reaction = fault.api === api && fault.isActive ? await fault.react(call) : undefined;
+      if (reaction === undefined) continue;
+      if (!this.#socket.destroyed) fault.count += 1;
+      exchange.isChanged = true;
+      return reaction;
+    }
+    return await forward();
+  }
+
+  async #forward({ api, version, request, requestBytes }: Exchange, node: number, body: Tree): Promise<Tree> {
+    const isDeclined = api === 'Fetch' && request.sessionEpoch === 0 && !this.#proxy.grantsSessions;
+    const sent = isDeclined ? { ...body, sessionEpoch: -1 } : body;
+    const bytes =
+      sent === request
+        ? requestBytes
+        : encodeRequest(api, version, sent, { correlationId: 0, clientId: null });
+    const answer = await this.#ask(node, bytes);
+    return decodeResponse(api, writtenVersion({ api, version }, answer), answer).body;
+  }
+
+  async #ask(node: number, bytes: Uint8Array): Promise<Uint8Array> {
+    const { host, port } = this.#proxy.nodes.find(({ id }) => id === node)!;
+    const broker = this.#brokers.get(node) ?? (await RawClient.connect(`${host}:${port}`));
+    this.#brokers.set(node, broker);
+    if (this.#socket.destroyed) broker.close();
+    return await broker.exchange(bytes).catch(() => {
+      throw new BrokerClosed();
+    });
+  }
+
+  /** Brokers are named in Metadata, FindCoordinator, DescribeCluster and the leader hints of Produce and Fetch. */
+  #withOwnPorts(answer: Tree): Tree {
+    const moved = (row: Tree): Tree => {
+      const port = 'port' in row ? this.#proxy.ports.get((row.nodeId ?? row.brokerId) as number) : undefined;
+      return port === undefined ? row : { ...row, port };
+    };
+    const lists = ['brokers', 'coordinators', 'nodeEndpoints'].filter((name) => name in answer);
+    return {
+      ...moved(answer),
+      ...Object.fromEntries(lists.map((name) => [name, rowsOf(answer[name]).map(moved)])),
+    };
+  }
+}
+
+/** What the runner cannot read goes to the broker as it is: a newer ApiVersions gets its error there, and anything else is closed. */
+function decodedOrNot(bytes: Uint8Array): ReturnType<typeof decodeRequest> | undefined {
+  try {
+    return decodeRequest(bytes);
+  } catch (error) {
+    if (error instanceof WireError) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,74 @@
+/**
+ * The operations of an adapter for a client library. They use the lines of `stdio:`.
+ *
+ * Shape   no operation waits for a broker: it starts the work, and `events` returns what has come of it.
+ * Units   times are milliseconds; offsets are JSON numbers.
+ * Errors  `AdapterFault` for a broken adapter. It never counts against the library.
+ */
+import { anyOf, flag, list, object, oneOf, orNull, text, type ValueOf, whole } from './library/shapes.ts';
+
+const offset = whole(-1, Number.MAX_SAFE_INTEGER);
+const nothing = object({});
+const common = { bootstrap: text, retryBackoffMs: whole(0), metadataMaxAgeMs: whole(1) };
+
+const clientEvent = anyOf(
+  object({ event: oneOf('record'), partition: whole(0), offset, value: orNull(text) }),
+  object({ event: oneOf('sent'), value: text, offset }),
+  object({ event: oneOf('failed'), value: text, message: text }),
+  object({ event: oneOf('done') }),
+  object({ event: oneOf('error', 'ended'), message: text }),
+);
+
+export type ClientEvent = ValueOf<typeof clientEvent>;
+
+export const clientOperations = {
+  'consumer.open': {
+    args: object({
+      ...common,
+      topic: text,
+      group: text,
+      isolation: oneOf('read_committed', 'read_uncommitted'),
+      reset: oneOf('earliest', 'none'),
+    }),
+    ok: nothing,
+  },
+  'producer.open': {
+    args: object({
+      ...common,
+      idempotent: flag,
+      transactionalId: orNull(text),
+      requestTimeoutMs: whole(1),
+      deliveryTimeoutMs: whole(1),
+    }),
+    ok: nothing,
+  },
+  'producer.send': {
+    args: object({ topic: text, records: list(object({ partition: whole(0), value: text })) }),
+    ok: nothing,
+  },
+  'producer.transaction': { args: object({ action: oneOf('begin', 'commit', 'abort') }), ok: nothing },
+  events: { args: nothing, ok: object({ events: list(clientEvent) }) },
+} as const;
+
+export type ClientOperation = keyof typeof clientOperations;
+export type ClientArgs<Name extends ClientOperation> = ValueOf<(typeof clientOperations)[Name]['args']>;
+
+/** One process of the adapter. It has one client, for one case. */
+export interface AdapterProcess {
+  call(operation: string, args: object): Promise<unknown>;
+  /** What it has written to standard error. */
+  takeOutput(): string;
+  kill(): Promise<void>;
+}
+
+/** A client library under test. */
+export interface ClientSubject {
+  readonly name: string;
+  readonly version: string;
+  readonly address: string;
+  /** What a message about the adapter calls it. */
+  readonly source: string;
+  readonly operations: ReadonlySet<string>;
+  /** A new process, which starts with its first operation. */
+  newProcess(): AdapterProcess;
+}

@@ -1,0 +1,93 @@
+// Connects kafkajs with ktck. Each line of standard input is one operation; no operation waits for a broker.
+//
+//     npm install kafkajs
+import { createRequire } from 'node:module';
+import { createInterface } from 'node:readline';
+import kafkajs from 'kafkajs';
+
+const { version } = createRequire(import.meta.url)('kafkajs/package.json');
+const events = [];
+const report = (event) => (error) => events.push({ event, message: String(error) });
+let producer;
+let transaction;
+let connected;
+const connect = () => (connected ??= producer.connect());
+
+const clientOf = ({ bootstrap, retryBackoffMs, requestTimeoutMs = 30_000 }) =>
+  new kafkajs.Kafka({
+    brokers: bootstrap.split(','),
+    requestTimeout: requestTimeoutMs,
+    retry: { initialRetryTime: retryBackoffMs },
+    logLevel: kafkajs.logLevel.NOTHING, // It would log to standard output.
+  });
+
+async function consume(args) {
+  const consumer = clientOf(args).consumer({
+    groupId: args.group,
+    readUncommitted: args.isolation === 'read_uncommitted',
+    metadataMaxAge: args.metadataMaxAgeMs,
+    heartbeatInterval: 300,
+    maxWaitTimeInMs: 200,
+  });
+  consumer.on(consumer.events.CRASH, ({ payload }) => report(payload.restart ? 'error' : 'ended')(payload.error));
+  await consumer.connect();
+  await consumer.subscribe({ topics: [args.topic], fromBeginning: true });
+  await consumer.run({
+    eachMessage: async ({ partition, message: { offset, value } }) =>
+      void events.push({ event: 'record', partition, offset: Number(offset), value: value?.toString() ?? null }),
+  });
+}
+
+function openProducer(args) {
+  // The library counts attempts, and doubles the pause each time.
+  const retries = Math.floor(Math.log2(args.deliveryTimeoutMs / args.retryBackoffMs));
+  producer = clientOf(args).producer({
+    idempotent: args.idempotent,
+    ...(args.idempotent && { maxInFlightRequests: 1 }),
+    ...(args.transactionalId && { transactionalId: args.transactionalId }),
+    metadataMaxAge: args.metadataMaxAgeMs,
+    retry: { initialRetryTime: args.retryBackoffMs, retries },
+    createPartitioner: kafkajs.Partitioners.DefaultPartitioner,
+  });
+}
+
+async function send({ topic, records }) {
+  try {
+    await connect();
+    const results = await (transaction ?? producer).send({ topic, acks: -1, messages: records });
+    for (const { partition, baseOffset } of results)
+      records
+        .filter((record) => record.partition === partition)
+        .forEach(({ value }, at) => events.push({ event: 'sent', value, offset: Number(baseOffset) + at }));
+    // A call that resolves says that all its records are sent.
+    for (const { partition, value } of records)
+      if (!results.some((result) => result.partition === partition)) events.push({ event: 'sent', value, offset: -1 });
+  } catch (error) {
+    for (const { value } of records) events.push({ event: 'failed', value, message: String(error) });
+  }
+}
+
+async function step({ action }) {
+  await connect();
+  if (action === 'begin') transaction = await producer.transaction();
+  else await transaction[action]();
+}
+
+const noReset = { unsupported: { feature: 'reset none', reason: 'it always resets' } };
+
+const operations = {
+  hello: () => ({ ok: { protocol: 1, name: 'kafkajs', version, operations: Object.keys(operations) } }),
+  'consumer.open': (args) => args.reset === 'none' ? noReset : void consume(args).catch(report('ended')),
+  'producer.open': (args) => void openProducer(args),
+  'producer.send': (args) => void send(args),
+  'producer.transaction': (args) => void step(args).then(() => events.push({ event: 'done' }), report('error')),
+  events: () => ({ ok: { events: events.splice(0) } }),
+};
+
+// An exception that the library throws outside any call would end the application.
+process.on('uncaughtException', report('ended'));
+for await (const line of createInterface({ input: process.stdin })) {
+  const { id, operation, args } = JSON.parse(line);
+  process.stdout.write(`${JSON.stringify({ id, ...(operations[operation](args) ?? { ok: {} }) })}\n`);
+}
+process.exit();

@@ -1,0 +1,200 @@
+// Connects sarama with ktck. Each line of standard input is one operation; no operation waits for a broker.
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"os"
+	"runtime/debug"
+	"strings"
+	"time"
+
+	"github.com/IBM/sarama"
+)
+
+type object = map[string]any
+
+// The arguments of all operations. JSON matches the names without regard to case.
+type arguments struct {
+	Bootstrap, Topic, Group, Isolation, Reset, TransactionalID, Action    string
+	RetryBackoffMs, MetadataMaxAgeMs, RequestTimeoutMs, DeliveryTimeoutMs time.Duration
+	Idempotent                                                            bool
+	Records                                                               []struct {
+		Partition int32
+		Value     string
+	}
+}
+
+const ms = time.Millisecond
+
+var events = make(chan object, 100_000)
+
+func report(event string, err error) {
+	if err != nil {
+		events <- object{"event": event, "message": err.Error()}
+	}
+}
+
+func deliver(partition int32, offset int64, bytes []byte) {
+	var value any
+	if bytes != nil {
+		value = string(bytes)
+	}
+	events <- object{"event": "record", "partition": partition, "offset": offset, "value": value}
+}
+
+func common(args arguments) *sarama.Config {
+	config := sarama.NewConfig()
+	config.Version = sarama.MaxVersion
+	config.Metadata.Full = false
+	config.Metadata.Retry.Backoff = args.RetryBackoffMs * ms
+	config.Metadata.RefreshFrequency = args.MetadataMaxAgeMs * ms
+	return config
+}
+
+type handler struct{}
+
+func (handler) Setup(sarama.ConsumerGroupSession) error   { return nil }
+func (handler) Cleanup(sarama.ConsumerGroupSession) error { return nil }
+func (handler) ConsumeClaim(session sarama.ConsumerGroupSession, claim sarama.ConsumerGroupClaim) error {
+	for record := range claim.Messages() {
+		deliver(record.Partition, record.Offset, record.Value)
+		session.MarkMessage(record, "")
+	}
+	return nil
+}
+
+func consume(args arguments) error {
+	config := common(args)
+	config.Consumer.Return.Errors = true
+	config.Consumer.MaxWaitTime = 200 * ms
+	config.Consumer.Retry.Backoff = args.RetryBackoffMs * ms
+	config.Consumer.Offsets.Initial = sarama.OffsetOldest
+	config.Consumer.Offsets.AutoCommit.Interval = 200 * ms
+	config.Consumer.Group.Heartbeat.Interval = 300 * ms
+	config.Consumer.Group.Rebalance.Retry.Backoff = args.RetryBackoffMs * ms
+	config.Consumer.Group.ResetInvalidOffsets = args.Reset != "none"
+	if args.Isolation == "read_committed" {
+		config.Consumer.IsolationLevel = sarama.ReadCommitted
+	}
+	group, err := sarama.NewConsumerGroup(strings.Split(args.Bootstrap, ","), args.Group, config)
+	if err != nil {
+		return err
+	}
+	go func() {
+		for err := range group.Errors() {
+			report("error", err)
+		}
+	}()
+	for err == nil { // Each rebalance ends a session without an error.
+		err = group.Consume(context.Background(), []string{args.Topic}, handler{})
+	}
+	return err
+}
+
+var producer sarama.AsyncProducer
+
+func openProducer(args arguments) (err error) {
+	config := common(args)
+	config.Net.ReadTimeout = args.RequestTimeoutMs * ms
+	config.Producer.RequiredAcks = sarama.WaitForAll
+	config.Producer.Partitioner = sarama.NewManualPartitioner
+	config.Producer.Return.Successes = true
+	config.Producer.Flush.Frequency = 5 * ms
+	config.Producer.Retry.Backoff = args.RetryBackoffMs * ms
+	config.Producer.Retry.Max = int(args.DeliveryTimeoutMs / args.RetryBackoffMs) // The library counts attempts.
+	config.Producer.Idempotent = args.Idempotent
+	config.Producer.Transaction.ID = args.TransactionalID
+	if args.Idempotent {
+		config.Net.MaxOpenRequests = 1
+	}
+	opened, err := sarama.NewAsyncProducer(strings.Split(args.Bootstrap, ","), config)
+	if err != nil {
+		return err
+	}
+	producer = opened
+	go func() {
+		for {
+			select {
+			case sent := <-opened.Successes():
+				events <- object{"event": "sent", "value": sent.Value, "offset": sent.Offset}
+			case failed := <-opened.Errors():
+				events <- object{"event": "failed", "value": failed.Msg.Value, "message": failed.Err.Error()}
+			}
+		}
+	}()
+	return nil
+}
+
+func send(args arguments) {
+	for _, each := range args.Records {
+		if producer != nil {
+			producer.Input() <- &sarama.ProducerMessage{Topic: args.Topic, Partition: each.Partition, Value: sarama.StringEncoder(each.Value)}
+		}
+	}
+}
+
+func transaction(action string) error {
+	if producer == nil {
+		return errors.New("the producer did not start")
+	}
+	return map[string]func() error{"begin": producer.BeginTxn, "commit": producer.CommitTxn, "abort": producer.AbortTxn}[action]()
+}
+
+func main() {
+	// The calls of a producer may block, so they run on one other goroutine, in their order.
+	work := make(chan func(), 100)
+	go func() {
+		for next := range work {
+			next()
+		}
+	}()
+	for input := json.NewDecoder(os.Stdin); ; {
+		var request struct {
+			ID        int
+			Operation string
+			Args      arguments
+		}
+		if input.Decode(&request) != nil {
+			return
+		}
+		ok := object{}
+		switch args := request.Args; request.Operation {
+		case "hello":
+			operations := []string{"consumer.open", "producer.open", "producer.send", "producer.transaction", "events"}
+			ok = object{"protocol": 1, "name": "sarama", "version": version(), "operations": operations}
+		case "consumer.open":
+			go func() { report("ended", consume(args)) }()
+		case "producer.open":
+			work <- func() { report("ended", openProducer(args)) }
+		case "producer.send":
+			work <- func() { send(args) }
+		case "producer.transaction":
+			work <- func() {
+				if err := transaction(args.Action); err != nil {
+					report("error", err)
+				} else {
+					events <- object{"event": "done"}
+				}
+			}
+		case "events":
+			taken := []object{}
+			for len(events) > 0 {
+				taken = append(taken, <-events)
+			}
+			ok = object{"events": taken}
+		}
+		_ = json.NewEncoder(os.Stdout).Encode(object{"id": request.ID, "ok": ok})
+	}
+}
+
+func version() string {
+	build, _ := debug.ReadBuildInfo()
+	for _, module := range build.Deps {
+		if module.Path == "github.com/IBM/sarama" {
+			return strings.TrimPrefix(module.Version, "v")
+		}
+	}
+	return "unknown"
+}

@@ -1,0 +1,86 @@
+/**
+ * The cases for clients on eight libraries: each has its committed verdicts, and the Java client passes all.
+ *
+ * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 as committed, 1 different, 69 a tool is
+ *         missing. A case that does not pass runs again, and the second result counts. `--write` renews docs/generated/client-verdicts,
+ *         `--only kafkajs` takes one library, and with `--select CASE` one case, whose report shows the bytes.
+ */
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { continuedRun } from '../../cli/run/continued-run.ts';
+import { endingText } from '../../cli/run/run-ending.ts';
+import { type RunRequest, runSubject } from '../../cli/run/run-subject.ts';
+import { clientVerdictsPath } from '../../conformance/ledger/collect.ts';
+import { currentCommit } from '../../conformance/ledger/measured-commit.ts';
+import {
+  type CommittedVerdicts,
+  committedVerdicts,
+  differences,
+} from '../../conformance/ledger/verdict-file.ts';
+import { quoted } from '../../conformance/reports/command-line.ts';
+import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
+import { readVerdicts, writeVerdicts } from '../../tools/products/verdict-files.ts';
+import { clientLibraries } from '../client-libraries/libraries.ts';
+import { conclude } from '../support/external-session.ts';
+
+const folder = join(import.meta.dirname, '../..', clientVerdictsPath);
+const screen = standardScreen();
+const { values } = parseArgs({
+  options: {
+    write: { type: 'boolean', default: false },
+    only: { type: 'string' },
+    select: { type: 'string' },
+  },
+});
+
+function requestFor(name: string): RunRequest {
+  const address = `client:${clientLibraries[name]!().map(quoted).join(' ')}`;
+  const selection = {
+    select: values.select === undefined ? [] : [values.select],
+    skip: [],
+    reqs: [],
+    levels: [],
+  };
+  return {
+    address,
+    selection,
+    out: join('.ktck', `client-${name}`),
+    progress: new Progress(screen),
+    argv: ['run', address],
+  };
+}
+
+async function verdictsOf(name: string): Promise<CommittedVerdicts> {
+  const request = requestFor(name);
+  const first = await runSubject(request);
+  const { report, frames } = await continuedRun(
+    { ...request, progress: new Progress(screen) },
+    first.folder,
+    ['pass', 'inapplicable'],
+  );
+  const undecided = report!.cases.find(
+    ({ verdict }) => !['pass', 'inapplicable', 'warn', 'fail'].includes(verdict),
+  );
+  if (undecided) throw new Error(`${name}: ${undecided.caseId} is ${undecided.verdict}: ${undecided.reason}`);
+  const found = committedVerdicts(report!, (path) => frames.get(path)!);
+  return { ...found, subject: { ...found.subject, address: name }, commit: currentCommit() };
+}
+
+await conclude(async () => {
+  const names = Object.keys(clientLibraries).filter((name) => (values.only ?? name) === name);
+  if (names.length === 0) throw new Error(`--only takes one of ${Object.keys(clientLibraries).join(', ')}`);
+  const changed: string[] = [];
+  for (const name of names) {
+    if (values.select !== undefined) {
+      screen.write(endingText(await runSubject(requestFor(name)), screen));
+      continue;
+    }
+    const found = await verdictsOf(name);
+    if (values.write) writeVerdicts(folder, name, found);
+    else changed.push(...differences(readVerdicts(folder, name)!, found).map((text) => `${name}: ${text}`));
+  }
+  if (changed.length > 0) throw new Error(changed.join('; '));
+  return values.select === undefined
+    ? `${names.length} client libraries have their committed verdicts`
+    : `${values.select} has run`;
+});

@@ -1,0 +1,64 @@
+/**
+ * The page docs/generated/clients.md: the committed verdicts of client libraries, and each violation with its bytes.
+ *
+ * Errors  a violated MUST without an entry in causes.ts throws, so that none is published before its cause was read.
+ */
+import { symbolOf } from '../../conformance/ledger/matrix.ts';
+import type { Ledger, Product } from '../../conformance/ledger/model.ts';
+import { exampleText, productName, stateTable } from '../../conformance/ledger/product-page.ts';
+import { cell, flowed, requirementLink } from '../../conformance/ledger/render.ts';
+import type { CommittedFailure } from '../../conformance/ledger/verdict-file.ts';
+import { causes } from './causes.ts';
+
+export function clientsPage(ledger: Ledger): string {
+  const { clients } = ledger;
+  const states = new Map(
+    clients.map(({ verdicts }) => [productName(verdicts), Object.values(verdicts.requirements)]),
+  );
+  const rows = ledger.chapters
+    .find(({ slug }) => slug === 'clients')!
+    .splices.map(({ id }) => {
+      const cells = clients.map(({ verdicts }) => symbolOf(verdicts.requirements[id]));
+      return `| ${requirementLink(ledger, id)} ${cell(ledger.requirements.get(id)!.title)} | ${cells.join(' | ')} |`;
+    });
+  return `# Client libraries
+
+Each library ran the cases of the [chapter on clients](../../spec/text/41-clients.md) through its [adapter](../../examples/clients), with the library's defaults
+where the cases set nothing. A violation is listed only if it occurred in two runs. The numbers are requirements.
+
+${stateTable('library', states)}
+
+## Matrix
+✓ passed · ✗ a MUST is violated · ! a SHOULD is violated · \`·\` does not apply: the library does not use the feature.
+
+| requirement | ${clients.map(({ verdicts }) => verdicts.subject.name).join(' | ')} |
+|---|${clients.map(() => ':-:|').join('')}
+${rows.join('\n')}
+
+${clients.map((client) => libraryText(ledger, client)).join('\n\n')}
+`;
+}
+
+function libraryText(ledger: Ledger, { file, verdicts }: Product): string {
+  const failures = verdicts.failures.toSorted((one, other) => one.verdict.localeCompare(other.verdict));
+  const texts = failures.map((failure) => failureText(ledger, file, failure));
+  return [
+    `## ${productName(verdicts)}`,
+    `Measured at commit ${verdicts.commit}.${texts.length === 0 ? ' No requirement is violated.' : ''}`,
+    ...texts,
+  ].join('\n\n');
+}
+
+function failureText(
+  ledger: Ledger,
+  library: string,
+  { requirement, verdict, action = '', example }: CommittedFailure,
+): string {
+  const cause = causes[library]?.[requirement];
+  if (verdict === 'fail' && cause === undefined)
+    throw new Error(`${library} violates ${requirement}: add its cause to tools/clients/causes.ts`);
+  const [, fault = action] = /^Correct the client: (.*)\. [A-Z]/.exec(action) ?? [];
+  const command = `npx node tests/external/client-libraries.external.ts --only ${library} --select '${example!.case}'`;
+  const { title, level } = ledger.requirements.get(requirement)!;
+  return `**${requirementLink(ledger, requirement)} ${title}** (${level}): ${flowed(fault)}.${cause ? `\n${cause}` : ''}\nRepeat it: \`${command}\`${exampleText(example)}`;
+}
