@@ -80,8 +80,8 @@ export const clientMutants: readonly Mutant[] = [
     id: 'CLT-013/one-refresh-for-an-error',
     requirement: 'CLT-013',
     file: `${example}/cluster.ts`,
-    from: 'this.#renewAtMs = performance.now() + this.#settings.metadataMaxAgeMs;',
-    to: 'this.#renewAtMs = performance.now() + this.#settings.metadataMaxAgeMs;\nif (this.#attempts > 0) this.renew = async () => {};',
+    from: 'this.#renewAtMs = 0; //',
+    to: "this.#renewAtMs = 0;\nthis.refusals = (this.refusals ?? 0) + (error.message === 'NOT_LEADER_OR_FOLLOWER');\nif (this.refusals > 1) this.renew = async () => {}; //",
     killedBy: 'clients/former-leader-in-metadata',
   },
   {
@@ -216,8 +216,8 @@ export const clientMutants: readonly Mutant[] = [
     id: 'CLT-034/same-id-after-a-failure',
     requirement: 'CLT-034',
     file: `${example}/producer-identity.ts`,
-    from: 'if (this.#transactionalId === null) this.#id = undefined;',
-    to: 'if (this.#transactionalId === null) return;',
+    from: 'this.#id = undefined; //',
+    to: 'return; //',
     killedBy: 'clients/sequence-after-a-failure',
   },
   {

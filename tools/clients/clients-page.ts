@@ -29,7 +29,7 @@ where the cases set nothing. A violation is listed only if it occurred in two ru
 ${stateTable('library', states)}
 
 ## Matrix
-✓ passed · ✗ a MUST is violated · ! a SHOULD is violated · \`·\` does not apply: the library does not use the feature.
+✓ passed · ✗ a MUST is violated · ! a SHOULD is violated · \`·\` does not apply: the library does not use the feature, or did not meet the changed answer.
 
 | requirement | ${clients.map(({ verdicts }) => verdicts.subject.name).join(' | ')} |
 |---|${clients.map(() => ':-:|').join('')}
