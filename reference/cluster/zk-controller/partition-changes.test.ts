@@ -54,7 +54,7 @@ function alterIsr(isr: readonly number[], wrong: object = {}, sender = cluster.s
 
 const move = (replicas: readonly number[] | null) =>
   cluster.ask<readonly object[]>(
-    1,
+    cluster.leader!.id,
     function* (control, respond) {
       respond(yield* reassignRequested(control, [{ topic: TOPIC, partition: 0, replicas }]));
     },
@@ -161,6 +161,18 @@ test('a reassignment is cancelled, and a later controller completes another', ()
     removing_replicas: {},
   });
   expect(cluster.state(TOPIC, 0)).toMatchObject({ leader: 2, isr: [2, 3], controllerEpoch: 2 });
+});
+
+test('a reassignment is not cancelled or replaced while only a replica that it added is in sync', () => {
+  cluster.start(4);
+  move([3, 4]);
+  alterIsr([1, 3]);
+  cluster.kill(2);
+  cluster.kill(1);
+  expect(cluster.state(TOPIC, 0)).toMatchObject({ leader: 3, isr: [3] });
+  expect(move(null)).toMatchObject([{ errorCode: 39 }]);
+  expect(move([4])).toMatchObject([{ errorCode: 39 }]);
+  expect(move([3])).toMatchObject([{ errorCode: 0 }]);
 });
 
 test('only an unclean election gives the partition to a replica outside the ISR', () => {

@@ -2,7 +2,7 @@
  * Reassignments that administrators ask for: with AlterPartitionReassignments, or in `/admin/reassign_partitions`.
  *
  * Shape   steps; one result for each partition.
- * Errors  39 for replicas that cannot be, 3 for an unknown partition, 85 if there is nothing to cancel.
+ * Errors  39 for replicas that cannot be or that leave out the whole ISR, 3 for an unknown partition, 85 if there is nothing to cancel.
  * Source  kafka@3.9:core/src/main/scala/kafka/controller/KafkaController.scala#processApiPartitionReassignment,
  *         #processZkPartitionReassignment; KIP-455
  */
@@ -10,11 +10,13 @@ import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { isZkFailure } from '../../zookeeper/api/zookeeper.ts';
 import { decodeReassignments, type TopicPartition } from '../../zookeeper/znodes/notifications.ts';
 import { REASSIGN_PATH } from '../../zookeeper/znodes/paths.ts';
+import type { ReplicaAssignment } from '../../zookeeper/znodes/topic.ts';
 import { type TopicFault, topicFault } from '../controller/topic-fault.ts';
 import { isReassigned, originReplicas, reassignedTo } from '../state-machines/assignment.ts';
 import type { Partition } from '../state-machines/cluster-state.ts';
 import type { Control } from './control.ts';
 import { forgetOrders, reassign } from './reassignment.ts';
+import { readStates } from './state-znodes.ts';
 import { ask, type Steps } from './steps.ts';
 
 export interface RequestedReassignment extends TopicPartition {
@@ -24,6 +26,10 @@ export interface RequestedReassignment extends TopicPartition {
 
 const DONE = topicFault(errorCodes.NONE, null);
 const UNKNOWN = topicFault(errorCodes.UNKNOWN_TOPIC_OR_PARTITION, 'The partition does not exist.');
+const DROPS_WHOLE_ISR = topicFault(
+  errorCodes.INVALID_REPLICA_ASSIGNMENT,
+  'The new assignment has none of the replicas that are in sync.',
+);
 const NOTHING_TO_CANCEL = topicFault(
   errorCodes.NO_REASSIGNMENT_IN_PROGRESS,
   'No partition reassignment is in progress.',
@@ -55,9 +61,19 @@ function* begin(
   replicas: readonly number[] | null,
 ): Steps<TopicFault> {
   const { assignment } = partition;
-  const target = replicas ?? originReplicas(assignment);
-  const isStored = yield* reassign(control, partition, reassignedTo(assignment, target));
-  return isStored ? DONE : UNKNOWN;
+  const next = reassignedTo(assignment, replicas ?? originReplicas(assignment));
+  if (yield* dropsWholeIsr(control, partition, next)) return DROPS_WHOLE_ISR;
+  return (yield* reassign(control, partition, next)) ? DONE : UNKNOWN;
+}
+
+/**
+ * Whether only replicas that the running reassignment added are in sync, and `next` has none of them. They would be
+ * deleted at once, and the committed records with them. OURS: KRaft mode refuses such a cancellation too.
+ */
+function* dropsWholeIsr(control: Control, partition: Partition, next: ReplicaAssignment): Steps<boolean> {
+  if (!isReassigned(partition.assignment)) return false;
+  const state = (yield* readStates(control, [partition])).get(partition);
+  return state !== undefined && !state.isr.some((id) => next.replicas.includes(id));
 }
 
 function faultOf(
@@ -93,8 +109,7 @@ export function* reassignFromZnode(control: Control): Steps<ReadonlySet<Partitio
   for (const { topic, partition: number, replicas } of orders) {
     const partition = cluster.partition(topic, number);
     if (partition === undefined || cluster.deletedTopics.has(topic) || replicas.length === 0) continue;
-    const isStored = yield* reassign(control, partition, reassignedTo(partition.assignment, replicas));
-    if (isStored) begun.add(partition);
+    if ((yield* begin(control, partition, replicas)) === DONE) begun.add(partition);
   }
   if (begun.size < orders.length) yield* forgetOrders(control, (partition) => !begun.has(partition!));
   return begun;

@@ -58,5 +58,11 @@ function makeDirectories(path: string): void {
     return;
   }
   makeDirectories(dirname(path));
-  fs.mkdirSync(path);
+  try {
+    fs.mkdirSync(path);
+  } catch (error) {
+    // The nodes of a cluster start at the same time, and each makes their common parent.
+    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+    fs.readdirSync(path);
+  }
 }

@@ -7,9 +7,10 @@ import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { batchOf } from '../../../testing/replica-rig.ts';
 import { WireClient } from '../../../testing/wire-client.ts';
+import { makeUsable } from './node-directory.ts';
 import { startCluster } from './start-cluster.ts';
 import { StartRefused } from './start-refused.ts';
 
@@ -80,4 +81,14 @@ test('serves a partition directory that is a symbolic link', async () => {
   expect(await life((client) => produce(client, 'after'))).toBe(1);
   expect(fs.lstatSync(join(data, 't-0')).isSymbolicLink()).toBe(true);
   expect(await life((client) => produce(client, 'again'))).toBe(2);
+});
+
+test('a parent that another node makes at the same moment is used', () => {
+  const exists = vi.spyOn(fs, 'existsSync').mockImplementation((path) => path === tmpdir());
+  try {
+    makeUsable([data]);
+  } finally {
+    exists.mockRestore();
+  }
+  expect(fs.readdirSync(data)).toEqual([]);
 });
