@@ -1,6 +1,6 @@
 /**
- * Tests that the simulated reference broker and the one with real sockets and files get the same verdicts, with nearly every case on the
- * first value of each axis.
+ * Tests that the reference broker with real sockets and files passes nearly every case, on the first value of each axis.
+ * `tests/subjects/reference.test.ts` shows the same of the simulated one.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,7 +11,6 @@ import type { Adapter } from '../../conformance/driver/operations.ts';
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
 import { Run } from '../../conformance/runner/run.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
-import { referenceAdapter } from './reference-adapter.ts';
 import { referenceProcessAdapter } from './reference-process-adapter.ts';
 
 const claims = { profiles: ['protocol', 'disk', 'apache'] as const, release: '4.3.1' };
@@ -66,19 +65,9 @@ async function verdictsOf(adapter: Adapter, jobs: number): Promise<Map<string, s
   return verdicts;
 }
 
-test('the simulated and the real broker get the same verdicts', { timeout: 600_000 }, async () => {
-  const [inside, outside] = await Promise.all([
-    verdictsOf(referenceAdapter, 1),
-    verdictsOf(referenceProcessAdapter, 4),
-  ]);
-  const silent = new Set(['untestable', 'inapplicable']);
-  const both = [...inside].filter(
-    ([id, verdict]) => !silent.has(verdict) && !silent.has(outside.get(id) ?? 'untestable'),
-  );
-  expect(both.length).toBeGreaterThan(100);
-  expect(
-    both
-      .filter(([id, verdict]) => outside.get(id) !== verdict)
-      .map(([id, verdict]) => [id, verdict, outside.get(id)]),
-  ).toEqual([]);
+test('the broker on sockets passes the cases, as the simulated one does', { timeout: 600_000 }, async () => {
+  const verdicts = [...(await verdictsOf(referenceProcessAdapter, 6))];
+  const given = verdicts.filter(([, verdict]) => verdict !== 'untestable' && verdict !== 'inapplicable');
+  expect(given.length).toBeGreaterThan(100);
+  expect(given.filter(([, verdict]) => verdict !== 'pass')).toEqual([]);
 });
