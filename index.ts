@@ -18,7 +18,14 @@ export {
   subjectOf,
   Unsupported,
 } from './adapters/common/subject.ts';
-export { type CaseContext, type CaseDefinition, defineCase } from './conformance/case.ts';
+export { type TestFunctions, testSubject } from './cli/test-subject.ts';
+export {
+  type CaseContext,
+  type CaseDefinition,
+  defineCase,
+  defineCases,
+  type OwnCases,
+} from './conformance/case.ts';
 export type {
   LibraryAnswer,
   LibraryArgs,
@@ -47,6 +54,7 @@ export {
   type LibraryFunctions,
   type PlugIn,
 } from './conformance/driver/plug-in.ts';
+export { batch } from './conformance/suites/support/batches.ts';
 export type { ClusterFaults } from './reference/hosts/embedded/cluster-faults.ts';
 export type { FailingApi } from './reference/hosts/embedded/error-answers.ts';
 export type { PlannedFault, WhichRequests } from './reference/hosts/embedded/request-faults.ts';
@@ -59,3 +67,4 @@ export {
 export { StartRefused } from './reference/hosts/node/launch/start-refused.ts';
 export type { Level, Profile, Requirement } from './spec/requirements/define.ts';
 export { type RequirementId, requirementIds, requirements } from './spec/requirements/index.ts';
+export type { OwnRequirement } from './spec/requirements/own.ts';

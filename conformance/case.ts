@@ -6,6 +6,7 @@
  *         depends only on a timeout; a case with invalid requests ends with `client.expectAlive()`.
  */
 import type { RequirementId } from '../spec/requirements/index.ts';
+import type { OwnRequirementId, OwnRequirements } from '../spec/requirements/own.ts';
 import type { Client } from './driver/client.ts';
 import type { Cluster } from './driver/cluster.ts';
 import type { Expect } from './driver/expect.ts';
@@ -20,12 +21,12 @@ export type Axis =
 export type BackgroundWork = 'retention' | 'compaction';
 
 /** What the runner needs to select any case and to give it a verdict. */
-export interface CaseFacts {
+export interface CaseFacts<Id = RequirementId> {
   /** `<slug>/<name>`, the path of the file. */
   readonly id: string;
   /** The reason for the case, in one sentence. */
   readonly why: string;
-  readonly checks: readonly RequirementId[];
+  readonly checks: readonly Id[];
   readonly since?: string;
   readonly until?: string;
   /** A request of this case may end the process. It runs only with `--allow-crash`, on brokers that ktck started. */
@@ -35,7 +36,7 @@ export interface CaseFacts {
   run(context: never): Promise<void>;
 }
 
-export interface CaseDefinition extends CaseFacts {
+export interface CaseDefinition<Id = RequirementId> extends CaseFacts<Id> {
   /** Required capabilities. `wire` is always required. */
   readonly needs?: readonly Exclude<Capability, 'wire'>[];
   /** The lowest version of each API that the subject must support. */
@@ -57,13 +58,13 @@ export interface CaseDefinition extends CaseFacts {
   readonly controllers?: number;
   /** The case stops, kills or damages nodes. It runs last, on its own cluster, and never on a broker that ktck did not start. */
   readonly destructive?: boolean;
-  run(context: CaseContext): Promise<void>;
+  run(context: CaseContext<Id>): Promise<void>;
 }
 
-export interface CaseContext {
+export interface CaseContext<Id = RequirementId> {
   readonly client: Client;
   readonly cluster: Cluster;
-  readonly expect: Expect;
+  readonly expect: Expect<Id>;
   /** The broker configurations that the runner has set; it shows which of `optionalConfig` are in effect. */
   readonly config: Readonly<Record<string, string>>;
   /** The axis values of this run. */
@@ -78,4 +79,15 @@ export interface CaseContext {
   untestable(reason: string): never;
 }
 
-export const defineCase = (definition: CaseDefinition): CaseDefinition => definition;
+/** The runner looks up the requirements of a user as it does those of the specification. */
+export const defineCase = (definition: CaseDefinition<RequirementId | OwnRequirementId>): CaseDefinition =>
+  definition as CaseDefinition;
+
+/** The default export of a file of `--cases`. */
+export interface OwnCases {
+  readonly requirements?: OwnRequirements;
+  /** Their ids begin with `own/`. */
+  readonly cases: readonly CaseDefinition[];
+}
+
+export const defineCases = (own: OwnCases): OwnCases => own;

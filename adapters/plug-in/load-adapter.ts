@@ -5,9 +5,6 @@
  * Errors  `BadAdapter` for a file that is no adapter; `AdapterFault` for one that throws, hangs or answers in another form. Both name the file.
  */
 import { existsSync } from 'node:fs';
-import * as modules from 'node:module';
-import { resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
 import { AdapterFault } from '../../conformance/driver/library/subject.ts';
 import {
@@ -19,6 +16,7 @@ import {
 import { adapterVersion, type PlugIn } from '../../conformance/driver/plug-in.ts';
 import { withCheckedFaults } from '../common/checked-faults.ts';
 import { brokerAnswerFault, subjectFault } from './check-subject.ts';
+import { defaultExportOf } from './import-file.ts';
 
 /** A file that is no adapter. */
 export class BadAdapter extends Error {
@@ -31,26 +29,11 @@ const callLimitMs = 60_000;
 /** Operations that start or stop processes. */
 const slow = /^(cluster|node)\.(start|stop)$/;
 
-/** The package, from its sources or as a bundle. */
-const packageUrl = new URL(import.meta.url.endsWith('.ts') ? '../../index.ts' : 'index.js', import.meta.url)
-  .href;
-
-/** Lets the file import `kafka-tck` wherever it is, and with the classes that this process uses. Node.js 20 has no such hooks. */
-function resolvePackage(): void {
-  modules.registerHooks?.({
-    resolve: (specifier, context, next) =>
-      specifier === 'kafka-tck' ? { url: packageUrl, shortCircuit: true } : next(specifier, context),
-  });
-}
-
 /** Reads the default export of the file. */
 export async function loadAdapter(file: string): Promise<Adapter<Subject | LibrarySubject>> {
-  const path = resolve(file);
-  if (!existsSync(path)) throw new BadAdapter(`There is no adapter at ${file}.`);
-  resolvePackage();
-  const { default: adapter } = (await import(pathToFileURL(path).href).catch((error: Error) => {
-    throw new BadAdapter(`${file} does not load: ${reasonOf(error)}.`);
-  })) as { default?: Partial<PlugIn> };
+  if (!existsSync(file)) throw new BadAdapter(`There is no adapter at ${file}.`);
+  const exported = await defaultExportOf(file, (sentence) => new BadAdapter(sentence));
+  const adapter = exported as Partial<PlugIn> | undefined;
   if (typeof adapter?.open !== 'function' || typeof adapter.scheme !== 'string')
     throw new BadAdapter(`${file} is no adapter: expected \`${example}\`.`);
   if (adapter.adapterVersion !== adapterVersion) {
@@ -58,12 +41,6 @@ export async function loadAdapter(file: string): Promise<Adapter<Subject | Libra
     throw new BadAdapter(`${file} was written for ${found}; this ktck has version ${adapterVersion}.`);
   }
   return watched(file, adapter as PlugIn);
-}
-
-function reasonOf(error: Error): string {
-  const { code } = error as NodeJS.ErrnoException;
-  if (code !== 'ERR_UNKNOWN_FILE_EXTENSION') return error.message.split('\n')[0]!;
-  return `Node.js ${process.versions.node} runs no TypeScript. Compile it, or use Node.js 24`;
 }
 
 const watched = (file: string, adapter: PlugIn): Adapter<Subject | LibrarySubject> => ({

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { Command } from 'commander';
 import { type Baseline, changed, keyOf, linesOf } from '../../conformance/reports/baseline/baseline.ts';
 import { harmless } from '../../conformance/reports/harmless.ts';
-import { loadSuite } from '../../conformance/runner/suite.ts';
+import { isOwnCase, loadSuite } from '../../conformance/runner/suite.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { helpText } from '../help.ts';
 import { defaultBaseline, emptyBaseline, readBaseline, writeBaseline } from '../io/baseline-file.ts';
@@ -54,7 +54,7 @@ async function change(path: string, flags: BaselineFlags, reason?: string): Prom
   const ids = new Set((await loadSuite()).map(({ id }) => id));
   const after = changed(before, {
     results,
-    exists: (id) => ids.has(id),
+    exists: (id) => ids.has(id) || isOwnCase(id),
     ...(reason === undefined ? {} : { reason }),
   });
   writeBaseline(flags.baseline, after);

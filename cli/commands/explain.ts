@@ -19,6 +19,7 @@ import type { Requirement } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
+import { withOwnCases } from '../io/cases-file.ts';
 
 type Explained = Omit<CaseDefinition, 'run'>;
 
@@ -29,7 +30,7 @@ Examples:
 
 /** The command. */
 export function explainCommand(): Command {
-  return new Command('explain')
+  return withOwnCases(new Command('explain'))
     .description('explain a requirement or a case')
     .argument('<id>', 'requirement such as PRD-002, or the id of a case')
     .addHelpText('after', helpText(examples))

@@ -7,6 +7,7 @@ import { levelOf, selectCases } from '../../conformance/runner/plan.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { requirementIds, requirements } from '../../spec/requirements/index.ts';
 import { helpText } from '../help.ts';
+import { withOwnCases } from '../io/cases-file.ts';
 import { addSelection, selectionOf } from './run.ts';
 
 type ListFlags = Parameters<typeof selectionOf>[0] & { json?: boolean };
@@ -25,7 +26,9 @@ export function listCommand(): Command {
   const what = new Argument('[what]', 'cases for brokers, for a library, for a client, or requirements')
     .choices(['cases', 'library', 'client', 'requirements'])
     .default('cases');
-  return addSelection(new Command('list').description('list cases or requirements').addArgument(what))
+  return addSelection(
+    withOwnCases(new Command('list')).description('list cases or requirements').addArgument(what),
+  )
     .option('--json', 'print one JSON document instead of lines')
     .addHelpText('after', helpText(examples))
     .action(async (kind: string, flags: ListFlags) => {

@@ -14,6 +14,7 @@ import type { CaseResult } from '../../conformance/runner/result.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
+import { withOwnCases } from '../io/cases-file.ts';
 import { readEvidence, readReport } from '../io/read-report.ts';
 import {
   type FormatTarget,
@@ -45,7 +46,7 @@ interface RecheckFlags {
 
 /** The command. */
 export const recheckCommand = (): Command =>
-  new Command('recheck')
+  withOwnCases(new Command('recheck'))
     .description('judge the cases of a report again from its evidence, without the subject')
     .argument('<report>', 'folder of the report')
     .option('--out <dir>', 'folder for the new report', '.ktck/recheck')

@@ -10,6 +10,7 @@ import type { CaseResult } from '../../conformance/runner/result.ts';
 import { renderFrame } from '../../conformance/wire/hexdump.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { helpText } from '../help.ts';
+import { withOwnCases } from '../io/cases-file.ts';
 import { runSubject } from '../run/run-subject.ts';
 
 const examples = `
@@ -26,7 +27,7 @@ interface ReproFlags {
 
 /** The command. */
 export function reproCommand(): Command {
-  return new Command('repro')
+  return withOwnCases(new Command('repro'))
     .description('run one case and show every frame that it sends and receives')
     .argument('<case>', 'id of the case, with axis values in brackets if wanted')
     .option(

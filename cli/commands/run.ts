@@ -12,6 +12,7 @@ import { duration } from '../duration.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { readBaseline } from '../io/baseline-file.ts';
+import { withOwnCases } from '../io/cases-file.ts';
 import { readReport, readReportSoFar } from '../io/read-report.ts';
 import { readText } from '../io/text-input.ts';
 import {
@@ -57,6 +58,7 @@ interface RunFlags {
   rerunFailed?: string;
   continue?: string;
   cluster?: string;
+  cases: string[];
 }
 
 const examples = `
@@ -78,6 +80,7 @@ Examples:
   ktck run builtin:reference --release 3.9 --select 'legacy/*'
   ktck run tcp:127.0.0.1:9092 --baseline ktck.baseline.yaml
   ktck run tcp:127.0.0.1:9092 --shard 1/3 --out shard-1
+    ktck run tcp:127.0.0.1:9092 --cases our-cases.mjs --select 'own/*'
   ktck run tcp:127.0.0.1:9092 --budget 60s
   ktck run tcp:127.0.0.1:9092 --rerun-failed report
   ktck run tcp:127.0.0.1:9092 --continue report --out report
@@ -103,7 +106,7 @@ Exit codes:
 /** The command. */
 export function runCommand(): Command {
   return addSelection(
-    new Command('run')
+    withOwnCases(new Command('run'))
       .description('test a broker or a client against the specification and write a report')
       .argument('[subject]', 'what to test, for example tcp:127.0.0.1:9092'),
   )
@@ -191,8 +194,11 @@ function selectionIn(report: string): Pick<Selection, 'select' | 'skip'> {
 }
 
 /** Some flags are only for brokers, and one is only for clients. */
-function refuseUnused({ subject, adapter, topic, allowCrash, cluster }: RunFlags, isClient: boolean): void {
-  const given = isClient ? { subject, adapter, topic: topic[0], 'allow-crash': allowCrash } : { cluster };
+function refuseUnused(flags: RunFlags, isClient: boolean): void {
+  const { subject, adapter, topic, cases, allowCrash, cluster } = flags;
+  const given = isClient
+    ? { subject, adapter, topic: topic[0], cases: cases[0], 'allow-crash': allowCrash }
+    : { cluster };
   const [name] = Object.entries(given).find(([, value]) => value !== undefined) ?? [];
   if (name !== undefined)
     throw new CommandError(
@@ -206,6 +212,7 @@ const interrupting = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 async function runAction(named: string | undefined, flags: RunFlags): Promise<void> {
   const screen = standardScreen();
   const {
+    cases: _cases,
     level: _level,
     req: _req,
     select: _select,

@@ -9,6 +9,8 @@ import { dirname, join } from 'node:path';
 import { quoted } from '../../conformance/reports/command-line.ts';
 import { digest } from '../../conformance/runner/chance.ts';
 import type { Report } from '../../conformance/runner/result.ts';
+import { addOwnRequirements } from '../../spec/requirements/own.ts';
+
 import challengeSchema from '../../spec/schemas/challenge.schema.json' with { type: 'json' };
 import resultSchema from '../../spec/schemas/result.schema.json' with { type: 'json' };
 import { CommandError, exitCodes } from '../exit.ts';
@@ -21,8 +23,12 @@ const refusalOf =
   (why: string): CommandError =>
     new CommandError(exitCodes.badData, `${file} is no report of this version of ktck: ${why}.`);
 
-const schemaChecked = (file: string, content: unknown): Report =>
-  checked<Report>(resultSchema, content, refusalOf(file), [challengeSchema]);
+/** From here on the requirements of the report's `--cases` are known. */
+function schemaChecked(file: string, content: unknown): Report {
+  const report = checked<Report>(resultSchema, content, refusalOf(file), [challengeSchema]);
+  addOwnRequirements(report.header.suite.ownRequirements ?? {});
+  return report;
+}
 
 /** The same, or what a run had written when it was killed. */
 export function readReportSoFar(path: string): Report {

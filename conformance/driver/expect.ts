@@ -7,7 +7,7 @@
  */
 import type { RequirementId } from '../../spec/requirements/index.ts';
 
-export type Expect = (requirement: RequirementId, actual: unknown, at?: string) => Expectation;
+export type Expect<Id = RequirementId> = (requirement: Id, actual: unknown, at?: string) => Expectation;
 
 export interface Expectation {
   equals(expected: unknown): Outcome;

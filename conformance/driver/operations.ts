@@ -6,32 +6,34 @@
  * Errors  an answer is `ok`, `error {code, definite, message}` or `unsupported {feature, reason}`.
  * Source  OURS; `definite` is taken from Maelstrom, `unsupported` from Bowtie.
  */
-export type Capability =
-  | 'wire'
-  | 'lifecycle'
-  | 'config'
-  | 'disk'
-  | 'time'
+export const capabilities = [
+  'wire',
+  'lifecycle',
+  'config',
+  'disk',
+  'time',
   /** `node.stop` can kill a node. */
-  | 'crash'
+  'crash',
   /** Clusters of several brokers. */
-  | 'nodes'
+  'nodes',
   /** `cluster.start` takes `controllers`. */
-  | 'controllers'
+  'controllers',
   /** `node.pause` and `node.resume`. */
-  | 'pause'
+  'pause',
   /** `node.wipe`. */
-  | 'wipe'
+  'wipe',
   /** `node.isolate`. A subject with `links` does not need it. */
-  | 'isolate'
+  'isolate',
   /** `link.set`. */
-  | 'links'
+  'links',
   /** ZooKeeper mode: `cluster.start` names ZooKeeper. */
-  | 'zookeeper'
+  'zookeeper',
   /** ZooKeeper mode: `cluster.start` takes `controllers`, and a node can be started in KRaft mode. */
-  | 'migration'
+  'migration',
   /** `wire.listen` and `wire.accept`. */
-  | 'listen';
+  'listen',
+] as const;
+export type Capability = (typeof capabilities)[number];
 
 export interface NodeAddress {
   readonly id: number;

@@ -15,7 +15,7 @@ export const asTyped = (command: string): string =>
 export const runCommand = (argv: readonly string[]): string => asTyped(`ktck ${argv.map(quoted).join(' ')}`);
 
 /** Flags of a run that decide whether a single case can run at all. */
-const carried = ['--adapter', '--subject', '--allow-remote', '--timeout-scale'];
+const carried = ['--adapter', '--subject', '--cases', '--allow-remote', '--timeout-scale'];
 
 /** Where a repeated case writes its report, so that the report of the whole run stays. */
 export const repeatFolder = '.ktck/repeat';

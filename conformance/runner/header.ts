@@ -1,6 +1,7 @@
 /** Builds the header of a report: versions of runner and cases, the subject, the environment and the options of the run. */
 import { arch, cpus, platform } from 'node:os';
 import { requirements } from '../../spec/requirements/index.ts';
+import { ownRequirements } from '../../spec/requirements/own.ts';
 import type { CaseFacts } from '../case.ts';
 import type { Session } from '../driver/session.ts';
 import { canonical } from '../reports/canonical.ts';
@@ -62,6 +63,7 @@ export const suiteFacts = (
   revision: release,
   requirementSetDigest: digest(canonical(requirements)),
   casesDigest: digest(suite.map((definition) => caseDigest(definition)).join('\n')),
+  ...(ownRequirements() && { ownRequirements: ownRequirements()! }),
 });
 
 /** Builds the header of a report. */

@@ -4,7 +4,9 @@
  * Shape   spec/schemas/result.schema.json and event.schema.json; keys are sorted when written, int64 is a decimal string.
  * Units   `…Ms` since the start of the run, plus one wall-clock start in the header.
  */
+
 import type { Level, Mode, Profile } from '../../spec/requirements/define.ts';
+import type { OwnRequirements } from '../../spec/requirements/own.ts';
 
 /** The possible verdicts. `warn` is a violated SHOULD; `harness-fault` and `kit-fault` are errors of ktck, not of the subject. */
 export const verdicts = [
@@ -103,6 +105,8 @@ export interface Header {
     readonly revision: string;
     readonly requirementSetDigest: string;
     readonly casesDigest: string;
+    /** Those of `--cases`. */
+    readonly ownRequirements?: OwnRequirements;
   };
   readonly subject: {
     readonly name: string;

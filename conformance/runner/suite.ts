@@ -29,9 +29,16 @@ export function caseFiles(): string[] {
 export const idOfFile = (file: string): string =>
   file.replace(/^suites\//, '').replace(/\.(case|property)\.ts$/, '');
 
+const ownCases: CaseDefinition[] = [];
+
+/** Makes the cases of a user part of the suite of this process. */
+export const addOwnCases = (cases: readonly CaseDefinition[]): void => void ownCases.push(...cases);
+
+export const isOwnCase = (id: string): boolean => id.startsWith('own/');
+
 export async function loadSuite(): Promise<CaseDefinition[]> {
   const definitions = isClone ? await Promise.all(caseFiles().map(loadFile)) : await loadIndex();
-  return definitions.sort((a, b) => (a.id < b.id ? -1 : 1));
+  return [...definitions, ...ownCases].sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
 /** Loads only these cases of `suites/`, which takes a clone a fraction of the time. */

@@ -1,0 +1,60 @@
+/**
+ * `--cases FILE`: adds a user's own cases and requirements to those of the kit, before the command runs.
+ *
+ * Errors  `CommandError` 65 with one sentence that names the file and what was expected.
+ * Source  spec/schemas/own-cases.schema.json
+ */
+import { existsSync } from 'node:fs';
+import type { Command } from 'commander';
+import { defaultExportOf } from '../../adapters/plug-in/import-file.ts';
+import type { CaseDefinition, OwnCases } from '../../conformance/case.ts';
+import { capabilities } from '../../conformance/driver/operations.ts';
+import { addOwnCases, loadSuite } from '../../conformance/runner/suite.ts';
+import { requirements } from '../../spec/requirements/index.ts';
+import { addOwnRequirements } from '../../spec/requirements/own.ts';
+import challengeSchema from '../../spec/schemas/challenge.schema.json' with { type: 'json' };
+import ownCasesSchema from '../../spec/schemas/own-cases.schema.json' with { type: 'json' };
+import resultSchema from '../../spec/schemas/result.schema.json' with { type: 'json' };
+import { CommandError, exitCodes } from '../exit.ts';
+import { checked } from './schema-check.ts';
+
+/** Gives the command the flag. */
+export const withOwnCases = (command: Command): Command =>
+  command
+    .option(
+      '--cases <file>',
+      'JavaScript or TypeScript file with cases and requirements of your own (repeatable)',
+      (file: string, earlier: string[]) => [...earlier, file],
+      [],
+    )
+    .hook('preAction', async () => {
+      for (const file of new Set(command.opts<{ cases: string[] }>().cases)) await addCasesOf(file);
+    });
+
+async function addCasesOf(file: string): Promise<void> {
+  const badData = (sentence: string): CommandError => new CommandError(exitCodes.badData, sentence);
+  const refuse = (why: string): CommandError => badData(`${file} is no file of cases: ${why}.`);
+  if (!existsSync(file)) throw badData(`There is no file of cases at ${file}.`);
+  const content = await defaultExportOf(file, badData);
+  if (content === undefined) throw refuse('expected `export default defineCases({ requirements, cases })`');
+  const own = checked<OwnCases>(ownCasesSchema, content, refuse, [resultSchema, challengeSchema]);
+  const taken = Object.keys(own.requirements ?? {}).find((id) => id in requirements);
+  if (taken !== undefined) throw refuse(`an earlier file has the requirement ${taken} too`);
+  addOwnRequirements(own.requirements ?? {});
+  const ids = new Set((await loadSuite()).map(({ id }) => id));
+  for (const definition of own.cases) {
+    const fault = ids.has(definition.id) ? 'is defined twice' : faultOf(definition);
+    if (fault !== undefined) throw refuse(`${definition.id} ${fault}`);
+    ids.add(definition.id);
+  }
+  addOwnCases(own.cases);
+}
+
+function faultOf({ run, checks, needs = [] }: CaseDefinition): string | undefined {
+  if (typeof run !== 'function') return 'has no function `run`';
+  const unknown = checks.find((id) => !Object.hasOwn(requirements, id));
+  if (unknown !== undefined)
+    return `checks ${unknown}, which is neither in the specification nor under \`requirements\``;
+  const lacking = needs.find((need) => !capabilities.includes(need));
+  return lacking && `needs ${lacking}, which is none of ${capabilities.join(', ')}`;
+}

@@ -1,0 +1,71 @@
+/**
+ * Runs the kit inside vitest: `ktck run` as a process, and then one test for each case of its report.
+ *
+ * Shape   the run takes place while vitest collects the tests, where no time limit applies.
+ * Errors  throws the sentence of `ktck` if the run gives no report.
+ */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+/** What `testSubject` uses of `import * as vitest from 'vitest'`. */
+export interface TestFunctions {
+  test(name: string, body: (context: { skip(note?: string): void }) => void): void;
+}
+
+/** One run of a case, as the format CTRF has it. */
+interface CaseRun {
+  readonly name: string;
+  readonly status: 'passed' | 'failed' | 'skipped' | 'other';
+  readonly message?: string;
+  readonly trace?: string;
+}
+
+const ktck = fileURLToPath(new URL(import.meta.url.endsWith('.ts') ? 'ktck.ts' : 'ktck.js', import.meta.url));
+
+/**
+ * Runs `ktck run` with these arguments, and defines a test for each case. A test fails where the case makes the exit code another than 0.
+ *
+ * @example
+ * ```ts
+ * import * as vitest from 'vitest';
+ * await testSubject(vitest, ['tcp:127.0.0.1:9092', '--select', 'produce/*']);
+ * ```
+ */
+export async function testSubject({ test }: TestFunctions, args: readonly string[]): Promise<void> {
+  const byCase = new Map<string, CaseRun[]>();
+  for (const run of await runsOf(args)) {
+    const id = run.name.replace(/\[.*/s, '');
+    byCase.set(id, [...(byCase.get(id) ?? []), run]);
+  }
+  for (const [id, runs] of [...byCase].sort(([a], [b]) => (a < b ? -1 : 1)))
+    test(id, (context) => {
+      const failed = runs.filter(({ status }) => status === 'failed' || status === 'other');
+      if (failed.length > 0) throw new Error(failed.map(failureText).join('\n\n'));
+      if (runs.every(({ status }) => status === 'skipped')) context.skip(runs[0]!.message);
+    });
+}
+
+const failureText = ({ name, message = '', trace = '' }: CaseRun): string => `${name}: ${message}\n${trace}`;
+
+async function runsOf(args: readonly string[]): Promise<readonly CaseRun[]> {
+  const folder = mkdtempSync(join(tmpdir(), 'ktck-tests-'));
+  const file = join(folder, 'ctrf.json');
+  try {
+    const words = [ktck, 'run', ...args, '--format', `ctrf=${file}`];
+    const child = spawn(process.execPath, words, { stdio: ['ignore', 'ignore', 'pipe'] });
+    let said = '';
+    child.stderr.on('data', (chunk: Buffer) => {
+      said = `${said}${chunk}`.slice(-4000);
+    });
+    const [status] = await once(child, 'close');
+    const text = existsSync(file) ? readFileSync(file, 'utf8') : '';
+    if (text === '') throw new Error(`ktck run ended with ${status} and gave no report:\n${said}`);
+    return (JSON.parse(text) as { results: { tests: CaseRun[] } }).results.tests;
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,55 @@
+/**
+ * Goal    the examples in run-your-own-cases.md work as they are printed, and a wrong file of cases is refused in a sentence.
+ * Method  they are written into a folder of their own, where `ktck` and vitest run them.
+ */
+import { spawnSync } from 'node:child_process';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { clone, exampleProject, runInProject } from '../../tests/support/example-project.ts';
+
+const folder = exampleProject(join(import.meta.dirname, 'run-your-own-cases.md'), ['vitest']);
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const example = readFileSync(join(folder, 'our-cases.mjs'), 'utf8');
+const ktck = (line: string) =>
+  spawnSync(process.execPath, [join(clone, 'cli/ktck.ts'), ...line.split(' ')], {
+    cwd: folder,
+    encoding: 'utf8',
+  });
+
+test('a violated requirement of a file is reported, and the report opens without the file', () => {
+  writeFileSync(join(folder, 'strict.mjs'), example.replace('equals(900_000)', 'equals(1)'));
+  const run = ktck('run builtin:reference --cases strict.mjs --select own/* --out report --shard 1/1');
+  expect(run.status, run.stderr).toBe(1);
+  expect(`${run.stdout}${run.stderr}`).toMatch(/OWN-001.*--cases strict\.mjs/s);
+  expect(ktck('merge report --out merged').status).toBe(1);
+  expect(readFileSync(join(folder, 'merged/report.html'), 'utf8')).toContain('Our users send images.');
+  expect(ktck('baseline update merged').stdout).toContain('own/large-value');
+  expect(ktck('baseline prune merged').stderr).toContain('0 removed');
+});
+
+test('vitest has one test for each case, and fails that of a violated requirement', {
+  timeout: 120_000,
+}, () => {
+  const printed = readFileSync(join(folder, 'broker.test.mjs'), 'utf8');
+  writeFileSync(join(folder, 'failing.mjs'), example.replace('equals(900_000)', 'equals(1)'));
+  writeFileSync(join(folder, 'failing.test.mjs'), printed.replace('our-cases.mjs', 'failing.mjs'));
+  const ran = runInProject(folder, [join(clone, 'node_modules/vitest/vitest.mjs'), 'run', '--root', folder]);
+  expect(ran.output).toContain('1 failed | 3 passed');
+  expect(ran.output).toMatch(/failing\.test\.mjs > own\/large-value\n.*OWN-001/);
+});
+
+test.each([
+  ['export default', 'export const unused =', 'expected `export default defineCases'],
+  ["'OWN-001': {", "'PRD-002': {", 'must match pattern "^OWN-'],
+  [
+    "checks: ['OWN-001']",
+    "checks: ['OWN-002'], needs: ['crash']",
+    'own/large-value checks OWN-002, which is neither',
+  ],
+])('a file in which %s is changed is refused', (from, to, sentence) => {
+  writeFileSync(join(folder, 'wrong.mjs'), example.replace(from, to));
+  const { status, stderr } = ktck('list --cases wrong.mjs');
+  expect([status, stderr]).toEqual([65, expect.stringContaining(sentence)]);
+});
