@@ -20,7 +20,7 @@ export default defineCase({
 
   async run(context) {
     const { client, cluster, expect, evidence } = context;
-    const [first, second] = cluster.nodes as [number, number];
+    const second = cluster.nodes[1]!;
     const before = await untilLed(context);
     await cluster.stop(second, 'kill');
     await client.sleep(silenceMs);
@@ -38,9 +38,7 @@ export default defineCase({
       async () => {
         const listed = await listedBrokers(client);
         if (!(await isInSession())) return false;
-        expect('REG-017', listed, 'brokers in Metadata during the new session').equals(
-          sorted([first, second]),
-        );
+        expect('REG-017', listed, 'brokers in Metadata during the new session').equals(sorted(cluster.nodes));
         evidence('looks');
         return true;
       },
@@ -53,6 +51,8 @@ export default defineCase({
     );
     await client.sleep(afterwardsMs); // The session of the other broker would end at about the same time.
     const later = await listedBrokers(client);
-    expect('REG-018', later, 'brokers in Metadata after the new session').equals([first]);
+    expect('REG-018', later, 'brokers in Metadata after the new session').equals(
+      sorted(cluster.nodes.filter((node) => node !== second)),
+    );
   },
 });
