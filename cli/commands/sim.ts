@@ -167,8 +167,8 @@ async function simAction(flags: SimFlags): Promise<void> {
   const options = optionsOf(flags);
   const { mode, kinds, durationMs } = options;
   function* plans(): Iterable<RunPlan> {
- for (let at = 0; at < runs; at++) yield planRun({ ...options, seed: seed + at });
-}
+    for (let at = 0; at < runs; at++) yield planRun({ ...options, seed: seed + at });
+  }
   let counts = noCounts();
   let last: { plan: RunPlan; result: SimulationResult } | undefined;
   const progress = (nowMs: number, soFar: Counts): void =>

@@ -44,8 +44,8 @@ export async function runAll(plans: Iterable<RunPlan>, options: Simulations): Pr
 
 async function runOnThreads(plans: Iterator<RunPlan>, { jobs, ended }: Simulations): Promise<StateCoverage> {
   let isOver = false;
- const next = (): RunPlan | undefined => (isOver ? undefined : plans.next().value);
- const workers = Array.from({ length: jobs }, () => new Worker(workerUrl()));
+  const next = (): RunPlan | undefined => (isOver ? undefined : plans.next().value);
+  const workers = Array.from({ length: jobs }, () => new Worker(workerUrl()));
   const work = async (worker: Worker): Promise<StateCoverage> => {
     let coverage: StateCoverage = {};
     for (let plan = next(); plan !== undefined; plan = next()) {
