@@ -82,12 +82,12 @@ function missing(ledger: Ledger, page: Page): string[] {
       'its chapter',
       requirement?.status !== undefined || linksOf(page.text).some((link) => /\/spec\/text\//.test(link)),
     ],
-    ['its code', !has.code || leads('Code', /\/reference\/.*#L\d+$/)],
+    ['its code', !has.code || leads('Code', /\/(reference|conformance\/client\/example)\/.*#L\d+$/)],
     [
       'its cases or vectors',
-      !has.case || leads('Cases', /\/conformance\/suites\//) || leads('Vectors', /\/spec\//),
+      !has.case || leads('Cases', /\/conformance\/(suites|client\/cases)\//) || leads('Vectors', /\/spec\//),
     ],
-    ['its mutants', !has.mutant || leads('Mutants', /\/reference\//)],
+    ['its mutants', !has.mutant || leads('Mutants', /\/(reference|conformance\/client\/example)\//)],
     ['its exemption', !ledger.exemptions.has(id) || part(page, 'Exempt') !== undefined],
     ['its verdicts', part(page, 'Last verdicts') !== undefined],
   ];
