@@ -14,7 +14,7 @@ const root = join(import.meta.dirname, '../..');
 const withoutNode: Plugin = {
   name: 'ports without Node.js',
   setup(bundler) {
-    bundler.onLoad({ filter: /hosts[/\\]node[/\\](compression|digest|expressions)\.ts$/ }, () => ({
+    bundler.onLoad({ filter: /hosts[/\\]node[/\\]ports[/\\](compression|digest|expressions)\.ts$/ }, () => ({
       contents: `export const nodeCompression = undefined, nodeDigest = undefined;
         export const nodeExpressions = { compile: () => undefined };`,
     }));
