@@ -131,6 +131,8 @@ class Life {
       resources: [{ resourceType, resourceName, configs }],
     });
     const code = answer?.responses[0]?.errorCode;
+    // With eligible leader replicas the controller refuses a min.insync.replicas for one broker, with 40.
+    if (name === 'min.insync.replicas' && code === 40) return;
     const refusal = resourceType === TOPIC ? 40 : 42;
     if (code !== undefined && code !== 0 && code !== refusal)
       throw new Broken(`${name}=${value} was answered with ${code}, not with ${refusal}`);
