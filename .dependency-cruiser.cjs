@@ -15,6 +15,7 @@ const groups = {
     'directories',
     'compaction',
   ],
+  security: ['authentication', 'authorization', 'quotas'],
   network: ['requests', 'channels'],
   zookeeper: ['api', 'tree', 'wire', 'server', 'client', 'znodes'],
   cluster: [

@@ -39,6 +39,9 @@ export const mechanisms = [
   { slug: 'migration', title: 'Migration from ZooKeeper to KRaft', areas: ['MIG'] },
   { slug: 'guarantees', title: 'Guarantees of a cluster', areas: ['GUA'] },
   { slug: 'clients', title: 'Client libraries', areas: ['CLT'] },
+  { slug: 'authentication', title: 'Authentication', areas: ['AUN'] },
+  { slug: 'authorization', title: 'Authorization', areas: ['ACL'] },
+  { slug: 'quotas', title: 'Quotas', areas: ['QTA'] },
 ] as const;
 
 /** The mechanism of a case: the first part of its id. */

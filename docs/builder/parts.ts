@@ -56,6 +56,11 @@ export const parts: Readonly<Record<string, Readonly<Record<string, readonly str
     transactions: ['exactly once'],
     markers: ['last stable offset'],
   },
+  Security: {
+    authentication: ['SASL', 'TLS', 'SCRAM', 'login'],
+    authorization: ['ACL', 'authorisation', 'permission'],
+    quotas: ['quota', 'throttling'],
+  },
   Clients: { clients: ['client', 'client library'] },
 };
 

@@ -1,5 +1,8 @@
 /** All requirements, and their ids as a literal type: a mistyped id does not compile. */
+
+import { acl } from './acl.ts';
 import { asg } from './asg.ts';
+import { aun } from './aun.ts';
 import { bat } from './bat.ts';
 import { cel } from './cel.ts';
 import { cfg } from './cfg.ts';
@@ -36,6 +39,7 @@ import { ole } from './ole.ts';
 import { pipe } from './pipe.ts';
 import { prd } from './prd.ts';
 import { purg } from './purg.ts';
+import { qta } from './qta.ts';
 import { quo } from './quo.ts';
 import { ras } from './ras.ts';
 import { rcv } from './rcv.ts';
@@ -102,6 +106,9 @@ const byId = {
   ...mig,
   ...gua,
   ...clt,
+  ...aun,
+  ...acl,
+  ...qta,
 };
 
 export type RequirementId = keyof typeof byId;
