@@ -13,6 +13,7 @@
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
 import type { ConfigDefinition } from '../../../spec/protocol/configs.ts';
 import { assert } from '../base/assert.ts';
+import { AUTHORIZER_SETTINGS } from './authorizer-settings.ts';
 import type { BrokerConfig, BrokerLayers } from './broker-values.ts';
 import {
   type ConfigError,
@@ -41,7 +42,8 @@ export function parseBrokerConfig(
   if (unprotected !== undefined) return configError(unprotected);
   warnOfUnserved(file.keys(), config);
   for (const name of file.keys())
-    if (config.definition(name) === undefined) warn?.(unknownName(name, release)); // CFG-031
+    if (config.definition(name) === undefined && !AUTHORIZER_SETTINGS.includes(name))
+      warn?.(unknownName(name, release)); // CFG-031
   const broken = brokenRule(config);
   if (broken !== undefined) return configError(broken.sentence);
   const fault = topicDefaultFault(config);
