@@ -14,6 +14,7 @@ import { type BrokerImage, MutableImage } from '../cluster/metadata/image.ts';
 import type { Now } from '../core/base/actor.ts';
 import { assert } from '../core/base/assert.ts';
 import { leaderEpoch, monotonicMs, nodeId, partitionEpoch, wallMs } from '../core/base/ids.ts';
+import { ANONYMOUS } from '../core/base/principal.ts';
 import { type BrokerConfig, parseBrokerConfig } from '../core/config/broker-config.ts';
 import { isConfigError } from '../core/config/config-value.ts';
 import type { Random } from '../core/ports/random.ts';
@@ -232,6 +233,7 @@ export class ReplicaRig {
     const whole: Request = {
       ...header,
       connection: 1,
+      principal: ANONYMOUS,
       apiKey: 0,
       apiVersion: version,
       receivedAt: this.now.monotonicMs,

@@ -10,11 +10,18 @@ import { apiKeys } from '../../../spec/protocol/api-keys.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';
 import { assert } from '../../core/base/assert.ts';
 import { later, type MonotonicMs } from '../../core/base/ids.ts';
+import { THIS_NODE } from '../../core/base/principal.ts';
 import { codec, type Draft, type Messages } from '../../core/protocol/codec.ts';
 import type { ApiRegistry } from '../requests/api-registry.ts';
 import type { PeerApi, Replied, Sender } from './channel.ts';
 
-const NO_CLIENT = { connection: 0, correlationId: 0, clientId: '', frame: new Uint8Array(0) };
+const NO_CLIENT = {
+  connection: 0,
+  correlationId: 0,
+  clientId: '',
+  principal: THIS_NODE,
+  frame: new Uint8Array(0),
+};
 const BACKOFF_MS = 20;
 
 export class LocalChannel implements Actor, Sender {

@@ -9,6 +9,7 @@
  */
 import { assert } from '../../core/base/assert.ts';
 import { type MonotonicMs, monotonicMs } from '../../core/base/ids.ts';
+import { ANONYMOUS, type Principal } from '../../core/base/principal.ts';
 import type { ConnectionId } from '../../core/ports/network.ts';
 import type { FrameReader } from './frames.ts';
 
@@ -42,6 +43,7 @@ export class Connection implements Origin {
   readonly listenerName: string | undefined;
   readonly reader: FrameReader;
   state: ConnectionState = 'reading';
+  principal: Principal = ANONYMOUS;
   /** Delivered bytes that were not yet cut: what follows a request that is being answered. */
   rest: Uint8Array | undefined = undefined;
   restPosition = 0;

@@ -80,6 +80,7 @@ class RequestHandler implements Actor {
       apiVersion,
       correlationId,
       clientId,
+      principal: connection.principal,
       clientAddress: connection.address,
       listenerName: connection.listenerName,
       receivedAt: now.monotonicMs,

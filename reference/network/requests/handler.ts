@@ -8,6 +8,7 @@
  */
 import type { Now } from '../../core/base/actor.ts';
 import type { MonotonicMs } from '../../core/base/ids.ts';
+import type { Principal } from '../../core/base/principal.ts';
 import type { ConnectionId, OutgoingPart } from '../../core/ports/network.ts';
 
 /**
@@ -21,6 +22,8 @@ export interface Request<Body = unknown> {
   readonly correlationId: number;
   /** A null client id is read as "". */
   readonly clientId: string;
+  /** `ANONYMOUS` unless the client has authenticated. */
+  readonly principal: Principal;
   /** The address of the other end. */
   readonly clientAddress?: string;
   /** The listener that the request has come to; absent where the node has only one. */
