@@ -14,7 +14,7 @@ import { helpText } from '../help.ts';
 import { readBaseline } from '../io/baseline-file.ts';
 import { withOwnCases } from '../io/cases-file.ts';
 import { readReport, readReportSoFar } from '../io/read-report.ts';
-import { readText } from '../io/text-input.ts';
+import { readPatterns } from '../io/text-input.ts';
 import {
   type FormatTarget,
   formatHelp,
@@ -25,6 +25,7 @@ import {
 import { continuedRun } from '../run/continued-run.ts';
 import { endingText } from '../run/run-ending.ts';
 import { type RunRequest, runSubject } from '../run/run-subject.ts';
+import { whileInterruptible } from '../run/stop-signal.ts';
 import { type Choice, chosenAdapter } from '../subjects/chosen-adapter.ts';
 import { isClientAddress } from '../subjects/client-address.ts';
 import { unknownRelease } from '../subjects/releases.ts';
@@ -207,8 +208,6 @@ function refuseUnused(flags: RunFlags, isClient: boolean): void {
     );
 }
 
-const interrupting = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
-
 async function runAction(named: string | undefined, flags: RunFlags): Promise<void> {
   const screen = standardScreen();
   const {
@@ -244,13 +243,6 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
     screen.write(`No case failed in ${rerunFailed}: nothing has to run again.\n`);
     return;
   }
-  const interruption = new AbortController();
-  // The second signal ends at once; what the run has started is then killed.
-  const interrupt = (): void => {
-    if (interruption.signal.aborted) process.exit(exitCodes.interrupted);
-    interruption.abort();
-  };
-  for (const signal of interrupting) process.on(signal, interrupt);
   const request: RunRequest = {
     ...chosen,
     selection,
@@ -263,13 +255,17 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
     ...(durations ? { durations: durationsOf(readReport(durations)) } : {}),
     ...rest,
     progress: new Progress(screen, process.argv.slice(2)),
-    signal: interruption.signal,
     argv: process.argv.slice(2),
   };
-  const outcome = await (continued === undefined
-    ? runSubject(request)
-    : continuedRun({ ...request, selection: { ...selection, ...selectionIn(continued) } }, continued));
-  for (const signal of interrupting) process.off(signal, interrupt);
+  const outcome = await whileInterruptible(
+    async (signal) =>
+      await (continued === undefined
+        ? runSubject({ ...request, signal })
+        : continuedRun(
+            { ...request, signal, selection: { ...selection, ...selectionIn(continued) } },
+            continued,
+          )),
+  );
   if (outcome.report) writeTargets(format, outcome.report);
   if (known && outcome.report)
     screen.write(`\n${harmlessLines(comparisonText(known.baseline, outcome.report.cases, known.path))}`);
@@ -281,13 +277,10 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
 
 const collect = (value: string, previous: string[]): string[] => [...previous, value];
 
-function patterns(value: string, previous: string[]): string[] {
-  if (!value.startsWith('@')) return [...previous, value];
-  const lines = readText(value.slice(1), 'The pattern file')
-    .split(/\r\n|\n|\r/)
-    .map((line) => line.replace(/#.*/, '').trim());
-  return [...previous, ...lines.filter((line) => line !== '')];
-}
+export const patterns = (value: string, previous: string[]): string[] => [
+  ...previous,
+  ...(value.startsWith('@') ? readPatterns(value.slice(1), 'The pattern file') : [value]),
+];
 
 function oneOf<Word extends string>(
   words: readonly Word[],
@@ -311,7 +304,7 @@ function release(value: string): string {
   return value;
 }
 
-function shard(value: string): Shard {
+export function shard(value: string): Shard {
   const parsed = parseShard(value);
   if (!parsed) throw new InvalidArgumentError('Write it like 2/3, for the second of three shards.');
   return parsed;

@@ -2,8 +2,6 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { Command, InvalidArgumentError } from 'commander';
 import { mostNodes } from '../../adapters/launch/launch-options.ts';
-
-import type { Adapter } from '../../conformance/driver/operations.ts';
 import type { Operation } from '../../conformance/history/operations.ts';
 import { asTyped, quoted } from '../../conformance/reports/command-line.ts';
 import { harmlessLines } from '../../conformance/reports/harmless.ts';
@@ -13,10 +11,9 @@ import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { claimsOf } from '../run/run-subject.ts';
 import { soakSummary } from '../soak-summary.ts';
-import { chosenAdapter } from '../subjects/chosen-adapter.ts';
+import { chosenAdapter, ofBroker } from '../subjects/chosen-adapter.ts';
 import { withSubject } from '../subjects/own-subject.ts';
 import { addSubject, choiceOf, type SubjectFlags } from '../subjects/subject-flags.ts';
-import type { AnySubject } from '../subjects/subjects.ts';
 import { positiveInteger, positiveNumber } from './run.ts';
 
 interface SoakFlags extends SubjectFlags {
@@ -115,16 +112,6 @@ function openHistory(path: string): number {
     );
   }
 }
-
-const ofBroker = ({ scheme, open }: Adapter<AnySubject>): Adapter => ({
-  scheme,
-  open: async (address, options) => {
-    const subject = await open(address, options);
-    if (!('operations' in subject)) return subject;
-    await subject.stop();
-    throw new CommandError(exitCodes.usage, `${address} is no broker, and this command needs one.`);
-  },
-});
 
 /** The command that repeats the soak. */
 function commandOf(address: string | undefined, flags: SoakFlags): string {

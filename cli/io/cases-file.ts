@@ -2,13 +2,17 @@
  * `--cases FILE`: adds a user's own cases and requirements to those of the kit, before the command runs.
  *
  * Errors  `CommandError` 65 with one sentence that names the file and what was expected.
- * Source  spec/schemas/own-cases.schema.json
+ * Source  spec/schemas/own-cases.schema.json, scenario.schema.json
  */
 import { existsSync } from 'node:fs';
+import { basename } from 'node:path';
 import type { Command } from 'commander';
 import { defaultExportOf } from '../../adapters/plug-in/import-file.ts';
 import type { CaseDefinition, OwnCases } from '../../conformance/case.ts';
 import { capabilities } from '../../conformance/driver/operations.ts';
+import type { Scenario } from '../../conformance/properties/scenarios/model.ts';
+import { savedCase } from '../../conformance/properties/scenarios/model-case.ts';
+import { models, scenarioSchema } from '../../conformance/properties/scenarios/models.ts';
 import { addOwnCases, loadSuite } from '../../conformance/runner/suite.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { addOwnRequirements } from '../../spec/requirements/own.ts';
@@ -16,14 +20,15 @@ import challengeSchema from '../../spec/schemas/challenge.schema.json' with { ty
 import ownCasesSchema from '../../spec/schemas/own-cases.schema.json' with { type: 'json' };
 import resultSchema from '../../spec/schemas/result.schema.json' with { type: 'json' };
 import { CommandError, exitCodes } from '../exit.ts';
-import { checked } from './schema-check.ts';
+import { checked, contentOf } from './schema-check.ts';
+import { readText } from './text-input.ts';
 
 /** Gives the command the flag. */
 export const withOwnCases = (command: Command): Command =>
   command
     .option(
       '--cases <file>',
-      'JavaScript or TypeScript file with cases and requirements of your own (repeatable)',
+      'JavaScript or TypeScript file with cases of your own, or a saved scenario (repeatable)',
       (file: string, earlier: string[]) => [...earlier, file],
       [],
     )
@@ -35,7 +40,7 @@ async function addCasesOf(file: string): Promise<void> {
   const badData = (sentence: string): CommandError => new CommandError(exitCodes.badData, sentence);
   const refuse = (why: string): CommandError => badData(`${file} is no file of cases: ${why}.`);
   if (!existsSync(file)) throw badData(`There is no file of cases at ${file}.`);
-  const content = await defaultExportOf(file, badData);
+  const content = file.endsWith('.json') ? scenarioIn(file) : await defaultExportOf(file, badData);
   if (content === undefined) throw refuse('expected `export default defineCases({ requirements, cases })`');
   const own = checked<OwnCases>(ownCasesSchema, content, refuse, [resultSchema, challengeSchema]);
   const taken = Object.keys(own.requirements ?? {}).find((id) => id in requirements);
@@ -48,6 +53,20 @@ async function addCasesOf(file: string): Promise<void> {
     ids.add(definition.id);
   }
   addOwnCases(own.cases);
+}
+
+/** The scenario as one case, which has the name of its file. */
+function scenarioIn(file: string): OwnCases {
+  const refuse = (why: string): CommandError =>
+    new CommandError(exitCodes.badData, `${file} is no scenario: ${why}.`);
+
+  const content = contentOf(() => JSON.parse(readText(file, 'The scenario')), refuse);
+  const { model, steps } = checked<Scenario>(scenarioSchema(), content, refuse);
+  const name =
+    basename(file, '.json')
+      .toLowerCase()
+      .replace(/[^a-z0-9]+/g, '-') || model;
+  return { cases: [savedCase(`own/${name}`, models.find((each) => each.name === model)!, steps)] };
 }
 
 function faultOf({ run, checks, needs = [] }: CaseDefinition): string | undefined {

@@ -78,3 +78,10 @@ function encodingOf(bytes: Uint8Array, name: string): 'utf-8' | 'utf-16le' | 'ut
   }
   return 'utf-8';
 }
+
+/** The lines of a file without empty ones, and without comments, which begin with #. */
+export const readPatterns = (path: string, what: string): string[] =>
+  readText(path, what)
+    .split(/\r\n|\n|\r/)
+    .map((line) => line.replace(/#.*/, '').trim())
+    .filter((line) => line !== '');

@@ -150,10 +150,17 @@ function listenerOf(
     },
     judged: report.judged,
     note: (line) => progress.note(line),
-    keepEvidence: (judged) => [
-      ...evidenceOf(judged.executed, judged.judgement, report.folder, keepEveryFrame),
-      ...historyOf(judged, report.folder, keepEveryFrame || evidence === 'all'),
-    ],
+    keepEvidence: (judged) => {
+      const { scenario } = judged.executed;
+      if (scenario)
+        progress.note(
+          `The steps of a failure are saved. Copy the file, and play it with --cases: ${report.folder.scenario(scenario)}`,
+        );
+      return [
+        ...evidenceOf(judged.executed, judged.judgement, report.folder, keepEveryFrame),
+        ...historyOf(judged, report.folder, keepEveryFrame || evidence === 'all'),
+      ];
+    },
   };
 }
 

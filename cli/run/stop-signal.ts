@@ -1,5 +1,6 @@
 /** Ends a run when it is interrupted, or when its time is up. */
 import { timeIsUp } from '../../conformance/runner/left-out.ts';
+import { exitCodes } from '../exit.ts';
 
 /** The time that closing the subject and writing the report takes, at least and as a share of the whole. */
 const [closingMs, closingShare] = [1_000, 0.1];
@@ -22,4 +23,23 @@ export function stopSignal(interruption: AbortSignal | undefined, budgetMs: numb
   check();
   setTimeout(() => limit.abort(timeIsUp), Math.max(0, endMs - performance.now())).unref();
   return { signal, check };
+}
+
+const interrupting = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
+/** The first signal asks the work to end. The second ends the process at once; what the work has started is then killed. */
+export async function whileInterruptible<Result>(
+  work: (signal: AbortSignal) => Promise<Result>,
+): Promise<Result> {
+  const interruption = new AbortController();
+  const interrupt = (): void => {
+    if (interruption.signal.aborted) process.exit(exitCodes.interrupted);
+    interruption.abort();
+  };
+  for (const signal of interrupting) process.on(signal, interrupt);
+  try {
+    return await work(interruption.signal);
+  } finally {
+    for (const signal of interrupting) process.off(signal, interrupt);
+  }
 }

@@ -86,3 +86,14 @@ async function plainAdapter(choice: Choice): Promise<Chosen & { unused: readonly
     unused: address.startsWith('tcp:') ? [...ofStartedNodes, 'topology'] : ofStartedNodes,
   };
 }
+
+/** The same adapter for a command that has no use for a library. */
+export const ofBroker = ({ scheme, open }: Adapter<AnySubject>): Adapter => ({
+  scheme,
+  open: async (address, options) => {
+    const subject = await open(address, options);
+    if (!('operations' in subject)) return subject;
+    await subject.stop();
+    throw new CommandError(exitCodes.usage, `${address} is no broker, and this command needs one.`);
+  },
+});

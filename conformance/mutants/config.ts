@@ -170,6 +170,14 @@ export const configMutants: readonly Mutant[] = [
     killedBy: 'config/survives',
   },
   {
+    id: 'CFG-038-a',
+    requirement: 'CFG-038',
+    file: 'reference/cluster/metadata/apply.ts',
+    from: 'image.topicsById.delete(id);\n  image.configs.delete(',
+    to: 'image.topicsById.delete(id);\n  image.configs.has(',
+    killedBy: 'config/deleted-topic',
+  },
+  {
     id: 'CFG-016-a',
     requirement: 'CFG-016',
     file: describing,

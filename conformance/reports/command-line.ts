@@ -22,7 +22,7 @@ export const repeatFolder = '.ktck/repeat';
 
 /** The command that repeats one case of a run, from `repro.command` of its result. */
 export function repeatCommand(command: string, argv: readonly string[]): string {
-  const flags = argv[0] === 'run' ? carriedFlags(argv) : [];
+  const flags = argv[0] === 'run' || argv[0] === 'fuzz' ? carriedFlags(argv) : [];
   return asTyped([command, ...flags.map(quoted), '--out', repeatFolder].join(' '));
 }
 

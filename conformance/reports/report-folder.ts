@@ -1,12 +1,13 @@
 /**
- * The folder of one run: `events.ndjson` written while it runs, `report.json` and `report.html` at its end, frames under `evidence/`.
+ * The folder of one run: `events.ndjson` written while it runs, `report.json` and `report.html` at its end, frames under `evidence/`,
+ * and the steps of failed models under `scenarios/`.
  *
  * Shape   header first, footer last; a stream without a footer was cut off. Frames are stored once, by their digest.
  * Errors  a folder that cannot be written is the system's error, passed on.
  */
 import { createHash, type Hash } from 'node:crypto';
 import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { digest } from '../runner/chance.ts';
 import type { CaseResult, Footer, Header, Report, Summary } from '../runner/result.ts';
 import { canonical, canonicalPretty } from './canonical.ts';
@@ -26,7 +27,8 @@ export class ReportFolder {
   constructor(path: string) {
     this.path = path;
     mkdirSync(path, { recursive: true });
-    rmSync(join(path, 'evidence'), { recursive: true, force: true });
+    for (const stale of ['evidence', 'scenarios'])
+      rmSync(join(path, stale), { recursive: true, force: true });
     for (const stale of ['report.json', 'report.html']) rmSync(join(path, stale), { force: true });
     writeFileSync(this.#stream, '');
   }
@@ -60,6 +62,15 @@ export class ReportFolder {
       this.#stored.set(path, bytes);
     }
     return { path, sha256 };
+  }
+
+  /** Writes a scenario under the name of its model and its digest; returns the path of the file. */
+  scenario(scenario: { readonly model: string }): string {
+    const text = `${JSON.stringify(scenario, null, 2)}\n`;
+    const path = join(this.path, 'scenarios', `${scenario.model}-${digest(text).slice(0, 8)}.json`);
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, text);
+    return path;
   }
 
   /** Ends the stream and folds it. A run that never opened has no header and leaves no report. */

@@ -45,6 +45,8 @@ export interface Executed {
   readonly frames: readonly TranscriptFrame[];
   readonly transcript: Transcript;
   readonly leftovers: readonly string[];
+  /** The steps that make the case fail. */
+  readonly scenario?: { readonly model: string };
 }
 
 /** Runs the case once. Never throws. */
@@ -62,6 +64,7 @@ export async function execute(execution: Execution): Promise<Executed> {
   const positions: number[] = [];
   const counters: Record<string, number> = {};
   const names = topicNames(execution);
+  const kept: Pick<Executed, 'scenario'> = {};
   const context: CaseContext = {
     client,
     cluster: makeCluster(session, () => client.forgetConnections()),
@@ -76,6 +79,7 @@ export async function execute(execution: Execution): Promise<Executed> {
     },
     topicName: names.next,
     random: chanceOf(execution.seed, `${definition.id}${JSON.stringify(axis)}`),
+    keepScenario: (scenario) => void Object.assign(kept, { scenario }),
     untestable: (reason) => untestable('declined', reason),
   };
   const probed = { session: watched, caseSubject };
@@ -95,6 +99,7 @@ export async function execute(execution: Execution): Promise<Executed> {
     frames: transcript.frames,
     transcript,
     leftovers,
+    ...kept,
   };
 }
 

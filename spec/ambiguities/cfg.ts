@@ -75,4 +75,16 @@ export const cfgAmbiguities = [
     rationale: 'Both say that nothing was changed and that a retry will not help.',
     requirements: ['CFG-011'] satisfies readonly RequirementId[],
   },
+  {
+    id: 'AMB-CFG-6',
+    question: 'Which configuration has a topic after a restart, if a deleted topic had the same name?',
+    observed: [
+      { product: 'Apache Kafka', release: '4.3.1', answer: 'its own, and that of the deleted topic' },
+    ],
+    permitted: ['only its own'],
+    rationale: `In KRaft mode a broker that starts replays the metadata log since its last snapshot as one change. The deletion of a
+      topic removes only configurations from before that change, so that one which was set within it stays. AutoMQ has corrected the
+      same code (its issue 3556). It is a bug rather than a choice, and a warning rather than a failure as long as releases have it.`,
+    requirements: ['CFG-038'] satisfies readonly RequirementId[],
+  },
 ];

@@ -448,4 +448,19 @@ export const cfg = area('CFG', {
     source: ['KIP-1142'],
     observed: ['4.3.1: as stated'],
   }),
+  'CFG-038': should({
+    title: 'The configuration of a deleted topic does not reach the next topic of its name',
+    text: `A topic that is created under the name of a deleted one SHOULD NOT have a configuration of the deleted one, also
+      after a restart of the broker.`,
+    why: 'The retention or the compaction of the deleted topic removes records that the new topic should keep.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire', 'lifecycle'],
+    source: ['kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/ConfigurationsDelta.java#replay'],
+    observed: [
+      '4.3.1: as stated until the restart; after it the new topic has the configuration of the deleted one',
+    ],
+    ambiguity: 'AMB-CFG-6',
+  }),
 });

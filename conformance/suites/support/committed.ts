@@ -6,12 +6,27 @@ import type { Tree } from '../../wire/tree.ts';
 import { type Content, contents } from './batches.ts';
 import { eventually } from './replicas.ts';
 
-/** Reads from the beginning to the last stable offset. */
-export async function committedIn(client: Client, topic: string, partition = 0): Promise<Content[]> {
+interface Reading {
+  readonly from?: bigint;
+  readonly version?: number;
+  readonly partitionMaxBytes?: number;
+}
+
+/** Reads to the last stable offset, by default from the beginning. */
+export async function committedIn(
+  client: Client,
+  topic: string,
+  partition = 0,
+  { from = 0n, ...options }: Reading = {},
+): Promise<Content[]> {
   const found: Content[] = [];
-  let next = 0n;
+  let next = from;
   for (;;) {
-    const result = await client.fetch(topic, partition, next, { isolationLevel: 1, maxWaitMs: 0 });
+    const result = await client.fetch(topic, partition, next, {
+      ...options,
+      isolationLevel: 1,
+      maxWaitMs: 0,
+    });
     const last = result.batches.at(-1);
     if (last === undefined) return found;
     const listed = (result.partition.abortedTransactions ?? []) as readonly Tree[];

@@ -1,0 +1,152 @@
+/** `ktck compare <first> <second>`: sends the same requests to two brokers and shows where their answers differ. */
+import { writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { Command, Option } from 'commander';
+import { type Compared, compare, type Finding } from '../../conformance/compare/compare.ts';
+import type { Session } from '../../conformance/driver/session.ts';
+import { stepText } from '../../conformance/properties/scenarios/model.ts';
+import { models } from '../../conformance/properties/scenarios/models.ts';
+import { harmlessLines } from '../../conformance/reports/harmless.ts';
+import { standardScreen } from '../../conformance/reports/terminal.ts';
+import { digest } from '../../conformance/runner/chance.ts';
+import { startCluster } from '../../conformance/runner/cluster-host.ts';
+import { CommandError, exitCodes } from '../exit.ts';
+import { helpText } from '../help.ts';
+import { readPatterns } from '../io/text-input.ts';
+import { makeDirectories } from '../run/report-folder.ts';
+import { claimsOf } from '../run/run-subject.ts';
+import { chosenAdapter, ofBroker } from '../subjects/chosen-adapter.ts';
+import { withSubject } from '../subjects/own-subject.ts';
+import { choiceOf } from '../subjects/subject-flags.ts';
+import { positiveInteger } from './run.ts';
+
+interface CompareFlags {
+  readonly model?: string;
+  readonly sequences: number;
+  readonly seed?: number;
+  readonly accepted?: string;
+  readonly out: string;
+  readonly allowRemote: string[];
+}
+
+const comparable = models.filter(({ hasFreeAnswers }) => !hasFreeAnswers);
+
+const examples = `
+Both subjects get the same random steps of each model. Ids, addresses, times, error messages and the order of lists are not compared. Each
+field that differs is shown once, with a few steps that show it. A difference is no verdict: ktck run says who is right.
+
+A subject is an address of ktck run, or file:PATH for a subject file. The file of --accepted has one field in each line, as this command
+names it; # begins a comment.
+
+Examples:
+  ktck compare tcp:127.0.0.1:9092 builtin:reference
+  ktck compare file:ktck.subject.yaml apache-kafka@4.3.1 --accepted differences.txt
+  ktck compare tcp:127.0.0.1:9092 tcp:127.0.0.1:9192 --model transactions --sequences 50
+
+Exit codes:
+  0    no difference, apart from accepted ones
+  1    there is one
+  2    none was found, but a model could not be played
+  64   wrong usage
+  69   a subject cannot be reached or started`;
+
+/** The command. */
+export const compareCommand = (): Command =>
+  new Command('compare')
+    .description('send the same random requests to two brokers, and show where the answers differ')
+    .argument('<first>', 'a subject, for example tcp:127.0.0.1:9092')
+    .argument('<second>', 'another one, for example builtin:reference')
+    .addOption(new Option('--model <name>', 'only this model').choices(comparable.map(({ name }) => name)))
+    .option('--sequences <n>', 'number of sequences for each model', positiveInteger, 5)
+    .option('--seed <n>', 'random seed (default: a new one)', positiveInteger)
+    .option('--accepted <file>', 'fields whose differences do not count')
+    .option('--out <dir>', 'folder for the steps of each difference', '.ktck/compare')
+    .option(
+      '--allow-remote <host>',
+      'allow a host other than this machine (repeatable)',
+      (value: string, all: string[]) => [...all, value],
+      [],
+    )
+    .addHelpText('after', helpText(examples))
+    .action(compareAction);
+
+async function compareAction(first: string, second: string, flags: CompareFlags): Promise<void> {
+  const { sequences, out, seed = 1 + (Date.now() % 1_000_000) } = flags;
+  const accepted = new Set(
+    flags.accepted === undefined ? [] : readPatterns(flags.accepted, 'The list of accepted differences'),
+  );
+  if (first === second && first.startsWith('tcp:'))
+    throw new CommandError(exitCodes.usage, `Both subjects are the broker at ${first}: name two brokers.`);
+  prepare(out);
+  const screen = standardScreen();
+  const progress = (line: string): void => screen.write(harmlessLines(`${line}\n`));
+  const withSession = async (named: string, work: (session: Session) => Promise<void>): Promise<void> => {
+    const choice = choiceOf(named, {});
+    const { address, adapter } = await chosenAdapter(choice);
+    const { release } = claimsOf({ address, ...choice.described?.file.claims });
+    const wanted = {
+      address,
+      adapter: ofBroker(adapter),
+      allowRemote: flags.allowRemote,
+      release,
+      seed,
+      progress,
+    };
+    await withSubject(
+      wanted,
+      async (subject) => await work(await startCluster(subject, { config: {}, brokers: 1, release })),
+    );
+  };
+  await withSession(first, async (one) => {
+    await withSession(second, async (other) => {
+      const compared = await compare({
+        sessions: [one, other],
+        models: comparable.filter(({ name }) => name === (flags.model ?? name)),
+        sequences,
+        seed,
+        prefix: `ktck-${digest(`${Date.now()}-${process.pid}`).slice(0, 8)}-`,
+        isAccepted: (cause) => accepted.has(cause),
+        progress,
+      });
+      const texts = compared.findings.map((finding) =>
+        findingText(finding, [first, second], saved(finding, out)),
+      );
+      process.stdout.write(
+        harmlessLines([...texts, ...compared.gaps, summaryText(compared, seed), ''].join('\n')),
+      );
+      process.exitCode = compared.findings.length > 0 ? 1 : compared.gaps.length > 0 ? 2 : 0;
+    });
+  });
+}
+
+function prepare(out: string): void {
+  try {
+    makeDirectories(resolve(out));
+  } catch (error) {
+    const why = `${(error as Error).message}. Choose another folder with --out.`;
+    throw new CommandError(exitCodes.usage, `Nothing can be written to ${out}: ${why}`);
+  }
+}
+
+/** Writes the steps, and returns the path of their file. */
+function saved({ cause, scenario }: Finding, out: string): string {
+  const path = join(out, `${cause}.json`);
+  writeFileSync(path, `${JSON.stringify(scenario, null, 2)}\n`);
+  return path;
+}
+
+const longestValue = 200;
+
+function findingText(finding: Finding, subjects: readonly string[], path: string): string {
+  const { cause, place, values, sequences, scenario } = finding;
+  return [
+    `${cause} differs in ${sequences} of the sequences (${place})`,
+    ...subjects.map((subject, at) => `  ${subject}: ${values[at]!.slice(0, longestValue)}`),
+    `  after ${scenario.steps.map(stepText).join('; ')}`,
+    `  steps: ${path}`,
+    '',
+  ].join('\n');
+}
+
+const summaryText = ({ findings, accepted, requests }: Compared, seed: number): string =>
+  `Requests compared: ${requests}. Fields that differ: ${findings.length}, and ${accepted.size} accepted. Seed: ${seed}.`;

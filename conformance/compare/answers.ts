@@ -1,0 +1,81 @@
+/**
+ * Plays the steps of a model on one subject, and returns its answers in their normal form.
+ *
+ * Shape   of a request that was repeated within a step only the last answer counts. The play ends where an answer breaks the model.
+ */
+import type { CaseDefinition } from '../case.ts';
+import { CaseEnded } from '../driver/endings.ts';
+import type { Session } from '../driver/session.ts';
+import type { TranscriptFrame } from '../driver/transcript.ts';
+import { type Play, playSteps } from '../properties/scenarios/play-steps.ts';
+import { execute } from '../runner/execute.ts';
+import { decodeRequest, decodeResponse } from '../wire/request.ts';
+import { WireError } from '../wire/wire-error.ts';
+import { type Normal, normalForm, textOf } from './normal-form.ts';
+
+interface Answer {
+  readonly api: string;
+  readonly version: number;
+  readonly step: number;
+  readonly answer: Normal;
+}
+
+/** By step and request. */
+export type Answers = ReadonlyMap<string, Answer>;
+
+export interface Played {
+  readonly answers: Answers;
+  /** Why the play ended before its last step, if no answer was the reason. */
+  readonly interruption?: string;
+}
+
+const limitMs = 180_000;
+/** Their answers describe the cluster, not the effect of a step. */
+const aboutTheCluster: readonly unknown[] = ['ApiVersions', 'FindCoordinator'];
+
+export async function answersOf(session: Session, prefix: string, play: Play): Promise<Played> {
+  const { checks } = play.model;
+  const definition: CaseDefinition = {
+    id: `compare/${play.model.name}`,
+    why: play.model.why,
+    checks,
+    // The runner notes the place of each expectation in the transcript: these mark where the steps begin.
+    run: async (context) =>
+      void (await playSteps(context, { ...play, beforeStep: () => context.expect(checks[0]!, 0).equals(0) })),
+  };
+  const executed = await execute({ definition, axis: {}, session, seed: 1, prefix, tidy: true, limitMs });
+  const { frames, positions, endPosition, trace } = executed;
+  const inSteps = frames.filter(
+    ({ ordinal }) => ordinal >= (positions[0] ?? endPosition) && ordinal < endPosition,
+  );
+  const answers = answersIn(inSteps, (ordinal) => positions.findLastIndex((at) => at <= ordinal));
+  const interruption = trace.fault?.message ?? (trace.ending && new CaseEnded(trace.ending).message);
+  return { answers, ...(interruption === undefined ? {} : { interruption }) };
+}
+
+function answersIn(frames: readonly TranscriptFrame[], stepOf: (ordinal: number) => number): Answers {
+  const answers = new Map<string, Answer>();
+  const asked = new Map<number, Uint8Array>();
+  for (const frame of frames) {
+    if (frame.direction === 'sent') asked.set(frame.connection, frame.bytes);
+    const request = asked.get(frame.connection);
+    if (frame.direction === 'sent' || request === undefined || aboutTheCluster.includes(frame.api)) continue;
+    const { api, version, body } = decodeRequest(request);
+    // Other topics may exist on a running broker.
+    if (api === 'Metadata' && body.topics === null) continue;
+    const step = stepOf(frame.ordinal);
+    const key = `${step} ${api} ${version} ${textOf(normalForm(body))}`;
+    answers.set(key, { api, version, step, answer: answerIn(frame, api, version) });
+  }
+  return answers;
+}
+
+function answerIn({ what, bytes }: TranscriptFrame, api: string, version: number): Normal {
+  if (what !== 'frame') return what;
+  try {
+    return normalForm(decodeResponse(api, version, bytes).body);
+  } catch (error) {
+    if (error instanceof WireError) return 'bytes that cannot be read';
+    throw error;
+  }
+}

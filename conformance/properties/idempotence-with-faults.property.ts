@@ -1,0 +1,4 @@
+import { idempotence } from './models/idempotence.ts';
+import { drawnCaseWithFaults } from './scenarios/model-case.ts';
+
+export default drawnCaseWithFaults(idempotence);

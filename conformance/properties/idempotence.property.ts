@@ -1,0 +1,4 @@
+import { idempotence } from './models/idempotence.ts';
+import { drawnCase } from './scenarios/model-case.ts';
+
+export default drawnCase(idempotence);

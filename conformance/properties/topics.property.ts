@@ -1,0 +1,4 @@
+import { topics } from './models/topics.ts';
+import { drawnCase } from './scenarios/model-case.ts';
+
+export default drawnCase(topics);
