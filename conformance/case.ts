@@ -75,6 +75,8 @@ export interface CaseContext<Id = RequirementId> {
   topicName(suffix?: string): string;
   /** A random integer below `bound`, seeded by run, case and axis values. */
   random(bound: number): number;
+  /** Whether the subject has a capability that the case can do without. */
+  offers(capability: Capability): boolean;
   /** The report gets the scenario as a file in its folder `scenarios`. */
   keepScenario<Scenario extends { readonly model: string }>(scenario: Scenario): void;
   /** Ends the case as `untestable` with a reason. */

@@ -79,6 +79,7 @@ export async function execute(execution: Execution): Promise<Executed> {
     },
     topicName: names.next,
     random: chanceOf(execution.seed, `${definition.id}${JSON.stringify(axis)}`),
+    offers: (capability) => subject.capabilities.has(capability),
     keepScenario: (scenario) => void Object.assign(kept, { scenario }),
     untestable: (reason) => untestable('declined', reason),
   };
