@@ -175,6 +175,16 @@ test('a reassignment is not cancelled or replaced while only a replica that it a
   expect(move([3])).toMatchObject([{ errorCode: 0 }]);
 });
 
+test('a deletion waits for a reassignment, also when a broker of the topic returns', () => {
+  move([1, 2, 3]);
+  cluster.kill(2);
+  cluster.deleteTopic(TOPIC);
+  cluster.start(2);
+  expect(cluster.state(TOPIC, 0)).toMatchObject({ leader: 1 });
+  alterIsr([1, 2, 3]);
+  expect(cluster.state(TOPIC, 0)).toBeUndefined();
+});
+
 test('only an unclean election gives the partition to a replica outside the ISR', () => {
   alterIsr([1]);
   cluster.kill(1);

@@ -45,10 +45,16 @@ export function* resumeDeletions(control: Control): Steps<void> {
   if (ready.length > 0) yield* deleteReplicas(control, ready);
 }
 
-/** Topics whose replicas or reassignments no longer keep them from being deleted. */
+/**
+ * A replica of these topics is online again, or one of their reassignments is over.
+ *
+ * OURS: a topic waits for all its reassignments. Apache Kafka begins the deletion here; a controller that is elected before its end would then
+ * find a reassignment of a partition whose state is already deleted.
+ */
 export function* resumeDeletionsOf(control: Control, names: Iterable<string>): Steps<void> {
-  const { deletedTopics, haltedDeletions } = control.cluster;
-  const resumed = [...names].filter((name) => deletedTopics.has(name));
+  const { deletedTopics, haltedDeletions, reassignedPartitions } = control.cluster;
+  const reassigned = new Set([...reassignedPartitions].map(({ topic }) => topic.name));
+  const resumed = [...names].filter((name) => deletedTopics.has(name) && !reassigned.has(name));
   for (const name of resumed) haltedDeletions.delete(name);
   if (resumed.length > 0) yield* resumeDeletions(control);
 }
