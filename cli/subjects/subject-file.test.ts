@@ -41,9 +41,6 @@ test.each([
     'launch:\n  argv: []\n',
     'f:6: launch.argv must NOT have fewer than 1 items',
   ],
-  ['a control without an operation', 'control: [clock]\n', 'delete "clock" from control'],
-  ['features', 'claims:\n  profiles: [disk]\n  features: [x]\n', 'f:7: ktck takes the features'],
-  ['a revision that is no release', 'claims:\n  profiles: [disk]\n  revision: abc\n', 'as claims.release'],
   ['too many nodes', 'topology: {nodes: [3, 100000]}\n', 'f:5: ktck starts at most 32 nodes'],
   ['a program without a name', 'launch: {argv: [""]}\n', 'f:5: the name of the program is empty'],
   ['NUL in an argument', 'launch: {argv: [a, "\\0"]}\n', 'launch has a NUL character'],
@@ -81,4 +78,24 @@ test.each(['3.9', '4.0', '0.10', '4.3.1'])('reads the release %s as it is writte
     const { claims } = parseSubjectFile('f', `${head}claims: {profiles: [protocol], ${key}: ${release}}\n`);
     expect(claims?.release).toBe(release);
   }
+});
+
+test.each([
+  ['control: [kill, clock]\n', /^f:5: .*delete "clock"/, { control: ['kill'] }],
+  ['control: [flush]\n', /^f:5: .*delete "flush"/, { control: [] }],
+  [
+    'claims:\n  profiles: [disk]\n  features: [x]\n',
+    /^f:7: .*claims.features/,
+    { claims: { profiles: ['disk'] } },
+  ],
+  [
+    'claims:\n  profiles: [disk]\n  revision: abc\n',
+    /^f:7: .*claims.revision/,
+    { claims: { profiles: ['disk'] } },
+  ],
+])('a file of an earlier release with %j works, and the setting is named', (text, warning, rest) => {
+  const warnings: string[] = [];
+  const file = parseSubjectFile('f', head + text, (line) => warnings.push(line));
+  expect(file).toEqual({ ...parseSubjectFile('f', head), ...rest });
+  expect(warnings).toEqual([expect.stringMatching(warning)]);
 });

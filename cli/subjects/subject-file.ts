@@ -6,32 +6,46 @@
  */
 import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
 import { type Document, isMap, isNode, isScalar, isSeq, type LineCounter } from 'yaml';
+import { harmless } from '../../conformance/reports/harmless.ts';
 import schema from '../../spec/schemas/subject.schema.json' with { type: 'json' };
 import type { CommandError } from '../exit.ts';
 import { readText } from '../io/text-input.ts';
 import { parseYaml, refusalAt } from '../io/yaml-file.ts';
+import { withoutDeprecated } from './deprecated-settings.ts';
 import type { SubjectFile } from './subject-keys.ts';
 import { settingFault } from './subject-settings.ts';
 
-/** Reads and checks the file. */
+/** A command may read its file several times. */
+const warned = new Set<string>();
+
+function warnOnce(line: string): void {
+  if (!warned.has(line)) process.stderr.write(`${harmless(line)}\n`);
+  warned.add(line);
+}
+
+/** Reads and checks the file. Deprecated settings are named on standard error. */
 export const readSubjectFile = (path: string): SubjectFile =>
   parseSubjectFile(path, readText(path, 'The subject file'));
 
 let validate: ValidateFunction<SubjectFile> | undefined;
 
 /** The same as `readSubjectFile`, from text. */
-export function parseSubjectFile(path: string, text: string): SubjectFile {
+export function parseSubjectFile(
+  path: string,
+  text: string,
+  warn: (line: string) => void = warnOnce,
+): SubjectFile {
   const { document, lines } = parseYaml(path, text);
   keepAsWritten(document);
   const content = contentOf(path, document);
   validate ??= new Ajv2020({ strict: true, strictRequired: false }).compile<SubjectFile>(schema);
   if (!validate(content)) throw schemaRefusal(path, document, lines, validate.errors![0]!);
-  const fault = settingFault(content);
+  const { file, leftOut } = withoutDeprecated(content);
+  const fault = settingFault(file);
   if (fault !== undefined) throw refusalAt(path, lineOf(document, fault.place, lines), fault.reason);
-  const { claims } = content;
-  return claims?.revision === undefined
-    ? content
-    : { ...content, claims: { ...claims, release: claims.revision } };
+  for (const { place, reason } of leftOut)
+    warn(`${path}:${lineOf(document, place, lines)}: this setting is deprecated and is not used; ${reason}.`);
+  return file;
 }
 
 /** The places of texts that may look like numbers, alone or as the entries of a list or a map. */

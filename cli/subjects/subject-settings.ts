@@ -21,15 +21,8 @@ export interface SettingFault {
 /** The command that each control needs under `commands`. */
 const commandOf = { kill: 'kill', restart: 'stop', pause: 'pause', wipe: 'wipe' } as const;
 
-const withoutOperation: Readonly<Record<string, string>> = {
-  flush: 'no case asks a broker to flush other than by topic settings',
-  clock: 'ktck cannot set a broker\'s clock and waits in real time (see "waits")',
-};
-
 export function settingFault(file: SubjectFile): SettingFault | undefined {
-  return (
-    sizeFault(file) ?? processFault(file) ?? controlFault(file) ?? commandsFault(file) ?? claimsFault(file)
-  );
+  return sizeFault(file) ?? processFault(file) ?? commandsFault(file) ?? claimsFault(file);
 }
 
 function sizeFault({ topology }: SubjectFile): SettingFault | undefined {
@@ -51,12 +44,6 @@ function processFault(file: SubjectFile): SettingFault | undefined {
     return { place: ['launch', 'argv'], reason: 'the name of the program is empty' };
   const key = (['launch', 'commands'] as const).find((each) => hasNul(file[each]));
   return key && { place: [key], reason: `${key} has a NUL character (\\0): delete it` };
-}
-
-function controlFault({ control = [] }: SubjectFile): SettingFault | undefined {
-  const found = control.find((name) => name in withoutOperation);
-  if (found === undefined) return undefined;
-  return { place: ['control'], reason: `${withoutOperation[found]}: delete "${found}" from control` };
 }
 
 function commandsFault({ commands, launch, control = [], topology }: SubjectFile): SettingFault | undefined {
@@ -82,20 +69,8 @@ function commandsFault({ commands, launch, control = [], topology }: SubjectFile
 }
 
 function claimsFault({ claims }: SubjectFile): SettingFault | undefined {
-  if (claims === undefined) return undefined;
-  const { release, revision, features = [] } = claims;
-  const unknown = release === undefined ? undefined : unknownRelease(release);
-  if (unknown !== undefined) return { place: ['claims', 'release'], reason: unknown.slice(0, -1) };
-  if (
-    revision !== undefined &&
-    (revision !== (release ?? revision) || unknownRelease(revision) !== undefined)
-  ) {
-    const reason = 'a revision of the specification is a release of Kafka: name it once, as claims.release';
-    return { place: ['claims', 'revision'], reason };
-  }
-  if (features.length === 0) return undefined;
-  const reason = 'ktck takes the features of a broker from its answer to ApiVersions: delete claims.features';
-  return { place: ['claims', 'features'], reason };
+  const unknown = claims?.release === undefined ? undefined : unknownRelease(claims.release);
+  return unknown === undefined ? undefined : { place: ['claims', 'release'], reason: unknown.slice(0, -1) };
 }
 
 /** How the file at `path` has its nodes started, if it does; its folder is where a relative `cwd` begins. */
