@@ -6,6 +6,7 @@
  * Errors  `errorCode` is Kafka's; 0 is success.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala
  */
+import type { Principal } from '../../core/base/principal.ts';
 import type { ResourceChange } from '../../core/config/change-config.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 
@@ -69,6 +70,7 @@ export interface ProducerIdBlock {
 export interface ClientOfRequest {
   readonly correlationId: number;
   readonly clientId: string;
+  readonly principal: Principal;
   readonly clientAddress?: string;
 }
 

@@ -68,3 +68,11 @@ export function removeRecord(
       kept.delete(`DelegationTokenRecord:${record.value.tokenId}`);
   }
 }
+
+/** The values of the kept records of one type. It reads all records, so it is for requests that list them. */
+export function* keptOfType<Type extends KeptRecord['type']>(
+  kept: ReadonlyMap<string, KeptRecord>,
+  type: Type,
+): Generator<(KeptRecord & { type: Type })['value']> {
+  for (const record of kept.values()) if (record.type === type) yield record.value as never;
+}

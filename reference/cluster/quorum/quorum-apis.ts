@@ -4,10 +4,12 @@
  * Errors  those of the handlers.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala#handleRaftRequest
  */
+
 import type { Now } from '../../core/base/actor.ts';
 import type { NodeAddress } from '../../core/ports/network.ts';
 import type { Channels } from '../../network/channels/channels.ts';
 import { type ApiDefinition, defineApi } from '../../network/requests/define-api.ts';
+import { BETWEEN_NODES, onCluster } from '../../security/authorization/access-rule.ts';
 import { describeQuorumHandler } from './describe-quorum.ts';
 import { beginQuorumEpochHandler, endQuorumEpochHandler, voteHandler } from './election-requests.ts';
 import type { RaftNode } from './raft-node.ts';
@@ -30,13 +32,13 @@ export function quorumApis(options: QuorumApiParts): readonly ApiDefinition[] {
   const addressOf = (id: number): NodeAddress | undefined => node.voters.address(id);
   const parts = { self, clusterId, election: node.election, ownAddress, addressOf };
   return [
-    defineApi('Vote', voteHandler(parts)),
-    defineApi('BeginQuorumEpoch', beginQuorumEpochHandler(parts)),
-    defineApi('EndQuorumEpoch', endQuorumEpochHandler(parts)),
-    defineApi('DescribeQuorum', describeQuorumHandler(node, self)),
-    defineApi('AddRaftVoter', addVoterHandler(options)),
-    defineApi('RemoveRaftVoter', removeVoterHandler(options)),
-    defineApi('UpdateRaftVoter', updateVoterHandler(options)),
+    defineApi('Vote', BETWEEN_NODES, voteHandler(parts)),
+    defineApi('BeginQuorumEpoch', BETWEEN_NODES, beginQuorumEpochHandler(parts)),
+    defineApi('EndQuorumEpoch', BETWEEN_NODES, endQuorumEpochHandler(parts)),
+    defineApi('DescribeQuorum', onCluster('Describe'), describeQuorumHandler(node, self)),
+    defineApi('AddRaftVoter', onCluster('Alter'), addVoterHandler(options)),
+    defineApi('RemoveRaftVoter', onCluster('Alter'), removeVoterHandler(options)),
+    defineApi('UpdateRaftVoter', BETWEEN_NODES, updateVoterHandler(options)),
     ...(node.snapshots === undefined ? [] : [snapshotApi(options, node.snapshots)]),
   ];
 }
@@ -51,5 +53,9 @@ function snapshotApi(
     return { epoch, isLeader, leader: leader && { id: leader.id, address } };
   };
   const alive = (replica: ReplicaKey, now: Now): void => node.leaderState?.alive(replica, now);
-  return defineApi('FetchSnapshot', fetchSnapshotHandler({ clusterId, snapshots, quorum, alive }));
+  return defineApi(
+    'FetchSnapshot',
+    BETWEEN_NODES,
+    fetchSnapshotHandler({ clusterId, snapshots, quorum, alive }),
+  );
 }

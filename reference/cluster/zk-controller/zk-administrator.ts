@@ -77,7 +77,7 @@ export class ZkAdministrator implements Actor, ControllerChannel {
 
   createTopics(command: CreateTopicsCommand, reply: (created: readonly CreatedTopic[]) => void): void {
     const lost = { ...LOST, topicId: ZERO_UUID, numPartitions: -1, replicationFactor: -1, configs: [] };
-    this.#run(createTopicsCommand(this.#context, command), reply, () =>
+    this.run(createTopicsCommand(this.#context, command), reply, () =>
       command.topics.map(({ name }) => ({ name, ...lost })),
     );
   }
@@ -86,13 +86,13 @@ export class ZkAdministrator implements Actor, ControllerChannel {
     command: CreatePartitionsCommand,
     reply: (results: readonly CreatePartitionsResult[]) => void,
   ): void {
-    this.#run(createPartitionsCommand(this.#context, command), reply, () =>
+    this.run(createPartitionsCommand(this.#context, command), reply, () =>
       command.topics.map(({ name }) => ({ name, ...LOST })),
     );
   }
 
   deleteTopics(command: DeleteTopicsCommand, reply: (deleted: readonly DeletedTopic[]) => void): void {
-    this.#run(deleteTopicsCommand(this.#context, command), reply, () =>
+    this.run(deleteTopicsCommand(this.#context, command), reply, () =>
       command.topics.map(({ name = null, topicId = ZERO_UUID }) => ({ name, topicId, ...LOST })),
     );
   }
@@ -107,22 +107,22 @@ export class ZkAdministrator implements Actor, ControllerChannel {
       for (const resource of resources) results.push(yield* alterSettings(configs, resource, validateOnly));
       return results;
     };
-    this.#run(steps(), reply, () => resources.map(() => LOST));
+    this.run(steps(), reply, () => resources.map(() => LOST));
   }
 
   electLeaders(request: ElectLeadersRequest, reply: (answer: ElectLeadersAnswer) => void): void {
-    this.#run(electLeadersCommand(this.#context, request), reply, () => LOST);
+    this.run(electLeadersCommand(this.#context, request), reply, () => LOST);
   }
 
   alterReassignments(request: ReassignRequest, reply: (answer: ReassignAnswer) => void): void {
-    this.#run(reassignCommand(this.#context, request), reply, () => LOST);
+    this.run(reassignCommand(this.#context, request), reply, () => LOST);
   }
 
   listReassignments(
     request: ListReassignmentsRequest,
     reply: (answer: ListReassignmentsAnswer) => void,
   ): void {
-    this.#run(listReassignmentsCommand(this.#context, request), reply, () => LOST);
+    this.run(listReassignmentsCommand(this.#context, request), reply, () => LOST);
   }
 
   /** Only while this broker is the controller; others send AllocateProducerIds. */
@@ -142,7 +142,8 @@ export class ZkAdministrator implements Actor, ControllerChannel {
     this.#runner.turn(now);
   }
 
-  #run<Answer>(steps: Steps<Answer>, reply: (answer: Answer) => void, lost: () => Answer): void {
+  /** Runs steps that read or write znodes. `lost` gives the answer if the session expires meanwhile. */
+  run<Answer>(steps: Steps<Answer>, reply: (answer: Answer) => void, lost: () => Answer): void {
     this.#runner.run(
       steps,
       (answer) => reply(answer),

@@ -5,17 +5,19 @@
  * Errors  NOT_CONTROLLER at other brokers, for ControlledShutdown STALE_CONTROLLER_EPOCH.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/KafkaApis.scala#handle
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { type ApiDefinition, type ApiHandler, defineApi } from '../../network/requests/define-api.ts';
+import { BETWEEN_NODES } from '../../security/authorization/access-rule.ts';
 import { type AlterPartitionAnswer, alterPartitions } from './alter-partition.ts';
 import { type ControlledShutdownAnswer, handOver } from './controlled-shutdown.ts';
 import { allocateProducerIds, type ProducerIdsAnswer } from './producer-ids.ts';
 import type { ZkController } from './zk-controller.ts';
 
 export const zkControllerApis = (controller: ZkController): readonly ApiDefinition[] => [
-  defineApi('ControlledShutdown', controlledShutdownHandler(controller)),
-  defineApi('AlterPartition', alterPartitionHandler(controller)),
-  defineApi('AllocateProducerIds', producerIdsHandler(controller)),
+  defineApi('ControlledShutdown', BETWEEN_NODES, controlledShutdownHandler(controller)),
+  defineApi('AlterPartition', BETWEEN_NODES, alterPartitionHandler(controller)),
+  defineApi('AllocateProducerIds', BETWEEN_NODES, producerIdsHandler(controller)),
 ];
 
 const NOT_CONTROLLER = { errorCode: errorCodes.NOT_CONTROLLER };

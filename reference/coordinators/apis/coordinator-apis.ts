@@ -1,5 +1,7 @@
 /** The APIs of group and transaction coordinators. A new API is a file beside this one and a line here. */
+
 import { type ApiDefinition, defineApi } from '../../network/requests/define-api.ts';
+import { allOf, onEach, onGroup, onTransactionalId } from '../../security/authorization/access-rule.ts';
 import { addOffsetsToTxnHandler } from './add-offsets-to-txn.ts';
 import { addPartitionsToTxnHandler } from './add-partitions-to-txn.ts';
 import { consumerGroupDescribeHandler } from './consumer-group-describe.ts';
@@ -23,24 +25,48 @@ import { syncGroupHandler } from './sync-group.ts';
 import { txnOffsetCommitHandler } from './txn-offset-commit.ts';
 
 export const coordinatorApis = (context: CoordinatorContext): readonly ApiDefinition[] => [
-  defineApi('FindCoordinator', findCoordinatorHandler(context)),
-  defineApi('InitProducerId', initProducerIdHandler(context)),
-  defineApi('OffsetCommit', offsetCommitHandler(context)),
-  defineApi('OffsetFetch', offsetFetchHandler(context)),
-  defineApi('OffsetDelete', offsetDeleteHandler(context)),
-  defineApi('JoinGroup', joinGroupHandler(context)),
-  defineApi('SyncGroup', syncGroupHandler(context)),
-  defineApi('Heartbeat', heartbeatHandler(context)),
-  defineApi('LeaveGroup', leaveGroupHandler(context)),
-  defineApi('ListGroups', listGroupsHandler(context)),
-  defineApi('DescribeGroups', describeGroupsHandler(context)),
-  defineApi('DeleteGroups', deleteGroupsHandler(context)),
-  defineApi('ConsumerGroupHeartbeat', consumerGroupHeartbeatHandler(context)),
-  defineApi('ConsumerGroupDescribe', consumerGroupDescribeHandler(context)),
-  defineApi('AddPartitionsToTxn', addPartitionsToTxnHandler(context)),
-  defineApi('AddOffsetsToTxn', addOffsetsToTxnHandler(context)),
-  defineApi('TxnOffsetCommit', txnOffsetCommitHandler(context)),
-  defineApi('EndTxn', endTxnHandler(context)),
-  defineApi('DescribeTransactions', describeTransactionsHandler(context)),
-  defineApi('ListTransactions', listTransactionsHandler(context)),
+  defineApi('FindCoordinator', onEach('Describe', 'resource'), findCoordinatorHandler(context)),
+  defineApi('InitProducerId', onEach('Write', 'TransactionalId'), initProducerIdHandler(context)),
+  defineApi('OffsetCommit', allOf(onGroup('Read'), onEach('Read', 'Topic')), offsetCommitHandler(context)),
+  defineApi(
+    'OffsetFetch',
+    allOf(onEach('Describe', 'Group'), onEach('Describe', 'Topic')),
+    offsetFetchHandler(context),
+  ),
+  defineApi('OffsetDelete', allOf(onGroup('Delete'), onEach('Read', 'Topic')), offsetDeleteHandler(context)),
+  defineApi('JoinGroup', onGroup('Read'), joinGroupHandler(context)),
+  defineApi('SyncGroup', onGroup('Read'), syncGroupHandler(context)),
+  defineApi('Heartbeat', onGroup('Read'), heartbeatHandler(context)),
+  defineApi('LeaveGroup', onGroup('Read'), leaveGroupHandler(context)),
+  defineApi('ListGroups', onEach('Describe', 'Group'), listGroupsHandler(context)),
+  defineApi('DescribeGroups', onEach('Describe', 'Group'), describeGroupsHandler(context)),
+  defineApi('DeleteGroups', onEach('Delete', 'Group'), deleteGroupsHandler(context)),
+  defineApi(
+    'ConsumerGroupHeartbeat',
+    allOf(onGroup('Read'), onEach('Describe', 'Topic')),
+    consumerGroupHeartbeatHandler(context),
+  ),
+  defineApi(
+    'ConsumerGroupDescribe',
+    allOf(onEach('Describe', 'Group'), onEach('Describe', 'Topic')),
+    consumerGroupDescribeHandler(context),
+  ),
+  defineApi('AddPartitionsToTxn', onEach('Write', 'Topic'), addPartitionsToTxnHandler(context)),
+  defineApi(
+    'AddOffsetsToTxn',
+    allOf(onTransactionalId('Write'), onGroup('Read')),
+    addOffsetsToTxnHandler(context),
+  ),
+  defineApi(
+    'TxnOffsetCommit',
+    allOf(onTransactionalId('Write'), onGroup('Read'), onEach('Read', 'Topic')),
+    txnOffsetCommitHandler(context),
+  ),
+  defineApi('EndTxn', onTransactionalId('Write'), endTxnHandler(context)),
+  defineApi(
+    'DescribeTransactions',
+    onEach('Describe', 'TransactionalId'),
+    describeTransactionsHandler(context),
+  ),
+  defineApi('ListTransactions', onEach('Describe', 'TransactionalId'), listTransactionsHandler(context)),
 ];

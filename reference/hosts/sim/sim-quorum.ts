@@ -8,6 +8,7 @@
  * Units   milliseconds of the virtual clock.
  * Errors  a node that does not start is a broken invariant here.
  */
+
 import { MetadataLoader } from '../../cluster/metadata/loader.ts';
 import type { MetadataSnapshot } from '../../cluster/metadata/snapshot.ts';
 import type { ControlRecord } from '../../cluster/quorum/control-batch.ts';
@@ -30,6 +31,7 @@ import { CurrentConfig } from '../../node/broker/current-config.ts';
 import { pipelineConfig } from '../../node/broker/pipeline-config.ts';
 import { snapshotUpkeep } from '../../node/kraft/metadata-snapshots.ts';
 import { openRaft } from '../../node/kraft/open-raft.ts';
+import { BETWEEN_NODES, NO_PERMISSION } from '../../security/authorization/access-rule.ts';
 import { nodeCompression } from '../node/ports/compression.ts';
 import { nodeDigest } from '../node/ports/digest.ts';
 import type { Fault } from './faults.ts';
@@ -118,8 +120,8 @@ const voterMaker =
     const fetches = new MetadataFetches({ voter: node, ...named, address: ownAddress, fetches: () => {} });
     const served = [
       ...quorumApis({ node, self, clusterId: CLUSTER_ID, ownAddress, channels }),
-      defineApi('Fetch', fetches.handler),
-      defineApi('ApiVersions', (_request, respond) =>
+      defineApi('Fetch', BETWEEN_NODES, fetches.handler),
+      defineApi('ApiVersions', NO_PERMISSION, (_request, respond) =>
         respond.answer({ errorCode: 0, apiKeys: [], supportedFeatures: [KRAFT_VERSION] }),
       ),
     ];

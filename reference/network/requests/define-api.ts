@@ -1,14 +1,16 @@
 /**
- * The one form in which a capability offers an API: its name and its handler.
+ * The one form in which a capability offers an API: its name, the permissions that it needs, and its handler.
  *
- *     export const groupApis = (context: GroupContext) => [defineApi('JoinGroup', joinGroupHandler(context))];
+ *     export const groupApis = (context: GroupContext) => [defineApi('JoinGroup', onGroup('Read'), joinGroupHandler(context))];
  *
  * Units   versions. Which ones a release advertises is data of `spec/protocol`.
  * Errors  none.
  */
+
 import type { ApiName } from '../../../spec/protocol/api-keys.ts';
 import type { Now } from '../../core/base/actor.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
+import type { AccessRule } from '../../security/authorization/access-rule.ts';
 import type { Handler, Request, Respond } from './handler.ts';
 
 type RequestName<Message> = Message extends `${infer Name}Request` ? Name : never;
@@ -30,11 +32,13 @@ interface Exceptions {
 
 export interface ApiDefinition extends Exceptions {
   readonly name: KnownApi;
+  readonly rule: AccessRule<never>;
   readonly handler: Handler;
 }
 
 export const defineApi = <Name extends KnownApi>(
   name: Name,
+  rule: AccessRule<Messages[`${NoInfer<Name>}Request`]>,
   handler: ApiHandler<Name>,
   exceptions: Exceptions = {},
-): ApiDefinition => ({ name, handler, ...exceptions });
+): ApiDefinition => ({ name, rule, handler, ...exceptions });

@@ -1,4 +1,5 @@
 /** What the APIs of `broker-apis.ts` need from their node, and the features of a release. */
+
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
 import type { BrokerToController, ControllerChannel } from '../../cluster/metadata/admin.ts';
 import { type LevelRange, liveBrokers, type MetadataImage } from '../../cluster/metadata/image.ts';
@@ -11,6 +12,8 @@ import {
 } from '../../cluster/metadata/metadata-version.ts';
 import { KRAFT_VERSION } from '../../cluster/quorum/kraft-version.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
+import type { Digest } from '../../core/ports/codecs.ts';
+import type { Random } from '../../core/ports/random.ts';
 import type { ApiRegistry } from '../../network/requests/api-registry.ts';
 
 export interface BrokerContext {
@@ -23,6 +26,7 @@ export interface BrokerContext {
   readonly kraftVersion?: () => number;
   /** The configuration of the broker as it is now. */
   readonly config: () => BrokerConfig;
+  readonly ports: { readonly random: Random; readonly digest: Digest };
   /** Absent in KRaft mode. */
   readonly zookeeperMode?: { readonly controllerId: () => number };
   /** All APIs of this broker. */

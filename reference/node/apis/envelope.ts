@@ -5,35 +5,35 @@
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/authenticator/DefaultKafkaPrincipalBuilder.java,
  *         core/src/main/scala/kafka/server/ForwardingManager.scala#buildEnvelopeRequest; KIP-590
  */
+import type { Principal } from '../../core/base/principal.ts';
 import { codec, MalformedMessage } from '../../core/protocol/codec.ts';
 import { Reader } from '../../core/protocol/reader.ts';
 
 /** The version of `DefaultPrincipalData`, in two bytes before it. */
 const PRINCIPAL_VERSION = 0;
 
-/** The principal of every client, since this broker authenticates nobody. */
-export const ANONYMOUS = new Uint8Array([
-  0,
-  PRINCIPAL_VERSION,
-  ...codec('DefaultPrincipalData', PRINCIPAL_VERSION).encode({
-    type: 'User',
-    name: 'ANONYMOUS',
-    tokenAuthenticated: false,
-  }),
-]);
+export const principalBytes = (principal: Principal): Uint8Array =>
+  new Uint8Array([
+    0,
+    PRINCIPAL_VERSION,
+    ...codec('DefaultPrincipalData', PRINCIPAL_VERSION).encode(principal),
+  ]);
 
-export function isPrincipal(bytes: Uint8Array | null): boolean {
-  if (bytes === null) return false;
+/** `undefined` if the bytes are no principal. */
+export function principalIn(bytes: Uint8Array | null): Principal | undefined {
+  if (bytes === null) return undefined;
   try {
     const reader = new Reader(bytes);
-    if (reader.int16() !== PRINCIPAL_VERSION) return false;
-    codec('DefaultPrincipalData', PRINCIPAL_VERSION).decode(bytes, reader.at);
-    return true;
+    if (reader.int16() !== PRINCIPAL_VERSION) return undefined;
+    const { value } = codec('DefaultPrincipalData', PRINCIPAL_VERSION).decode(bytes, reader.at);
+    return { type: value.type, name: value.name, tokenAuthenticated: value.tokenAuthenticated };
   } catch (error) {
-    if (error instanceof MalformedMessage) return false;
+    if (error instanceof MalformedMessage) return undefined;
     throw error;
   }
 }
+
+export const isPrincipal = (bytes: Uint8Array | null): boolean => principalIn(bytes) !== undefined;
 
 /** `127.0.0.1` → 4 bytes, `::1` → 16 bytes. */
 export function addressBytes(address: string): Uint8Array {
@@ -42,4 +42,12 @@ export function addressBytes(address: string): Uint8Array {
   const zeros = Array.from({ length: 8 - before.length - after.length }, () => '0');
   const groups = [...before, ...zeros, ...after].map((group) => Number.parseInt(group, 16));
   return new Uint8Array(groups.flatMap((group) => [group >>> 8, group & 0xff]));
+}
+
+/** 4 or 16 bytes as Java writes them: `127.0.0.1`, `0:0:0:0:0:0:0:1`. */
+export function addressIn(bytes: Uint8Array): string {
+  if (bytes.length === 4) return bytes.join('.');
+  return Array.from({ length: 8 }, (_, at) => ((bytes[2 * at]! << 8) | bytes[2 * at + 1]!).toString(16)).join(
+    ':',
+  );
 }

@@ -2,10 +2,12 @@
  * Goal    a broker forwards the request of a client unchanged, and answers it whatever the controller does. @requirement REG-016
  * Method  the test takes the place of the channel, and answers the Envelopes by hand.
  */
+
 import { expect, test } from 'vitest';
 import { apiKeys } from '../../../spec/protocol/api-keys.ts';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { type MonotonicMs, monotonicMs } from '../../core/base/ids.ts';
+import { ANONYMOUS } from '../../core/base/principal.ts';
 import { codec, type Messages } from '../../core/protocol/codec.ts';
 import { decodeRequestHeader, encodeAnswer, encodeRequest } from '../../core/protocol/headers.ts';
 import type { Channel } from '../../network/channels/channel.ts';
@@ -52,6 +54,7 @@ function forward(name: keyof typeof bodies, version: number) {
     apiVersion: version,
     correlationId,
     clientId: 'one',
+    principal: ANONYMOUS,
     clientAddress: '10.1.2.3',
     receivedAt: 0 as MonotonicMs,
     frame,

@@ -5,14 +5,33 @@
  *         controller does not support the version.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#maybeForwardToController and `getErrorResponse` of the requests
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import { type ApiDefinition, type ApiHandler, defineApi } from '../../network/requests/define-api.ts';
 import type { AdministrativeApi } from '../../network/requests/refusals/administration.ts';
 import { refusalOf } from '../../network/requests/refusals/refuse.ts';
+import { BY_CONTROLLER } from '../../security/authorization/access-rule.ts';
 import type { RemoteController } from './remote-controller.ts';
+import { SECURITY_APIS } from './security-apis.ts';
 
 type Answer<Name extends AdministrativeApi> = Draft<Messages[`${Name}Response`]>;
+
+/** A broker forwards them as they are. */
+export const FORWARDED: readonly AdministrativeApi[] = [
+  'CreateTopics',
+  'DeleteTopics',
+  'CreatePartitions',
+  'ElectLeaders',
+  'AlterPartitionReassignments',
+  'ListPartitionReassignments',
+  'UpdateFeatures',
+  'UnregisterBroker',
+  'DescribeQuorum',
+  'AddRaftVoter',
+  'RemoveRaftVoter',
+  ...SECURITY_APIS.flatMap(({ forwarded }) => forwarded),
+];
 
 /** @requirement REG-016 TOP-021 */
 export function forwardedApis(controller: RemoteController): readonly ApiDefinition[] {
@@ -25,17 +44,5 @@ export function forwardedApis(controller: RemoteController): readonly ApiDefinit
           respond.answer(refusalOf(name, request.body, request.apiVersion, answer) as Answer<Name>);
         else respond.close(`the controller does not support ${name} ${request.apiVersion}`);
       });
-  return [
-    defineApi('CreateTopics', forwarded('CreateTopics')),
-    defineApi('DeleteTopics', forwarded('DeleteTopics')),
-    defineApi('CreatePartitions', forwarded('CreatePartitions')),
-    defineApi('ElectLeaders', forwarded('ElectLeaders')),
-    defineApi('AlterPartitionReassignments', forwarded('AlterPartitionReassignments')),
-    defineApi('ListPartitionReassignments', forwarded('ListPartitionReassignments')),
-    defineApi('UpdateFeatures', forwarded('UpdateFeatures')),
-    defineApi('UnregisterBroker', forwarded('UnregisterBroker')),
-    defineApi('DescribeQuorum', forwarded('DescribeQuorum')),
-    defineApi('AddRaftVoter', forwarded('AddRaftVoter')),
-    defineApi('RemoveRaftVoter', forwarded('RemoveRaftVoter')),
-  ];
+  return FORWARDED.map((name) => defineApi(name, BY_CONTROLLER, forwarded(name)));
 }

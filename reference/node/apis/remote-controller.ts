@@ -25,7 +25,7 @@ import { codec, type Draft, MalformedMessage, type Messages } from '../../core/p
 import { decodeResponseHeader, encodeRequest } from '../../core/protocol/headers.ts';
 import type { PeerApi, Sender } from '../../network/channels/channel.ts';
 import { isDisconnected } from '../../network/channels/disconnected.ts';
-import { ANONYMOUS, addressBytes } from './envelope.ts';
+import { addressBytes, principalBytes } from './envelope.ts';
 
 /** Kafka's `retryTimeoutMs` of forwarded requests. */
 const GIVE_UP_MS = 60_000;
@@ -65,10 +65,10 @@ export class RemoteController implements BrokerToController {
     request: ForwardedRequest,
     reply: (answer: Answered<Name>) => void,
   ): void {
-    const { frame, apiVersion, correlationId, clientAddress } = request;
+    const { frame, apiVersion, correlationId, clientAddress, principal } = request;
     const envelope = {
       requestData: new Uint8Array(frame), // The bytes of a request are valid in this turn only.
-      requestPrincipal: ANONYMOUS,
+      requestPrincipal: principalBytes(principal),
       clientHostAddress: addressBytes(clientAddress ?? ''),
     };
     this.#ask('Envelope', 0, envelope, (answer) => {

@@ -4,12 +4,14 @@
  * Errors  102 for an id that is not registered.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala#handleUnregisterBroker
  */
+
 import type { Controller } from '../../cluster/controller/controller.ts';
 import { decideUnregistration } from '../../cluster/membership/unregister-broker.ts';
 import { type ApiDefinition, defineApi } from '../../network/requests/define-api.ts';
+import { onCluster } from '../../security/authorization/access-rule.ts';
 
 export const unregisterBrokerApi = (controller: Controller): ApiDefinition =>
-  defineApi('UnregisterBroker', ({ body }, respond) =>
+  defineApi('UnregisterBroker', onCluster('Alter'), ({ body }, respond) =>
     controller.submit(
       (view) => decideUnregistration(body.brokerId, view),
       (answer) => respond.answer(answer),

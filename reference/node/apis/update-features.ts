@@ -4,10 +4,12 @@
  * Errors  those of the decision.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala#handleUpdateFeatures
  */
+
 import type { Controller } from '../../cluster/controller/controller.ts';
 import { type ApiDefinition, defineApi } from '../../network/requests/define-api.ts';
+import { onCluster } from '../../security/authorization/access-rule.ts';
 
 export const updateFeaturesApi = (controller: Controller): ApiDefinition =>
-  defineApi('UpdateFeatures', ({ body, apiVersion }, respond) =>
+  defineApi('UpdateFeatures', onCluster('Alter'), ({ body, apiVersion }, respond) =>
     controller.updateFeatures(body, apiVersion, (answer) => respond.answer(answer)),
   );

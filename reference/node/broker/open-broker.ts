@@ -115,6 +115,7 @@ export function openBroker(
     compression: ports.compression,
     expressions: ports.expressions,
     random: ports.random,
+    ports,
   };
   const apis: ApiRegistry = buildRegistry(context, controllerApis({ replicas, fetchers }));
   const { server, actors } = requestPipeline({

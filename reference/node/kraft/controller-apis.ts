@@ -6,6 +6,7 @@
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala#handle; the versions are those that the controller of
  *         the release advertises
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { decideAlterPartition } from '../../cluster/controller/alter-partition.ts';
 import type { Controller } from '../../cluster/controller/controller.ts';
@@ -15,6 +16,7 @@ import { decideControllerRegistration } from '../../cluster/membership/register-
 import type { MetadataFetches } from '../../cluster/quorum/metadata-fetches.ts';
 import { ApiRegistry } from '../../network/requests/api-registry.ts';
 import { type ApiDefinition, type ApiHandler, defineApi } from '../../network/requests/define-api.ts';
+import { BETWEEN_NODES, NO_PERMISSION, onEach } from '../../security/authorization/access-rule.ts';
 import { administrativeApis } from '../apis/administrative-apis.ts';
 import { settingsIn } from '../apis/alter-configs.ts';
 import { apiVersionsHandler, unsupportedApiVersionsHandler } from '../apis/api-versions.ts';
@@ -22,6 +24,7 @@ import type { BrokerContext } from '../apis/broker-context.ts';
 import { describeConfigsHandler } from '../apis/describe-configs.ts';
 import { changesIn } from '../apis/incremental-alter-configs.ts';
 import { withVersions } from '../apis/registry.ts';
+import { SECURITY_APIS } from '../apis/security-apis.ts';
 import { unregisterBrokerApi } from '../apis/unregister-broker.ts';
 import { updateFeaturesApi } from '../apis/update-features.ts';
 import type { ActiveOnly } from './active-only.ts';
@@ -46,23 +49,28 @@ export function controllerRegistry(node: ControllerContext): ApiRegistry {
 }
 
 const controllerApis = (context: ControllerContext & BrokerContext): readonly ApiDefinition[] => [
-  defineApi('ApiVersions', apiVersionsHandler(context), {
+  defineApi('ApiVersions', NO_PERMISSION, apiVersionsHandler(context), {
     unsupported: unsupportedApiVersionsHandler(context),
   }),
-  defineApi('Fetch', context.fetches.handler),
+  defineApi('Fetch', BETWEEN_NODES, context.fetches.handler),
   ...context.quorumApis,
-  defineApi('BrokerRegistration', registrationHandler(context)),
-  defineApi('BrokerHeartbeat', heartbeatHandler(context)),
-  defineApi('ControllerRegistration', controllerRegistrationHandler(context)),
-  defineApi('AlterPartition', alterPartitionHandler(context)),
-  defineApi('AllocateProducerIds', producerIdsHandler(context)),
+  defineApi('BrokerRegistration', BETWEEN_NODES, registrationHandler(context)),
+  defineApi('BrokerHeartbeat', BETWEEN_NODES, heartbeatHandler(context)),
+  defineApi('ControllerRegistration', BETWEEN_NODES, controllerRegistrationHandler(context)),
+  defineApi('AlterPartition', BETWEEN_NODES, alterPartitionHandler(context)),
+  defineApi('AllocateProducerIds', BETWEEN_NODES, producerIdsHandler(context)),
   ...administrativeApis(context),
   updateFeaturesApi(context.controller),
   unregisterBrokerApi(context.controller),
-  defineApi('DescribeConfigs', describeConfigsHandler(context)),
-  defineApi('AlterConfigs', alterConfigsHandler(context)),
-  defineApi('IncrementalAlterConfigs', incrementalAlterConfigsHandler(context)),
-  defineApi('Envelope', envelopeHandler(context.apis, context.active.isRefusal)),
+  defineApi('DescribeConfigs', onEach('DescribeConfigs', 'resource'), describeConfigsHandler(context)),
+  defineApi('AlterConfigs', onEach('AlterConfigs', 'resource'), alterConfigsHandler(context)),
+  defineApi(
+    'IncrementalAlterConfigs',
+    onEach('AlterConfigs', 'resource'),
+    incrementalAlterConfigsHandler(context),
+  ),
+  ...SECURITY_APIS.flatMap((group) => group.onController(context)),
+  defineApi('Envelope', BETWEEN_NODES, envelopeHandler(context.apis, context.active.isRefusal)),
 ];
 
 const registrationHandler =

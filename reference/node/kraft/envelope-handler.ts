@@ -7,6 +7,7 @@
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/EnvelopeUtils.scala#handleEnvelopeRequest,
  *         core/src/main/scala/kafka/network/RequestChannel.scala#buildResponseSend; KIP-590
  */
+
 import { apiKeys } from '../../../spec/protocol/api-keys.ts';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { assert } from '../../core/base/assert.ts';
@@ -16,24 +17,15 @@ import type { ApiHandler } from '../../network/requests/define-api.ts';
 import type { Request, Respond } from '../../network/requests/handler.ts';
 import { type Parsed, parseRequest } from '../../network/requests/parse-request.ts';
 import { type Answers, encodedAnswer } from '../../network/requests/response.ts';
-import { isPrincipal } from '../apis/envelope.ts';
+import { addressIn, isPrincipal, principalIn } from '../apis/envelope.ts';
+import { FORWARDED } from '../apis/forwarded-apis.ts';
 
 const FRAME_LENGTH_BYTES = 4;
 
 const forwarded: ReadonlySet<number> = new Set([
-  apiKeys.CreateTopics,
-  apiKeys.DeleteTopics,
-  apiKeys.CreatePartitions,
   apiKeys.AlterConfigs,
   apiKeys.IncrementalAlterConfigs,
-  apiKeys.ElectLeaders,
-  apiKeys.AlterPartitionReassignments,
-  apiKeys.ListPartitionReassignments,
-  apiKeys.UpdateFeatures,
-  apiKeys.UnregisterBroker,
-  apiKeys.DescribeQuorum,
-  apiKeys.AddRaftVoter,
-  apiKeys.RemoveRaftVoter,
+  ...FORWARDED.map((name) => apiKeys[name]),
 ]);
 
 /** `isRefusal` finds the response of a controller that is not active. @requirement REG-014 REG-015 */
@@ -51,6 +43,8 @@ export const envelopeHandler =
       apiVersion,
       correlationId,
       clientId,
+      principal: principalIn(envelope.body.requestPrincipal)!,
+      clientAddress: addressIn(envelope.body.clientHostAddress),
       connection: envelope.connection,
       receivedAt: envelope.receivedAt,
       frame: envelope.body.requestData,

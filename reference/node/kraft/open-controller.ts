@@ -5,6 +5,7 @@
  * Errors  none.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ControllerServer.scala#startup
  */
+
 import { Controller } from '../../cluster/controller/controller.ts';
 import { RegularElections } from '../../cluster/controller/regular-elections.ts';
 import { Membership } from '../../cluster/membership/membership.ts';
@@ -20,6 +21,7 @@ import type { ApiRegistry } from '../../network/requests/api-registry.ts';
 import { defineApi } from '../../network/requests/define-api.ts';
 import { requestPipeline } from '../../network/requests/pipeline.ts';
 import type { SocketServer } from '../../network/requests/socket-server.ts';
+import { onCluster } from '../../security/authorization/access-rule.ts';
 import { supportedFeatures, supportedLevels } from '../apis/broker-context.ts';
 import { CurrentConfig } from '../broker/current-config.ts';
 import { directoryIdOf } from '../broker/identity.ts';
@@ -126,9 +128,10 @@ export function openController(
     fetches,
     quorumApis: [
       ...quorumApis({ node, self, clusterId, ownAddress, channels }),
-      defineApi('DescribeCluster', describeControllersHandler(known)),
+      defineApi('DescribeCluster', onCluster('Alter'), describeControllersHandler(known)),
     ],
     kraftVersion: () => node.kraftVersion,
+    ports,
     config: () => current.config,
   });
   const actors: Actor[] = [controller, membership, elections];

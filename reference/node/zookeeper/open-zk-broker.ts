@@ -13,6 +13,7 @@ import type { MetadataImage } from '../../cluster/metadata/image.ts';
 import { ZkAdministrator } from '../../cluster/zk-controller/zk-administrator.ts';
 import { ZkController } from '../../cluster/zk-controller/zk-controller.ts';
 import type { Now } from '../../core/base/actor.ts';
+import { THIS_NODE } from '../../core/base/principal.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import { storedValue } from '../../core/config/topic-config.ts';
 import type { Channel } from '../../network/channels/channel.ts';
@@ -60,7 +61,7 @@ export interface OpenZkBroker extends Omit<Broker, 'close'> {
   close(now: Now): void;
 }
 
-const THIS_BROKER = { correlationId: 0, clientId: '' };
+const THIS_BROKER = { correlationId: 0, clientId: '', principal: THIS_NODE };
 const BACKOFF_MS = { first: 20, most: 500 };
 
 export function openZkBroker(
@@ -180,7 +181,7 @@ function connected(
   const side = kraft && { link: kraft, remote, isInCharge: isKRaft };
   const apis: ControllerAccess['apis'] = (partitions) => {
     const control = { ...partitions, nodeId, cache, isStopping, fence, changed };
-    const own = zkBrokerApis({ control, settings, controller, administrator, config });
+    const own = zkBrokerApis({ control, settings, controller, administrator, config, image, ports });
     return side ? eitherApis(own, side) : own;
   };
   const broker: Broker = openBroker(

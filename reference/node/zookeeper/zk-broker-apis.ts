@@ -3,32 +3,34 @@
  *
  * Shape   LeaderAndIsr and UpdateMetadata wait until the settings of new topics are read: no notification tells them.
  */
-import type { ControllerChannel } from '../../cluster/metadata/admin.ts';
+
 import { MetadataDelta } from '../../cluster/metadata/delta.ts';
+import type { ZkAdministrator } from '../../cluster/zk-controller/zk-administrator.ts';
 import type { ZkController } from '../../cluster/zk-controller/zk-controller.ts';
 import { zkControllerApis } from '../../cluster/zk-controller/zk-controller-apis.ts';
 import { ZERO_UUID } from '../../core/base/ids.ts';
-import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import type { ApiDefinition } from '../../network/requests/define-api.ts';
 import type { Handler, Request } from '../../network/requests/handler.ts';
 import { controlApis } from '../../partitions/leader-and-isr/control-apis.ts';
 import type { ControlContext } from '../../partitions/leader-and-isr/control-context.ts';
 import { Partition } from '../../partitions/replication/partition.ts';
 import { administrativeApis } from '../apis/administrative-apis.ts';
+import type { BrokerContext } from '../apis/broker-context.ts';
+import { SECURITY_APIS } from '../apis/security-apis.ts';
 import type { StoredSettings } from './stored-settings.ts';
 
-export interface ZkBrokerApiContext {
+export interface ZkBrokerApiContext extends Pick<BrokerContext, 'image' | 'config' | 'ports'> {
   readonly control: ControlContext;
   readonly settings: StoredSettings;
   readonly controller: ZkController;
-  readonly administrator: ControllerChannel;
-  readonly config: () => BrokerConfig;
+  readonly administrator: ZkAdministrator;
 }
 
 export const zkBrokerApis = (context: ZkBrokerApiContext): readonly ApiDefinition[] => [
   ...controlApis(context.control).map((api) => ({ ...api, handler: withSettings(context, api) })),
   ...zkControllerApis(context.controller),
   ...administrativeApis({ controller: context.administrator, config: context.config }),
+  ...SECURITY_APIS.flatMap((group) => group.withZooKeeper(context)),
 ];
 
 /** What LeaderAndIsr and UpdateMetadata have in common. */

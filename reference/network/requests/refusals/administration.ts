@@ -1,5 +1,7 @@
 /** The refusals of the administrative requests, which the controller decides. */
+
 import type { Fault, Refusals } from './refusal.ts';
+import { type SecurityChange, securityChangeRefusals } from './security.ts';
 
 export type AdministrativeApi =
   | 'CreateTopics'
@@ -14,7 +16,8 @@ export type AdministrativeApi =
   | 'UnregisterBroker'
   | 'DescribeQuorum'
   | 'AddRaftVoter'
-  | 'RemoveRaftVoter';
+  | 'RemoveRaftVoter'
+  | SecurityChange;
 
 export const administrativeRefusals: Refusals<AdministrativeApi> = {
   CreateTopics: ({ topics }, fault) => ({ topics: topics.map(({ name }) => ({ name, ...fault })) }),
@@ -54,6 +57,7 @@ export const administrativeRefusals: Refusals<AdministrativeApi> = {
   DescribeQuorum: (_body, fault) => fault,
   AddRaftVoter: (_body, fault) => fault,
   RemoveRaftVoter: (_body, fault) => fault,
+  ...securityChangeRefusals,
 };
 
 const resourceWith =

@@ -5,11 +5,13 @@
  * Errors  none. DescribeLogDirs before version 3 has no place for the code, and lists no directories.
  * Source  `getErrorResponse` of the requests in kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/requests
  */
+
 import type { Handler, Request, Respond } from '../handler.ts';
 import { administrativeRefusals } from './administration.ts';
 import { coordinatorRefusals } from './coordinators.ts';
 import { partitionRefusals } from './partitions.ts';
 import type { Fault, Refusals } from './refusal.ts';
+import { securityListRefusals } from './security.ts';
 
 const describeConfigs: Refusals<'DescribeConfigs'> = {
   DescribeConfigs: ({ resources }, fault) => ({
@@ -21,6 +23,7 @@ const refusals: Readonly<Record<string, (body: never, fault: Fault, version: num
   ...administrativeRefusals,
   ...coordinatorRefusals,
   ...partitionRefusals,
+  ...securityListRefusals,
   ...describeConfigs,
 };
 
