@@ -1,0 +1,31 @@
+/**
+ * AlterClientQuotas, decided: a verdict for each entity, and a record for each value that changes.
+ *
+ * Shape   a pure function of the request and the image.
+ * Errors  42 for an invalid entry; 18 for all others if their records do not fit into one batch.
+ * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ClientQuotaControlManager.java#alterClientQuotas
+ */
+import type { Messages } from '../../core/protocol/codec.ts';
+import { type AlteredEntity, alterationsOf } from '../../security/quotas/alterations.ts';
+import { entityKey, type QuotaChange } from '../../security/quotas/quota-table.ts';
+import type { MetadataImage } from '../metadata/image.ts';
+import type { MetadataRecord } from '../metadata/records.ts';
+import type { Decision } from './decision.ts';
+import { batchFault } from './record-bounds.ts';
+
+/** @requirement QTA-024 QTA-031 */
+export function decideAlterQuotas(
+  { entries, validateOnly }: Messages['AlterClientQuotasRequest'],
+  { quotas }: MetadataImage,
+): Decision<readonly AlteredEntity[]> {
+  const alterations = alterationsOf(entries);
+  const isNew = ({ entity, key, value, remove }: QuotaChange): boolean =>
+    quotas.get(entityKey(entity))?.values.get(key) !== (remove ? undefined : value);
+  const records = alterations
+    .flatMap(({ changes }) => changes.filter(isNew))
+    .map((value): MetadataRecord => ({ type: 'ClientQuotaRecord', version: 0, value }));
+  const fault = batchFault(records);
+  if (fault === undefined) return { result: alterations, records: validateOnly ? [] : records }; // QTA-025
+  const result = alterations.map((altered) => (altered.errorCode === 0 ? { ...altered, ...fault } : altered));
+  return { result, records: [] };
+}

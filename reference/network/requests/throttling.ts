@@ -1,0 +1,58 @@
+/**
+ * Counts the requests of clients against their quotas for produced bytes and request time, and writes the throttle time into the response.
+ *
+ * Shape   wraps the handlers of a broker's listeners. The response leaves at once, and its connection is muted for the time that it
+ *         names (`response.ts`). Fetch counts by itself, since a throttled one gets another response.
+ * Units   milliseconds. OURS: a request counts when it arrives; Kafka counts it when it is answered.
+ * Errors  none.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/RequestHandlerHelper.scala, KafkaApis.scala#handleProduceRequest
+ */
+import type { Now } from '../../core/base/actor.ts';
+import type { ClientQuotas } from '../../security/quotas/client-quotas.ts';
+import type { Api } from './api-registry.ts';
+import type { Handler, Request, Respond } from './handler.ts';
+
+/** Requests between nodes have no quota. */
+const NOT_COUNTED_HERE: ReadonlySet<string> = new Set([
+  'Fetch',
+  'LeaderAndIsr',
+  'StopReplica',
+  'UpdateMetadata',
+  'ControlledShutdown',
+  'AlterPartition',
+  'AllocateProducerIds',
+  'WriteTxnMarkers',
+]);
+
+export const throttling =
+  (quotas: ClientQuotas) =>
+  ({ name, handler }: Api): Handler => {
+    if (NOT_COUNTED_HERE.has(name)) return handler;
+    const count = name === 'Produce' ? countProduce : countRequest;
+    return (request, respond, now) => {
+      const throttleMs = quotas.isEmpty ? 0 : count(quotas, request, now);
+      handler(request, throttleMs === 0 ? respond : throttled(respond as Respond<Answer>, throttleMs), now);
+    };
+  };
+
+const countRequest = (quotas: ClientQuotas, request: Request, now: Now): number =>
+  quotas.handled(request, request.frame.length, now);
+
+/** Bytes count also if their records are refused. With acks=0 the request time does not count. */
+function countProduce(quotas: ClientQuotas, request: Request<{ readonly acks: number }>, now: Now): number {
+  const forBytes = quotas.produced(request, request.frame.length, now);
+  return request.body.acks === 0 ? forBytes : Math.max(forBytes, countRequest(quotas, request, now));
+}
+
+interface Answer {
+  readonly throttleTimeMs?: number;
+}
+
+/** The controller may have named a throttle time already: the longer one applies. */
+const throttled = (respond: Respond<Answer>, throttleMs: number): Respond<Answer> => ({
+  answer: (body) =>
+    respond.answer({ ...body, throttleTimeMs: Math.max(body.throttleTimeMs ?? 0, throttleMs) }),
+  answerParts: (parts) => respond.answerParts(parts),
+  nothing: () => respond.nothing(throttleMs), // QTA-004
+  close: (reason) => respond.close(reason),
+});
