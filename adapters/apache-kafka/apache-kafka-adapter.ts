@@ -7,9 +7,15 @@
  */
 import { mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { type Adapter, type Subject, SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import {
+  type Adapter,
+  type Subject,
+  SubjectUnavailable,
+  securityCapabilities,
+} from '../../conformance/driver/operations.ts';
 import { fileHandlers } from '../common/files.ts';
 import type { Links } from '../common/links.ts';
+import { accountHandlers, SecuredSockets } from '../common/secured-cluster.ts';
 import { socketOperations } from '../common/sockets.ts';
 import { type Handlers, Refused, subjectOf } from '../common/subject.ts';
 import { parseApacheAddress } from './address.ts';
@@ -47,6 +53,7 @@ export const apacheKafkaWith = (flags: readonly string[]): Adapter => ({
         release,
         isKraft,
         migrates: !isKraft && release.startsWith('3.9.'),
+        isSecurable: parsed.mode !== 'mixed',
         makeCluster: (home, brokers, controllers = parsed.controllers) => {
           const parts = { home, release, toolchain, jvms };
           const isMixed = parsed.mode === 'mixed';
@@ -78,6 +85,8 @@ export interface SubjectParts {
   readonly isKraft: boolean;
   /** Its clusters can go from ZooKeeper to KRaft. */
   readonly migrates?: boolean;
+  /** Its clusters can have the listeners and accounts of common/secured-cluster.ts. */
+  readonly isSecurable?: boolean;
   readonly makeCluster: (home: string, brokers: number, controllers?: number) => RunningCluster;
   /** For the files of this subject alone. */
   readonly directory: string;
@@ -95,14 +104,18 @@ const replicatedInternalTopics = {
 
 /** A subject that holds one cluster at a time. */
 export function openSubject(parts: SubjectParts): Subject {
-  const { address, release, isKraft, migrates, makeCluster, directory, openAnother } = parts;
+  const { address, release, isKraft, migrates, isSecurable, makeCluster, directory, openAnother } = parts;
   let cluster: RunningCluster | undefined;
   let clusters = 0;
   const current = (): RunningCluster => {
     if (!cluster) throw new Refused('NO_CLUSTER', 'no cluster was started');
     return cluster;
   };
-  const sockets = socketOperations((node) => current().node(node).address);
+  const security = new SecuredSockets();
+  const sockets = socketOperations(async (id, opening) => {
+    const { address: usual, securedPorts = {} } = current().node(id);
+    return (await security.endpoint(opening, securedPorts)) ?? usual;
+  });
   const discard = async (how: 'clean' | 'kill' = 'clean'): Promise<void> => {
     sockets.closeAll();
     await cluster?.discard(how);
@@ -117,21 +130,27 @@ export function openSubject(parts: SubjectParts): Subject {
       'listen',
       'wipe',
       isKraft ? 'controllers' : 'zookeeper',
+      ...(isSecurable ? securityCapabilities : []),
       ...(migrates ? (['migration'] as const) : []),
     ],
     clock: 'real',
     handlers: {
       ...sockets.handlers,
+      ...accountHandlers(),
       ...fileHandlers(
         (node, index) => current().directory(node, index),
         (node) => current().node(node).running,
       ),
-      'cluster.start': async ({ config, nodes = 1, controllers: wanted }) => {
+      'cluster.start': async ({ config, nodes = 1, controllers: wanted, secured }) => {
         await discard();
         const home = join(directory, `cluster-${++clusters}`);
         mkdirSync(home, { recursive: true });
         cluster = makeCluster(home, nodes, wanted);
-        await cluster.start({ ...(nodes >= 3 ? replicatedInternalTopics : {}), ...config });
+        await cluster.start({
+          ...(nodes >= 3 ? replicatedInternalTopics : {}),
+          ...(secured && (await security.settings(home, !isKraft))),
+          ...config,
+        });
         const { addresses, controllers, zookeeper } = cluster;
         const [controller] = controllers;
         return {

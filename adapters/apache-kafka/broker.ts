@@ -13,6 +13,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type NodeAddress, SubjectUnavailable } from '../../conformance/driver/operations.ts';
 import { directoryNames } from '../common/files.ts';
 import { freePorts } from '../common/processes.ts';
+import { type ListenerPorts, protocolsIn, withListeners } from '../common/secured-cluster.ts';
 import { Refused } from '../common/subject.ts';
 import { ask } from './asking.ts';
 import { writeBootstrapCheckpoint } from './bootstrap-checkpoint.ts';
@@ -63,6 +64,7 @@ export class ApacheBroker {
   readonly #jvms: BrokerJvms;
   /** The client port, then that of the controller, of ZooKeeper or for the other brokers. */
   protected ports: readonly number[] = [];
+  #securedPorts: ListenerPorts = {};
   #run: BrokerRun | undefined;
 
   /** Without `jvms` it gets a JVM of its own at each start; `moreFlags` of that come last, so they win over our own. */
@@ -82,6 +84,10 @@ export class ApacheBroker {
 
   get address(): NodeAddress {
     return { id: this.id, host, port: this.ports[0]! };
+  }
+
+  get securedPorts(): ListenerPorts {
+    return this.#securedPorts;
   }
 
   get running(): boolean {
@@ -128,6 +134,7 @@ export class ApacheBroker {
   /** Starts the broker and waits until it answers ApiVersions. */
   async start(config: Readonly<Record<string, string>>): Promise<void> {
     const properties = join(this.home, 'server.properties');
+    await this.#chooseSecuredPorts(config);
     writeFileSync(properties, this.#properties(config));
     await this.#jvms.starts.use(async () => {
       this.#run = this.#jvms.start(properties);
@@ -178,6 +185,13 @@ export class ApacheBroker {
     return wasKilled ? afterKill : {};
   }
 
+  async #chooseSecuredPorts(config: Readonly<Record<string, string>>): Promise<void> {
+    const protocols = protocolsIn(config).filter((protocol) => !(protocol in this.#securedPorts));
+    if (protocols.length === 0 || this.role()['process.roles'] === 'controller') return;
+    const ports = await freePorts(protocols.length);
+    for (const [at, protocol] of protocols.entries()) this.#securedPorts[protocol] = ports[at]!;
+  }
+
   #properties(config: Readonly<Record<string, string>>): string {
     const own = {
       'advertised.listeners': `PLAINTEXT://${host}:${this.ports[0]}`,
@@ -187,7 +201,12 @@ export class ApacheBroker {
         ? {}
         : { 'metadata.log.dir': join(this.home, config['metadata.log.dir']) }),
     };
-    const all = { ...trimmed, ...this.settings(this.hasLeftSession), ...config, ...own };
+    const all = {
+      ...trimmed,
+      ...this.settings(this.hasLeftSession),
+      ...config,
+      ...withListeners(own, this.#securedPorts),
+    };
     return `${Object.entries(all)
       .map(([key, value]) => `${key}=${value}`)
       .join('\n')}\n`;

@@ -8,6 +8,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeAddress } from '../../conformance/driver/operations.ts';
 import { Links } from '../common/links.ts';
+import type { ListenerPorts } from '../common/secured-cluster.ts';
 import { Refused } from '../common/subject.ts';
 import { ApacheBroker, freshId } from './broker.ts';
 import type { BrokerJvms } from './broker-jvm.ts';
@@ -30,6 +31,7 @@ export interface ClusterParts {
 /** One process of a cluster. */
 export interface RunningNode {
   readonly address: NodeAddress;
+  readonly securedPorts?: ListenerPorts;
   readonly running: boolean;
   /** How it ended, if it did. */
   readonly exit: string | undefined;

@@ -1,15 +1,18 @@
 /**
  * Implements the `wire.*` and `time.*` operations with real sockets, and splits the byte stream into frames.
  *
- * Shape   `locate` returns the address of a node.
+ * Shape   `locate` returns the address of a node, and how to secure a connection to it.
  * Units   frames are payloads without their four bytes of length.
  * Errors  `CONNECTION_REFUSED`; `CONNECTION_SLOW` if connecting times out; `BAD_FRAME` for an invalid frame
- *         length. A closed connection is a value.
+ *         length; `TLS_REFUSED` and `LOGIN_REFUSED`. A closed connection is a value.
  */
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { NodeAddress } from '../../conformance/driver/operations.ts';
+import type { Operations } from '../../conformance/driver/operations.ts';
+import type { Endpoint } from './endpoint.ts';
+import { logInOn } from './login.ts';
 import { type Handlers, Refused } from './subject.ts';
+import { withTls } from './tls.ts';
 
 /** The largest accepted frame. No response is longer, so a larger length is invalid. */
 const largestFrameBytes = 256 * 1024 * 1024;
@@ -44,6 +47,7 @@ class Line {
     socket.on('end', closed);
     socket.on('close', closed);
     socket.on('error', closed);
+    this.#closed = socket.destroyed;
   }
 
   send(bytes: Uint8Array): void {
@@ -159,6 +163,8 @@ class Listener {
   }
 }
 
+type Locate = (node: number, opening: Operations['wire.open']['args']) => Endpoint | Promise<Endpoint>;
+
 /** The handlers, and a way to end all connections. */
 export interface SocketOperations {
   readonly handlers: Handlers;
@@ -166,7 +172,7 @@ export interface SocketOperations {
 }
 
 /** Creates the handlers for the nodes that `locate` knows. */
-export function socketOperations(locate: (node: number) => NodeAddress): SocketOperations {
+export function socketOperations(locate: Locate): SocketOperations {
   const lines = new Map<number, Line>();
   const listeners = new Map<number, Listener>();
   let last = 0;
@@ -180,10 +186,8 @@ export function socketOperations(locate: (node: number) => NodeAddress): SocketO
     return line;
   };
   const handlers: Handlers = {
-    'wire.open': async ({ node }) => {
-      const { host, port } = locate(node);
-      return keep(new Line(await connected(host, port)));
-    },
+    'wire.open': async (opening) =>
+      keep(await openLine(await locate(opening.node, opening), opening.listener !== undefined)),
     'wire.send': async ({ connection, bytes }) => {
       lineOf(connection).send(Buffer.from(bytes, 'base64'));
       return {};
@@ -220,6 +224,21 @@ export function socketOperations(locate: (node: number) => NodeAddress): SocketO
     listeners.clear();
   };
   return { handlers, closeAll };
+}
+
+/** Connects, and does TLS and the login. With `mayBeRefused` a refused TLS handshake gives a line that is closed. */
+async function openLine({ host, port, tls, sasl }: Endpoint, mayBeRefused: boolean): Promise<Line> {
+  const mechanism = await sasl?.();
+  const socket = await connected(host, port);
+  try {
+    const line = new Line(tls ? await withTls(socket, { host, port, tls }) : socket);
+    if (mechanism) await logInOn(line, mechanism, `${host}:${port}`);
+    return line;
+  } catch (error) {
+    socket.destroy();
+    if (mayBeRefused && error instanceof Refused && error.code === 'TLS_REFUSED') return new Line(socket);
+    throw error;
+  }
 }
 
 /** Connects to a node, or throws `CONNECTION_REFUSED` or `CONNECTION_SLOW`. */

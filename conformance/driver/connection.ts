@@ -11,6 +11,7 @@ import type { Answered, Connection, Reply, RequestOptions } from './client.ts';
 import { CaseEnded, OperationFailed, unexpected } from './endings.ts';
 import type { Operations, Subject } from './operations.ts';
 import { fromBase64, perform, toBase64 } from './perform.ts';
+import type { SecurityChanges } from './security-changes.ts';
 import { framed, probe, type Session } from './session.ts';
 import type { Transcript } from './transcript.ts';
 
@@ -20,6 +21,9 @@ interface Waiting {
   readonly api: string;
   readonly version: number;
 }
+
+/** How a connection is opened; by default on the usual listener, with the login of the run. */
+export type Opening = Omit<Operations['wire.open']['args'], 'node'>;
 
 const noBytes = new Uint8Array(0);
 /** UNSUPPORTED_VERSION. ApiVersions returns it in a response of version 0, whatever version was requested (KIP-511). */
@@ -35,6 +39,8 @@ export class WireConnection implements Connection {
   isClosed = false;
   /** May end the case instead of sending a request. */
   beforeSend: ((api: string, body: Tree) => void) | undefined;
+  /** Remembers what the requests set. */
+  changes: SecurityChanges | undefined;
   #waiting: Waiting[] = [];
   #correlation = 0;
 
@@ -45,8 +51,13 @@ export class WireConnection implements Connection {
     this.#handle = handle;
   }
 
-  static async open(session: Session, transcript: Transcript, node: number): Promise<WireConnection> {
-    const { connection } = await perform(session.subject, 'wire.open', { node });
+  static async open(
+    session: Session,
+    transcript: Transcript,
+    node: number,
+    opening: Opening = {},
+  ): Promise<WireConnection> {
+    const { connection } = await perform(session.subject, 'wire.open', { node, ...opening });
     return new WireConnection(session, transcript, node, connection);
   }
 
@@ -73,6 +84,7 @@ export class WireConnection implements Connection {
 
   async send(api: string, version: number, body: Tree, options: RequestOptions = {}): Promise<number> {
     this.beforeSend?.(api, body);
+    this.changes?.note(api, body);
     const correlationId = options.correlationId ?? ++this.#correlation;
     const payload = encodeRequest(api, version, body, {
       correlationId,

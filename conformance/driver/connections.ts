@@ -3,8 +3,9 @@
  *
  * Shape   a shared connection that was closed, or whose node was stopped, is opened again by the next request.
  */
-import { WireConnection } from './connection.ts';
+import { type Opening, WireConnection } from './connection.ts';
 import { CaseEnded, OperationFailed } from './endings.ts';
+import { SecurityChanges } from './security-changes.ts';
 import { runningNodes, type Session } from './session.ts';
 import type { Transcript } from './transcript.ts';
 
@@ -13,10 +14,19 @@ export class Connections {
   readonly #transcript: Transcript;
   readonly #open = new Set<WireConnection>();
   readonly #shared = new Map<number, Promise<WireConnection>>();
+  readonly #opening: Opening;
+  readonly changes: SecurityChanges;
 
-  constructor(session: Session, transcript: Transcript) {
+  constructor(
+    session: Session,
+    transcript: Transcript,
+    opening: Opening = {},
+    changes = new SecurityChanges(),
+  ) {
     this.#session = session;
     this.#transcript = transcript;
+    this.#opening = opening;
+    this.changes = changes;
   }
 
   /** The first broker that the runner has not stopped, or else the first of all. */
@@ -24,8 +34,8 @@ export class Connections {
     return (runningNodes(this.#session)[0] ?? this.#session.nodes[0]!).id;
   }
 
-  async open(node: number): Promise<WireConnection> {
-    const connection = await WireConnection.open(this.#session, this.#transcript, node).catch(
+  async open(node: number, opening = this.#opening): Promise<WireConnection> {
+    const connection = await WireConnection.open(this.#session, this.#transcript, node, opening).catch(
       (error: unknown) => {
         const { nodes, controllers = [], zookeeper } = this.#session;
         const isKnown =
@@ -37,6 +47,7 @@ export class Connections {
         });
       },
     );
+    connection.changes = this.changes;
     this.#open.add(connection);
     return connection;
   }

@@ -35,9 +35,11 @@ import { CaseEnded, unexpected, untestable } from './endings.ts';
 import { requireEmpty } from './existing-topic.ts';
 import { describeTopics } from './leaders.ts';
 import { CaseListener } from './listener.ts';
+import type { ListenerChoice } from './operations.ts';
 import { perform } from './perform.ts';
 import { type VersionRange, versionUpTo } from './ranges.ts';
 import { Router } from './router.ts';
+import type { SecurityChanges } from './security-changes.ts';
 import { probe, probeAll, runningNodes, type Session } from './session.ts';
 import { createTopic, isOnOneNode, noTopic, topicIdOf, zeroTopicId } from './topics.ts';
 import type { Transcript } from './transcript.ts';
@@ -69,15 +71,41 @@ export class KafkaClient implements Client {
   readonly #connections: Connections;
   readonly #router: Router;
   readonly #listeners: Listener[] = [];
+  readonly #ofAccounts: KafkaClient[] = [];
   readonly #created = new Set<string>();
   /** Set for a case that looks for its partitions in the files of the first broker. */
   readsFiles = false;
 
-  constructor(session: Session, transcript: Transcript) {
+  constructor(session: Session, transcript: Transcript, other?: { client: KafkaClient; account: string }) {
     this.#session = session;
     this.#transcript = transcript;
-    this.#connections = new Connections(session, transcript);
-    this.#router = new Router(session, this.#connections);
+    this.#connections = new Connections(
+      session,
+      transcript,
+      other && { account: other.account },
+      other?.client.changes,
+    );
+    this.#router = other ? other.client.#router : new Router(session, this.#connections);
+  }
+
+  get changes(): SecurityChanges {
+    return this.#connections.changes;
+  }
+
+  /** A client with connections of its own. It shares the router, because the account may not be allowed to find leaders. */
+  loggedInAs(account: string): KafkaClient {
+    const client = new KafkaClient(this.#session, this.#transcript, { client: this, account });
+    this.#ofAccounts.push(client);
+    return client;
+  }
+
+  async connectTo(listener: ListenerChoice, node = this.#router.usualNode): Promise<Connection> {
+    return await this.#connections.open(node, { listener });
+  }
+
+  /** For requests that any broker takes in KRaft mode, and only the controller in ZooKeeper mode. */
+  async requestToController(api: string, version: number, body: Tree): Promise<Tree> {
+    return await (await this.#connections.shared(await this.administrator())).request(api, version, body);
   }
 
   async connect(node?: number): Promise<Connection> {
@@ -322,11 +350,13 @@ export class KafkaClient implements Client {
   forgetConnections(): void {
     this.#connections.forget();
     this.#router.forget();
+    for (const client of this.#ofAccounts) client.forgetConnections();
   }
 
   /** Closes all connections of the case. */
   async dispose(): Promise<void> {
     for (const listener of this.#listeners.splice(0)) await listener.close();
+    for (const client of this.#ofAccounts) await client.dispose();
     await this.#connections.closeAll();
   }
 

@@ -32,8 +32,42 @@ export const capabilities = [
   'migration',
   /** `wire.listen` and `wire.accept`. */
   'listen',
+  /** `account.take`, and `wire.open` with an account. */
+  'accounts',
+  /** Accounts, and an authorizer that refuses what no ACL allows. */
+  'acls',
+  /** Accounts, and `wire.open` on a SASL listener without a login. */
+  'sasl',
+  /** `wire.open` on a TLS listener. */
+  'tls',
 ] as const;
 export type Capability = (typeof capabilities)[number];
+
+/** A case that needs one of these runs on a secured cluster. */
+export const securityCapabilities: readonly Capability[] = ['accounts', 'acls', 'sasl', 'tls'];
+
+export interface Account {
+  /** The user name of SASL, and the name that `wire.open` takes. */
+  readonly name: string;
+  /** As ACLs name it: `User:ann`. */
+  readonly principal: string;
+  readonly password?: string;
+  /** Those with which a case can log in itself. OAUTHBEARER means unsecured tokens. */
+  readonly mechanisms: readonly string[];
+}
+
+export type SecuredProtocol = 'SASL_PLAINTEXT' | 'SASL_SSL' | 'SSL';
+
+/** A listener of a secured cluster, and the TLS handshake with it. */
+export interface ListenerChoice {
+  /** `SASL` is any listener with SASL. */
+  readonly protocol: SecuredProtocol | 'SASL';
+  /** The client shows a certificate that is made for this subject (RFC 2253). A `foreign` one is of an authority that is not trusted. */
+  readonly certificate?: { readonly subject: string; readonly flaw?: 'expired' | 'foreign' };
+  readonly tlsVersion?: 'TLSv1.2' | 'TLSv1.3';
+  /** No handshake: the bytes of the case go to the port as they are. */
+  readonly withoutTls?: boolean;
+}
 
 export interface NodeAddress {
   readonly id: number;
@@ -68,9 +102,10 @@ export interface Operations {
    * `wire.open`, `link.set` and the operations on nodes take too: `controllers`, or `controller` where there is one. In ZooKeeper mode
    * `zookeeper` is ZooKeeper's address; the same operations take its id. There `controllers` are KRaft controllers, which are not started:
    * `node.start` starts them, and starts brokers in the mode that `process.roles` and `zookeeper.metadata.migration.enable` say.
+   * `secured` asks for the accounts, authorizer and listeners that the capabilities of the subject promise.
    */
   'cluster.start': {
-    args: { config: Record<string, string>; nodes?: number; controllers?: number };
+    args: { config: Record<string, string>; nodes?: number; controllers?: number; secured?: boolean };
     ok: { nodes: NodeAddress[]; controller?: number; controllers?: number[]; zookeeper?: NodeAddress };
   };
   'cluster.stop': { args: Record<never, never>; ok: Record<never, never> };
@@ -98,7 +133,22 @@ export interface Operations {
    * Returns the frames that have arrived between nodes since the last call, in order. The first call begins the recording.
    */
   'link.record': { args: Record<never, never>; ok: { frames: LinkFrame[] } };
-  'wire.open': { args: { node: number }; ok: { connection: number } };
+  /**
+   * Returns an account: a `user` without permissions that is not among `except`, or an `administrator`. If possible it has the `mechanism`.
+   * `isScramSettable`: the runner may give it SCRAM credentials for its password, and delete them.
+   */
+  'account.take': {
+    args: { role: 'user' | 'administrator'; except: string[]; mechanism?: string };
+    ok: { account: Account; isScramSettable?: boolean };
+  };
+  /**
+   * Opens a connection that is ready for requests: the adapter does TLS and the login, as `account` if there is one. With `listener` it
+   * does no SASL login, and after a refused TLS handshake it returns a connection that is closed.
+   */
+  'wire.open': {
+    args: { node: number; account?: string; listener?: ListenerChoice };
+    ok: { connection: number };
+  };
   'wire.send': { args: { connection: number; bytes: string }; ok: Record<never, never> };
   /** Waits for one complete frame and returns its payload. `timedOut`: no frame came within `timeoutMs`, and the connection is still open. */
   'wire.receive': {

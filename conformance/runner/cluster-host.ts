@@ -32,6 +32,7 @@ export class ClusterHost {
   #config: Config = {};
   #brokers = 1;
   #controllers: number | undefined;
+  #isSecured = false;
   #isUnused = false;
   #isClosed = false;
 
@@ -51,7 +52,7 @@ export class ClusterHost {
   }
 
   /** Starts a fresh cluster and returns its round trip in milliseconds. */
-  async start(config: Config, brokers = 1, wanted?: number): Promise<number> {
+  async start(config: Config, brokers = 1, wanted?: number, secured = false): Promise<number> {
     const { timeoutScale, claims } = this.#options;
     const { clock } = this.subject;
     if (this.#isClosed) throw new SubjectUnavailable('The run has ended.');
@@ -59,11 +60,13 @@ export class ClusterHost {
     this.#config = config;
     this.#brokers = brokers;
     this.#controllers = wanted;
+    this.#isSecured = secured;
     try {
       const { nodes, controller, zookeeper, ...others } = await perform(this.subject, 'cluster.start', {
         config: { ...config },
         ...(brokers === 1 ? {} : { nodes: brokers }),
         ...(wanted === undefined ? {} : { controllers: wanted }),
+        ...(secured && { secured }),
       });
       const first = await openSession(
         this.subject,
@@ -87,14 +90,20 @@ export class ClusterHost {
   }
 
   /** Makes sure that an unused cluster of this configuration runs; returns the reason where it does not start. */
-  async prepare(config: Config, brokers = 1, controllers?: number): Promise<string | undefined> {
+  async prepare(
+    config: Config,
+    brokers = 1,
+    controllers?: number,
+    secured = false,
+  ): Promise<string | undefined> {
     const isSame =
+      secured === this.#isSecured &&
       brokers === this.#brokers &&
       controllers === this.#controllers &&
       JSON.stringify(config) === JSON.stringify(this.#config);
     const isReady = this.#isUnused && isSame;
     this.#isUnused = false;
-    return isReady ? undefined : await this.#attempt(config, brokers, controllers);
+    return isReady ? undefined : await this.#attempt(config, brokers, controllers, secured);
   }
 
   /** Replaces a cluster that has ended. A subject that somebody else runs is given time to come back. */
@@ -130,9 +139,10 @@ export class ClusterHost {
     config: Config,
     brokers: number,
     controllers: number | undefined,
+    secured = this.#isSecured,
   ): Promise<string | undefined> {
     try {
-      await this.start(config, brokers, controllers);
+      await this.start(config, brokers, controllers, secured);
       this.#isUnused = false;
       return undefined;
     } catch (error) {

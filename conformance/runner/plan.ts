@@ -9,7 +9,7 @@ import type { Level, Profile } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import type { Axis, CaseDefinition, CaseFacts } from '../case.ts';
 import type { UntestableCause } from '../driver/endings.ts';
-import type { Subject } from '../driver/operations.ts';
+import { type Subject, securityCapabilities } from '../driver/operations.ts';
 import { specifiedRange } from '../driver/ranges.ts';
 import { appliesTo } from '../driver/releases.ts';
 import type { Session } from '../driver/session.ts';
@@ -211,12 +211,17 @@ export interface Group {
   /** The number of brokers. */
   readonly nodes: number;
   readonly controllers?: number;
+  /** Its cases run one at a time, because they share accounts, and some ACLs and quotas apply to all of them. */
+  readonly secured?: true;
   readonly cases: readonly CaseDefinition[];
   /** Whether the cases may run at the same time. */
   readonly shared: boolean;
 }
 
-type GroupCluster = Pick<Group, 'config' | 'nodes' | 'controllers'>;
+type GroupCluster = Pick<Group, 'config' | 'nodes' | 'controllers' | 'secured'>;
+
+export const isSecured = ({ needs = [] }: CaseDefinition): boolean =>
+  needs.some((need) => securityCapabilities.includes(need));
 
 type Offers = Parameters<typeof configOf>[1];
 
@@ -226,6 +231,7 @@ function clusterOf(definition: CaseDefinition, subject: Offers): GroupCluster {
     config: configOf(definition, subject),
     nodes,
     ...(controllers === undefined ? {} : { controllers }),
+    ...(isSecured(definition) && { secured: true }),
   };
 }
 
@@ -245,7 +251,7 @@ export function groupCases(
     const { config, nodes, controllers = 0 } = clusterOf(definition, subject);
     const size =
       sizeOf({ config, nodes, controllers }) > 1 ? `${nodes} brokers, ${controllers} controllers` : '';
-    const key = `${JSON.stringify(Object.entries(config).sort())}${size}`;
+    const key = `${JSON.stringify(Object.entries(config).sort())}${size}${isSecured(definition) ? 'secured' : ''}`;
     shared.set(key, [...(shared.get(key) ?? []), definition]);
   }
   const groups = [...shared]

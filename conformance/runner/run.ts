@@ -100,7 +100,12 @@ export class Run {
     const begin = queue[0]?.shift();
     const groups = queue.flat().length + 1;
     // The subject is opened even if no case can run, because the report's header describes it.
-    const roundTripMs = await first.start(begin?.config ?? {}, begin?.nodes, begin?.controllers);
+    const roundTripMs = await first.start(
+      begin?.config ?? {},
+      begin?.nodes,
+      begin?.controllers,
+      begin?.secured,
+    );
     this.#options.listener.opened(first.session, roundTripMs);
     const worker = async (host: ClusterHost, next = this.#takeFrom(queue)): Promise<void> => {
       for (let group = next; group && this.#record.mayGoOn(); group = this.#takeFrom(queue)) {
@@ -158,14 +163,14 @@ export class Run {
       for (const definition of open) this.#record.refuseAsGone(definition, {}, gone);
       return;
     }
-    const { config, nodes, controllers } = group;
-    const why = await this.#permits.use(async () => await host.prepare(config, nodes, controllers));
+    const { config, nodes, controllers, secured } = group;
+    const why = await this.#permits.use(async () => await host.prepare(config, nodes, controllers, secured));
     if (why !== undefined) {
       for (const definition of open) this.#record.notStarted(definition, why);
       return;
     }
     const planned = open.flatMap((definition) => this.#expand(host, definition, isBrief));
-    await this.#cases.runAll(host, planned, group.shared ? this.#jobs : 1);
+    await this.#cases.runAll(host, planned, group.shared && !secured ? this.#jobs : 1);
     if (isBrief || !this.#record.mayGoOn()) return;
     for (const { id } of open) this.#partly.delete(id);
   }

@@ -10,7 +10,7 @@ import { type Subject, SubjectUnavailable } from '../driver/operations.ts';
 import { ClusterHost } from './cluster-host.ts';
 import { type Executed, execute } from './execute.ts';
 import { missingEntry } from './missing-entries.ts';
-import type { AxisValues } from './plan.ts';
+import { type AxisValues, isSecured } from './plan.ts';
 import { type Claims, type Judgement, judge } from './verdicts.ts';
 
 /** Opens a broker whose answers are known to be right, for this release and mode. */
@@ -54,7 +54,12 @@ async function isFaultyOnReference(judged: Judged, openReference: OpenReference)
   const subject = await openReference(claims);
   const host = new ClusterHost(subject, { timeoutScale: 1, claims });
   try {
-    await host.start(definition.config ?? {}, definition.nodes, definition.controllers);
+    await host.start(
+      definition.config ?? {},
+      definition.nodes,
+      definition.controllers,
+      isSecured(definition),
+    );
     const { session } = host;
     const { trace } = await execute({
       definition,

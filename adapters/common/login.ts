@@ -1,0 +1,86 @@
+/**
+ * Logs in on a new connection before the runner gets it. No frame of this login reaches a case or a report.
+ *
+ * Errors  `Refused` with the code `LOGIN_REFUSED`; a broker that closes or does not answer before the login begins is `CONNECTION_REFUSED`
+ *         or `CONNECTION_SLOW`.
+ */
+import type { Reply } from '../../conformance/driver/client.ts';
+import type { Operations } from '../../conformance/driver/operations.ts';
+import { type LoginConnection, type LoginFailure, logIn } from '../../conformance/driver/sasl/log-in.ts';
+import type { Mechanism } from '../../conformance/driver/sasl/mechanism.ts';
+import { framed } from '../../conformance/driver/session.ts';
+import { decodeResponse, encodeRequest } from '../../conformance/wire/request.ts';
+import type { Tree } from '../../conformance/wire/tree.ts';
+import { WireError } from '../../conformance/wire/wire-error.ts';
+import { errorName } from '../../spec/protocol/errors.ts';
+import { Refused } from './subject.ts';
+
+/** A connection on sockets or in the simulator. */
+export interface Frames {
+  send(bytes: Uint8Array): void;
+  receive(timeoutMs: number): Promise<Operations['wire.receive']['ok']>;
+}
+
+const answerTimeoutMs = 30_000;
+const [saslHandshake, saslAuthenticate] = [17, 36];
+
+/** Returns the lifetime of the session in milliseconds, or 0 if it does not end. */
+export async function logInOn(frames: Frames, mechanism: Mechanism, where: string): Promise<number> {
+  const connection = requesterOn(frames);
+  try {
+    const versions = await connection.tryRequest('ApiVersions', 0, {});
+    if (versions.kind === 'timeout')
+      throw new Refused('CONNECTION_SLOW', `${where} did not answer ApiVersions v0`);
+    if (versions.kind === 'closed')
+      throw new Refused('CONNECTION_REFUSED', `${where} closed the connection on ApiVersions v0`);
+    const newest = (apiKey: number): number => {
+      const row = (versions.body.apiKeys as readonly Tree[]).find((each) => each.apiKey === apiKey);
+      return Math.max(Number(row?.minVersion ?? 0), Math.min(Number(row?.maxVersion ?? 0), 1));
+    };
+    const outcome = await logIn(connection, mechanism, {
+      handshakeVersion: newest(saslHandshake),
+      authenticateVersion: newest(saslAuthenticate),
+    });
+    if (outcome.kind === 'accepted') return outcome.sessionLifetimeMs;
+    throw new Refused('LOGIN_REFUSED', `${where} ${explained(outcome, mechanism.name)}`);
+  } catch (error) {
+    if (!(error instanceof WireError)) throw error;
+    throw new Refused('LOGIN_REFUSED', `${where} answered the login with bytes that cannot be read`);
+  }
+}
+
+function explained(failure: LoginFailure, mechanism: string): string {
+  if (failure.kind === 'closed') return `closed the connection during the login with ${mechanism}`;
+  if (failure.kind === 'timeout') return `did not answer the login with ${mechanism}`;
+  if (failure.kind === 'invalid') return `failed the login with ${mechanism}: ${failure.reason}`;
+  const error = errorName(failure.errorCode) ?? `error ${failure.errorCode}`;
+  if (error === 'UNSUPPORTED_SASL_MECHANISM')
+    return `does not offer ${mechanism}: set sasl.mechanism to one of ${failure.mechanisms?.toSorted().join(', ')}`;
+  if (error === 'ILLEGAL_SASL_STATE' && failure.mechanisms)
+    return 'asks for no SASL login: set security.protocol to PLAINTEXT or SSL';
+  return `refused the login with ${mechanism}: ${error}${failure.message ? ` (${failure.message})` : ''}`;
+}
+
+function requesterOn(frames: Frames): LoginConnection {
+  const sendFrame: LoginConnection['sendFrame'] = async (payload) => frames.send(framed(payload));
+  const receiveFrame: LoginConnection['receiveFrame'] = async () => {
+    const answer = await frames.receive(answerTimeoutMs);
+    if ('frame' in answer)
+      return { kind: 'frame', frame: new Uint8Array(Buffer.from(answer.frame, 'base64')) };
+    return { kind: 'closed' in answer ? 'closed' : 'timeout' };
+  };
+  const tryRequest = async (api: string, version: number, body: Tree): Promise<Reply> => {
+    await sendFrame(encodeRequest(api, version, body, { correlationId: 0, clientId: 'ktck' }));
+    const reply = await receiveFrame();
+    if (reply.kind !== 'frame') return reply;
+    const decoded = decodeResponse(api, version, reply.frame);
+    return {
+      kind: 'answer',
+      header: decoded.header,
+      body: decoded.body,
+      frame: reply.frame,
+      trailingBytes: 0,
+    };
+  };
+  return { sendFrame, receiveFrame, tryRequest };
+}

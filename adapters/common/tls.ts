@@ -1,0 +1,51 @@
+/**
+ * The TLS handshake of a client.
+ *
+ * Errors  `TLS_REFUSED`, with the setting that helps; `CONNECTION_SLOW` if the server does not answer.
+ */
+import { isIP, type Socket } from 'node:net';
+import type { Endpoint } from './endpoint.ts';
+import { Refused } from './subject.ts';
+
+const handshakeTimeoutMs = 30_000;
+
+const untrusted =
+  'its certificate is not signed by a trusted authority: name the authority in ssl.truststore.location';
+const reasons: readonly (readonly [RegExp, string])[] = [
+  [/SELF_SIGNED|UNABLE_TO_(VERIFY|GET_ISSUER)|CERT_SIGNATURE_FAILURE/, untrusted],
+  [
+    /ALTNAME_INVALID/,
+    'its certificate is for another host: use that name, or set ssl.endpoint.identification.algorithm to nothing',
+  ],
+  [/CERT_HAS_EXPIRED/, 'its certificate has expired'],
+  [
+    /ALERT_.*CERTIFICATE|ALERT_UNKNOWN_CA/,
+    'it wants another certificate of the client: check ssl.keystore.location',
+  ],
+  [/ECONNRESET|WRONG_VERSION_NUMBER|PACKET_LENGTH/, 'the listener may have no TLS: check security.protocol'],
+];
+
+export async function withTls(socket: Socket, { host, port, tls }: Endpoint): Promise<Socket> {
+  const { connect } = await import('node:tls');
+  return await new Promise((resolve, reject) => {
+    const secured = connect({ ...(isIP(host) === 0 && { servername: host }), ...tls, host, socket });
+    const fail = (code: string, why: string): void => {
+      clearTimeout(timer);
+      secured.destroy();
+      reject(new Refused(code, `no TLS connection to ${host}:${port}: ${why}`));
+    };
+    const timer = setTimeout(
+      () => fail('CONNECTION_SLOW', `nothing happened for ${handshakeTimeoutMs / 1000} s`),
+      handshakeTimeoutMs,
+    );
+    const failed = ({ code = 'an unknown error' }: NodeJS.ErrnoException): void => {
+      const reason = reasons.find(([form]) => form.test(code))?.[1];
+      fail('TLS_REFUSED', reason ? `${reason} (${code})` : code);
+    };
+    secured.on('error', failed);
+    secured.once('secureConnect', () => {
+      clearTimeout(timer);
+      resolve(secured);
+    });
+  });
+}
