@@ -5,7 +5,7 @@
  * Units   times are monotonic milliseconds.
  * Errors  a transition that is not in the table is a broken invariant.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/network/KafkaChannel.java#ChannelMuteState.
- *         OURS: this release has no quotas, so Kafka's two throttled states are not reached and left out.
+ *         OURS: the throttle time begins when the answer has left, so one throttled state is enough.
  */
 import { assert } from '../../core/base/assert.ts';
 import { type MonotonicMs, monotonicMs } from '../../core/base/ids.ts';
@@ -15,19 +15,28 @@ import type { FrameReader } from './frames.ts';
 
 /**
  * `reading`: not muted. `queued`: a whole request waits for a handler. `processing`: a handler has taken it.
- * `answering`: its answer is on the way out. `closed`: gone, or going.
+ * `answering`: its answer is on the way out. `throttled`: muted for a quota. `closed`: gone, or going.
  */
-export type ConnectionState = 'reading' | 'queued' | 'processing' | 'answering' | 'closed';
-export type ConnectionInput = 'frame' | 'taken' | 'answer' | 'nothing' | 'sent' | 'close';
+export type ConnectionState = 'reading' | 'queued' | 'processing' | 'answering' | 'throttled' | 'closed';
+export type ConnectionInput =
+  | 'frame'
+  | 'taken'
+  | 'answer'
+  | 'nothing'
+  | 'sent'
+  | 'throttle'
+  | 'release'
+  | 'close';
 
 /** (state, input) → state. What is absent cannot happen. */
 export const CONNECTION_TRANSITIONS: Readonly<
   Record<ConnectionState, Partial<Record<ConnectionInput, ConnectionState>>>
 > = {
-  reading: { frame: 'queued', close: 'closed' },
+  reading: { frame: 'queued', throttle: 'throttled', close: 'closed' },
   queued: { taken: 'processing', close: 'closed' },
   processing: { answer: 'answering', nothing: 'reading', close: 'closed' },
   answering: { sent: 'reading', close: 'closed' },
+  throttled: { release: 'reading', close: 'closed' },
   closed: { close: 'closed' },
 };
 
@@ -44,6 +53,8 @@ export class Connection implements Origin {
   readonly reader: FrameReader;
   state: ConnectionState = 'reading';
   principal: Principal = ANONYMOUS;
+  /** For how long it is muted when the answer that is on its way has left. */
+  throttleMs = 0;
   /** Delivered bytes that were not yet cut: what follows a request that is being answered. */
   rest: Uint8Array | undefined = undefined;
   restPosition = 0;

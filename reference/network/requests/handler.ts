@@ -36,6 +36,7 @@ export interface Request<Body = unknown> {
 
 /** Exactly one of these is called, exactly once. */
 export interface Respond<Answer = unknown> {
+  /** Afterwards the connection is muted for the `throttleTimeMs` of the body. */
   answer(body: Answer): void;
   /**
    * The body is encoded already, as parts to be sent in order (fetch: bytes and file regions). The header is
@@ -43,7 +44,7 @@ export interface Respond<Answer = unknown> {
    */
   answerParts(parts: readonly OutgoingPart[]): void;
   /** Nothing is sent and the connection lives on: Produce with acks=0. */
-  nothing(): void;
+  nothing(throttleMs?: number): void;
   close(reason: string): void;
 }
 

@@ -9,6 +9,7 @@
  */
 import type { Actor } from '../../core/base/actor.ts';
 import type { Network } from '../../core/ports/network.ts';
+import type { ConnectionRates } from '../../security/quotas/connection-rates.ts';
 import type { ApiRegistry } from './api-registry.ts';
 import type { ConnectionLimits } from './connection-quotas.ts';
 import { handlerPool } from './handler-pool.ts';
@@ -33,6 +34,7 @@ export interface PipelineOptions {
   readonly network: Network;
   readonly apis: ApiRegistry;
   readonly config: PipelineConfig;
+  readonly connectionRates?: ConnectionRates | undefined;
   readonly explain?: ((connection: number, reason: string) => void) | undefined;
 }
 
@@ -50,6 +52,7 @@ export function requestPipeline(options: PipelineOptions): Pipeline {
     maxRequestBytes: config.maxRequestBytes,
     maxIdleMs: config.maxIdleMs,
     connectionLimits: config.connectionLimits,
+    connectionRates: options.connectionRates,
     backlog: config.backlog,
     explain: options.explain,
   });

@@ -74,7 +74,9 @@ export class Response implements Respond {
   answer(body: unknown): void {
     this.#once();
     const parts = encodedAnswer(this.#answers, body);
-    if (parts !== undefined) this.#server.reply(this.#connection, parts);
+    const { throttleTimeMs = 0 } = body as { readonly throttleTimeMs?: number };
+    if (parts !== undefined)
+      this.#server.reply(this.#connection, parts, throttleTimeMs); // QTA-002
     else this.#server.drop(this.#connection, 'the answer repeats a text that no message can carry');
   }
 
@@ -86,9 +88,9 @@ export class Response implements Respond {
     this.#server.reply(this.#connection, [prefix, ...parts]);
   }
 
-  nothing(): void {
+  nothing(throttleMs = 0): void {
     this.#once();
-    this.#server.skip(this.#connection);
+    this.#server.skip(this.#connection, throttleMs);
   }
 
   close(reason: string): void {

@@ -15,10 +15,12 @@ import type { Actor, Now } from '../../core/base/actor.ts';
 import { assert } from '../../core/base/assert.ts';
 import { later, type MonotonicMs } from '../../core/base/ids.ts';
 import type { ConnectionId, Network, NetworkListener, OutgoingPart } from '../../core/ports/network.ts';
+import type { Admission, ConnectionRates } from '../../security/quotas/connection-rates.ts';
 import { Connection, type Origin } from './connection.ts';
 import { type ConnectionLimits, ConnectionQuotas } from './connection-quotas.ts';
 import { FramePool, FrameReader } from './frames.ts';
 import type { QueuedRequest, RequestChannel } from './request-channel.ts';
+import { ThrottledConnections } from './throttled-connections.ts';
 
 export interface SocketServerOptions {
   readonly network: Network;
@@ -28,6 +30,7 @@ export interface SocketServerOptions {
   /** `connections.max.idle.ms`; below 0 idle connections stay open. */
   readonly maxIdleMs: number;
   readonly connectionLimits: () => ConnectionLimits;
+  readonly connectionRates?: ConnectionRates | undefined;
   /** `socket.listen.backlog.size`: connections that may wait while `max.connections` are open. */
   readonly backlog: number;
   /** Told why a connection was closed by this side; for logs only. */
@@ -53,6 +56,9 @@ export class SocketServer implements NetworkListener, Actor {
   readonly #quotas: ConnectionQuotas;
   /** Connections that are not served yet, the oldest first. */
   readonly #waiting = new Map<ConnectionId, Origin>();
+  readonly #throttled = new ThrottledConnections((connection, isRefused) =>
+    this.#release(connection, isRefused),
+  );
 
   constructor(options: SocketServerOptions) {
     const { connectionLimits, network } = options;
@@ -89,6 +95,29 @@ export class SocketServer implements NetworkListener, Actor {
     const connection = new Connection(id, origin, new FrameReader(maxRequestBytes, this.#pool));
     this.#connections.set(id, connection);
     this.#touch(connection);
+    const rates = this.#options.connectionRates;
+    if (rates?.limits(address, origin.listenerName))
+      this.#throttle(connection, (now) => rates.opened(address, origin.listenerName, now));
+  }
+
+  #throttle(connection: Connection, admission: (now: Now) => Admission): void {
+    connection.move('throttle');
+    this.#throttled.add(connection, admission);
+  }
+
+  #release(connection: Connection, isRefused: boolean): void {
+    if (isRefused) {
+      this.drop(connection, `${connection.address} connects faster than its connection_creation_rate allows`);
+      return;
+    }
+    connection.move('release');
+    this.#readOn(connection);
+  }
+
+  /** The throttle time begins now, and not with the next request. @requirement QTA-003 QTA-007 */
+  #readOnAfter(connection: Connection, waitMs: number): void {
+    if (waitMs > 0) this.#throttle(connection, () => ({ waitMs, isRefused: false }));
+    else this.#readOn(connection);
   }
 
   #admitWaiting(): void {
@@ -122,7 +151,7 @@ export class SocketServer implements NetworkListener, Actor {
     if (connection?.state !== 'answering') return;
     connection.move('sent');
     this.#touch(connection);
-    this.#readOn(connection);
+    this.#readOnAfter(connection, connection.throttleMs);
   }
 
   closed(id: ConnectionId): void {
@@ -159,21 +188,22 @@ export class SocketServer implements NetworkListener, Actor {
   /**
    * Sends the answer; the connection reads on when its last byte was handed to the transport.
    */
-  reply(connection: Connection, parts: readonly OutgoingPart[]): void {
+  reply(connection: Connection, parts: readonly OutgoingPart[], throttleMs = 0): void {
     if (connection.state === 'closed') {
       for (const part of parts) if (!(part instanceof Uint8Array)) part.release(); // PIPE-006: dropped.
       return;
     }
     // PIPE-008: until it has left, only this connection waits.
     connection.move('answer');
+    connection.throttleMs = throttleMs;
     this.#options.network.send(connection.id, parts);
   }
 
-  /** The request has no answer; the connection reads on at once. */
-  skip(connection: Connection): void {
+  /** The request has no answer; the connection reads on at once, unless it is throttled. */
+  skip(connection: Connection, throttleMs = 0): void {
     if (connection.state === 'closed') return;
     connection.move('nothing');
-    this.#readOn(connection);
+    this.#readOnAfter(connection, throttleMs);
   }
 
   /** Closes the connection without bytes. @requirement WIRE-015 */
@@ -191,16 +221,19 @@ export class SocketServer implements NetworkListener, Actor {
   }
 
   hasMail(): boolean {
-    if (this.#touched.length > 0) return true;
+    if (this.#touched.length > 0 || this.#throttled.hasMail()) return true;
     // max.connections was changed.
     return this.#quotas.excess > 0 || (this.#waiting.size > 0 && !this.#quotas.isFull);
   }
 
   nextDeadline(): MonotonicMs | undefined {
-    return this.#nextIdleCheck;
+    const released = this.#throttled.nextDeadline();
+    const idle = this.#nextIdleCheck;
+    return released === undefined || (idle !== undefined && idle < released) ? idle : released;
   }
 
   turn(now: Now): void {
+    this.#throttled.turn(now);
     for (const connection of this.#touched) {
       connection.touched = false;
       connection.lastActiveAt = now.monotonicMs;
@@ -279,6 +312,7 @@ export class SocketServer implements NetworkListener, Actor {
     connection.rest = undefined;
     connection.restBorrowed = false;
     this.#connections.delete(connection.id);
+    this.#throttled.forget(connection);
     this.#quotas.leave(connection.address);
     this.#admitWaiting();
   }
