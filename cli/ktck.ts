@@ -23,6 +23,8 @@ const commandGroups: Readonly<Record<string, Readonly<Record<string, Loader>>>> 
     doctor: async () => (await import('./commands/doctor.ts')).doctorCommand(),
     smoke: async () => (await import('./commands/smoke.ts')).smokeCommand(),
     soak: async () => (await import('./commands/soak.ts')).soakCommand(),
+    fuzz: async () => (await import('./commands/fuzz.ts')).fuzzCommand(),
+    compare: async () => (await import('./commands/compare.ts')).compareCommand(),
     init: async () => (await import('./commands/init.ts')).initCommand(),
     list: async () => (await import('./commands/list.ts')).listCommand(),
     explain: async () => (await import('./commands/explain.ts')).explainCommand(),

@@ -90,5 +90,6 @@ export const generatorPrograms: readonly string[] = [
   'spec/protocol/generate.ts',
   'reference/core/protocol/generate.ts',
   'conformance/runner/generate-index.ts',
+  'conformance/properties/scenarios/generate-schema.ts',
   'conformance/inspect/bit-flips.ts',
 ];
