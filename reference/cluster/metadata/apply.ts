@@ -8,6 +8,7 @@
  */
 import { assert } from '../../core/base/assert.ts';
 import { leaderEpoch, partitionEpoch } from '../../core/base/ids.ts';
+import { changeQuota } from '../../security/quotas/quota-table.ts';
 import type { MetadataDelta } from './delta.ts';
 import type { BrokerImage, MutableImage, MutableTopic, PartitionImage } from './image.ts';
 import { keepRecord, removeRecord } from './kept-records.ts';
@@ -41,6 +42,10 @@ export function applyRecord(image: MutableImage, record: MetadataRecord, delta: 
       return;
     case 'ConfigRecord':
       setConfig(image, record.value, delta);
+      return;
+    case 'ClientQuotaRecord':
+      changeQuota(image.quotas, record.value);
+      delta.changedQuotas.push(record.value.entity);
       return;
     case 'RegisterBrokerRecord':
       registerBroker(image, record.value);

@@ -6,6 +6,7 @@
  * Errors  none.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/TopicsDelta.java
  */
+import type { QuotaEntity } from '../../security/quotas/quota-table.ts';
 import type { TopicImage } from './image.ts';
 
 export class MetadataDelta {
@@ -22,6 +23,8 @@ export class MetadataDelta {
   readonly changedBrokerConfigs = new Set<string>();
   /** Brokers, by id, that were registered, fenced, unfenced or removed. */
   readonly changedBrokers = new Set<number>();
+  /** Entities whose quotas a record has changed. */
+  readonly changedQuotas: QuotaEntity[] = [];
 
   /** @internal */
   partitionChanged(topicId: string, partition: number): void {
@@ -36,6 +39,7 @@ export class MetadataDelta {
       this.changedPartitions.size === 0 &&
       this.changedTopicConfigs.size === 0 &&
       this.changedBrokerConfigs.size === 0 &&
+      this.changedQuotas.length === 0 &&
       this.changedBrokers.size === 0
     );
   }

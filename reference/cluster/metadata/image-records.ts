@@ -6,6 +6,7 @@
  * Errors  none. A state that an older metadata.version cannot express is left out, as Kafka does after a downgrade that may lose data.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/MetadataImage.java#write
  */
+import { changesOf } from '../../security/quotas/quota-table.ts';
 import { splitResource } from './changes-between.ts';
 import type { BrokerImage, MetadataImage, PartitionImage } from './image.ts';
 import { METADATA_VERSION, partitionRecordVersion, registerBrokerVersion } from './metadata-version.ts';
@@ -25,6 +26,8 @@ export function* imageRecords(image: MetadataImage): Generator<MetadataRecord> {
       yield fitted({ type: 'PartitionRecord', version: partitionVersion, value: stateOf(id, partition) });
   }
   yield* configRecords(image);
+  for (const value of changesOf(image.quotas.values()))
+    yield { type: 'ClientQuotaRecord', version: 0, value }; // QTA-031
   if (image.nextProducerId > 0) {
     const value = { brokerId: -1, brokerEpoch: -1, nextProducerId: image.nextProducerId };
     yield { type: 'ProducerIdsRecord', version: 0, value };

@@ -10,6 +10,7 @@
  */
 import { assert } from '../../core/base/assert.ts';
 import type { LeaderEpoch, PartitionEpoch } from '../../core/base/ids.ts';
+import type { EntityQuotas, QuotaTable } from '../../security/quotas/quota-table.ts';
 import { type ChangeableMap, LayeredMap, merged } from './layered-map.ts';
 import type { Endpoint, KeptRecord } from './records.ts';
 
@@ -80,7 +81,8 @@ export interface MetadataImage {
   readonly nextProducerId: number;
   /** What is set, by `type:name` of the resource. */
   readonly configs: ReadonlyMap<string, ReadonlyMap<string, string>>;
-  /** ACLs, quotas, credentials, tokens, controllers and the state of a migration, by `keyOf` (`kept-records.ts`). */
+  readonly quotas: QuotaTable;
+  /** ACLs, credentials, tokens, controllers and the state of a migration, by `keyOf` (`kept-records.ts`). */
   readonly kept: ReadonlyMap<string, KeptRecord>;
   /** Overrides of one topic, by config name. */
   topicConfig(name: string): ReadonlyMap<string, string>;
@@ -104,6 +106,7 @@ export class MutableImage implements MetadataImage {
   brokers: ChangeableMap<number, BrokerImage> = new Map();
   features: ChangeableMap<string, number> = new Map();
   configs: ChangeableMap<string, ReadonlyMap<string, string>> = new Map();
+  quotas: ChangeableMap<string, EntityQuotas> = new Map();
   kept: ChangeableMap<string, KeptRecord> = new Map();
   nextProducerId = 0;
   /** The image that this one began as; it keeps its own changes apart. */
@@ -143,6 +146,7 @@ export class MutableImage implements MetadataImage {
     this.brokers = merged(this.brokers);
     this.features = merged(this.features);
     this.configs = merged(this.configs);
+    this.quotas = merged(this.quotas);
     this.kept = merged(this.kept);
     this.#below = undefined;
   }
@@ -156,6 +160,7 @@ export class MutableImage implements MetadataImage {
     this.brokers = new LayeredMap(below.brokers);
     this.features = new LayeredMap(below.features);
     this.configs = new LayeredMap(below.configs);
+    this.quotas = new LayeredMap(below.quotas);
     this.kept = new LayeredMap(below.kept);
   }
 

@@ -3,7 +3,7 @@
  *
  * Shape   `keepRecord` and `removeRecord` over one map; a key is the type and what identifies the record.
  * Errors  none: removing a record that is not there changes nothing.
- * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image: AclsDelta, ClientQuotasDelta, ScramDelta, DelegationTokenDelta,
+ * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image: AclsDelta, ScramDelta, DelegationTokenDelta,
  *         ClusterDelta, FeaturesDelta
  */
 import type { ChangeableMap } from './layered-map.ts';
@@ -14,8 +14,6 @@ export function keyOf(record: KeptRecord): string {
   switch (record.type) {
     case 'RegisterControllerRecord':
       return `${record.type}:${record.value.controllerId}`;
-    case 'ClientQuotaRecord':
-      return `${record.type}:${quotaKey(record.value)}`;
     case 'AccessControlEntryRecord':
       return `${record.type}:${record.value.id}`;
     case 'UserScramCredentialRecord':
@@ -27,21 +25,14 @@ export function keyOf(record: KeptRecord): string {
   }
 }
 
-/** The parts of an entity have no order. */
-function quotaKey({ entity, key }: (KeptRecord & { type: 'ClientQuotaRecord' })['value']): string {
-  const parts = entity.map(({ entityType, entityName }) => JSON.stringify([entityType, entityName]));
-  return `${parts.sort().join()}:${key}`;
-}
-
 export function keepRecord(kept: ChangeableMap<string, KeptRecord>, record: KeptRecord): void {
   const key = keyOf(record);
   if (isNothing(record)) kept.delete(key);
   else kept.set(key, ownBytes(record));
 }
 
-/** A quota that is removed comes as one that is set; a cluster that was not migrated says so. */
+/** A cluster that was not migrated says so. */
 function isNothing({ type, value }: KeptRecord): boolean {
-  if (type === 'ClientQuotaRecord') return value.remove;
   return type === 'ZkMigrationStateRecord' && value.zkMigrationState === 0;
 }
 

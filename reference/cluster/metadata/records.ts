@@ -134,6 +134,7 @@ export type ImageRecord =
   | Typed<'PartitionRecord', PartitionRegistration>
   | Typed<'PartitionChangeRecord', PartitionChange>
   | Typed<'ConfigRecord', ConfigEntry>
+  | Whole<'ClientQuotaRecord'>
   | Typed<'FeatureLevelRecord', { readonly name: string; readonly featureLevel: number }>
   | Typed<
       'ProducerIdsRecord',
@@ -151,7 +152,6 @@ type Whole<Type extends MetadataRecordName & keyof Messages> = Typed<Type, Messa
 /** Records that the image keeps whole, until another one replaces or removes them. */
 export type KeptRecord =
   | Whole<'RegisterControllerRecord'>
-  | Whole<'ClientQuotaRecord'>
   | Whole<'AccessControlEntryRecord'>
   | Whole<'UserScramCredentialRecord'>
   | Whole<'DelegationTokenRecord'>

@@ -151,16 +151,15 @@ test('topics that are being deleted are not copied, and producer ids continue be
   expect(image.nextProducerId).toBe(4000);
 });
 
-test.each([
-  '/config/users/alice/clients/reader',
-  '/kafka-acl/Topic/orders',
-  '/kafka-acl-extended/prefixed/Group/readers',
-])('%s is found, which cannot be copied', (path) => {
-  put('/kafka-acl/Cluster');
-  expect(carryOut(findUncopied())).toBeUndefined();
-  put(path);
-  expect(path.startsWith(`${carryOut(findUncopied())}`)).toBe(true);
-});
+test.each(['/kafka-acl/Topic/orders', '/kafka-acl-extended/prefixed/Group/readers'])(
+  '%s is found, which cannot be copied',
+  (path) => {
+    put('/kafka-acl/Cluster');
+    expect(carryOut(findUncopied())).toBeUndefined();
+    put(path);
+    expect(path.startsWith(`${carryOut(findUncopied())}`)).toBe(true);
+  },
+);
 
 test('a cluster that is written to an empty ZooKeeper is read from there again', () => {
   putTopic('orders', TOPIC, 2);

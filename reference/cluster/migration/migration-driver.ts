@@ -187,7 +187,7 @@ export class MigrationDriver implements Actor {
     const uncopied = yield* findUncopied();
     if (uncopied !== undefined)
       throw new MetadataFault(
-        `ZooKeeper has ${uncopied}. Quotas, credentials, ACLs and delegation tokens cannot be migrated: delete them, or stay in ZooKeeper mode`,
+        `ZooKeeper has ${uncopied}. Credentials, ACLs and delegation tokens cannot be migrated: delete them, or stay in ZooKeeper mode`,
       );
     const brokers = [...(yield* readBrokers())];
     const isReady = brokers.every((id) => this.#image.brokers.get(id)?.isMigrating === true);
@@ -268,6 +268,7 @@ export class MigrationDriver implements Actor {
         topics: [...names, ...delta.deletedTopics.map(({ name }) => name)],
         topicConfigs: delta.changedTopicConfigs,
         brokerConfigs: delta.changedBrokerConfigs,
+        quotas: delta.changedQuotas,
       },
     );
     yield* this.#note(nextOffset - 1);

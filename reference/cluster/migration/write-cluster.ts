@@ -7,6 +7,7 @@
  * Source  kafka@3.9:metadata/src/main/java/org/apache/kafka/metadata/migration/KRaftMigrationZkWriter.java,
  *         core/src/main/scala/kafka/zk/migration/ZkTopicMigrationClient.scala, ZkConfigMigrationClient.scala
  */
+import type { QuotaEntity } from '../../security/quotas/quota-table.ts';
 import { ANY_VERSION, isZkFailure, type ZkData, type ZkWrite } from '../../zookeeper/api/zookeeper.ts';
 import { decodeConfig, encodeConfig, encodeConfigChange } from '../../zookeeper/znodes/config.ts';
 import {
@@ -29,6 +30,7 @@ import { BROKER_RESOURCE, TOPIC_RESOURCE } from '../metadata/records.ts';
 import { isSameList } from '../state-machines/assignment.ts';
 import { ask, askAll, type Steps } from '../zk-controller/steps.ts';
 import { type Guard, writeGuarded } from './guarded-writes.ts';
+import { allQuotaEntities, writeQuotas } from './migrate-quotas.ts';
 import { namesIn, type ReadState, readStates, readTopicsNamed } from './read-cluster.ts';
 
 export interface Target {
@@ -42,6 +44,7 @@ export interface ChangedNames {
   readonly topicConfigs: Iterable<string>;
   /** The name of all brokers together is empty. */
   readonly brokerConfigs: Iterable<string>;
+  readonly quotas: Iterable<QuotaEntity>;
 }
 
 const create = (path: string, data: ZkData = null): ZkWrite => ({
@@ -62,6 +65,7 @@ export function* writeChanges(target: Target, changed: ChangedNames): Steps<void
   yield* writeTopics(target, [...new Set(changed.topics)]);
   yield* writeSettings(target, 'topics', [...changed.topicConfigs]);
   yield* writeSettings(target, 'brokers', [...changed.brokerConfigs]);
+  yield* writeQuotas(target.guard, target.image, changed.quotas);
   yield* writeProducerIds(target);
 }
 
@@ -76,6 +80,7 @@ export function* writeEverything(target: Target): Steps<void> {
     topics: [...image.topics.keys(), ...(yield* namesIn(TOPICS_PATH))],
     topicConfigs: image.topics.keys(),
     brokerConfigs: new Set([...named(BROKER_RESOURCE), ...brokers]),
+    quotas: yield* allQuotaEntities(image),
   });
   yield* writeGuarded(
     guard,

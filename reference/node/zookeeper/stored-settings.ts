@@ -1,7 +1,7 @@
 /**
- * The settings of topics and brokers in ZooKeeper.
+ * The settings of topics and brokers in ZooKeeper, and those of users, client ids and addresses.
  *
- *     yield* loadSettings(image, brokerId);            // at start: all topics, this broker, and the default of all brokers
+ *     yield* loadSettings(image, brokerId);            // at start: all but those of other brokers
  *     settings.read(['orders'], now, then);            // before a topic is used for the first time: no notification tells a new one
  *
  * Shape   an actor that follows the notifications in `/config/changes`. Each names an entity whose settings are read again.
@@ -12,9 +12,11 @@
 import { MetadataDelta } from '../../cluster/metadata/delta.ts';
 import type { MutableImage } from '../../cluster/metadata/image.ts';
 import { BROKER_RESOURCE, TOPIC_RESOURCE } from '../../cluster/metadata/records.ts';
+import { listQuotaZnodes } from '../../cluster/zk-controller/quota-znodes.ts';
 import { ask, askAll, StepRunner, type Steps } from '../../cluster/zk-controller/steps.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';
 import type { MonotonicMs } from '../../core/base/ids.ts';
+import { putQuotas } from '../../security/quotas/quota-table.ts';
 import {
   ANY_VERSION,
   isZkFailure,
@@ -23,13 +25,19 @@ import {
   type ZkSessionListener,
 } from '../../zookeeper/api/zookeeper.ts';
 import { decodeConfig, decodeConfigChange } from '../../zookeeper/znodes/config.ts';
-import { CONFIG_CHANGES_PATH, configPath, DEFAULT_ENTITY } from '../../zookeeper/znodes/paths.ts';
+import {
+  CONFIG_CHANGES_PATH,
+  type ConfigEntityType,
+  configPath,
+  DEFAULT_ENTITY,
+} from '../../zookeeper/znodes/paths.ts';
+import { decodeQuotas } from '../../zookeeper/znodes/quotas.ts';
 
 type Settings = ReadonlyMap<string, string>;
 
-/** A topic, a broker, or the default of all brokers. */
+/** The znode `/config/<type>/<name>`. */
 interface Entity {
-  readonly type: 'topics' | 'brokers';
+  readonly type: ConfigEntityType;
   readonly name: string;
 }
 
@@ -46,7 +54,11 @@ const resourceOf = ({ type, name }: Entity): string =>
     : `${BROKER_RESOURCE}:${name === DEFAULT_ENTITY ? '' : name}`;
 
 function put(image: MutableImage, entity: ReadEntity): void {
-  if (entity.settings.size === 0) image.configs.delete(resourceOf(entity));
+  const { type, name, settings } = entity;
+  if (type !== 'topics' && type !== 'brokers') {
+    const quotas = decodeQuotas({ type, name }, settings);
+    if (quotas !== undefined) putQuotas(image.quotas, quotas);
+  } else if (entity.settings.size === 0) image.configs.delete(resourceOf(entity));
   else image.configs.set(resourceOf(entity), new Map(entity.settings));
 }
 
@@ -66,7 +78,8 @@ export function* loadSettings(image: MutableImage, brokerId: number): Steps<void
   const topics = isZkFailure(listed) ? [] : listed.children;
   const brokers = [DEFAULT_ENTITY, String(brokerId)].map((name) => ({ type: 'brokers', name }) as const);
   const entities = [...brokers, ...topics.map((name) => ({ type: 'topics', name }) as const)];
-  for (const entity of yield* readSettings(entities)) put(image, entity);
+  const clients = yield* listQuotaZnodes(); // QTA-031
+  for (const entity of yield* readSettings([...entities, ...clients])) put(image, entity);
 }
 
 export interface StoredSettingsOptions {
@@ -192,7 +205,8 @@ export class StoredSettings implements Actor, ZkSessionListener {
       if (entity.type === 'brokers' && !isOwn) continue;
       put(image, entity);
       if (entity.type === 'topics') delta.changedTopicConfigs.add(entity.name);
-      else delta.changedBrokerConfigs.add(entity.name === DEFAULT_ENTITY ? '' : entity.name);
+      else if (entity.type === 'brokers')
+        delta.changedBrokerConfigs.add(entity.name === DEFAULT_ENTITY ? '' : entity.name);
     }
     if (!delta.isEmpty) changed(delta, now);
   }
@@ -200,8 +214,8 @@ export class StoredSettings implements Actor, ZkSessionListener {
 
 const numberOf = (name: string): number => Number(CHANGE_NAME.exec(name)![1]);
 
-/** `undefined` for clients, users and addresses: this broker has no quotas. */
 function entityOf(path: string): Entity | undefined {
-  const [, type, name] = /^(topics|brokers)\/([^/]+)$/.exec(path) ?? [];
+  const [, type, name] =
+    /^(topics|brokers|users|clients|ips)\/([^/]+(?:\/clients\/[^/]+)?)$/.exec(path) ?? [];
   return name === undefined ? undefined : { type: type as Entity['type'], name };
 }
