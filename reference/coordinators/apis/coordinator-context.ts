@@ -11,7 +11,6 @@ export interface CoordinatorContext {
   readonly controller: BrokerToController;
   /** The configuration of the broker as it is now. */
   readonly config: () => BrokerConfig;
-  /** The metadata that this broker has applied. */
   readonly image: () => MetadataImage;
   readonly groups: GroupCoordinator;
   readonly expressions: Expressions;

@@ -16,7 +16,6 @@ import type { ApiRegistry } from '../../network/requests/api-registry.ts';
 export interface BrokerContext {
   readonly nodeId: number;
   readonly clusterId: string;
-  /** The metadata that this broker has applied. */
   readonly image: () => MetadataImage;
   readonly controller: BrokerToController;
   /** Whether the voters of the metadata quorum are in its log. Absent in ZooKeeper mode. */
