@@ -2,6 +2,7 @@
  * `npm run mutants`: the whole kill matrix, every mutant against every case, with precision: its own case on all values of its axes, the
  * others on the first of each. `--own` runs each mutant against its own case only; `--changed` takes the mutants that changed since they
  * were last seen killed, and a sample; `--only PATTERN` those whose id contains it; `--write` renews the committed record.
+ * `--generated` and `--fields` run mutants that a program makes (`mutants/score`).
  *
  * Shape   the mutants are divided into shares. Each share runs in a process of its own, which prints its results as lines of JSON: one
  *         process cannot load all mutants, because memory of ended threads is freed late.
@@ -33,6 +34,18 @@ const help = `Runs mutants (the reference with one fault each) against the cases
   npm run mutants -- --jobs 4             four processes side by side instead of two
   npm run mutants -- --own --share 2/4    the second of four shares, in this process
   npm run mutants -- --share 2/4 --ndjson its outcomes as lines of JSON
+
+Mutants that a program makes show how many unknown bugs the cases find:
+
+  npm run mutants -- --generated --sample 300 --seed 7   mechanical changes of conditions, bounds, statements and error codes
+  npm run mutants -- --generated --only quorum/          of the sample (100, seed 1), those with this in their path or id
+  npm run mutants -- --fields                            one wrong field in one kind of response at a time
+  npm run mutants -- --fields --only Fetch.              fields whose name contains it
+  npm run mutants -- --fields --changed                  only fields for which no case is recorded
+
+  with both:  --select 'fetch/*'   only these cases; may be repeated
+              --continue           goes on after an interruption, at the same commit
+              --write              renews the record from which npm run update writes mutation-score.md or response-fields.md
 `;
 
 const { values } = flagsOf(help, {
@@ -41,15 +54,24 @@ const { values } = flagsOf(help, {
     changed: { type: 'boolean', default: false },
     only: { type: 'string' },
     write: { type: 'boolean', default: false },
-    jobs: { type: 'string', default: '2' },
+    jobs: { type: 'string' },
     share: { type: 'string' },
     ndjson: { type: 'boolean', default: false },
+    generated: { type: 'boolean', default: false },
+    fields: { type: 'boolean', default: false },
+    sample: { type: 'string' },
+    seed: { type: 'string' },
+    select: { type: 'string', multiple: true },
+    continue: { type: 'boolean', default: false },
   },
 });
 
-const jobs = wholeNumber(help, 'jobs', values.jobs);
+const jobs = wholeNumber(help, 'jobs', values.jobs ?? '2');
+const isScored = values.generated || values.fields;
 const isPart = values.changed || values.only !== undefined;
-if (values.write && (values.share !== undefined || (isPart && !values.own)))
+if (!isScored && (values.sample || values.seed || values.select || values.continue))
+  refuse(help, '--sample, --seed, --select and --continue need --generated or --fields.');
+if (!isScored && values.write && (values.share !== undefined || (isPart && !values.own)))
   refuse(
     help,
     '--write renews the kill matrix as a whole: with --own it can record some mutants, but no share.',
@@ -171,6 +193,7 @@ function selected(mutants: readonly Mutant[]): readonly Mutant[] {
 }
 
 async function main(): Promise<number> {
+  if (isScored) return await (await import('./mutants/score/score-command.ts')).runScore(help, values);
   const all = await loadMutants();
   const known = selected(all.filter((mutant) => !values.only || mutant.id.includes(values.only)));
   const mutants = ofShare(known, values.share ?? '1/1');

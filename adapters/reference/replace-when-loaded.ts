@@ -13,22 +13,33 @@ export interface Replacement {
 }
 
 export function replaceWhenLoaded({ file, from, to }: Replacement): () => boolean {
-  const target = new URL(`../../${file}`, import.meta.url).href;
   let replaced = false;
+  const replace = (text: string): string => {
+    const parts = text.split(from);
+    if (parts.length !== 2)
+      throw new Error(`the text to replace occurs ${parts.length - 1} times in ${file}, not once`);
+    replaced = true;
+    return parts.join(to);
+  };
+  changeWhenLoaded(new Map([[file, replace]]));
+  return () => replaced;
+}
+
+/** Changes the texts of several files, which are named by their paths in the project. */
+export function changeWhenLoaded(changes: ReadonlyMap<string, (text: string) => string>): void {
+  const byUrl = new Map(
+    [...changes].map(([file, change]) => [new URL(`../../${file}`, import.meta.url).href, change]),
+  );
   registerHooks({
     load(url, context, nextLoad) {
       const loaded = nextLoad(url, context);
-      if (url !== target) return loaded;
+      const change = byUrl.get(url);
+      if (!change) return loaded;
       const text =
         typeof loaded.source === 'string'
           ? loaded.source
           : Buffer.from(loaded.source as Uint8Array).toString('utf8');
-      const parts = text.split(from);
-      if (parts.length !== 2)
-        throw new Error(`the text to replace occurs ${parts.length - 1} times in ${file}, not once`);
-      replaced = true;
-      return { ...loaded, source: parts.join(to) };
+      return { ...loaded, source: change(text) };
     },
   });
-  return () => replaced;
 }

@@ -10,18 +10,10 @@ import { newestRelease } from '../../cli/run/run-subject.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import type { CaseResult } from '../../conformance/runner/result.ts';
 import { Run } from '../../conformance/runner/run.ts';
-import type { RunListener } from '../../conformance/runner/run-options.ts';
 import { isKilledByVectors, tryOnVectors } from './kill-by-vectors.ts';
 import { isOfClient, tryOnClient } from './kill-client.ts';
 import type { KillResult } from './kill-result.ts';
-
-const silent: RunListener = {
-  opened: () => {},
-  started: () => {},
-  judged: () => {},
-  note: () => {},
-  keepEvidence: () => [],
-};
+import { silent } from './silent-listener.ts';
 
 const isFailure = (result: CaseResult): boolean =>
   ['fail', 'warn', 'crash', 'timeout'].includes(result.verdict);

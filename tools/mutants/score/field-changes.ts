@@ -1,0 +1,121 @@
+/**
+ * Changes fields of responses on their way from a subject to the runner.
+ *
+ * Shape   a field is named by its API and its path: `Fetch.responses.partitions.highWatermark`. It changes in every response that has it,
+ *         in all versions and entries: a number by one, a time by a day, an error code to another, a flag to its opposite, a text or bytes
+ *         by one more at the end. A list loses its last entry; an empty list of numbers or texts gets one.
+ */
+import type { Subject } from '../../../conformance/driver/operations.ts';
+import { fromBase64, toBase64 } from '../../../conformance/driver/perform.ts';
+import { decodeResponse, encodeResponse } from '../../../conformance/wire/request.ts';
+import { type Field, messageOf } from '../../../conformance/wire/schema.ts';
+import type { Tree, Value } from '../../../conformance/wire/tree.ts';
+import { WireError } from '../../../conformance/wire/wire-error.ts';
+import { apiName } from '../../../spec/protocol/api-keys.ts';
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import type { Switches } from './instrument.ts';
+
+const dayMs = 86_400_000;
+const isTime = /(Ms|[tT]ime|[tT]imestamp)$/;
+
+interface Asked {
+  readonly api: string;
+  readonly version: number;
+}
+
+export function withChangedFields(inner: Subject, switches: Switches): Subject {
+  const asked = new Map<string, Asked>();
+  const call = async (name: string, args: { connection: number; bytes: string }): Promise<unknown> => {
+    if (name === 'wire.send') noteRequests(asked, args.connection, Buffer.from(args.bytes, 'base64'));
+    const answer = (await inner.call(name as never, args as never)) as { ok?: { frame?: string } };
+    if (name !== 'wire.receive' || answer.ok?.frame === undefined) return answer;
+    const frame = Buffer.from(fromBase64(answer.ok.frame));
+    const request = frame.length < 4 ? undefined : asked.get(`${args.connection} ${frame.readInt32BE(0)}`);
+    return request ? { ok: { frame: toBase64(changedFrame(request, frame, switches)) } } : answer;
+  };
+  return { ...inner, call: call as Subject['call'] };
+}
+
+/** Notes API and version of the requests in these bytes, by connection and correlation id. */
+function noteRequests(asked: Map<string, Asked>, connection: number, bytes: Buffer): void {
+  for (let at = 0; at + 12 <= bytes.length; at += 4 + bytes.readUInt32BE(at)) {
+    const api = apiName(bytes.readInt16BE(at + 4));
+    const version = bytes.readInt16BE(at + 6);
+    if (api !== undefined) asked.set(`${connection} ${bytes.readInt32BE(at + 8)}`, { api, version });
+  }
+}
+
+function changedFrame({ api, version }: Asked, frame: Uint8Array, switches: Switches): Uint8Array {
+  if (!switches.isRecording && ![...switches.on].some((id) => id.startsWith(`${api}.`))) return frame;
+  try {
+    const { header, body } = decodeResponse(api, version, new Uint8Array(frame));
+    const changed = changedStruct(messageOf(`${api}Response`).fields, body, { path: api, version, switches });
+    if (changed === body) return frame;
+    return encodeResponse(api, version, changed, { correlationId: header.correlationId as number });
+  } catch (error) {
+    // Some cases send requests that lie about their version, or speak to ZooKeeper.
+    if (error instanceof WireError) return frame;
+    throw error;
+  }
+}
+
+interface Place {
+  readonly path: string;
+  readonly version: number;
+  readonly switches: Switches;
+}
+
+/** Returns `struct` itself if nothing in it changes. */
+function changedStruct(fields: readonly Field[], struct: Tree, place: Place): Tree {
+  let result = struct;
+  for (const field of fields.filter(({ inVersion }) => inVersion(place.version))) {
+    const value = changedField(field, struct[field.key]!, { ...place, path: `${place.path}.${field.key}` });
+    if (value !== struct[field.key]) result = { ...result, [field.key]: value };
+  }
+  return result;
+}
+
+function changedField(field: Field, value: Value, place: Place): Value {
+  const { path, switches } = place;
+  const { fields, isArray } = field;
+  if (fields === undefined)
+    return switches.isOn(path) ? otherValue(field, value) : switches.passed(path, value);
+  if (value === null) return value;
+  if (!isArray) return changedStruct(fields, value as Tree, place);
+  const entries = value as readonly Tree[];
+  if (entries.length === 0) return value;
+  const kept = switches.isOn(path) ? entries.slice(0, -1) : switches.passed(path, entries);
+  const changed = kept.map((entry) => changedStruct(fields, entry, place));
+  return entries.every((entry, at) => entry === changed[at]) ? value : changed;
+}
+
+function otherValue(field: Field, value: Value): Value {
+  if (!field.isArray) return otherScalar(field, value);
+  const entries = (value ?? []) as readonly Value[];
+  return entries.length > 0 ? entries.slice(0, -1) : [otherScalar(field, null)];
+}
+
+function otherScalar({ key, type }: Field, value: Value): Value {
+  const step = isTime.test(key) ? dayMs : 1;
+  if (/errorCode$/i.test(key))
+    return value === errorCodes.UNKNOWN_SERVER_ERROR
+      ? errorCodes.INVALID_REQUEST
+      : errorCodes.UNKNOWN_SERVER_ERROR;
+  switch (type) {
+    case 'bool':
+      return !value;
+    case 'string':
+      return `${value ?? ''}x`;
+    case 'uuid':
+      return `${String(value).startsWith('B') ? 'C' : 'B'}${String(value ?? 'A'.repeat(22)).slice(1)}`;
+    case 'bytes':
+      return Uint8Array.from([...((value ?? []) as Uint8Array), 1]);
+    case 'records':
+      // A client ignores an incomplete batch at the end.
+      return new Uint8Array(0);
+    case 'int64':
+      return BigInt.asIntN(64, ((value ?? 0n) as bigint) + BigInt(step));
+    default:
+      return (Number(value) + step) | 0;
+  }
+}

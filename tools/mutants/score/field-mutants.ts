@@ -1,0 +1,71 @@
+/** `npm run mutants -- --fields`: changes one field of one kind of response at a time, and looks for a case that notices it. */
+import type { CaseDefinition } from '../../../conformance/case.ts';
+import { currentCommit } from '../../../conformance/ledger/measured-commit.ts';
+import { digest } from '../../../conformance/runner/chance.ts';
+import { whyFree } from '../../../spec/free-fields.ts';
+import { type Notice, readFields, writeFields } from './field-record.ts';
+import { openJournal, progress } from './journal.ts';
+import { type Candidate, type Finding, Search } from './search.ts';
+import { servedFields } from './served-fields.ts';
+import { Trials } from './trials.ts';
+
+export interface FieldRequest {
+  /** A part of the names of the fields to change. */
+  readonly only: string;
+  readonly cases: readonly CaseDefinition[];
+  /** Only the fields for which the record names no case. */
+  readonly isChangedOnly: boolean;
+  readonly isContinued: boolean;
+  readonly isWritten: boolean;
+}
+
+/** Returns the exit code: 1 if a field is neither noticed nor free. */
+export async function runFields(request: FieldRequest): Promise<number> {
+  const { only, cases } = request;
+  const [served, recorded] = [await servedFields(), readFields().fields];
+  const chosen = served.filter((name) => name.includes(only) && !(request.isChangedOnly && recorded[name]));
+  if (chosen.length === 0) {
+    progress(`No field is in this selection (--only ${only}). Names look like Fetch.responses.topicId.`);
+    return 64;
+  }
+  const name = digest([...chosen, ...cases.map(({ id }) => id)].join()).slice(0, 8);
+  const search = new Search(new Trials(openJournal(name, request.isContinued)), cases, progress);
+  const findings = await search.run(chosen.map((field) => candidateOf(field, recorded[field]?.[0])));
+  for (const line of search.unusable) progress(`left out, because it does not pass without changes: ${line}`);
+  const noticeOf = (field: string): Notice | null => {
+    const finding = findings.get(field);
+    if (finding?.result === 'fail' || finding?.result === 'warn') return [finding.by.caseId, finding.result];
+    // A case that was not selected keeps its entry.
+    return finding && cases.some(({ id }) => id === recorded[field]?.[0]) ? null : (recorded[field] ?? null);
+  };
+  const fields = Object.fromEntries(served.map((field) => [field, noticeOf(field)]));
+  if (request.isWritten) writeFields({ commit: currentCommit(), fields });
+  return report(
+    [...findings].filter(([field]) => fields[field] === null),
+    chosen.length,
+  );
+}
+
+function candidateOf(field: string, recordedCase: string | undefined): Candidate {
+  const api = field.split('.')[0]!;
+  return {
+    id: field,
+    relevance: ({ id, apis = {}, axes = {} }) => {
+      if (id === recordedCase) return 1_000_000;
+      if (Object.values(axes).some((axis) => 'api' in axis && axis.api === api)) return 20;
+      return api in apis ? 10 : 1;
+    },
+  };
+}
+
+function report(unnoticed: readonly (readonly [string, Finding])[], total: number): number {
+  const open = unnoticed.filter(([field]) => whyFree(field) === undefined);
+  for (const [field, { result }] of open) process.stdout.write(`not noticed: ${field} (${result})\n`);
+  const free = unnoticed.length - open.length;
+  process.stdout.write(
+    `${total - unnoticed.length} of ${total} fields are noticed by a case; ${free} others are free.\n`,
+  );
+  if (open.length === 0) return 0;
+  process.stdout.write('Write a case for each, or say in spec/free-fields.ts why it is free.\n');
+  return 1;
+}

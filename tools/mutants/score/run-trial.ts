@@ -1,0 +1,80 @@
+/** Runs one case on the simulated reference, and judges it as `ktck run` judges a broker that is not the reference. */
+import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
+import type { CaseDefinition } from '../../../conformance/case.ts';
+import { type Subject, SubjectUnavailable } from '../../../conformance/driver/operations.ts';
+import { refusalOf } from '../../../conformance/runner/plan.ts';
+import type { CaseResult } from '../../../conformance/runner/result.ts';
+import { Run } from '../../../conformance/runner/run.ts';
+import { loadCases, loadSuite } from '../../../conformance/runner/suite.ts';
+import { type Claims, exitCodeOf } from '../../../conformance/runner/verdicts.ts';
+import { silent } from '../silent-listener.ts';
+import { withChangedFields } from './field-changes.ts';
+import type { Switches } from './instrument.ts';
+import type { Target, TrialVerdict } from './trial.ts';
+
+export interface Bench {
+  readonly switches: Switches;
+  readonly changesFields: boolean;
+  operationBegins(): void;
+}
+
+export async function runTrial({ caseId, release, mode }: Target, bench: Bench): Promise<TrialVerdict> {
+  const definition = await caseOf(caseId);
+  const claims: Claims = { profiles: ['protocol', 'disk', 'apache'], release, mode };
+  const reference = watched(await openSimulated(claims), bench);
+  if (refusalOf(definition, reference, { ...claims, allowCrash: true })) return 'inapplicable';
+  const run = new Run({
+    subject: bench.changesFields ? withChangedFields(reference, bench.switches) : reference,
+    cases: [definition],
+    select: [],
+    claims,
+    allowCrash: true,
+    jobs: 1,
+    seed: 1,
+    timeoutScale: 1,
+    failFast: true,
+    openReference: async () => await openUnchanged(claims, bench),
+    listener: silent,
+  });
+  try {
+    return verdictOf((await run.go()).results);
+  } catch (error) {
+    // A whole run ends with an error only if its first cluster, the plain one, does not start.
+    const { config = {}, nodes = 1, controllers } = definition;
+    const isPlain = Object.keys(config).length === 0 && nodes === 1 && controllers === undefined;
+    return error instanceof SubjectUnavailable && isPlain && !bench.changesFields ? 'crash' : 'inconclusive';
+  }
+}
+
+async function caseOf(id: string): Promise<CaseDefinition> {
+  const cases = await (id.startsWith('properties/') ? loadSuite() : loadCases([id]));
+  return cases.find((definition) => definition.id === id)!;
+}
+
+const watched = (inner: Subject, { operationBegins }: Bench): Subject => ({
+  ...inner,
+  call: (name, args) => {
+    operationBegins();
+    return inner.call(name, args);
+  },
+});
+
+/** The reference with all mutants off, until it is stopped. */
+async function openUnchanged(claims: Claims, bench: Bench): Promise<Subject> {
+  const { switches } = bench;
+  const { on } = switches;
+  switches.on = new Set();
+  const stop = async (): Promise<void> => {
+    switches.on = on;
+  };
+  return { ...watched(await openSimulated(claims), bench), stop };
+}
+
+function verdictOf(results: readonly CaseResult[]): TrialVerdict {
+  const has = (verdict: string): boolean => results.some((result) => result.verdict === verdict);
+  const exitCode = exitCodeOf(results, false);
+  if (exitCode === 1) return has('fail') ? 'fail' : 'crash';
+  if (exitCode !== 0) return 'inconclusive';
+  if (has('warn')) return 'warn';
+  return has('pass') ? 'pass' : 'inapplicable';
+}

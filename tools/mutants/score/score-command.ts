@@ -1,0 +1,48 @@
+/** Checks the flags of `npm run mutants -- --generated` and `--fields`, and runs the one that was asked for. */
+import type { CaseDefinition } from '../../../conformance/case.ts';
+import { BadSelection, selectCases } from '../../../conformance/runner/plan.ts';
+import { loadSuite } from '../../../conformance/runner/suite.ts';
+import { refuse, wholeNumber } from '../../flags.ts';
+import { runFields } from './field-mutants.ts';
+import { runGenerated } from './generated-mutants.ts';
+
+interface Flags {
+  readonly generated: boolean;
+  readonly changed: boolean;
+  readonly continue: boolean;
+  readonly write: boolean;
+  readonly only?: string;
+  readonly sample?: string;
+  readonly seed?: string;
+  readonly select?: readonly string[];
+}
+
+const ofBoth = ['only', 'select', 'continue', 'write'];
+
+export async function runScore(help: string, flags: Flags): Promise<number> {
+  const known = flags.generated ? ['generated', 'sample', 'seed'] : ['fields', 'changed'];
+  const other = Object.entries(flags).find(([name, value]) => value && ![...known, ...ofBoth].includes(name));
+  if (other) refuse(help, `--${other[0]} does not go with --${known[0]}.`);
+  if (flags.generated && flags.write && (flags.only !== undefined || flags.select))
+    refuse(help, '--write publishes a whole sample on all cases: leave out --only and --select.');
+  const size = wholeNumber(help, 'sample', flags.sample ?? '100');
+  const seed = wholeNumber(help, 'seed', flags.seed ?? '1', 0);
+  const request = {
+    only: flags.only ?? '',
+    cases: await selectedCases(help, flags.select ?? []),
+    isContinued: flags.continue,
+    isWritten: flags.write,
+  };
+  return flags.generated
+    ? await runGenerated({ ...request, size, seed })
+    : await runFields({ ...request, isChangedOnly: flags.changed });
+}
+
+async function selectedCases(help: string, select: readonly string[]): Promise<CaseDefinition[]> {
+  try {
+    return selectCases(await loadSuite(), { select, skip: [], reqs: [], levels: [] });
+  } catch (error) {
+    if (error instanceof BadSelection) refuse(help, error.message);
+    throw error;
+  }
+}

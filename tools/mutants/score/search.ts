@@ -1,0 +1,147 @@
+/**
+ * Looks for a case that fails on each of many mutants, with few runs.
+ *
+ * Shape   1. Every case runs without mutants, in both modes, and notes the mutants that would make a difference in it.
+ *         2. Each mutant runs alone on its most promising cases.
+ *         3. Every case runs once with all remaining mutants that it reaches. If it does not pass, they are halved until one is left.
+ *         A mutant is found only by a run in which no other one is on. Mutants that hide each other in step 3 count as not found.
+ */
+import type { CaseDefinition } from '../../../conformance/case.ts';
+import type { Target, TrialVerdict } from './trial.ts';
+import { type Baseline, nameOf, type Trials } from './trials.ts';
+
+const casesAlone = 3;
+/** A mutant that has made so many cases warn or inconclusive, and none fail, is tried only on related cases from then on. */
+export const mostDisturbedCases = 12;
+
+export interface Candidate {
+  readonly id: string;
+  /** How likely the case is to be about this mutant; 1 for an unrelated case. */
+  relevance(definition: CaseDefinition, baseline: Baseline): number;
+}
+
+/** `unreached`: it makes no difference in any case. */
+export type Finding =
+  | { readonly result: 'fail' | 'crash' | 'endless' | 'warn' | 'inconclusive'; readonly by: Target }
+  | { readonly result: 'pass' | 'unreached' };
+
+export const isFound = ({ result }: { readonly result: string }): boolean =>
+  result === 'fail' || result === 'crash' || result === 'endless';
+
+export class Search {
+  /** Cases that do not pass without mutants, and so cannot find any. */
+  readonly unusable: string[] = [];
+  readonly baselines: Baseline[] = [];
+  readonly #trials: Trials;
+  readonly #cases: ReadonlyMap<string, CaseDefinition>;
+  readonly #say: (line: string) => void;
+  readonly #findings = new Map<string, Finding>();
+  readonly #disturbed = new Map<string, number>();
+  readonly #tried = new Set<string>();
+
+  constructor(trials: Trials, cases: readonly CaseDefinition[], say: (line: string) => void) {
+    this.#trials = trials;
+    this.#cases = new Map(cases.map((definition) => [definition.id, definition]));
+    this.#say = say;
+  }
+
+  async run(candidates: readonly Candidate[]): Promise<ReadonlyMap<string, Finding>> {
+    try {
+      await this.#recordBaselines();
+      for (const [at, candidate] of candidates.entries()) {
+        await this.#tryAlone(candidate);
+        this.#progress('mutants alone', at, candidates.length);
+      }
+      for (const [at, baseline] of this.baselines.entries()) {
+        const open = candidates.filter((candidate) => this.#isOpen(candidate, baseline));
+        await this.#tryTogether(
+          baseline,
+          open.map(({ id }) => id),
+        );
+        this.#progress('cases on the remaining mutants', at, this.baselines.length);
+      }
+      return this.#findings;
+    } finally {
+      this.#trials.stop();
+    }
+  }
+
+  async #recordBaselines(): Promise<void> {
+    await this.#trials.findMutantsAtLoad();
+    for (const [at, caseId] of [...this.#cases.keys()].entries()) {
+      if ((await this.#record({ caseId, release: '4.3.1', mode: 'kraft' })) === 'inapplicable')
+        await this.#record({ caseId, release: '3.9.2', mode: 'kraft' });
+      await this.#record({ caseId, release: '3.9.2', mode: 'zk' });
+      this.#progress('cases without mutants', at, this.#cases.size);
+    }
+    this.baselines.sort((a, b) => a.cpuMs - b.cpuMs);
+  }
+
+  async #record(target: Target): Promise<TrialVerdict> {
+    const { verdict, reached, cpuMs } = await this.#trials.record(target);
+    if (verdict === 'pass') this.baselines.push({ ...target, cpuMs, reached: new Set(reached) });
+    else if (verdict !== 'inapplicable') this.unusable.push(`${nameOf(target)}: ${verdict}`);
+    return verdict;
+  }
+
+  async #tryAlone(candidate: Candidate): Promise<void> {
+    const { id } = candidate;
+    const promising = this.baselines
+      .filter((baseline) => this.#reaches(baseline, id))
+      .map((baseline) => ({ baseline, cost: baseline.cpuMs / this.#relevance(candidate, baseline) }))
+      .sort((a, b) => a.cost - b.cost)
+      .slice(0, casesAlone);
+    this.#findings.set(id, { result: promising.length === 0 ? 'unreached' : 'pass' });
+    for (const { baseline } of promising) {
+      if (isFound(this.#findings.get(id)!)) return;
+      const { verdict, reached } = await this.#trials.run(baseline, [id]);
+      // Its code filled a cache in an earlier case.
+      if (verdict === 'pass' && !reached.includes(id)) this.#trials.atLoad.add(id);
+      await this.#tryTogether(baseline, [id]);
+    }
+  }
+
+  async #tryTogether(baseline: Baseline, ids: readonly string[]): Promise<void> {
+    if (ids.length === 0) return;
+    const { verdict } = await this.#trials.run(baseline, ids);
+    if (ids.length === 1) return this.#note(ids[0]!, baseline, verdict);
+    if (verdict === 'pass') return;
+    // Each set of mutants at load costs a new process, so they stay together as long as possible.
+    const atLoad = ids.filter((id) => this.#trials.atLoad.has(id));
+    const later = ids.filter((id) => !atLoad.includes(id));
+    const half = Math.ceil(ids.length / 2);
+    const isMixed = later.length > 0 && atLoad.length > 0;
+    for (const part of isMixed ? [later, atLoad] : [ids.slice(0, half), ids.slice(half)])
+      await this.#tryTogether(baseline, part);
+  }
+
+  #note(id: string, { caseId, release, mode }: Baseline, verdict: TrialVerdict): void {
+    const by = { caseId, release, mode };
+    this.#tried.add(`${id} ${nameOf(by)}`);
+    if (verdict === 'pass') return;
+    this.#disturbed.set(id, (this.#disturbed.get(id) ?? 0) + 1);
+    const saysLess = verdict === 'inconclusive' && this.#findings.get(id)!.result === 'warn';
+    if (verdict !== 'inapplicable' && !saysLess) this.#findings.set(id, { result: verdict, by });
+  }
+
+  #isOpen(candidate: Candidate, baseline: Baseline): boolean {
+    const { id } = candidate;
+    if (isFound(this.#findings.get(id)!) || !this.#reaches(baseline, id)) return false;
+    if (this.#tried.has(`${id} ${nameOf(baseline)}`)) return false;
+    return (this.#disturbed.get(id) ?? 0) < mostDisturbedCases || this.#relevance(candidate, baseline) > 1;
+  }
+
+  #reaches({ reached }: Baseline, id: string): boolean {
+    return reached.has(id) || this.#trials.atLoad.has(id);
+  }
+
+  #relevance(candidate: Candidate, baseline: Baseline): number {
+    return candidate.relevance(this.#cases.get(baseline.caseId)!, baseline);
+  }
+
+  #progress(step: string, at: number, total: number): void {
+    if ((at + 1) % 25 !== 0 && at + 1 !== total) return;
+    const found = [...this.#findings.values()].filter(isFound).length;
+    this.#say(`${step}: ${at + 1}/${total}, ${found} found`);
+  }
+}

@@ -1,0 +1,35 @@
+/** What the search for a failing case and the process that runs the cases say to each other. */
+import type { Mutation } from './instrument.ts';
+
+/** The first message to the process. */
+export interface Setup {
+  /** Those that are put into the reference. Without any, the mutants are fields of responses. */
+  readonly mutations?: readonly Mutation[];
+  /** Mutants that are on while the reference is loaded. */
+  readonly onAtLoad: readonly string[];
+}
+
+/** One case with all values of its axes, on a new simulated cluster. */
+export interface Target {
+  readonly caseId: string;
+  readonly release: string;
+  readonly mode: 'kraft' | 'zk';
+}
+
+export interface Trial extends Target {
+  /** The mutants that are on. */
+  readonly on: readonly string[];
+  /** Whether to note the mutants that are off and would make a difference. */
+  readonly isRecording: boolean;
+  /** The processor time after which one operation of the subject counts as endless. */
+  readonly endlessAfterMs: number;
+}
+
+/** `endless`: an operation did not return, or the memory ran out. `inconclusive`: every other result that gives no exit code 0 or 1. */
+export type TrialVerdict = 'pass' | 'inapplicable' | 'fail' | 'crash' | 'endless' | 'warn' | 'inconclusive';
+
+export interface TrialResult {
+  readonly verdict: TrialVerdict;
+  readonly reached: readonly string[];
+  readonly cpuMs: number;
+}
