@@ -33,6 +33,8 @@ export interface CaseFacts<Id = RequirementId> {
   readonly mayCrash?: boolean;
   /** For checks that may not come about: the least values of evidence counters. Below them the case is untestable. */
   readonly minEvidence?: Readonly<Record<string, number>>;
+  /** Its steps are drawn, so that a run may not reach every requirement. Those that it does not reach get no verdict. */
+  readonly isDrawn?: boolean;
   run(context: never): Promise<void>;
 }
 

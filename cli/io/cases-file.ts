@@ -40,9 +40,9 @@ async function addCasesOf(file: string): Promise<void> {
   const badData = (sentence: string): CommandError => new CommandError(exitCodes.badData, sentence);
   const refuse = (why: string): CommandError => badData(`${file} is no file of cases: ${why}.`);
   if (!existsSync(file)) throw badData(`There is no file of cases at ${file}.`);
-  const content = file.endsWith('.json') ? scenarioIn(file) : await defaultExportOf(file, badData);
-  if (content === undefined) throw refuse('expected `export default defineCases({ requirements, cases })`');
-  const own = checked<OwnCases>(ownCasesSchema, content, refuse, [resultSchema, challengeSchema]);
+  const own = file.endsWith('.json')
+    ? scenarioIn(file)
+    : casesIn(await defaultExportOf(file, badData), refuse);
   const taken = Object.keys(own.requirements ?? {}).find((id) => id in requirements);
   if (taken !== undefined) throw refuse(`an earlier file has the requirement ${taken} too`);
   addOwnRequirements(own.requirements ?? {});
@@ -55,17 +55,22 @@ async function addCasesOf(file: string): Promise<void> {
   addOwnCases(own.cases);
 }
 
+function casesIn(content: unknown, refuse: (why: string) => CommandError): OwnCases {
+  if (content === undefined) throw refuse('expected `export default defineCases({ requirements, cases })`');
+  return checked<OwnCases>(ownCasesSchema, content, refuse, [resultSchema, challengeSchema]);
+}
+
 /** The scenario as one case, which has the name of its file. */
 function scenarioIn(file: string): OwnCases {
   const refuse = (why: string): CommandError =>
     new CommandError(exitCodes.badData, `${file} is no scenario: ${why}.`);
-
   const content = contentOf(() => JSON.parse(readText(file, 'The scenario')), refuse);
   const { model, steps } = checked<Scenario>(scenarioSchema(), content, refuse);
   const name =
     basename(file, '.json')
       .toLowerCase()
-      .replace(/[^a-z0-9]+/g, '-') || model;
+      .match(/[a-z0-9]+/g)
+      ?.join('-') ?? model;
   return { cases: [savedCase(`own/${name}`, models.find((each) => each.name === model)!, steps)] };
 }
 

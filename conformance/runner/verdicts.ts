@@ -72,7 +72,7 @@ export function judge(definition: CaseFacts, trace: Trace, claims: Claims): Judg
     ([name, need]) => (trace.counters[name] ?? 0) < need,
   );
   const explained = ending !== undefined || worst === 'fail' || lacking.length > 0;
-  const unchecked = explained ? undefined : neverChecked(definition, trace, claims);
+  const unchecked = explained || definition.isDrawn ? undefined : neverChecked(definition, trace, claims);
   if (unchecked) return { verdict: 'kit-fault', attribution: 'kit', checks, reason: unchecked };
   if (worst === 'fail' || worst === 'warn') {
     return { verdict: worst, attribution: 'subject', checks, ...reasonOf(ending) };
