@@ -1,7 +1,7 @@
 /**
  * Bundles the reference for a browser: as it is, or with the change of one mutant.
  *
- * Shape   the three ports that need Node.js are replaced. No scenario compresses or sends a regular expression.
+ * Shape   the ports that need Node.js are replaced. No scenario compresses, logs in or sends a regular expression.
  * Errors  throws if the mutant does not fit its file, or if anything else imports a module of Node.js.
  */
 import { readFileSync } from 'node:fs';
@@ -14,10 +14,13 @@ const root = join(import.meta.dirname, '../..');
 const withoutNode: Plugin = {
   name: 'ports without Node.js',
   setup(bundler) {
-    bundler.onLoad({ filter: /hosts[/\\]node[/\\]ports[/\\](compression|digest|expressions)\.ts$/ }, () => ({
-      contents: `export const nodeCompression = undefined, nodeDigest = undefined;
+    bundler.onLoad(
+      { filter: /hosts[/\\]node[/\\]ports[/\\](compression|cryptography|digest|expressions)\.ts$/ },
+      () => ({
+        contents: `export const nodeCompression = undefined, nodeCryptography = undefined, nodeDigest = undefined;
         export const nodeExpressions = { compile: () => undefined };`,
-    }));
+      }),
+    );
   },
 };
 

@@ -20,11 +20,13 @@ import {
   type RequestNames,
 } from '../../reference/core/protocol/headers.ts';
 import { nodeCompression } from '../../reference/hosts/node/ports/compression.ts';
+import { nodeCryptography } from '../../reference/hosts/node/ports/cryptography.ts';
 import { nodeDigest } from '../../reference/hosts/node/ports/digest.ts';
 import { SimCluster } from '../../reference/hosts/sim/sim-cluster.ts';
 import { SIM_HOST, simPort } from '../../reference/hosts/sim/sim-node.ts';
 import { SIM_LOG_DIRECTORY } from '../../reference/hosts/sim/start-simulated.ts';
 import { KRaftBroker } from '../../reference/node/kraft/kraft-broker.ts';
+import { nodeSecurity } from '../../reference/security/authentication/settings/node-security.ts';
 import { batchOf, record } from '../../reference/testing/disk-log.ts';
 import { type ApiName, apiKeys, type ReleaseName } from '../../spec/protocol/api-keys.ts';
 import { boundaryValues, type Setting } from './boundary-values.ts';
@@ -68,8 +70,19 @@ class Life {
         if (isConfigError(config)) return { refused: config.message };
         look?.(config);
         const listeners = [{ name: 'PLAINTEXT', host: SIM_HOST, port: simPort(node) }] as const;
+        const roles = {
+          listeners: ['PLAINTEXT'],
+          isController: false,
+          reachesBrokers: false,
+          reachesControllers: false,
+        };
+        const security = nodeSecurity(config, roles, {
+          cryptography: nodeCryptography,
+          random: ports.random,
+        });
+        if ('refused' in security) return security;
         return KRaftBroker.start(
-          { nodeId: node, ports, config, listeners, directories: [SIM_LOG_DIRECTORY] },
+          { nodeId: node, ports, config, security, listeners, directories: [SIM_LOG_DIRECTORY] },
           now,
         );
       },

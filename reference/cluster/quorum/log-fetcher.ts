@@ -77,6 +77,7 @@ export class LogFetcher {
     this.#channel = channels.open({
       clientId: `raft-client-${self.id}-fetch`,
       address: () => this.#target,
+      isToController: true,
       requestTimeoutMs: timeouts.requestMs,
       backoffMs: { first: 1, most: 1 }, // The fetcher waits by itself.
     });

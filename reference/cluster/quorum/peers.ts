@@ -63,6 +63,7 @@ export class Peers {
     const opened = channels.open({
       clientId,
       address: () => address(voter),
+      isToController: true,
       requestTimeoutMs: timeouts.requestMs,
       backoffMs: { first: Math.max(1, timeouts.retryMs), most: Math.max(1, timeouts.backoffMs / 4) },
     });

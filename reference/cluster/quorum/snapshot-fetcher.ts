@@ -50,6 +50,7 @@ export class SnapshotFetcher {
     this.#channel = parts.channels.open({
       clientId: `raft-client-${parts.self.id}-snapshot`,
       address: () => this.#leader,
+      isToController: true,
       requestTimeoutMs: parts.requestTimeoutMs,
       backoffMs: { first: 1, most: 1 }, // An attempt is not repeated here.
     });

@@ -84,6 +84,7 @@ export const addVoterHandler =
     const channel = channels.open({
       clientId: 'raft-client-new-voter',
       address: () => address,
+      isToController: true,
       requestTimeoutMs: CONNECT_MS,
       backoffMs: { first: 1, most: 1 },
     });

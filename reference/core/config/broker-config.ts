@@ -24,6 +24,7 @@ import {
 } from './config-value.ts';
 import { brokenRule } from './cross-checks.ts';
 import { brokerDefinition, CONFIG_RELEASE, similarBrokerName } from './definitions.ts';
+import { listenerValueFault, securesListener, securitySettingIn } from './listener-settings.ts';
 import { topicDefaultFault } from './topic-config.ts';
 import { protectionFault, warnOfUnserved } from './unserved-settings.ts';
 
@@ -38,11 +39,14 @@ export function parseBrokerConfig(
   const file = new Map(Object.entries(texts));
   const config = parseBrokerLayers({ own: new Map(), cluster: new Map(), file, release, warn });
   if (isConfigError(config)) return config;
-  const unprotected = protectionFault(config);
+  const unprotected = protectionFault(config) ?? listenerValueFault(config);
   if (unprotected !== undefined) return configError(unprotected);
-  warnOfUnserved(file.keys(), config);
+  warnOfUnserved(
+    [...file.keys()].map((name) => settingFor(name, config)),
+    config,
+  );
   for (const name of file.keys())
-    if (config.definition(name) === undefined && !AUTHORIZER_SETTINGS.includes(name))
+    if (config.definition(settingFor(name, config)) === undefined && !AUTHORIZER_SETTINGS.includes(name))
       warn?.(unknownName(name, release)); // CFG-031
   const broken = brokenRule(config);
   if (broken !== undefined) return configError(broken.sentence);
@@ -50,6 +54,10 @@ export function parseBrokerConfig(
   if (fault === undefined) return config;
   return configError(`The settings give topics what none may have: ${fault.sentence}`);
 }
+
+/** The name without the prefix of a listener that has TLS or SASL. */
+const settingFor = (name: string, config: BrokerConfig): string =>
+  securesListener(name, config) ? securitySettingIn(name)!.setting : name;
 
 function unknownName(name: string, release: ReleaseName = CONFIG_RELEASE): string {
   const similar = similarBrokerName(name, release);

@@ -13,6 +13,7 @@ import type { BrokerConfig, BrokerLayers } from './broker-values.ts';
 import { changeFault } from './change-checks.ts';
 import { isConfigError, parseConfigValue } from './config-value.ts';
 import { brokenRule } from './cross-checks.ts';
+import { securesListener } from './listener-settings.ts';
 import { topicDefaultFault } from './topic-config.ts';
 
 /** Whose settings: one broker's own, or the default of all brokers. */
@@ -43,8 +44,9 @@ export function dynamicFault(
   if (layer === 'cluster' && perBroker.length > 0) {
     return `Cannot update these configs at default cluster level, broker id must be specified: [${perBroker.join(', ')}]`;
   }
-  // OURS: this broker has one listener, which its start gave it; what would have no effect is not accepted.
-  if (perBroker.length > 0) return `Cannot be changed while this broker runs: [${perBroker.join(', ')}]`;
+  // OURS: the listeners are those of the start; what would have no effect is not accepted.
+  const ofListeners = [...perBroker, ...names.filter((name) => securesListener(name, broker))];
+  if (ofListeners.length > 0) return `Cannot be changed while this broker runs: [${ofListeners.join(', ')}]`;
   const next = parsedLayers({ ...broker.layers, [layer]: settings });
   const broken = brokenRule(next);
   if (broken !== undefined) return `requirement failed: ${broken.sentence}`; // CFG-029

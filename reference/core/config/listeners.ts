@@ -13,8 +13,9 @@ export interface Listener extends NodeAddress {
   readonly name: string;
 }
 
-/** The name of a broker's listener where none is set. */
-export const DEFAULT_LISTENER = 'PLAINTEXT';
+/** The name of a broker's listener where none is set: by default PLAINTEXT. */
+export const defaultListener = (config: BrokerConfig): string =>
+  config.text('security.inter.broker.protocol')!.toUpperCase();
 
 const LISTENER = /^([\w-]+):\/\/(?:\[([\da-fA-F:.]+(?:%[\w.-]+)?)\]|([\w.-]*)):(\d{1,5})$/;
 const LAST_PORT = 65_535;
@@ -40,4 +41,8 @@ export const listenerText = (listener: Listener): string => `${listener.name}://
 
 /** The name of the listener on which brokers talk to each other. */
 export const interBrokerListener = (config: BrokerConfig): string =>
-  config.text('inter.broker.listener.name')?.toUpperCase() ?? DEFAULT_LISTENER;
+  config.text('inter.broker.listener.name')?.toUpperCase() ?? defaultListener(config);
+
+/** The name under which the listener of controllers has its security settings. */
+export const controllerListener = (config: BrokerConfig): string =>
+  config.text('controller.listener.names')?.split(',')[0]?.toUpperCase() || 'CONTROLLER';

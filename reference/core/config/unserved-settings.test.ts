@@ -9,10 +9,6 @@ import { isWithoutEffect } from './unserved-settings.ts';
 test.each([
   ['authorizer.class.name', 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'],
   ['create.topic.policy.class.name', 'example.Policy'],
-  ['listener.security.protocol.map', 'CONTROLLER:PLAINTEXT, plaintext : sasl_ssl'],
-  ['listener.security.protocol.map', 'OUTER:SSL'],
-  ['security.inter.broker.protocol', 'SASL_PLAINTEXT'],
-  ['inter.broker.listener.name', 'SSL'],
   ['zookeeper.set.acl', 'TRUE'],
 ])('refuses %s=%s', (name, value) => {
   expect(parseBrokerConfig({ [name]: value }, '3.9.2')).toMatchObject({

@@ -17,52 +17,26 @@ const PROTECTIONS: Readonly<Record<string, string>> = {
   'zookeeper.ssl.client.enable': 'would connect to ZooKeeper without TLS',
 };
 
-const PLAINTEXT = 'PLAINTEXT';
-const SECURED = ['SSL', 'SASL_PLAINTEXT', 'SASL_SSL'];
-const NAMES_LISTENERS = [
-  'listeners',
-  'advertised.listeners',
-  'inter.broker.listener.name',
-  'control.plane.listener.name',
-  'controller.listener.names',
-];
-const ONLY_PLAINTEXT = 'has neither SASL nor TLS, and would serve everybody in plain text';
-
 const refusal = (what: string, consequence: string): string =>
   `The setting ${what} cannot be honoured: this broker ${consequence}. Remove the setting, or use Apache Kafka`;
-
-const itemsOf = (config: BrokerConfig, name: string): string[] =>
-  (config.text(name) ?? '').split(',').map((item) => item.trim().toUpperCase());
 
 /** Why the broker must not start with these settings, or `undefined`. */
 export function protectionFault(config: BrokerConfig): string | undefined {
   for (const [name, consequence] of Object.entries(PROTECTIONS))
     if (config.definition(name) !== undefined && config.value(name)) return refusal(name, consequence);
-  const between = 'security.inter.broker.protocol';
-  if (config.text(between) !== PLAINTEXT)
-    return refusal(`${between}=${config.text(between)}`, ONLY_PLAINTEXT);
-  const map = 'listener.security.protocol.map';
-  for (const entry of itemsOf(config, map)) {
-    const [listener, protocol = ''] = entry.split(':').map((part) => part.trim());
-    // Kafka's default gives each protocol a listener of its name, which need not exist.
-    if (SECURED.includes(protocol) && listener !== protocol)
-      return refusal(`${map}=${entry}`, ONLY_PLAINTEXT);
-  }
-  const isSecured = (listener = ''): boolean =>
-    SECURED.includes(listener) && !itemsOf(config, map).includes(`${listener}:${PLAINTEXT}`);
-  for (const name of NAMES_LISTENERS) {
-    const secured = itemsOf(config, name).find((item) => isSecured(item.split('://')[0]));
-    if (secured !== undefined) return refusal(`${name}=${secured}`, ONLY_PLAINTEXT);
-  }
   return undefined;
 }
 
 /** A test compares this list with the settings that the code reads. */
 const WITHOUT_EFFECT: readonly RegExp[] = [
   // Security and plug-ins.
-  /^(ssl|sasl|zookeeper\.ssl|delegation\.token|password\.encoder)\./,
-  /^(principal\.builder\.class|security\.providers|config\.providers|client\.quota\.callback\.class)$/,
-  /^(connections\.max\.reauth\.ms|connection\.failed\.authentication\.delay\.ms|alter\.config\.policy\.kraft\..*)$/,
+  /^(sasl\.kerberos|zookeeper\.ssl|password\.encoder)\./,
+  /^ssl\.(allow\.|keymanager\.|trustmanager\.|secure\.random\.|provider$|protocol$)/,
+  /^sasl\.login\.(connect|read|refresh|retry)\./,
+  /^sasl\.oauthbearer\.(assertion|client|scope|token|header|jwt\.retriever|jwks\.endpoint\.retry)\b/,
+  /^delegation\.token\.(expiry|max)\./,
+  /^(security\.providers|config\.providers|client\.quota\.callback\.class)$/,
+  /^alter\.config\.policy\.kraft\./,
   // Tiered storage, share groups, streams groups, quotas and metrics.
   /^(remote|log\.local|follower\.fetch\.last\.tiered|share|group\.share|group\.streams|quota|controller\.quota)\./,
   /^(metrics?|kafka\.metrics|telemetry|controller\.performance|auto\.include\.jmx)\./,

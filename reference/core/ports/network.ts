@@ -32,6 +32,8 @@ export interface Network {
    * name is looked up. Without this method hosts are compared as they are written.
    */
   addressOf?(host: string): string | undefined;
+  /** The verified certificate of the client in DER, once bytes have come over TLS; `undefined` if it has shown none. */
+  certificateOf?(connection: ConnectionId): Uint8Array | undefined;
 }
 
 /** Where a node accepts connections. */
@@ -44,9 +46,9 @@ export interface NodeAddress {
 export interface PeerNetwork extends Network {
   /**
    * Begins to open a connection and returns its id at once. `listener` gets its events: first `opened`, or
-   * `closed` when there is nobody at the address.
+   * `closed` when there is nobody at the address. `tlsOf` names the listener whose TLS settings the connection has.
    */
-  connect(address: NodeAddress, listener: PeerListener): ConnectionId;
+  connect(address: NodeAddress, listener: PeerListener, tlsOf?: string): ConnectionId;
 }
 
 /** Events of the connections that this node has opened. */

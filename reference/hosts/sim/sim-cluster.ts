@@ -146,10 +146,12 @@ export class SimCluster {
     return node;
   }
 
-  /** Connects to a node that runs. */
-  open(id: number): number {
+  /** Connects to a node that runs; by default to its listener between brokers. */
+  open(id: number, listenerName?: string): number {
     assert(this.node(id).alive, 'a connection is opened to a node that runs');
-    return this.#wires.newLine(id).id;
+    const line = this.#wires.newLine(id);
+    line.listenerName = listenerName;
+    return line.id;
   }
 
   send(connection: number, bytes: Uint8Array): void {

@@ -30,6 +30,8 @@ export class SimLine {
   api = -1;
   /** It goes to the controller of a node that is a broker, too. */
   isForController = false;
+  /** The listener that a test client has chosen. Other nodes reach that between brokers. */
+  listenerName: string | undefined = undefined;
   /** What was sent to the node and the node has not yet seen. */
   #toNode: Arriving[] = [];
   #paused = false;

@@ -185,7 +185,7 @@ export class SimNode {
 
   opened(line: SimLine): void {
     this.#turns = 0;
-    this.#guard(() => this.#listenerOf(line)?.opened(line.id, SIM_HOST));
+    this.#guard(() => this.#listenerOf(line)?.opened(line.id, SIM_HOST, line.listenerName));
   }
 
   sent(line: SimLine): void {

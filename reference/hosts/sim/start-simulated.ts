@@ -10,16 +10,24 @@
  */
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
 import { assert } from '../../core/base/assert.ts';
-import { parseBrokerConfig } from '../../core/config/broker-config.ts';
+import { type BrokerConfig, parseBrokerConfig } from '../../core/config/broker-config.ts';
 import { isConfigError } from '../../core/config/config-value.ts';
-import { DEFAULT_LISTENER } from '../../core/config/listeners.ts';
+import {
+  controllerListener,
+  defaultListener,
+  interBrokerListener,
+  type Listener,
+  parseListeners,
+} from '../../core/config/listeners.ts';
 import type { NodeOptions } from '../../node/broker/node.ts';
 import { ControllerServer } from '../../node/kraft/controller-server.ts';
 import { KRaftBroker } from '../../node/kraft/kraft-broker.ts';
 import { ZkBroker } from '../../node/zookeeper/zk-broker.ts';
+import { nodeSecurity } from '../../security/authentication/settings/node-security.ts';
 import { ZooKeeperClient } from '../../zookeeper/client/zookeeper-client.ts';
 import { type ClusterSize, clusterLayout } from '../cluster-layout.ts';
 import { nodeCompression } from '../node/ports/compression.ts';
+import { nodeCryptography } from '../node/ports/cryptography.ts';
 import { nodeDigest } from '../node/ports/digest.ts';
 import type { Fault } from './faults.ts';
 import { SimCluster } from './sim-cluster.ts';
@@ -53,16 +61,27 @@ export function nodeMaker(size: ClusterSize, { release, tickMs }: SimNodeOptions
     if (nodeId === zookeeper) return makeZooKeeper(nodeId, ports, settings, now);
     const config = parseBrokerConfig(settings, zookeeper === undefined ? release : '3.9.2');
     if (isConfigError(config)) return { refused: config.message };
+    const listeners = listenersOf(config, nodeId);
+    const isBroker = !ids.includes(nodeId) || brokers.includes(nodeId);
+    const roles = {
+      listeners: isBroker ? listeners.map(({ name }) => name) : [],
+      isController: ids.includes(nodeId),
+      reachesBrokers: zookeeper !== undefined || (isBroker && controllers !== undefined),
+      reachesControllers: controllers !== undefined,
+    };
+    const security = nodeSecurity(config, roles, { cryptography: nodeCryptography, random: ports.random });
+    if ('refused' in security) return security;
     const options: NodeOptions = {
       nodeId,
       ports,
       config,
+      security,
+      listeners,
       clusterId: controllers && SIM_CLUSTER_ID,
-      listeners: [{ name: DEFAULT_LISTENER, host: SIM_HOST, port: simPort(nodeId) }],
       directories: (settings['log.dirs'] ?? SIM_LOG_DIRECTORY).split(','),
     };
     const migrates = zookeeper !== undefined && config.boolean('zookeeper.metadata.migration.enable');
-    if (ids.includes(nodeId) && !brokers.includes(nodeId)) {
+    if (!isBroker) {
       const client = migrates ? zooKeeperClient(options, zookeeper) : undefined;
       return ControllerServer.start({ ...options, controllers, zookeeper: client }, now);
     }
@@ -73,6 +92,17 @@ export function nodeMaker(size: ClusterSize, { release, tickMs }: SimNodeOptions
     const controllerNetwork = ids.includes(nodeId) ? ports.network : undefined;
     return KRaftBroker.start({ ...options, controllers, controllerNetwork }, now);
   };
+}
+
+/** All have the one address of the node, and no TLS: a connection names its listener. That between brokers is the first. */
+function listenersOf(config: BrokerConfig, nodeId: number): NodeOptions['listeners'] {
+  const listed = parseListeners('listeners', config.layers.file.get('listeners') ?? '');
+  const all = 'refused' in listed ? [] : listed.map(({ name }) => name);
+  const names = all.filter((name) => name !== controllerListener(config));
+  const first =
+    names.find((name) => name === interBrokerListener(config)) ?? names[0] ?? defaultListener(config);
+  const named = (name: string): Listener => ({ name, host: SIM_HOST, port: simPort(nodeId) });
+  return [named(first), ...names.filter((name) => name !== first).map(named)];
 }
 
 const zooKeeperClient = ({ ports, config }: NodeOptions, server: number): ZooKeeperClient =>

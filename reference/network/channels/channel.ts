@@ -7,7 +7,7 @@
  *     });
  *
  * Shape   the state table below. The connection is opened by the first request, and again by the next one after
- *         it was lost; after each failure in a row the channel waits longer before it connects.
+ *         it was lost. It begins with a login if the listener has SASL; after each failure in a row the channel waits longer before it connects.
  * Units   monotonic milliseconds.
  * Errors  `Disconnected` for a request without an answer. The requests behind it stay in the queue.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/clients/NetworkClient.java, ClusterConnectionStates.java;
@@ -25,7 +25,9 @@ import {
   encodeRequest,
   type RequestNames,
 } from '../../core/protocol/headers.ts';
+import type { PeerLogin, PeerSecurity } from '../../security/authentication/settings/peer-security.ts';
 import { type Frame, type FramePool, FrameReader } from '../requests/frames.ts';
+import { type LoginRequest, type LoginSteps, loginSteps } from './channel-login.ts';
 import { Disconnected, type DisconnectReason } from './disconnected.ts';
 
 export type PeerApi = ApiName & RequestNames;
@@ -43,6 +45,8 @@ export interface ChannelOptions {
   readonly clientId: string;
   /** The address of the node at this moment; asked before each connection. */
   readonly address: () => NodeAddress | undefined;
+  /** The address is that of a controller's listener, and not that between brokers. */
+  readonly isToController?: boolean | (() => boolean);
   /** Within this time after it was sent a request is answered, or the connection is closed. */
   readonly requestTimeoutMs: number;
   /** The wait before the next connection: after the first failure, and the most after many. */
@@ -65,9 +69,18 @@ interface Question {
 /** An answer is limited only by what the size of a frame can say. */
 const MAX_FRAME_BYTES = 2 ** 31 - 1;
 
+/** This part of the lifetime of a session is used; then the channel logs in on a new connection. */
+const USED_LIFETIME = 0.8;
+
+export interface ChannelSecurity {
+  readonly toBrokers: PeerSecurity;
+  readonly toControllers: PeerSecurity;
+}
+
 /** What a channel gets from its node. */
 export interface ChannelParts {
   readonly network: PeerNetwork;
+  readonly security: ChannelSecurity | undefined;
   readonly pool: FramePool;
   /** Asks for a turn of the channel. */
   readonly touch: (channel: Channel) => void;
@@ -89,6 +102,9 @@ export class Channel implements PeerListener {
   #failures = 0;
   /** The end of the back-off, or of the wait for an answer. */
   #deadline: MonotonicMs | undefined;
+  /** The login that is in progress. Its request leaves before those of the queue. */
+  #login: { readonly steps: LoginSteps; readonly request: LoginRequest; readonly of: PeerLogin } | undefined;
+  #sessionEndsAt: MonotonicMs | undefined;
 
   constructor(parts: ChannelParts, options: ChannelOptions) {
     this.#parts = parts;
@@ -179,6 +195,8 @@ export class Channel implements PeerListener {
       if (this.#state !== 'idle') this.#fail('timeout', now);
     }
     if (this.#queue.length === 0) return;
+    if (this.#state === 'open' && now.monotonicMs > (this.#sessionEndsAt ?? now.monotonicMs))
+      this.#disconnect();
     if (this.#state === 'idle' && this.#deadline === undefined) this.#connect(now);
     else if (this.#state === 'open') this.#ask(now);
   }
@@ -191,11 +209,27 @@ export class Channel implements PeerListener {
     }
     this.#state = 'opening';
     this.#deadline = later(now.monotonicMs, this.#options.requestTimeoutMs);
-    this.#connection = this.#parts.network.connect(address, this);
+    const { isToController = false } = this.#options;
+    const { network, security } = this.#parts;
+    const isController = typeof isToController === 'boolean' ? isToController : isToController();
+    const { tlsOf, login } = (isController ? security?.toControllers : security?.toBrokers) ?? {};
+    if (login !== undefined) this.#logIn(loginSteps(login, now.wallMs), login, undefined, now);
+    this.#connection = network.connect(address, this, tlsOf);
+  }
+
+  /** Takes the next step of a login. */
+  #logIn(steps: LoginSteps, of: PeerLogin, reply: unknown, now: Now): void {
+    const { done, value } = steps.next(reply);
+    this.#login = done ? undefined : { steps, request: value, of };
+    if (!done) return;
+    if (typeof value !== 'number') {
+      of.failed(value.failed);
+      this.#lost = 'refused';
+    } else if (value > 0) this.#sessionEndsAt = later(now.monotonicMs, Math.floor(value * USED_LIFETIME));
   }
 
   #ask(now: Now): void {
-    const { name, version, body } = this.#queue[0]!;
+    const { name, version, body } = this.#login?.request ?? this.#queue[0]!;
     this.#lastCorrelationId = (this.#lastCorrelationId + 1) & 0x7fff_ffff;
     const header = { correlationId: this.#lastCorrelationId, clientId: this.#options.clientId };
     this.#state = 'asking';
@@ -205,17 +239,20 @@ export class Channel implements PeerListener {
 
   #answer(now: Now): void {
     const frame = this.#frame!;
-    const { name, version, replied } = this.#queue[0]!;
+    const login = this.#login;
+    const { name, version } = login?.request ?? this.#queue[0]!;
     const reply = this.#decoded(name, version, frame.bytes);
     if (reply === undefined) {
       this.#lost = 'malformed';
       return;
     }
-    this.#queue.shift();
     this.#state = 'open';
     this.#deadline = undefined;
-    this.#failures = 0;
-    replied(reply as never, now);
+    if (login !== undefined) this.#logIn(login.steps, login.of, reply, now);
+    else {
+      this.#failures = 0;
+      this.#queue.shift()!.replied(reply as never, now);
+    }
     this.#dropFrame();
   }
 
@@ -245,6 +282,8 @@ export class Channel implements PeerListener {
     this.#connection = undefined;
     this.#state = 'idle';
     this.#lost = undefined;
+    this.#login = undefined;
+    this.#sessionEndsAt = undefined;
     this.#dropFrame();
     this.#reader.drop();
     this.#reader = new FrameReader(MAX_FRAME_BYTES, this.#parts.pool);

@@ -14,7 +14,7 @@ import type { Actor, Now } from '../../core/base/actor.ts';
 import { earliest, type MonotonicMs } from '../../core/base/ids.ts';
 import type { PeerNetwork } from '../../core/ports/network.ts';
 import { FramePool } from '../requests/frames.ts';
-import { Channel, type ChannelOptions, type ChannelParts } from './channel.ts';
+import { Channel, type ChannelOptions, type ChannelParts, type ChannelSecurity } from './channel.ts';
 
 export class Channels implements Actor {
   readonly name = 'channels';
@@ -22,12 +22,13 @@ export class Channels implements Actor {
   #channels: readonly Channel[] = [];
   #hasTouched = false;
 
-  constructor(network: PeerNetwork) {
+  /** Without `security` all connections are PLAINTEXT. */
+  constructor(network: PeerNetwork, security?: ChannelSecurity) {
     const touch = (channel: Channel): void => {
       channel.isTouched = true;
       this.#hasTouched = true;
     };
-    this.#parts = { network, pool: new FramePool(), touch };
+    this.#parts = { network, security, pool: new FramePool(), touch };
   }
 
   open(options: ChannelOptions): Channel {

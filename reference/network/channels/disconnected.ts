@@ -7,7 +7,7 @@
 export type DisconnectReason =
   /** No address is known for the node. */
   | 'no address'
-  /** Nobody accepted the connection. */
+  /** Nobody accepted the connection, or the login. */
   | 'refused'
   /** The connection ended before the answer was complete. */
   | 'closed'

@@ -7,6 +7,7 @@
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/network/KafkaChannel.java#ChannelMuteState.
  *         OURS: the throttle time begins when the answer has left, so one throttled state is enough.
  */
+import type { Now } from '../../core/base/actor.ts';
 import { assert } from '../../core/base/assert.ts';
 import { type MonotonicMs, monotonicMs } from '../../core/base/ids.ts';
 import { ANONYMOUS, type Principal } from '../../core/base/principal.ts';
@@ -46,6 +47,9 @@ export interface Origin {
   readonly listenerName: string | undefined;
 }
 
+/** Whether a frame may go to a handler. If not, it was part of a login, or the connection is being closed. */
+export type Login = (frame: Uint8Array, now: Now) => boolean;
+
 export class Connection implements Origin {
   readonly id: ConnectionId;
   readonly address: string;
@@ -53,6 +57,10 @@ export class Connection implements Origin {
   readonly reader: FrameReader;
   state: ConnectionState = 'reading';
   principal: Principal = ANONYMOUS;
+  /** Absent on a PLAINTEXT listener. */
+  login: Login | undefined = undefined;
+  /** Why it is closed when the answer that is on its way has left. */
+  closeReason: string | undefined = undefined;
   /** For how long it is muted when the answer that is on its way has left. */
   throttleMs = 0;
   /** Delivered bytes that were not yet cut: what follows a request that is being answered. */

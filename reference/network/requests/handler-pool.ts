@@ -68,6 +68,7 @@ class RequestHandler implements Actor {
     const { connection } = queued;
     // A request whose client has gone is still carried out (PIPE-006); its answer is dropped.
     if (connection.state !== 'closed') connection.move('taken');
+    if (connection.login?.(queued.frame.bytes, now) === false) return; // AUN-001
     const parsed = parseRequest(queued.frame.bytes, apis);
     if ('unreadable' in parsed) {
       server.drop(connection, parsed.unreadable);

@@ -11,6 +11,7 @@ import type { Actor } from '../../core/base/actor.ts';
 import type { Network } from '../../core/ports/network.ts';
 import type { ConnectionRates } from '../../security/quotas/connection-rates.ts';
 import type { ApiRegistry } from './api-registry.ts';
+import { type Authentication, Authenticator } from './authentication/authenticator.ts';
 import type { ConnectionLimits } from './connection-quotas.ts';
 import { handlerPool } from './handler-pool.ts';
 import { RequestChannel } from './request-channel.ts';
@@ -34,6 +35,8 @@ export interface PipelineOptions {
   readonly network: Network;
   readonly apis: ApiRegistry;
   readonly config: PipelineConfig;
+  /** Without it every client is served as ANONYMOUS. */
+  readonly authentication?: Authentication | undefined;
   readonly connectionRates?: ConnectionRates | undefined;
   readonly explain?: ((connection: number, reason: string) => void) | undefined;
 }
@@ -44,17 +47,23 @@ export interface Pipeline {
 }
 
 export function requestPipeline(options: PipelineOptions): Pipeline {
-  const { network, apis, config } = options;
+  const { network, apis, config, authentication } = options;
+  const { maxRequestBytes } = config;
+  const authenticator = authentication?.listeners.some(({ protocol }) => protocol !== 'PLAINTEXT')
+    ? new Authenticator({ ...authentication, network, apis, maxRequestBytes, server: () => server })
+    : undefined;
   const channel = new RequestChannel(config.queuedMaxRequests);
-  const server = new SocketServer({
+  const server: SocketServer = new SocketServer({
     network,
     channel,
-    maxRequestBytes: config.maxRequestBytes,
+    maxRequestBytes,
     maxIdleMs: config.maxIdleMs,
     connectionLimits: config.connectionLimits,
     connectionRates: options.connectionRates,
     backlog: config.backlog,
+    loginOf: authenticator?.loginOf.bind(authenticator),
     explain: options.explain,
   });
-  return { server, actors: [server, ...handlerPool({ channel, server, apis, handlers: config.handlers })] };
+  const actors = [server, ...handlerPool({ channel, server, apis, handlers: config.handlers })];
+  return { server, actors: authenticator === undefined ? actors : [...actors, authenticator] };
 }

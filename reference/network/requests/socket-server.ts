@@ -16,7 +16,7 @@ import { assert } from '../../core/base/assert.ts';
 import { later, type MonotonicMs } from '../../core/base/ids.ts';
 import type { ConnectionId, Network, NetworkListener, OutgoingPart } from '../../core/ports/network.ts';
 import type { Admission, ConnectionRates } from '../../security/quotas/connection-rates.ts';
-import { Connection, type Origin } from './connection.ts';
+import { Connection, type Login, type Origin } from './connection.ts';
 import { type ConnectionLimits, ConnectionQuotas } from './connection-quotas.ts';
 import { FramePool, FrameReader } from './frames.ts';
 import type { QueuedRequest, RequestChannel } from './request-channel.ts';
@@ -33,6 +33,8 @@ export interface SocketServerOptions {
   readonly connectionRates?: ConnectionRates | undefined;
   /** `socket.listen.backlog.size`: connections that may wait while `max.connections` are open. */
   readonly backlog: number;
+  /** What a new connection must do before its requests are served. */
+  readonly loginOf?: ((connection: Connection) => Login | undefined) | undefined;
   /** Told why a connection was closed by this side; for logs only. */
   readonly explain?: ((connection: ConnectionId, reason: string) => void) | undefined;
 }
@@ -93,6 +95,7 @@ export class SocketServer implements NetworkListener, Actor {
       return;
     }
     const connection = new Connection(id, origin, new FrameReader(maxRequestBytes, this.#pool));
+    connection.login = this.#options.loginOf?.(connection);
     this.#connections.set(id, connection);
     this.#touch(connection);
     const rates = this.#options.connectionRates;
@@ -151,7 +154,8 @@ export class SocketServer implements NetworkListener, Actor {
     if (connection?.state !== 'answering') return;
     connection.move('sent');
     this.#touch(connection);
-    this.#readOnAfter(connection, connection.throttleMs);
+    if (connection.closeReason !== undefined) this.drop(connection, connection.closeReason);
+    else this.#readOnAfter(connection, connection.throttleMs);
   }
 
   closed(id: ConnectionId): void {
@@ -197,6 +201,12 @@ export class SocketServer implements NetworkListener, Actor {
     connection.move('answer');
     connection.throttleMs = throttleMs;
     this.#options.network.send(connection.id, parts);
+  }
+
+  /** Sends a last answer. Nothing more is read. */
+  replyAndClose(connection: Connection, parts: readonly OutgoingPart[], reason: string): void {
+    connection.closeReason = reason;
+    this.reply(connection, parts);
   }
 
   /** The request has no answer; the connection reads on at once, unless it is throttled. */
@@ -285,7 +295,10 @@ export class SocketServer implements NetworkListener, Actor {
     const taken = connection.reader.take(chunk, connection.restPosition);
     connection.restPosition = connection.reader.position;
     if (taken === 'refused') {
-      this.drop(connection, 'the frame is larger than socket.request.max.bytes, or its size is negative');
+      this.drop(
+        connection,
+        `the frame has more than ${connection.reader.maxBytes} bytes, or a negative size`,
+      );
       return;
     }
     if (connection.restPosition === chunk.length) {

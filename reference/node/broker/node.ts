@@ -11,6 +11,7 @@ import type { NodeAddress, PeerNetwork } from '../../core/ports/network.ts';
 import type { Random } from '../../core/ports/random.ts';
 import type { Api } from '../../network/requests/api-registry.ts';
 import type { Handler } from '../../network/requests/handler.ts';
+import type { NodeSecurity } from '../../security/authentication/settings/node-security.ts';
 import type { ZkConnection } from '../../zookeeper/api/zookeeper.ts';
 
 export interface NodePorts {
@@ -55,6 +56,7 @@ export interface NodeOptions {
   readonly nodeId: number;
   readonly ports: NodePorts;
   readonly config: BrokerConfig;
+  readonly security: NodeSecurity;
   /** `advertised.listeners`: where clients and other brokers connect; of a node that is only a controller, its one listener. */
   readonly listeners: readonly [Listener, ...Listener[]];
   /** `log.dirs`, as paths below the root of the disk. */

@@ -8,9 +8,11 @@
 import { randomUuid } from '../../cluster/metadata/random-uuid.ts';
 import type { Endpoint } from '../../cluster/metadata/records.ts';
 import { CONTROLLER_LISTENER } from '../../cluster/quorum/voter-set.ts';
+import { SECURITY_PROTOCOLS } from '../../core/config/listener-settings.ts';
 import type { Disk } from '../../core/ports/disk.ts';
 import type { NodeAddress } from '../../core/ports/network.ts';
 import { uuidFromBase64 } from '../../core/protocol/uuid.ts';
+import type { ListenerSecurity } from '../../security/authentication/settings/node-security.ts';
 import type { LogManager } from '../../storage/directories/log-manager.ts';
 import { CLEAN_SHUTDOWN } from '../../storage/log/names.ts';
 import { readText } from '../../storage/log/text-file.ts';
@@ -28,10 +30,19 @@ export function lastCleanEpoch(disk: Disk, directories: readonly string[]): numb
   return new Set(epochs).size === 1 ? epochs[0]! : -1;
 }
 
-const PLAINTEXT = 0;
+const protocolNumber = (listener: ListenerSecurity | undefined): number =>
+  SECURITY_PROTOCOLS.indexOf(listener?.protocol ?? 'PLAINTEXT');
 
-export const endPointsOf = ({ listeners }: NodeOptions): readonly Endpoint[] =>
-  listeners.map(({ name, host, port }) => ({ name, host, port, securityProtocol: PLAINTEXT }));
+/** An address that is only advertised is that of a proxy before the listener between brokers. */
+export function endPointsOf({ listeners, security }: NodeOptions): readonly Endpoint[] {
+  const named = (name: string) => security.listeners.find((listener) => listener.name === name);
+  return listeners.map(({ name, host, port }) => ({
+    name,
+    host,
+    port,
+    securityProtocol: protocolNumber(named(name) ?? named(security.peerListener)),
+  }));
+}
 
 /** The request of a broker, without the cluster id and the epoch of its last process. */
 export function registrationOf(options: NodeOptions, logs: LogManager) {
@@ -52,14 +63,16 @@ export function registrationOf(options: NodeOptions, logs: LogManager) {
 
 /** The request of a controller that listens at this address. */
 export const controllerBody = (
-  { nodeId, ports }: NodeOptions,
+  { nodeId, ports, security }: NodeOptions,
   { host, port }: NodeAddress,
   features: readonly SupportedFeature[],
 ) => ({
   controllerId: nodeId,
   incarnationId: randomUuid(ports.random, 'controller-incarnation-id'),
   zkMigrationReady: false,
-  listeners: [{ name: CONTROLLER_LISTENER, host, port, securityProtocol: PLAINTEXT }],
+  listeners: [
+    { name: CONTROLLER_LISTENER, host, port, securityProtocol: protocolNumber(security.controller) },
+  ],
   features: features.map(rangeOf),
 });
 

@@ -59,6 +59,7 @@ export class ControllerLink implements Actor, ControllerChannels {
     const channel = channels.open({
       clientId: `${clientId}-${purpose}`,
       address: () => this.address,
+      isToController: true,
       requestTimeoutMs,
       backoffMs: BACKOFF_MS,
     });

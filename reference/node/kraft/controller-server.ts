@@ -80,7 +80,7 @@ export class ControllerServer implements Lifecycle {
     const opened = claimDirectories([directory], { ports, clusterId, nodeId });
     if ('refused' in opened) return opened;
     const locks = opened.claimed.map(({ lock }) => lock);
-    const channels = new Channels(ports.network);
+    const channels = new Channels(ports.network, options.security);
     const raft = joinQuorum(options, { directory, clusterId, channels }, now);
     if ('refused' in raft) {
       for (const lock of locks) lock.release();

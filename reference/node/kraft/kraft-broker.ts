@@ -47,7 +47,7 @@ export class KRaftBroker implements Lifecycle {
     const directories = openDirectories(options);
     if ('refused' in directories) return directories;
     const { logs, metadataDirectory: directory, clusterId } = directories;
-    const channels = new Channels(options.ports.network);
+    const channels = new Channels(options.ports.network, options.security);
     const replicaEpoch = (): number => node.#lifecycle.epoch;
     const foreignCluster = (): void => node.#lifecycle.foreignCluster();
     const raft = joinQuorum(options, { directory, clusterId, channels, replicaEpoch, foreignCluster }, now);

@@ -1,39 +1,49 @@
 /**
- * One request of the host to one of its nodes, on a connection of its own.
+ * One request of the host to one of its brokers, on a connection of its own. The host logs in as another broker would.
  *
  * Units   milliseconds.
  * Errors  `undefined` if the node refuses or closes the connection, or is silent.
  */
-import { connect } from 'node:net';
-import { apiKeys } from '../../../../spec/protocol/api-keys.ts';
-import { codec, type Draft, type Messages } from '../../../core/protocol/codec.ts';
-import { decodeResponseHeader, encodeRequest } from '../../../core/protocol/headers.ts';
+import type { NodeAddress } from '../../../core/ports/network.ts';
+import type { Draft, Messages } from '../../../core/protocol/codec.ts';
 import type { PeerApi } from '../../../network/channels/channel.ts';
+import { Channels } from '../../../network/channels/channels.ts';
+import { isDisconnected } from '../../../network/channels/disconnected.ts';
+import { EventLoop } from '../ports/event-loop.ts';
+import { NodeNetwork } from '../ports/sockets.ts';
+import type { SecuredNode } from './secure-node.ts';
 
-const LENGTH_BYTES = 4;
+/** A listener between brokers. */
+export interface AskedNode extends NodeAddress {
+  readonly secured?: SecuredNode | undefined;
+}
+
 const SILENCE_MS = 10_000;
 
-export function askNode<Name extends PeerApi>(
-  { host, port }: { readonly host: string; readonly port: number },
+export async function askNode<Name extends PeerApi>(
+  { host, port, secured }: AskedNode,
   api: Name,
   version: number,
   body: Draft<Messages[`${Name}Request`]>,
 ): Promise<Messages[`${Name}Response`] | undefined> {
-  const request = encodeRequest(api, version, { correlationId: 1, clientId: 'kafka-tck-host' }, body);
-  const decoded = (frame: Uint8Array): Messages[`${Name}Response`] => {
-    const { end } = decodeResponseHeader(apiKeys[api], version, frame);
-    return codec(`${api}Response`, version).decode(frame, end).value;
-  };
-  return new Promise((answered) => {
-    let bytes = Buffer.alloc(0);
-    const isWhole = (): boolean =>
-      bytes.length >= LENGTH_BYTES && bytes.length >= LENGTH_BYTES + bytes.readInt32BE(0);
-    const socket = connect({ host, port, timeout: SILENCE_MS }, () => socket.write(request));
-    socket.on('data', (part: Buffer) => {
-      bytes = Buffer.concat([bytes, part]);
-      if (isWhole()) socket.destroy();
-    });
-    socket.on('timeout', () => socket.destroy()).on('error', () => undefined);
-    socket.on('close', () => answered(isWhole() ? decoded(bytes.subarray(LENGTH_BYTES)) : undefined));
+  const network = new NodeNetwork({ readInPlace: false });
+  network.secure(secured?.tls ?? new Map());
+  const channels = new Channels(network, secured?.security);
+  const loop = new EventLoop([channels], () => network.flush());
+  network.attach(undefined, () => loop.run());
+  const channel = channels.open({
+    clientId: 'kafka-tck-host',
+    address: () => ({ host, port }),
+    requestTimeoutMs: SILENCE_MS,
+    backoffMs: { first: 1, most: 1 },
   });
+  try {
+    return await new Promise((answered) => {
+      channel.send(api, version, body, (reply) => answered(isDisconnected(reply) ? undefined : reply));
+      loop.run();
+    });
+  } finally {
+    loop.stop();
+    await network.shutdown();
+  }
 }

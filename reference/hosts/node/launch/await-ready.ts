@@ -1,22 +1,22 @@
 /**
  * Waits until a cluster is ready for clients: each broker names a controller and all the others in its Metadata.
  *
- * Shape   asks as a client does, so that it works for nodes of this process and of others.
+ * Shape   asks as another broker does, so that it works for nodes of this process and of others.
  * Units   milliseconds.
  * Errors  `StartRefused` that says what is missing; the reason of the signal if that is aborted.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeAddress } from '../../../core/ports/network.ts';
 import type { Messages } from '../../../core/protocol/codec.ts';
-import { askNode } from './ask-node.ts';
+import { type AskedNode, askNode } from './ask-node.ts';
 import { StartRefused } from './start-refused.ts';
 
 interface Broker {
   readonly nodeId: number;
   /** As it is advertised. */
   readonly address: NodeAddress;
-  /** Where it is asked, if not there: the advertised address may be that of a proxy or of another network. */
-  readonly bound?: NodeAddress;
+  /** The listener that is asked, if it is another one or has a login. It may be advertised with the address of a proxy. */
+  readonly peer?: { readonly bound: AskedNode; readonly address: NodeAddress };
 }
 
 export interface ReadyOptions {
@@ -31,10 +31,10 @@ const TIMEOUT_MS = 60_000;
 export async function awaitReady(brokers: readonly Broker[], options: ReadyOptions = {}): Promise<void> {
   const { signal, timeoutMs = TIMEOUT_MS } = options;
   const deadline = performance.now() + timeoutMs;
-  for (const { nodeId: id, address, bound = address } of brokers) {
+  for (const { nodeId: id, address, peer } of brokers) {
     for (;;) {
       signal?.throwIfAborted();
-      const metadata = await askNode(bound, 'Metadata', 4, {
+      const metadata = await askNode(peer?.bound ?? address, 'Metadata', 4, {
         topics: [],
         allowAutoTopicCreation: false,
       });
@@ -57,8 +57,10 @@ function missingIn(
   if (metadata === undefined) return 'does not answer';
   if (metadata.controllerId < 0) return 'knows no controller';
   // Another port is that of an earlier process.
-  const isShown = ({ nodeId, address }: Broker): boolean =>
-    metadata.brokers.some((shown) => shown.nodeId === nodeId && shown.port === address.port);
+  const isShown = ({ nodeId, address, peer }: Broker): boolean =>
+    metadata.brokers.some(
+      (shown) => shown.nodeId === nodeId && shown.port === (peer?.address ?? address).port,
+    );
   const unknown = brokers.find((broker) => !isShown(broker));
   return unknown && `does not know broker ${unknown.nodeId}`;
 }

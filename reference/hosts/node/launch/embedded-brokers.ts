@@ -95,7 +95,7 @@ export class EmbeddedBrokers {
   }
 
   #addresses(): RunningBroker[] {
-    return this.#running().map(({ nodeId, bound }) => ({ id: nodeId, ...bound }));
+    return this.#running().map(({ nodeId, peer }) => ({ id: nodeId, ...peer.bound }));
   }
 
   #advance(ms: number): void {

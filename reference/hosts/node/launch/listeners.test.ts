@@ -100,14 +100,13 @@ test.each([
   [{ listeners: 'A://0.0.0.0:1' }, /name this machine in advertised.listeners/],
   [{ listeners: 'A://:1', 'advertised.listeners': 'B://:1' }, /B is not in listeners/],
   [{ listeners: 'A://:1', 'inter.broker.listener.name': 'B' }, /B of inter.broker.listener.name/],
-  [{ listeners: 'SASL_SSL://:1' }, /neither SASL nor TLS/],
-  [{ listeners: 'outer://:1', 'listener.security.protocol.map': 'OUTER:ssl' }, /neither SASL nor TLS/],
+  [{ listeners: 'outer://:1', 'listener.security.protocol.map': 'OUTER:tls' }, /one of PLAINTEXT, SSL/],
 ])('refuses %j', (settings, reason) => {
   expect(() => plan(settings)).toThrow(reason);
 });
 
 test('several nodes cannot share their listeners', async () => {
-  await expect(startCluster({ brokers: 2, config: { listeners: 'A://:0' } })).rejects.toThrow(
+  await expect(startCluster({ brokers: 2, config: { listeners: 'A://:9092' } })).rejects.toThrow(
     'same listeners',
   );
 });

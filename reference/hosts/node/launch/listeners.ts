@@ -8,7 +8,7 @@
  */
 import type { BrokerConfig } from '../../../core/config/broker-config.ts';
 import {
-  DEFAULT_LISTENER,
+  defaultListener,
   interBrokerListener,
   type Listener,
   listenerText,
@@ -45,7 +45,7 @@ export function planListeners(config: BrokerConfig, { host, port }: NodeAddress)
   const isOfBroker = ({ name }: Listener): boolean => !ofControllers.includes(name);
   const all = listed('listeners');
   const named = listed('advertised.listeners').filter(isOfBroker);
-  const own = all.length === 0 ? [{ name: DEFAULT_LISTENER, host, port }] : all.filter(isOfBroker);
+  const own = all.length === 0 ? [{ name: defaultListener(config), host, port }] : all.filter(isOfBroker);
   const advertised = named.length === 0 ? own : named;
   if (all.length + named.length > 0) checkAdvertised(advertised, own, config);
   const first = own.find(({ name }) => name !== interBrokerListener(config)) ?? own[0];
@@ -81,6 +81,7 @@ function checkAdvertised(
 export interface BoundListeners {
   /** The first listener for clients. */
   readonly first: Listener;
+  readonly bound: readonly Listener[];
   readonly advertised: NodeOptions['listeners'];
 }
 
@@ -90,7 +91,7 @@ export async function bindListeners(network: NodeNetwork, plan: ListenerPlan): P
   const portOf = ({ name, port }: Listener): number => port || bound.find((one) => one.name === name)!.port;
   const [first, ...others] = plan.advertised.map((listener) => ({ ...listener, port: portOf(listener) }));
   if (first === undefined) refuse('The setting listeners has only those of controllers: add one for clients');
-  return { first: bound[0]!, advertised: [first, ...others] };
+  return { first: bound[0]!, bound, advertised: [first, ...others] };
 }
 
 /** Returns the port. */

@@ -6,12 +6,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorName } from '../../../../spec/protocol/errors.ts';
 import type { MetadataResponsePartition } from '../../../core/protocol/generated/MetadataResponse.ts';
-import { askNode } from './ask-node.ts';
+import { type AskedNode, askNode } from './ask-node.ts';
 
-export interface RunningBroker {
+export interface RunningBroker extends AskedNode {
   readonly id: number;
-  readonly host: string;
-  readonly port: number;
 }
 
 interface Partition {

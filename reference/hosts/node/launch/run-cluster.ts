@@ -11,8 +11,10 @@ import { addressText } from '../../../core/config/listeners.ts';
 import type { ClusterLayout } from '../../cluster-layout.ts';
 import { awaitReady } from './await-ready.ts';
 import { commandAgain, endChild, startChild } from './child-node.ts';
+import { planListeners } from './listeners.ts';
 import { type ClusterPlace, type NodePlace, placeNodes } from './place-nodes.ts';
 import { lastSessionsEnded, SESSION_TIMEOUT } from './run-zookeeper.ts';
+import { type SecuredNode, secureNode } from './secure-node.ts';
 import { startTogether } from './start-together.ts';
 import type { StartedNode } from './started-cluster.ts';
 import { type End, type Ready, readyLine, untilAsked } from './until-asked.ts';
@@ -38,6 +40,12 @@ export const runCluster = (
 ): Promise<End> =>
   untilAsked(async (signal) => {
     const { host, command, shared, config } = options;
+    const secured = await secureNode(config, {
+      listeners: planListeners(config, { host, port: 0 }).bound.map(({ name }) => name),
+      isController: false,
+      reachesBrokers: true,
+      reachesControllers: layout.controllers.length > 0,
+    });
     const places = await placeNodes(layout, options);
     const needsServer = layout.zookeeper !== undefined && options.zookeeper === undefined;
     const server = needsServer
@@ -56,7 +64,7 @@ export const runCluster = (
       await startTogether(places.map(start), running, signal);
       const all = running.map(({ node }) => node);
       const nodes = all.slice(0, layout.brokers.length);
-      const brokers = nodes.map(({ id, port }) => ({ nodeId: id, address: { host, port } }));
+      const brokers = nodes.map((node) => asked(node, host, secured));
       await awaitReady(brokers, { signal });
       const controllers = places[0]!.controllers?.map(({ id, port }) => ({ ...all[id - 1]!, port }));
       const bootstrap = brokers.map(({ address }) => addressText(address));
@@ -67,6 +75,12 @@ export const runCluster = (
       throw error;
     }
   });
+
+function asked({ id, port, listeners }: StartedNode, host: string, secured: SecuredNode) {
+  const peerPort = listeners?.[secured.security.peerListener]?.split(':').at(-1);
+  const address = { host, port: Number(peerPort ?? port) };
+  return { nodeId: id, address: { host, port }, peer: { address, bound: { ...address, secured } } };
+}
 
 /** Brokers ask the controllers before they stop. Nodes that are both stop together, and the other controllers at the end. */
 async function stopAll(running: readonly Running[], { brokers, controllers }: ClusterLayout): Promise<void> {

@@ -35,11 +35,12 @@ export function parseClusterConfig(
   texts: Readonly<Record<string, string>>,
   release?: ReleaseName,
 ): BrokerConfig {
-  const ofOne = ['listeners', 'advertised.listeners'].find((name) => name in texts);
+  const hasPort = (list = ''): boolean => /:0*[1-9]\d*\s*(,|$)/.test(list);
+  const ofOne = ['listeners', 'advertised.listeners'].find((name) => hasPort(texts[name]));
   if (ofOne !== undefined)
     throw new StartRefused(
       'config',
-      `Several nodes cannot have the same ${ofOne}: start each node with its own settings.`,
+      `Several nodes cannot have the same ${ofOne}: give each listener the port 0, or start each node with its own settings.`,
     );
   return parseConfig(texts, release);
 }

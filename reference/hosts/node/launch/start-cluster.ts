@@ -111,9 +111,12 @@ async function startEmbedded(options: HostedNodeOptions, synced: boolean): Promi
   }
 }
 
-export const described = ({ nodeId, port, dataDirectory }: HostedNode): StartedNode => ({
+export const described = ({ nodeId, port, dataDirectory, listeners }: HostedNode): StartedNode => ({
   id: nodeId,
   port,
   pid: process.pid,
   dataDir: dataDirectory,
+  ...(listeners.length > 1 && {
+    listeners: Object.fromEntries(listeners.map((listener) => [listener.name, addressText(listener)])),
+  }),
 });

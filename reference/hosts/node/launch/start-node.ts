@@ -16,6 +16,7 @@ import { CONTROLLER_LISTENER } from '../../../cluster/quorum/voter-set.ts';
 import type { GroupCoordinator } from '../../../coordinators/groups/group-coordinator.ts';
 import type { Now } from '../../../core/base/actor.ts';
 import type { BrokerConfig } from '../../../core/config/broker-config.ts';
+import { controllerListener, type Listener } from '../../../core/config/listeners.ts';
 import type { Disk } from '../../../core/ports/disk.ts';
 import type { NodeAddress } from '../../../core/ports/network.ts';
 import { storedClusterId } from '../../../node/broker/identity.ts';
@@ -30,8 +31,10 @@ import { HostClock } from '../ports/host-clock.ts';
 import { nodeDisk } from '../ports/node-disk.ts';
 import { nodeRandom } from '../ports/node-random.ts';
 import { NodeNetwork } from '../ports/sockets.ts';
-import { type BoundListeners, bind, bindListeners, planListeners } from './listeners.ts';
+import type { AskedNode } from './ask-node.ts';
+import { type BoundListeners, bind, bindListeners, type ListenerPlan, planListeners } from './listeners.ts';
 import { makeUsable } from './node-directory.ts';
+import { type SecuredNode, secureNode } from './secure-node.ts';
 import { type ServedNode, type Serving, serveNode } from './serve-node.ts';
 import { parseConfig } from './settings.ts';
 import { refusalOf, StartRefused, sentence } from './start-refused.ts';
@@ -67,9 +70,11 @@ export interface HostedNode extends Serving {
   readonly isBroker: boolean;
   /** Of the first listener for clients; of a node that is only a controller, its one listener. */
   readonly port: number;
-  /** Where this listener is bound, and what the node advertises for it. */
-  readonly bound: NodeAddress;
+  /** What the node advertises for this listener, and for all of them. */
   readonly address: NodeAddress;
+  readonly listeners: readonly Listener[];
+  /** Where the listener between brokers is bound, and what the node advertises for it. */
+  readonly peer: { readonly bound: AskedNode; readonly address: NodeAddress };
   readonly dataDirectory: string;
   readonly groups: () => GroupCoordinator | undefined;
 }
@@ -80,6 +85,7 @@ interface Core extends ServedNode {
   readonly groups?: GroupCoordinator | undefined;
 }
 
+const HOST = '127.0.0.1';
 /** The name under which a broker advertises `peerPort`. */
 const PEER_LISTENER = 'BROKERS';
 
@@ -93,18 +99,27 @@ export async function startNode(options: HostedNodeOptions): Promise<HostedNode>
   const controllerNetwork = isController && isBroker ? new NodeNetwork() : undefined;
   try {
     checkClusterId(options, config);
-    const { first, advertised } = await listen(
+    const plan = planListeners(config, { host: options.host ?? HOST, port: options.port ?? 0 });
+    const secured = await secureNode(config, {
+      listeners: isBroker ? plan.bound.map(({ name }) => name) : [],
+      isController,
+      reachesBrokers: options.zookeeper !== undefined || (isBroker && controllers !== undefined),
+      reachesControllers: controllers !== undefined,
+    });
+    for (const one of [network, controllerNetwork]) one?.secure(secured.tls);
+    const listeners = await listen(
       options,
-      config,
+      { ...plan, controllerName: controllerListener(config) },
       isBroker ? network : undefined,
       controllerNetwork ?? (isController ? network : undefined),
     );
+    const { first, advertised } = listeners;
     makeUsable(directories);
     await loadZstd();
     const ports = portsOf(network, options.disk ?? nodeDisk('/'));
     const place = { nodeId, config, ports, directories, listeners: advertised, controllerNetwork };
     const core = await openCore(
-      { ...options, ...place, zookeeper: undefined },
+      { ...options, ...place, security: secured.security, zookeeper: undefined },
       options,
       isBroker,
       clock.now(),
@@ -117,7 +132,8 @@ export async function startNode(options: HostedNodeOptions): Promise<HostedNode>
       clusterId: core.clusterId!,
       isBroker,
       port: first.port,
-      bound: { host: first.host, port: first.port },
+      listeners: advertised,
+      peer: peerOf(listeners, secured),
       address: advertised.find(({ name }) => name === first.name) ?? first,
       dataDirectory: directories[0]!,
       groups: () => core.groups,
@@ -127,6 +143,14 @@ export async function startNode(options: HostedNodeOptions): Promise<HostedNode>
     await controllerNetwork?.shutdown();
     throw refusalOf(error);
   }
+}
+
+function peerOf({ first, bound, advertised }: BoundListeners, secured: SecuredNode): HostedNode['peer'] {
+  const { name, host, port } = bound.find((one) => one.name === secured.security.peerListener) ?? first;
+  return {
+    bound: { host, port, secured },
+    address: advertised.find((one) => one.name === name) ?? { host, port },
+  };
 }
 
 function settingsOf(options: HostedNodeOptions): { readonly nodeId: number; readonly config: BrokerConfig } {
@@ -150,12 +174,11 @@ function checkClusterId(options: HostedNodeOptions, config: BrokerConfig): void 
 
 /** Opens the listeners of each role that the node has a network for. */
 async function listen(
-  { nodeId, controllers, host = '127.0.0.1', port = 0, peerPort }: HostedNodeOptions,
-  config: BrokerConfig,
+  { nodeId, controllers, host = HOST, port = 0, peerPort }: HostedNodeOptions,
+  plan: ListenerPlan & { readonly controllerName: string },
   ofBroker: NodeNetwork | undefined,
   ofController: NodeNetwork | undefined,
 ): Promise<BoundListeners> {
-  const plan = planListeners(config, { host, port });
   if (ofController !== undefined) {
     const { host: ownHost, port: ownPort } = plan.controller ?? controllers!.find(({ id }) => id === nodeId)!;
     const asked = {
@@ -163,12 +186,12 @@ async function listen(
       host: ownHost,
       port: (ofBroker === undefined && port) || ownPort,
     };
-    const own = { ...asked, port: await bind(ofController, asked) };
-    if (ofBroker === undefined) return { first: own, advertised: [own] };
+    const own = { ...asked, port: await bind(ofController, { ...asked, name: plan.controllerName }) };
+    if (ofBroker === undefined) return { first: own, bound: [own], advertised: [own] };
   }
-  const { first, advertised } = await bindListeners(ofBroker!, plan);
+  const { first, bound, advertised } = await bindListeners(ofBroker!, plan);
   const peer = peerPort === undefined ? [] : [{ name: PEER_LISTENER, host, port: peerPort }];
-  return { first, advertised: [...advertised, ...peer] };
+  return { first, bound, advertised: [...advertised, ...peer] };
 }
 
 const portsOf = (network: NodeNetwork, disk: Disk): NodePorts => ({

@@ -34,6 +34,8 @@ export interface StartedNode {
   readonly pid: number;
   /** The first log directory. */
   readonly dataDir: string;
+  /** `host:port` by the name of the listener, if the broker has several. */
+  readonly listeners?: Readonly<Record<string, string>>;
 }
 
 /** A broker keeps its port and its data. A call for a broker that is in the wanted state already does nothing. */

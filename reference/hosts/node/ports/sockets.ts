@@ -10,6 +10,7 @@
  *         are events, not throws.
  */
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { assert } from '../../../core/base/assert.ts';
 import { DiskFault } from '../../../core/ports/disk.ts';
 import type {
   ConnectionId,
@@ -32,6 +33,12 @@ const KEPT_SLICES = 8;
 /** What a connection tells the core: the socket server, or the channel that opened it. */
 type Listener = PeerListener & Partial<Pick<SocketServer, 'wrote'>>;
 
+/** TLS for one listener. `secured` is called after a handshake in which the other end was accepted. */
+export interface TlsEnd {
+  accept(raw: Socket, secured: (certificate: Uint8Array | undefined) => void): Socket;
+  connect(address: NodeAddress, secured: () => void): Socket;
+}
+
 /** One connection and what is still to be written to it. */
 interface Line {
   readonly id: ConnectionId;
@@ -46,6 +53,7 @@ interface Line {
   /** True while the socket holds bytes that the kernel would not take. */
   writing: boolean;
   readonly written: () => void;
+  certificate: Uint8Array | undefined;
 }
 
 export interface NodeNetworkOptions {
@@ -65,6 +73,7 @@ export class NodeNetwork implements PeerNetwork {
   #dirty: Line[] = [];
   #nextId = 1;
   readonly #servers: Server[] = [];
+  #tls: ReadonlyMap<string, TlsEnd> = new Map();
   #listener: Listener | undefined;
   #wake: () => void = () => {};
   #serves: () => boolean = () => false;
@@ -77,10 +86,15 @@ export class NodeNetwork implements PeerNetwork {
    * Connects the core: the listener for events, and the function that runs its actors afterwards. While `serves` is false
    * new connections are closed.
    */
-  attach(listener: Listener, wake: () => void, serves: () => boolean = () => true): void {
+  attach(listener: Listener | undefined, wake: () => void, serves: () => boolean = () => true): void {
     this.#listener = listener;
     this.#wake = wake;
     this.#serves = serves;
+  }
+
+  /** Gives TLS to the listeners of these names, before they are opened. */
+  secure(tls: ReadonlyMap<string, TlsEnd>): void {
+    this.#tls = tls;
   }
 
   /** Opens one more listener and returns its port, which matters when 0 was asked for. Rejects with Node's error when it cannot. */
@@ -134,6 +148,10 @@ export class NodeNetwork implements PeerNetwork {
     return this.#hosts.addressOf(host);
   }
 
+  certificateOf(connection: ConnectionId): Uint8Array | undefined {
+    return this.#lines.get(connection)?.certificate;
+  }
+
   /** Writes what the turns sent. True when a `sent` event was delivered. */
   flush(): boolean {
     if (this.#dirty.length === 0) return false;
@@ -147,16 +165,20 @@ export class NodeNetwork implements PeerNetwork {
     return delivered;
   }
 
-  connect(address: NodeAddress, listener: PeerListener): ConnectionId {
+  connect(address: NodeAddress, listener: PeerListener, tlsOf?: string): ConnectionId {
     const id = this.#nextId++;
-    const socket = openSocket(this.#reads(id, listener), this.#inPlace);
-    this.#add(id, socket, listener);
-    socket.once('connect', () => {
+    const reads = this.#reads(id, listener);
+    const tls = tlsOf === undefined ? undefined : this.#tls.get(tlsOf);
+    assert(tlsOf === undefined || tls !== undefined, `the node has TLS for ${tlsOf}`);
+    const opened = (): void => {
       socket.setNoDelay(true).setKeepAlive(true);
       listener.opened(id, canonicalAddress(socket.remoteAddress ?? ''));
       this.#wake();
-    });
-    socket.connect(address);
+    };
+    const socket: Socket =
+      tls?.connect(address, opened).on('data', reads.bytes) ??
+      openSocket(reads, this.#inPlace).connect(address, opened);
+    this.#add(id, socket, listener);
     return id;
   }
 
@@ -169,8 +191,14 @@ export class NodeNetwork implements PeerNetwork {
     const listener = this.#listener!;
     // The line is known before the first byte can arrive: reads are delivered by the event loop, never from
     // inside this call.
-    const socket = adoptSocket(accepted, this.#requestReads(id, listener), this.#inPlace);
-    this.#add(id, socket, listener);
+    const reads = this.#requestReads(id, listener);
+    const secured = (certificate: Uint8Array | undefined): void => {
+      line.certificate = certificate;
+      socket.on('data', reads.bytes);
+    };
+    const tls = listenerName === undefined ? undefined : this.#tls.get(listenerName);
+    const socket: Socket = tls?.accept(accepted, secured) ?? adoptSocket(accepted, reads, this.#inPlace); // AUN-029
+    const line = this.#add(id, socket, listener);
     listener.opened(id, canonicalAddress(socket.remoteAddress ?? ''), listenerName);
     this.#wake();
   }
@@ -222,7 +250,7 @@ export class NodeNetwork implements PeerNetwork {
     this.#collectedBytes = 0;
   }
 
-  #add(id: ConnectionId, socket: Socket, listener: Listener): void {
+  #add(id: ConnectionId, socket: Socket, listener: Listener): Line {
     const line: Line = {
       id,
       listener,
@@ -233,10 +261,12 @@ export class NodeNetwork implements PeerNetwork {
       dirty: false,
       writing: false,
       written: () => this.#written(line),
+      certificate: undefined,
     };
     this.#lines.set(id, line);
     socket.on('error', () => socket.destroy());
     socket.on('close', () => this.#closed(line));
+    return line;
   }
 
   #closed(line: Line): void {

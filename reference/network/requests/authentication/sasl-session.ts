@@ -1,0 +1,187 @@
+/**
+ * The login of one connection to a SASL listener, and its session afterwards.
+ *
+ * Shape   `receive` says what becomes of each frame; it sends nothing itself.
+ * Units   monotonic milliseconds.
+ * Errors  33, 34 and 58, after which the connection is closed; a close without an answer for what is no part of a login.
+ * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/authenticator/SaslServerAuthenticator.java,
+ *         common/network/KafkaChannel.java#maybeBeginServerReauthentication; KIP-43, KIP-152, KIP-368
+ */
+import { apiKeys } from '../../../../spec/protocol/api-keys.ts';
+import { errorCodes } from '../../../../spec/protocol/errors.ts';
+import type { Now } from '../../../core/base/actor.ts';
+import { later, type MonotonicMs } from '../../../core/base/ids.ts';
+import { type Principal, principalText } from '../../../core/base/principal.ts';
+import type { OutgoingPart } from '../../../core/ports/network.ts';
+import type { Messages } from '../../../core/protocol/codec.ts';
+import type {
+  Credentials,
+  Exchange,
+  LoggedIn,
+  Step,
+} from '../../../security/authentication/mechanisms/mechanism.ts';
+import type { SaslSettings } from '../../../security/authentication/settings/sasl-settings.ts';
+import type { ApiRegistry } from '../api-registry.ts';
+import { type Parsed, parseRequest } from '../parse-request.ts';
+import { refusalOf } from '../refusals/refuse.ts';
+import { encodedAnswer } from '../response.ts';
+
+/**
+ * `handshake`: SaslHandshake is next. `tokens`: SaslAuthenticate is next. `bare tokens`: after handshake v0, tokens without a header.
+ * `refused`: the next frame ends the connection.
+ */
+type State = 'handshake' | 'tokens' | 'bare tokens' | 'logged in' | 'refused';
+
+/** `serve`: the handler of its API takes the frame. */
+export type Outcome =
+  | 'serve'
+  | { readonly reply: readonly OutgoingPart[] }
+  | { readonly failed: string; readonly reply?: readonly OutgoingPart[] | undefined };
+
+export interface SaslListener {
+  readonly settings: SaslSettings;
+  readonly apis: ApiRegistry;
+  readonly credentials: Credentials;
+}
+
+const LEAST_MS_BETWEEN_LOGINS = 1_000;
+const LENGTH_BYTES = 4;
+
+export class SaslSession {
+  /** Of the last login that has succeeded. */
+  principal: Principal | undefined;
+  readonly #listener: SaslListener;
+  #state: State = 'handshake';
+  #hasVersions = false;
+  #mechanism = '';
+  #exchange: Exchange | undefined;
+  #endsAt: MonotonicMs | undefined;
+  #renewedAt = Number.NEGATIVE_INFINITY;
+
+  constructor(listener: SaslListener) {
+    this.#listener = listener;
+  }
+
+  get isLoggedIn(): boolean {
+    return this.#state === 'logged in';
+  }
+
+  /** The largest frame during a login. */
+  get maxReceiveBytes(): number {
+    return this.#listener.settings.maxReceiveBytes;
+  }
+
+  receive(frame: Uint8Array, now: Now): Outcome {
+    if (this.#state === 'logged in') {
+      if (this.#endsAt === undefined) return 'serve';
+      if (!this.#beginsAgain(frame, now))
+        return now.monotonicMs >= this.#endsAt ? { failed: 'the session has expired' } : 'serve'; // AUN-026
+    }
+    if (this.#state === 'refused') return { failed: 'a second login must have the mechanism of the first' };
+    if (this.#state === 'bare tokens') return this.#bareToken(frame, now);
+    const request = parseRequest(frame, this.#listener.apis);
+    if ('unreadable' in request) return { failed: request.unreadable };
+    if (this.#state === 'tokens') return this.#authenticate(request, now);
+    const { apiKey } = request.header;
+    if (apiKey === apiKeys.SaslHandshake) return this.#handshake(request);
+    if (apiKey !== apiKeys.ApiVersions || this.#hasVersions)
+      return { failed: `${request.answers.api} before the login` }; // AUN-001
+    this.#hasVersions = request.body !== undefined; // After a version that is not served the client asks again.
+    return 'serve';
+  }
+
+  /** @requirement AUN-027 */
+  #beginsAgain(frame: Uint8Array, { monotonicMs }: Now): boolean {
+    const isHandshake = frame[0] === 0 && frame[1] === apiKeys.SaslHandshake;
+    if (!isHandshake || monotonicMs - this.#renewedAt < LEAST_MS_BETWEEN_LOGINS) return false;
+    this.#renewedAt = monotonicMs;
+    this.#state = 'handshake';
+    return true;
+  }
+
+  /** @requirement AUN-002 */
+  #handshake(request: Parsed): Outcome {
+    const { settings, credentials } = this.#listener;
+    const { mechanism } = request.body as Messages['SaslHandshakeRequest'];
+    const mechanisms = [...settings.mechanisms.keys()];
+    const offered = settings.mechanisms.get(mechanism);
+    if (offered === undefined)
+      return failure(request, 'an unknown SASL mechanism', {
+        errorCode: errorCodes.UNSUPPORTED_SASL_MECHANISM,
+        mechanisms,
+      });
+    if (this.principal !== undefined && mechanism !== this.#mechanism)
+      this.#state = 'refused'; // AUN-028
+    else this.#state = request.header.apiVersion === 0 ? 'bare tokens' : 'tokens'; // AUN-008
+    this.#mechanism = mechanism;
+    this.#exchange = offered.begin(credentials);
+    return answer(request, { errorCode: errorCodes.NONE, mechanisms });
+  }
+
+  #authenticate(request: Parsed, now: Now): Outcome {
+    const { header, answers, body } = request;
+    if (header.apiKey !== apiKeys.SaslAuthenticate) {
+      const refusal = refusalOf(answers.api, body, header.apiVersion, errorCodes.ILLEGAL_SASL_STATE); // AUN-003
+      return failure(request, `${answers.api} during the login`, refusal);
+    }
+    const step = this.#step((body as Messages['SaslAuthenticateRequest']).authBytes, now);
+    if ('failed' in step)
+      return failure(request, step.failed, {
+        errorCode: errorCodes.SASL_AUTHENTICATION_FAILED,
+        errorMessage: step.failed,
+      }); // AUN-005
+    const sessionLifetimeMs = 'principal' in step ? this.#logIn(step, now) : 0;
+    return answer(request, {
+      errorCode: errorCodes.NONE,
+      errorMessage: '',
+      authBytes: step.reply,
+      sessionLifetimeMs,
+    });
+  }
+
+  /** @requirement AUN-008 */
+  #bareToken(token: Uint8Array, now: Now): Outcome {
+    const step = this.#step(token, now);
+    if ('failed' in step) return step;
+    if ('principal' in step) this.#logIn(step, now);
+    const frame = new Uint8Array(LENGTH_BYTES + step.reply.length);
+    new DataView(frame.buffer).setInt32(0, step.reply.length);
+    frame.set(step.reply, LENGTH_BYTES);
+    return { reply: [frame] };
+  }
+
+  #step(token: Uint8Array, now: Now): Step {
+    const step = this.#exchange!(token, now.wallMs);
+    const before = this.principal;
+    if (
+      before !== undefined &&
+      'principal' in step &&
+      principalText(before) !== principalText(step.principal)
+    )
+      return { failed: 'Authentication failed: a second login must have the user of the first' }; // AUN-028
+    return step;
+  }
+
+  /** Returns the lifetime of the session, or 0 if it has no end. @requirement AUN-025 */
+  #logIn({ principal, expiresAtWallMs }: LoggedIn, now: Now): number {
+    const { maxSessionMs } = this.#listener.settings.mechanisms.get(this.#mechanism)!;
+    const limits = maxSessionMs > 0 ? [maxSessionMs] : [];
+    if (expiresAtWallMs !== undefined) limits.push(Math.max(0, expiresAtWallMs - now.wallMs));
+    const lifetimeMs = Math.min(...limits, Number.MAX_SAFE_INTEGER);
+    this.principal = principal;
+    this.#state = 'logged in';
+    this.#exchange = undefined;
+    this.#endsAt = limits.length === 0 ? undefined : later(now.monotonicMs, lifetimeMs);
+    return limits.length === 0 ? 0 : lifetimeMs;
+  }
+}
+
+function answer({ answers }: Parsed, body: object): Outcome {
+  const reply = encodedAnswer(answers, body);
+  return reply === undefined ? { failed: 'the answer cannot be written' } : { reply };
+}
+
+const failure = ({ answers }: Parsed, failed: string, body: object): Outcome => ({
+  failed,
+  reply: encodedAnswer(answers, body),
+});

@@ -1,0 +1,33 @@
+/**
+ * SASL/PLAIN: one token with authorization id, user and password, divided by NUL.
+ *
+ * Errors  a failure is a value.
+ * Source  RFC 4616; kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/plain/internals/PlainSaslServer.java
+ */
+import { userPrincipal } from '../../../core/base/principal.ts';
+import type { Cryptography } from '../../../core/ports/cryptography.ts';
+import { bytesOf, textOf } from '../encodings.ts';
+import { authorizationIdFault, type ClientExchange, type Mechanism, NO_BYTES } from './mechanism.ts';
+
+/** Applications look for Kafka's words. */
+const REFUSED = { failed: 'Authentication failed: Invalid username or password' };
+
+/** @requirement AUN-004 */
+export const plainMechanism =
+  (passwords: ReadonlyMap<string, string>, cryptography: Cryptography): Mechanism =>
+  () =>
+  (token) => {
+    const parts = textOf(token).split('\0', 4);
+    const [authorizationId = '', user = '', password = ''] = parts;
+    if (parts.length !== 3 || user === '' || password === '')
+      return { failed: 'Authentication failed: a PLAIN token has three parts, with a user and a password' }; // AUN-006
+    // An unknown user takes as long as a wrong password. No token has the empty password.
+    const isRight = cryptography.areEqual(bytesOf(passwords.get(user) ?? ''), bytesOf(password));
+    if (!isRight) return REFUSED; // AUN-005
+    return authorizationIdFault(authorizationId, user) ?? { reply: NO_BYTES, principal: userPrincipal(user) };
+  };
+
+export function* plainClient(user: string, password: string): ClientExchange {
+  yield bytesOf(`\0${user}\0${password}`);
+  return undefined;
+}
