@@ -109,8 +109,8 @@ export const metadataMutants: readonly Mutant[] = [
     id: 'META-011-a',
     requirement: 'META-011',
     file: metadata,
-    from: 'body.includeTopicAuthorizedOperations ? TOPIC_OPERATIONS : NOT_ASKED;',
-    to: 'TOPIC_OPERATIONS;',
+    from: 'topics: body.includeTopicAuthorizedOperations',
+    to: 'topics: true',
     killedBy: 'metadata/authorized-operations',
     fundamental: 'every answer to Metadata carries the field',
   },
@@ -149,9 +149,9 @@ export const metadataMutants: readonly Mutant[] = [
   {
     id: 'META-016-a',
     requirement: 'META-016',
-    file: 'reference/node/apis/authorized-operations.ts',
-    from: 'const TOPIC_OPERATIONS = 3576;',
-    to: 'const TOPIC_OPERATIONS = 3568;',
+    file: 'reference/security/authorization/authorized-operations.ts',
+    from: "'Read', 'Write', 'Create',",
+    to: "'Write', 'Create',",
     killedBy: 'metadata/authorized-operations',
   },
   {

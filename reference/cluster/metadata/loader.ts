@@ -6,11 +6,14 @@
  * Errors  a transaction that begins twice, or ends without having begun, is a broken invariant: no controller writes one.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/loader/MetadataBatchLoader.java; KIP-868
  */
+
 import { assert } from '../../core/base/assert.ts';
+import { AclIndex } from '../../security/authorization/acl-index.ts';
 import { applyRecord } from './apply.ts';
 import { changesBetween } from './changes-between.ts';
 import { MetadataDelta } from './delta.ts';
 import { type MetadataImage, MutableImage } from './image.ts';
+import { keptOfType } from './kept-records.ts';
 import type { MetadataRecord } from './records.ts';
 import type { MetadataSnapshot } from './snapshot.ts';
 
@@ -26,6 +29,8 @@ export class MetadataLoader {
   readonly #image: MutableImage;
   /** Records since a BeginTransactionRecord. */
   #held: MetadataRecord[] | undefined;
+  /** Built when an authorizer first asks for it. */
+  #acls: AclIndex | undefined;
 
   constructor(image = new MutableImage()) {
     this.#image = image;
@@ -33,6 +38,12 @@ export class MetadataLoader {
 
   get image(): MetadataImage {
     return this.#image;
+  }
+
+  /** The ACLs of the image. */
+  get acls(): AclIndex {
+    this.#acls ??= new AclIndex(keptOfType(this.#image.kept, 'AccessControlEntryRecord')); // ACL-025
+    return this.#acls;
   }
 
   /** Records of a metadata transaction are kept back. */
@@ -71,6 +82,7 @@ export class MetadataLoader {
     loaded.nextOffset = snapshot.id.endOffset;
     const delta = this.#image.nextOffset === 0 ? everything : changesBetween(this.#image, loaded);
     this.#image.become(loaded);
+    this.#acls = undefined;
     this.#held = undefined;
     return delta;
   }
@@ -91,7 +103,7 @@ export class MetadataLoader {
         return;
       case 'EndTransactionRecord':
         assert(this.#held !== undefined, 'a metadata transaction ends after it began');
-        for (const held of this.#held) applyRecord(this.#image, held, delta);
+        for (const held of this.#held) this.#applyRecord(held, delta);
         this.#held = undefined;
         return;
       case 'AbortTransactionRecord':
@@ -99,8 +111,18 @@ export class MetadataLoader {
         this.#held = undefined;
         return;
       default:
-        if (this.#held === undefined) applyRecord(this.#image, record, delta);
+        if (this.#held === undefined) this.#applyRecord(record, delta);
         else this.#held.push(record);
     }
+  }
+
+  /** @requirement ACL-008 */
+  #applyRecord(record: MetadataRecord, delta: MetadataDelta): void {
+    if (record.type === 'AccessControlEntryRecord') this.#acls?.add(record.value);
+    if (record.type === 'RemoveAccessControlEntryRecord') {
+      const removed = this.#image.kept.get(`AccessControlEntryRecord:${record.value.id}`);
+      if (removed?.type === 'AccessControlEntryRecord') this.#acls?.remove(removed.value);
+    }
+    applyRecord(this.#image, record, delta);
   }
 }

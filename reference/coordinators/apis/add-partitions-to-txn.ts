@@ -3,15 +3,17 @@
  * several transactions at a time, and may only ask whether the partitions are in it.
  *
  * Shape   each partition has a verdict; all of a transaction are added or none.
- * Errors  3 for partitions that do not exist, 29 for those of internal topics, and 55 for the others beside them; those of the coordinator.
+ * Errors  3 for partitions that do not exist, 29 for those of forbidden or internal topics, and 55 for the others beside them; those of the coordinator.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleAddPartitionsToTxnRequest; KIP-890
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { MetadataImage } from '../../cluster/metadata/image.ts';
 import type { Now } from '../../core/base/actor.ts';
 import type { Messages } from '../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
 import type { PartitionName } from '../../partitions/produce/transactional.ts';
+import { accessOf } from '../../security/authorization/access.ts';
 import { GROUP_TOPIC } from '../groups/group-coordinator.ts';
 import { nameOf, type Partitions, partitionsOf } from '../transactions/transaction.ts';
 import { TRANSACTION_TOPIC } from '../transactions/transaction-coordinator.ts';
@@ -23,15 +25,19 @@ type Asked = Body['transactions'][number];
 /** One code for all partitions, or one for each. */
 type Verdict = number | ReadonlyMap<string, number>;
 
-const FROM_BROKERS_SINCE = 4;
+export const FROM_BROKERS_SINCE = 4;
+/** Only brokers write to them in a transaction. */
 const INTERNAL_TOPICS: ReadonlySet<string> = new Set([GROUP_TOPIC, TRANSACTION_TOPIC, '__share_group_state']);
 
 export const addPartitionsToTxnHandler =
   (context: CoordinatorContext): ApiHandler<'AddPartitionsToTxn'> =>
-  ({ apiVersion, body }, respond, now) => {
+  (request, respond, now) => {
+    const { apiVersion, body } = request;
     if (apiVersion < FROM_BROKERS_SINCE) {
       const asked = ofProducer(body);
-      add(context, asked, true, now, (verdict) => {
+      const mayWrite = (topic: string): boolean =>
+        !INTERNAL_TOPICS.has(topic) && accessOf(request).allows('Write', 'Topic', topic);
+      add(context, asked, mayWrite, now, (verdict) => {
         const known = typeof verdict === 'number' ? errorFor(verdict, apiVersion, FENCED_SINCE) : verdict;
         respond.answer({ resultsByTopicV3AndBelow: resultsOf(asked, known) });
       });
@@ -42,10 +48,16 @@ export const addPartitionsToTxnHandler =
     if (body.transactions.length === 0) answer();
     for (const asked of body.transactions) {
       const { transactionalId } = asked;
-      add(context, asked, false, now, (verdict) => {
-        results.push({ transactionalId, topicResults: resultsOf(asked, verdict) });
-        if (results.length === body.transactions.length) answer();
-      });
+      add(
+        context,
+        asked,
+        () => true,
+        now,
+        (verdict) => {
+          results.push({ transactionalId, topicResults: resultsOf(asked, verdict) });
+          if (results.length === body.transactions.length) answer();
+        },
+      );
     }
   };
 
@@ -60,7 +72,7 @@ const ofProducer = (body: Body): Asked => ({
 function add(
   { transactions, image }: CoordinatorContext,
   asked: Asked,
-  isFromProducer: boolean,
+  mayWrite: (topic: string) => boolean,
   now: Now,
   done: (verdict: Verdict) => void,
 ): void {
@@ -70,7 +82,7 @@ function add(
     ),
   );
   const faults = new Map(
-    [...partitions].map(([name, partition]) => [name, faultOf(partition, isFromProducer, image())]),
+    [...partitions].map(([name, partition]) => [name, faultOf(partition, mayWrite, image())]),
   );
   if (asked.transactionalId === '') done(errorCodes.INVALID_REQUEST);
   else if ([...faults.values()].some((fault) => fault !== undefined))
@@ -79,13 +91,12 @@ function add(
   else transactions.add(asked, partitions, now, done);
 }
 
-/** Only brokers write to internal topics in a transaction. */
 function faultOf(
   { topic, partition }: PartitionName,
-  isFromProducer: boolean,
+  mayWrite: (topic: string) => boolean,
   image: MetadataImage,
 ): number | undefined {
-  if (isFromProducer && INTERNAL_TOPICS.has(topic)) return errorCodes.TOPIC_AUTHORIZATION_FAILED;
+  if (!mayWrite(topic)) return errorCodes.TOPIC_AUTHORIZATION_FAILED;
   return image.topics.get(topic)?.partitions.has(partition)
     ? undefined
     : errorCodes.UNKNOWN_TOPIC_OR_PARTITION;

@@ -4,15 +4,18 @@
  * Errors  35 while the cluster has no `group.version`; those of `check-heartbeat.ts`, with a sentence; those of the group.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleConsumerGroupHeartbeat; KIP-848
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
+import { accessOf } from '../../security/authorization/access.ts';
 import { faultOf } from '../consumer-groups/check-heartbeat.ts';
 import { isConsumerProtocolEnabled, offeredAssignors } from '../consumer-groups/settings.ts';
 import type { CoordinatorContext } from './coordinator-context.ts';
 
 export const consumerGroupHeartbeatHandler =
   ({ groups, config, image, expressions }: CoordinatorContext): ApiHandler<'ConsumerGroupHeartbeat'> =>
-  ({ apiVersion, body, clientId, clientAddress = '' }, respond, now) => {
+  (request, respond, now) => {
+    const { apiVersion, body, clientId, clientAddress = '' } = request;
     if (!isConsumerProtocolEnabled(config(), image())) {
       respond.answer({ errorCode: errorCodes.UNSUPPORTED_VERSION });
       return;
@@ -23,6 +26,12 @@ export const consumerGroupHeartbeatHandler =
       return;
     }
     const memberId = body.memberId === '' ? groups.newMemberId() : body.memberId;
-    const command = { ...body, memberId, clientId, clientHost: `/${clientAddress}` };
+    const command = {
+      ...body,
+      memberId,
+      clientId,
+      clientHost: `/${clientAddress}`,
+      access: accessOf(request),
+    };
     groups.consumerHeartbeat(command, now, (answer) => respond.answer(answer));
   };

@@ -2,6 +2,7 @@
 
 import { type ApiDefinition, defineApi } from '../../network/requests/define-api.ts';
 import { allOf, onEach, onGroup, onTransactionalId } from '../../security/authorization/access-rule.ts';
+import { TO_ADD_PARTITIONS, TO_GET_PRODUCER_ID, TO_SUBSCRIBE } from './access-rules.ts';
 import { addOffsetsToTxnHandler } from './add-offsets-to-txn.ts';
 import { addPartitionsToTxnHandler } from './add-partitions-to-txn.ts';
 import { consumerGroupDescribeHandler } from './consumer-group-describe.ts';
@@ -26,7 +27,7 @@ import { txnOffsetCommitHandler } from './txn-offset-commit.ts';
 
 export const coordinatorApis = (context: CoordinatorContext): readonly ApiDefinition[] => [
   defineApi('FindCoordinator', onEach('Describe', 'resource'), findCoordinatorHandler(context)),
-  defineApi('InitProducerId', onEach('Write', 'TransactionalId'), initProducerIdHandler(context)),
+  defineApi('InitProducerId', TO_GET_PRODUCER_ID, initProducerIdHandler(context)),
   defineApi('OffsetCommit', allOf(onGroup('Read'), onEach('Read', 'Topic')), offsetCommitHandler(context)),
   defineApi(
     'OffsetFetch',
@@ -43,7 +44,7 @@ export const coordinatorApis = (context: CoordinatorContext): readonly ApiDefini
   defineApi('DeleteGroups', onEach('Delete', 'Group'), deleteGroupsHandler(context)),
   defineApi(
     'ConsumerGroupHeartbeat',
-    allOf(onGroup('Read'), onEach('Describe', 'Topic')),
+    allOf(onGroup('Read'), TO_SUBSCRIBE),
     consumerGroupHeartbeatHandler(context),
   ),
   defineApi(
@@ -51,7 +52,7 @@ export const coordinatorApis = (context: CoordinatorContext): readonly ApiDefini
     allOf(onEach('Describe', 'Group'), onEach('Describe', 'Topic')),
     consumerGroupDescribeHandler(context),
   ),
-  defineApi('AddPartitionsToTxn', onEach('Write', 'Topic'), addPartitionsToTxnHandler(context)),
+  defineApi('AddPartitionsToTxn', TO_ADD_PARTITIONS, addPartitionsToTxnHandler(context)),
   defineApi(
     'AddOffsetsToTxn',
     allOf(onTransactionalId('Write'), onGroup('Read')),

@@ -4,20 +4,22 @@
  * Errors  per group: 69 unknown, 68 it has members, 14 and 16 as for every request about a group.
  * Source  KIP-229; kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupCoordinatorShard.java#deleteGroups
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
+import { type Access, accessOf } from '../../security/authorization/access.ts';
 import type { GroupCoordinator } from '../groups/group-coordinator.ts';
 import type { CoordinatorContext } from './coordinator-context.ts';
 
 export const deleteGroupsHandler =
   ({ groups }: CoordinatorContext): ApiHandler<'DeleteGroups'> =>
-  ({ body }, respond, now) => {
-    const names = [...new Set(body.groupsNames)];
+  (request, respond, now) => {
+    const names = [...new Set(request.body.groupsNames)];
     const results: { readonly groupId: string; readonly errorCode: number }[] = [];
     if (names.length === 0) respond.answer({ results });
     for (const groupId of names) {
-      deleteGroup(groups, groupId, now, (errorCode) => {
+      deleteGroup(groups, accessOf(request), groupId, now, (errorCode) => {
         results.push({ groupId, errorCode });
         if (results.length === names.length) respond.answer({ results });
       });
@@ -26,11 +28,14 @@ export const deleteGroupsHandler =
 
 function deleteGroup(
   groups: GroupCoordinator,
+  access: Access,
   groupId: string,
   now: Now,
   done: (errorCode: number) => void,
 ): void {
-  const found = groups.existing(groupId);
+  const found = access.allows('Delete', 'Group', groupId)
+    ? groups.existing(groupId)
+    : errorCodes.GROUP_AUTHORIZATION_FAILED;
   if (typeof found === 'number') {
     done(found);
     return;

@@ -4,24 +4,35 @@
  * Errors  per group: 14 and 16; an unknown group, or one with the consumer protocol, is `Dead`, since version 6 with 69.
  * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#describeGroups; KIP-1043
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
+import { accessOf } from '../../security/authorization/access.ts';
+import {
+  NOT_ASKED,
+  authorizedOperations as operationsOn,
+} from '../../security/authorization/authorized-operations.ts';
 import { ConsumerGroup } from '../consumer-groups/consumer-group.ts';
 import type { Group } from '../groups/group.ts';
 import { metadataFor, NO_ASSIGNMENT } from '../groups/member.ts';
 import type { CoordinatorContext } from './coordinator-context.ts';
-import { operationsOnGroup } from './group-operations.ts';
 
 type Described = NonNullable<Draft<Messages['DescribeGroupsResponse']>['groups']>[number];
 
 const ERROR_FOR_NO_GROUP_SINCE = 6;
 /** @requirement GRP-022 */
 export const describeGroupsHandler =
-  ({ groups, config }: CoordinatorContext): ApiHandler<'DescribeGroups'> =>
-  ({ apiVersion, body }, respond) => {
-    const authorizedOperations = operationsOnGroup(config(), body.includeAuthorizedOperations);
+  ({ groups }: CoordinatorContext): ApiHandler<'DescribeGroups'> =>
+  (request, respond) => {
+    const { apiVersion, body } = request;
+    const access = accessOf(request);
     const described = body.groups.map((groupId): Described => {
+      if (!access.allows('Describe', 'Group', groupId))
+        return { groupId, errorCode: errorCodes.GROUP_AUTHORIZATION_FAILED };
+      const authorizedOperations = body.includeAuthorizedOperations
+        ? operationsOn(access, 'Group', groupId)
+        : NOT_ASKED;
       const found = groups.existing(groupId);
       if (found === errorCodes.GROUP_ID_NOT_FOUND)
         return { ...noGroup(groupId, apiVersion, 'not found'), authorizedOperations };

@@ -4,16 +4,21 @@
  * Errors  per id: 105 for an unknown one, 42 for an empty one, 14 and 16 as for every request about it.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala#handleDescribeTransactions; KIP-664
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
+import { accessOf } from '../../security/authorization/access.ts';
 import { byTopic } from '../transactions/transaction.ts';
 import type { CoordinatorContext } from './coordinator-context.ts';
 
 /** @requirement TXN-017 */
 export const describeTransactionsHandler =
   ({ transactions }: CoordinatorContext): ApiHandler<'DescribeTransactions'> =>
-  ({ body }, respond) => {
-    const transactionStates = body.transactionalIds.map((transactionalId) => {
+  (request, respond) => {
+    const access = accessOf(request);
+    const transactionStates = request.body.transactionalIds.map((transactionalId) => {
+      if (!access.allows('Describe', 'TransactionalId', transactionalId))
+        return { transactionalId, errorCode: errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED };
       const found =
         transactionalId === '' ? errorCodes.INVALID_REQUEST : transactions.describe(transactionalId);
       if (found === undefined) return { transactionalId, errorCode: errorCodes.TRANSACTIONAL_ID_NOT_FOUND };
@@ -27,7 +32,9 @@ export const describeTransactionsHandler =
         producerEpoch,
         transactionTimeoutMs: found.timeoutMs,
         transactionStartTimeMs: found.startedAtMs,
-        topics: [...byTopic(partitions.values())].map(([topic, numbers]) => ({ topic, partitions: numbers })),
+        topics: [...byTopic(partitions.values())]
+          .filter(([topic]) => access.allows('Describe', 'Topic', topic)) // ACL-012
+          .map(([topic, numbers]) => ({ topic, partitions: numbers })),
       };
     });
     respond.answer({ transactionStates });

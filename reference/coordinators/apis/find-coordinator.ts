@@ -5,10 +5,13 @@
  * Errors  15 while there is no coordinator, which a client tries again. OURS: always for share partitions. 42 for a kind of key that the version does not know, or a share key that is none.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#getCoordinator; KIP-699, KIP-932
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { clientAddress } from '../../cluster/metadata/client-address.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
 import type { Request } from '../../network/requests/handler.ts';
+import { type Access, accessOf } from '../../security/authorization/access.ts';
+import { CLUSTER, refusalCodes } from '../../security/authorization/operations.ts';
 import { GROUP_TOPIC } from '../groups/group-coordinator.ts';
 import { TRANSACTION_TOPIC } from '../transactions/transaction-coordinator.ts';
 import type { CoordinatorContext } from './coordinator-context.ts';
@@ -45,7 +48,10 @@ const refused = (errorCode: number, errorMessage: string): Verdict => ({
 export function findCoordinatorHandler(context: CoordinatorContext): ApiHandler<'FindCoordinator'> {
   const ofGroup = coordinatorsIn(GROUP_TOPIC, context.groups, context);
   const ofTransaction = coordinatorsIn(TRANSACTION_TOPIC, context.transactions, context);
-  const verdictOn = (key: string, keyType: number, { apiVersion, listenerName }: Request): Verdict => {
+  const verdictOn = (key: string, keyType: number, request: Request): Verdict => {
+    const { apiVersion, listenerName } = request;
+    const forbidden = refusalOf(key, keyType, accessOf(request));
+    if (forbidden !== undefined) return refused(forbidden, 'Authorization failed.');
     if (keyType === GROUP) return ofGroup(key, listenerName);
     if (keyType === TRANSACTION) return ofTransaction(key, listenerName);
     const isKnown = keyType === SHARE && apiVersion >= FIRST_VERSION_WITH_SHARE && SHARE_KEY.test(key);
@@ -67,6 +73,15 @@ export function findCoordinatorHandler(context: CoordinatorContext): ApiHandler<
     });
     respond.answer({ coordinators });
   };
+}
+
+/** Only brokers look for the coordinator of a share partition. */
+function refusalOf(key: string, keyType: number, access: Access): number | undefined {
+  if (keyType === SHARE)
+    return access.allows('ClusterAction', 'Cluster', CLUSTER) ? undefined : refusalCodes.Cluster;
+  if (!isKind(keyType)) return undefined;
+  const type = keyType === GROUP ? 'Group' : 'TransactionalId';
+  return access.allows('Describe', type, key) ? undefined : refusalCodes[type];
 }
 
 /** The leader of a key's partition; the topic is created when a first key is looked for. @requirement GRP-001 TXN-001 */

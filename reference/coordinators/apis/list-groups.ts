@@ -4,20 +4,27 @@
  * Errors  14 while some of them are still to be loaded.
  * Source  kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#listGroups; KIP-518
  */
+
 import type { ApiHandler } from '../../network/requests/define-api.ts';
+import { accessOf } from '../../security/authorization/access.ts';
+import { CLUSTER } from '../../security/authorization/operations.ts';
 import { ConsumerGroup } from '../consumer-groups/consumer-group.ts';
 import type { CoordinatorContext } from './coordinator-context.ts';
 
 /** @requirement GRP-023 */
 export const listGroupsHandler =
   ({ groups }: CoordinatorContext): ApiHandler<'ListGroups'> =>
-  ({ body }, respond) => {
+  (request, respond) => {
+    const { body } = request;
     const all = groups.all();
     if (typeof all === 'number') {
       respond.answer({ errorCode: all });
       return;
     }
-    const listed = all.map((group) => ({
+    const access = accessOf(request);
+    const seesAll = access.allows('Describe', 'Cluster', CLUSTER);
+    const visible = all.filter(({ id }) => seesAll || access.allows('Describe', 'Group', id)); // ACL-012
+    const listed = visible.map((group) => ({
       groupId: group.id,
       groupState: group.state,
       protocolType: group.protocolType ?? '',

@@ -6,11 +6,13 @@
  * Errors  those of `offset-entries.ts`; a refusal by the group is the answer for every partition.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleOffsetCommitRequest
  */
+
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
 import type { Messages } from '../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
+import { accessOf } from '../../security/authorization/access.ts';
 import { mayCommit } from '../committed-offsets/commit-rule.ts';
 import { ConsumerGroup } from '../consumer-groups/consumer-group.ts';
 import { mayCommitAsConsumer } from '../consumer-groups/offset-rules.ts';
@@ -31,8 +33,14 @@ const FIRST_IN_THE_LOG = 1;
 
 export const offsetCommitHandler =
   (context: CoordinatorContext): ApiHandler<'OffsetCommit'> =>
-  ({ apiVersion, body }, respond, now) => {
-    const { topics, known } = entriesOf(body.topics, context.image(), apiVersion >= TOPIC_IDS_SINCE);
+  (request, respond, now) => {
+    const { apiVersion, body } = request;
+    const { topics, known } = entriesOf(
+      body.topics,
+      context.image(),
+      accessOf(request),
+      apiVersion >= TOPIC_IDS_SINCE,
+    );
     const answer: Answer = (errorCode, entries = known) => {
       for (const { verdict } of entries) verdict.errorCode = errorCode;
       respond.answer({ topics });

@@ -3,13 +3,15 @@
  *
  * Shape   each partition has a verdict, which is part of the answer; those that exist are entries that can still be stored.
  * Units   offsets count records; times are wall milliseconds.
- * Errors  3 or 100 for an unknown topic, 12 for metadata that is too long.
+ * Errors  29 without Read on the topic, 3 or 100 for an unknown topic, 12 for metadata that is too long.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleOffsetCommitRequest, #handleTxnOffsetCommitRequest
  */
+
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { MetadataImage, TopicImage } from '../../cluster/metadata/image.ts';
 import type { Int64 } from '../../core/protocol/int64.ts';
+import { type Access, UNRESTRICTED } from '../../security/authorization/access.ts';
 import { offsetKey, offsetValue } from '../committed-offsets/offset-records.ts';
 import type { CommittedPartition } from '../consumer-groups/offset-rules.ts';
 import type { CoordinatorRecord } from '../log/partition-writer.ts';
@@ -42,16 +44,23 @@ export interface Entry {
 }
 
 /** Every partition has a verdict; those that exist may still get a better one. */
-export function entriesOf(asked: readonly TopicAsked[], image: MetadataImage, byId = false) {
+export function entriesOf(
+  asked: readonly TopicAsked[],
+  image: MetadataImage,
+  access: Access = UNRESTRICTED,
+  byId = false,
+) {
   const known: Entry[] = [];
   const topics = asked.map(({ name, topicId = '', partitions }) => {
     const topic = byId ? image.topicsById.get(topicId) : image.topics.get(name);
     const isUnknownId = byId && topic === undefined;
-    const errorCode = isUnknownId ? errorCodes.UNKNOWN_TOPIC_ID : errorCodes.UNKNOWN_TOPIC_OR_PARTITION; // GOF-007
+    const isForbidden = !isUnknownId && !access.allows('Read', 'Topic', topic?.name ?? name);
+    const unknown = isUnknownId ? errorCodes.UNKNOWN_TOPIC_ID : errorCodes.UNKNOWN_TOPIC_OR_PARTITION; // GOF-007
+    const errorCode = isForbidden ? errorCodes.TOPIC_AUTHORIZATION_FAILED : unknown;
     const verdicts = partitions.map((partition) => {
       const { partitionIndex } = partition;
       const verdict: Verdict = { partitionIndex, errorCode };
-      if (topic?.partitions.has(partitionIndex)) known.push({ topic, partition, verdict });
+      if (!isForbidden && topic?.partitions.has(partitionIndex)) known.push({ topic, partition, verdict });
       return verdict;
     });
     return { name, ...(byId ? { topicId } : {}), partitions: verdicts };

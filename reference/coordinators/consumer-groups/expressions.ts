@@ -7,7 +7,9 @@
  * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.GroupMetadataManager#maybeUpdateRegularExpressions. OURS: the first heartbeat
  *         already has the topics; Apache Kafka looks them up in the background.
  */
+
 import type { Now } from '../../core/base/actor.ts';
+import type { Access } from '../../security/authorization/access.ts';
 import type { Changes } from './changes.ts';
 import { isSameList } from './member.ts';
 import type { ConsumerGroupTools } from './tools.ts';
@@ -20,6 +22,7 @@ import type { ConsumerGroupTools } from './tools.ts';
 export function lookUpTopics(
   changes: Changes,
   regularExpression: string,
+  access: Access,
   { expressions, image }: ConsumerGroupTools,
   now: Now,
 ): boolean {
@@ -29,8 +32,8 @@ export function lookUpTopics(
   if (regularExpression === '' || (known !== undefined && !lookups.isDue(regularExpression, now)))
     return hadUnused;
   lookups.done(regularExpression, now);
-  const topics =
-    expressions.matching(regularExpression, image().topics.keys())?.sort() ?? known?.topics ?? [];
+  const visible = [...image().topics.keys()].filter((name) => access.allows('Describe', 'Topic', name)); // ACL-012
+  const topics = expressions.matching(regularExpression, visible)?.sort() ?? known?.topics ?? [];
   if (known !== undefined && isSameList(known.topics, topics)) return hadUnused;
   const value = { topics, version: image().nextOffset, timestamp: now.wallMs };
   changes.put({ kind: 'ConsumerGroupRegularExpression', regularExpression, value });

@@ -6,9 +6,11 @@
  * Errors  none.
  * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.GroupMetadataManager#consumerGroupHeartbeat
  */
+
 import type { Now } from '../../core/base/actor.ts';
 import { assert } from '../../core/base/assert.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
+import { type Access, UNRESTRICTED } from '../../security/authorization/access.ts';
 import { isSame, listOf, NOTHING, type TopicPartitions } from './assignment.ts';
 import { ASSIGNORS, type Reader } from './assignors.ts';
 import type { Changes } from './changes.ts';
@@ -32,11 +34,13 @@ export interface Report {
   readonly subscription: Subscription;
   /** What the client still has, if it says so. */
   readonly owned: readonly TopicPartitions[] | undefined;
+  /** Of the member's client. Classic members have no regular expression, and need none. */
+  readonly access?: Access | undefined;
 }
 
 export function updateMember(
   changes: Changes,
-  { memberId, subscription, owned }: Report,
+  { memberId, subscription, owned, access = UNRESTRICTED }: Report,
   tools: ConsumerGroupTools,
   now: Now,
 ): void {
@@ -46,7 +50,7 @@ export function updateMember(
     changes.put({ kind: 'ConsumerGroupMemberMetadata', memberId, value: metadataOf(subscription) });
   const { topics, expression } = former ?? newMember(memberId);
   const readsOther = !isSameList(topics, subscription.topics) || expression !== subscription.expression;
-  const foundOther = lookUpTopics(changes, subscription.expression, tools, now);
+  const foundOther = lookUpTopics(changes, subscription.expression, access, tools, now);
   // A member without topics is a change, too: the group has one more.
   // A classic group that has not completed its first rebalance brings epoch 0, which means "joins" to a member.
   refreshEpoch(changes, former === undefined || readsOther || foundOther || group.epoch <= 0, tools);

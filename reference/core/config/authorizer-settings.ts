@@ -4,5 +4,51 @@
  *
  * Source  kafka 4.3.1: metadata/src/main/java/org/apache/kafka/metadata/authorizer/StandardAuthorizer.java#configure
  */
+import type { BrokerConfig } from './broker-values.ts';
 
 export const AUTHORIZER_SETTINGS: readonly string[] = ['super.users', 'allow.everyone.if.no.acl.found'];
+
+/** The values of `authorizer.class.name` that Apache Kafka brings along. */
+export const AUTHORIZER_CLASSES = {
+  kraft: 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  zk: 'kafka.security.authorizer.AclAuthorizer',
+} as const;
+
+export interface AuthorizerSettings {
+  readonly superUsers: ReadonlySet<string>;
+  /** `allow.everyone.if.no.acl.found` */
+  readonly allowsWithoutAcls: boolean;
+}
+
+const classOf = (config: BrokerConfig): string => config.text('authorizer.class.name') ?? '';
+
+/** Semicolons separate them, because the name of a certificate has commas. */
+const superUsersOf = (config: BrokerConfig): string[] =>
+  (config.texts.get('super.users') ?? '')
+    .split(';')
+    .map((user) => user.trim())
+    .filter(Boolean);
+
+/** `undefined` on a node without an authorizer. */
+export function authorizerSettings(config: BrokerConfig): AuthorizerSettings | undefined {
+  if (classOf(config) === '') return undefined;
+  const allowsWithoutAcls =
+    config.texts.get('allow.everyone.if.no.acl.found')?.trim().toLowerCase() === 'true';
+  return { superUsers: new Set(superUsersOf(config)), allowsWithoutAcls };
+}
+
+/** Why a node of the mode cannot start with these settings, or `undefined`. */
+export function authorizerFault(
+  config: BrokerConfig,
+  mode: keyof typeof AUTHORIZER_CLASSES,
+): string | undefined {
+  const name = classOf(config);
+  if (name === '') return undefined;
+  if (name !== AUTHORIZER_CLASSES[mode])
+    return `The setting authorizer.class.name=${name} cannot be honoured: in this mode the only authorizer is ${AUTHORIZER_CLASSES[mode]}`;
+  const malformed = superUsersOf(config).find((user) => !user.includes(':'));
+  return (
+    malformed &&
+    `super.users has ${malformed}, which is no principal. Write User:${malformed}, and separate principals with ";"`
+  );
+}

@@ -15,6 +15,7 @@ import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import type { Digest } from '../../core/ports/codecs.ts';
 import type { Random } from '../../core/ports/random.ts';
 import type { ApiRegistry } from '../../network/requests/api-registry.ts';
+import type { Authorizer } from '../../security/authorization/authorizer.ts';
 
 export interface BrokerContext {
   readonly nodeId: number;
@@ -26,6 +27,8 @@ export interface BrokerContext {
   /** The configuration of the broker as it is now. */
   readonly config: () => BrokerConfig;
   readonly ports: { readonly random: Random; readonly digest: Digest };
+  /** Absent without `authorizer.class.name`. */
+  readonly authorizer?: Authorizer | undefined;
   /** Absent in KRaft mode. */
   readonly zookeeperMode?: { readonly controllerId: () => number };
   /** All APIs of this broker. */
@@ -40,6 +43,8 @@ export function controllerForClients({ zookeeperMode, image }: BrokerContext): n
 
 /** What the APIs of `administrative-apis.ts` need from their node. */
 export interface AdministrativeContext {
+  readonly image: () => MetadataImage;
+  readonly isZooKeeperMode?: boolean;
   readonly controller: ControllerChannel;
   readonly config: () => BrokerConfig;
 }

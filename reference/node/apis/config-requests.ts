@@ -14,7 +14,9 @@ import { dynamicFault } from '../../core/config/dynamic-config.ts';
 import { GROUP_RESOURCE, hasGroupSettings } from '../../core/config/group-config.ts';
 import { BROKER, BROKER_LOGGER, TOPIC } from '../../core/config/resource.ts';
 import type { Request } from '../../network/requests/handler.ts';
+import { type Access, accessOf } from '../../security/authorization/access.ts';
 import type { BrokerContext } from './broker-context.ts';
+import { alterPermitted, configRefusal } from './config-permissions.ts';
 
 /** One result in the response of both APIs. */
 export interface AnsweredResource extends AlteredResource {
@@ -33,7 +35,8 @@ export function alterConfigs(
 ): void {
   const { validateOnly } = request.body;
   const all = byIdentity(resources);
-  const results = resources.map((resource) => preprocessed(context, resource, all));
+  const access = accessOf(request);
+  const results = resources.map((resource) => preprocessed(context, resource, all, access));
   const left = resources.filter((_, index) => results[index] === undefined);
   const answer = (altered: readonly AlteredResource[]): void => {
     const rest = altered[Symbol.iterator]();
@@ -45,7 +48,7 @@ export function alterConfigs(
     );
   };
   if (left.length === 0) answer([]);
-  else context.controller.alterConfigs({ resources: left, validateOnly, client: request }, answer);
+  else alterPermitted(context.controller, access, { resources: left, validateOnly, client: request }, answer);
 }
 
 const identityOf = ({ type, name }: ResourceChange): string => `${type} ${name}`;
@@ -65,6 +68,7 @@ function preprocessed(
   context: BrokerContext,
   resource: ResourceChange,
   all: ReturnType<typeof byIdentity>,
+  access: Access,
 ): AlteredResource | undefined {
   const same = all.get(identityOf(resource))!;
   if (same.length > 1) return refused(42, 'Each resource must appear at most once.'); // CFG-012
@@ -78,7 +82,8 @@ function preprocessed(
     case BROKER:
       return brokerFault(context, resource);
     case BROKER_LOGGER:
-      return resource.replace ? unknownType(resource) : loggerFault(context, resource);
+      if (resource.replace) return unknownType(resource);
+      return configRefusal(access, 'AlterConfigs', resource) ?? loggerFault(context, resource);
     default:
       return unknownType(resource); // CFG-012
   }

@@ -6,17 +6,22 @@
  * Errors  per topic, the controller's.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handle, KIP-195, KIP-590
  */
+
 import type { ApiHandler } from '../../network/requests/define-api.ts';
+import { accessOf } from '../../security/authorization/access.ts';
 import type { AdministrativeContext } from './broker-context.ts';
+import { sortByPermission } from './topic-permissions.ts';
 
 /** @requirement TOP-013 TOP-036 */
 export function createPartitionsHandler({
   controller,
 }: AdministrativeContext): ApiHandler<'CreatePartitions'> {
-  return ({ body }, respond) => {
-    const { topics, timeoutMs, validateOnly } = body;
+  return (request, respond) => {
+    const { timeoutMs, validateOnly } = request.body;
+    const mayAlter = (name: string): boolean => accessOf(request).allows('Alter', 'Topic', name);
+    const { allowed: topics, refused } = sortByPermission(request.body.topics, mayAlter);
     controller.createPartitions({ topics, timeoutMs, validateOnly }, (results) =>
-      respond.answer({ results }),
+      respond.answer({ results: [...results, ...refused] }),
     );
   };
 }

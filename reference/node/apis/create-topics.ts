@@ -6,21 +6,36 @@
  * Errors  per topic, the controller's.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleCreateTopicsRequest, KIP-590
  */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { CreatedTopic } from '../../cluster/metadata/admin.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
+import { type Access, accessOf } from '../../security/authorization/access.ts';
 import type { AdministrativeContext } from './broker-context.ts';
+import { mayCreate, sortByPermission } from './topic-permissions.ts';
 
 type Answer = Draft<Messages['CreateTopicsResponse']>;
 
 /** @requirement TOP-020 TOP-021 */
 export function createTopicsHandler({ controller }: AdministrativeContext): ApiHandler<'CreateTopics'> {
-  return ({ body }, respond) => {
-    const { topics, validateOnly, timeoutMs } = body;
+  return (request, respond) => {
+    const { validateOnly, timeoutMs } = request.body;
+    const access = accessOf(request);
+    const { allowed: topics, refused } = sortByPermission(request.body.topics, (name) =>
+      mayCreate(access, name),
+    );
     controller.createTopics({ topics, validateOnly, timeoutMs }, (created) =>
-      respond.answer({ topics: created.map(topicAnswer) }),
+      respond.answer({ topics: [...created.map((topic) => shownTo(access, topic)), ...refused] }),
     );
   };
+}
+
+/** The settings of a new topic need a permission of their own. @requirement ACL-015 */
+function shownTo(access: Access, topic: CreatedTopic): NonNullable<Answer['topics']>[number] {
+  if (topic.errorCode !== errorCodes.NONE || access.allows('DescribeConfigs', 'Topic', topic.name))
+    return topicAnswer(topic);
+  const hidden = { numPartitions: -1, replicationFactor: -1, configs: [] };
+  return { ...topicAnswer(topic), ...hidden, topicConfigErrorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED };
 }
 
 /** TOP-020: fields that a version does not have are dropped by its codec. */

@@ -6,12 +6,16 @@
  * Errors  73 (42 before version 3) for every topic where deletion is switched off; else per topic, the controller's.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala#deleteTopics; KIP-516
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { DeletedTopic, TopicToDelete } from '../../cluster/metadata/admin.ts';
 import { ZERO_UUID } from '../../core/base/ids.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
+import { accessOf, UNRESTRICTED } from '../../security/authorization/access.ts';
+import { CLUSTER } from '../../security/authorization/operations.ts';
 import type { AdministrativeContext } from './broker-context.ts';
+import { sortDeletions } from './topic-permissions.ts';
 
 type Body = Messages['DeleteTopicsRequest'];
 type Answer = Draft<Messages['DeleteTopicsResponse']>;
@@ -23,15 +27,25 @@ const FIRST_VERSION_WITH_DELETION_DISABLED = 3;
 export function deleteTopicsHandler({
   controller,
   config,
+  image,
+  isZooKeeperMode,
 }: AdministrativeContext): ApiHandler<'DeleteTopics'> {
-  return ({ apiVersion, body }, respond) => {
+  return (request, respond) => {
+    const { apiVersion, body } = request;
     const topics = requested(body, apiVersion);
     if (!config().boolean('delete.topic.enable')) {
       respond.answer({ responses: topics.map((topic) => topicAnswer(switchedOff(topic, apiVersion))) });
       return;
     }
-    controller.deleteTopics({ topics, timeoutMs: body.timeoutMs }, (deleted) =>
-      respond.answer({ responses: deleted.map(topicAnswer) }),
+    const access = accessOf(request);
+    const deletesAll = isZooKeeperMode
+      ? access === UNRESTRICTED
+      : access.allows('Delete', 'Cluster', CLUSTER);
+    const { allowed, refused } = deletesAll
+      ? { allowed: topics, refused: [] }
+      : sortDeletions(topics, access, image());
+    controller.deleteTopics({ topics: allowed, timeoutMs: body.timeoutMs }, (deleted) =>
+      respond.answer({ responses: [...deleted, ...refused].map(topicAnswer) }),
     );
   };
 }

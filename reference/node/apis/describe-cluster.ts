@@ -4,12 +4,14 @@
  * Errors  114 for the other kind of node, 115 for an unknown kind; 42 for both in version 0.
  * Source  KIP-700, KIP-919, KIP-1073; kafka@1eb7644:core/src/main/scala/kafka/server/AuthHelper.scala#computeDescribeClusterResponse
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { clientAddress } from '../../cluster/metadata/client-address.ts';
 import type { Draft } from '../../core/protocol/codec.ts';
 import type { DescribeClusterBroker } from '../../core/protocol/generated/DescribeClusterResponse.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
-import { CLUSTER_OPERATIONS, NOT_ASKED } from './authorized-operations.ts';
+import { accessOf } from '../../security/authorization/access.ts';
+import { NOT_ASKED, operationsOnCluster } from '../../security/authorization/authorized-operations.ts';
 import { type BrokerContext, controllerForClients } from './broker-context.ts';
 
 const endpointTypes = { broker: 1, controller: 2 } as const;
@@ -24,7 +26,8 @@ export interface DescribedCluster {
 
 export const describeClusterHandler =
   ({ clusterId, kind, nodes, controllerId }: DescribedCluster): ApiHandler<'DescribeCluster'> =>
-  ({ body, apiVersion, listenerName }, respond) => {
+  (request, respond) => {
+    const { body, apiVersion, listenerName } = request;
     const { endpointType } = body;
     if (endpointType !== endpointTypes[kind]) {
       const errorCode = apiVersion === 0 ? errorCodes.INVALID_REQUEST : wrongTypeError(endpointType);
@@ -38,7 +41,9 @@ export const describeClusterHandler =
       endpointType,
       controllerId: controller?.brokerId ?? -1,
       brokers,
-      clusterAuthorizedOperations: body.includeClusterAuthorizedOperations ? CLUSTER_OPERATIONS : NOT_ASKED,
+      clusterAuthorizedOperations: body.includeClusterAuthorizedOperations
+        ? operationsOnCluster(accessOf(request))
+        : NOT_ASKED,
     });
   };
 

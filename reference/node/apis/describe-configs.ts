@@ -18,7 +18,9 @@ import { describeGroup, GROUP_RESOURCE, hasGroupSettings } from '../../core/conf
 import { BROKER, BROKER_LOGGER, TOPIC } from '../../core/config/resource.ts';
 import type { Messages } from '../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
+import { accessOf } from '../../security/authorization/access.ts';
 import type { BrokerContext } from './broker-context.ts';
+import { configRefusal } from './config-permissions.ts';
 
 type DescribeRequest = Messages['DescribeConfigsRequest'];
 type Resource = DescribeRequest['resources'][number];
@@ -32,13 +34,18 @@ const isFault = (described: readonly DescribedConfig[] | Fault): described is Fa
   'errorCode' in described;
 
 export function describeConfigsHandler(context: BrokerContext): ApiHandler<'DescribeConfigs'> {
-  return ({ body }, respond) => {
+  return (request, respond) => {
+    const { body } = request;
     const hasUnknownType = body.resources.some(({ resourceType }) => !isKnown(resourceType, context));
     const results = body.resources.map((resource) => {
+      const { resourceType, resourceName } = resource;
+      const refusal = configRefusal(accessOf(request), 'DescribeConfigs', {
+        type: resourceType,
+        name: resourceName,
+      });
       const described = hasUnknownType
         ? fault(42, 'One of the resources is of no known type.')
-        : describe(resource, context);
-      const { resourceType, resourceName } = resource;
+        : (refusal ?? describe(resource, context));
       if (isFault(described)) return { ...described, resourceType, resourceName, configs: [] };
       const configs = selected(described, resource).map((entry) => shown(entry, body));
       return { errorCode: 0, errorMessage: '', resourceType, resourceName, configs };

@@ -7,6 +7,7 @@
  * Source  KIP-966; kafka 4.3.1: core/src/main/java/kafka/server/handlers/DescribeTopicPartitionsRequestHandler.java,
  *         metadata/src/main/java/org/apache/kafka/metadata/KRaftMetadataCache.java#describeTopicResponse
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { PartitionImage, TopicImage } from '../../cluster/metadata/image.ts';
 import { isInternalTopic, topicNameFault } from '../../cluster/metadata/topic-name.ts';
@@ -17,7 +18,8 @@ import type {
   DescribeTopicPartitionsResponseTopic,
 } from '../../core/protocol/generated/DescribeTopicPartitionsResponse.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
-import { TOPIC_OPERATIONS } from './authorized-operations.ts';
+import { accessOf } from '../../security/authorization/access.ts';
+import { authorizedOperations } from '../../security/authorization/authorized-operations.ts';
 import type { BrokerContext } from './broker-context.ts';
 import { type ClientView, partitionAnswer } from './metadata.ts';
 
@@ -28,7 +30,8 @@ const BEGINNING: Cursor = { topicName: '', partitionIndex: 0 };
 
 export const describeTopicPartitionsHandler =
   ({ image, config }: BrokerContext): ApiHandler<'DescribeTopicPartitions'> =>
-  ({ body, listenerName, apiVersion }, respond) => {
+  (request, respond) => {
+    const { body, listenerName, apiVersion } = request;
     const asked = body.topics.map(({ name }) => name);
     if (body.cursor !== null && !isValidCursor(body.cursor, asked)) {
       const topics = asked.map((name) => ({ name, errorCode: errorCodes.INVALID_REQUEST }));
@@ -39,7 +42,13 @@ export const describeTopicPartitionsHandler =
     const names = asked.length === 0 ? image().topics.keys() : new Set(asked); // META-023
     const ahead = [...names].filter((name) => name >= cursor.topicName).sort(); // META-024
     const limit = Math.min(body.responsePartitionLimit, config().number('max.request.partition.size.limit'));
-    respond.answer(page(ahead, cursor, Math.max(1, limit), { image: image(), listenerName, apiVersion }));
+    const access = accessOf(request);
+    const mayDescribe = (name: string): boolean => access.allows('Describe', 'Topic', name);
+    const view = { image: image(), listenerName, apiVersion, access };
+    const { topics = [], nextCursor } = page(ahead.filter(mayDescribe), cursor, Math.max(1, limit), view);
+    const forbidden = asked.length === 0 ? [] : ahead.filter((name) => !mayDescribe(name)); // ACL-012
+    const refused = forbidden.map((name) => ({ name, errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED }));
+    respond.answer({ topics: [...topics, ...refused], nextCursor });
   };
 
 /** @requirement META-025 */
@@ -53,7 +62,7 @@ function page(names: readonly string[], cursor: Cursor, limit: number, view: Cli
     if (room === 0) return { topics, nextCursor: { topicName: name, partitionIndex: 0 } };
     const topic = view.image.topics.get(name);
     if (topic === undefined) {
-      topics.push(missingTopic(name));
+      topics.push(missingTopic(name, view));
       continue;
     }
     const first = name === cursor.topicName ? cursor.partitionIndex : 0;
@@ -67,14 +76,14 @@ function page(names: readonly string[], cursor: Cursor, limit: number, view: Cli
   return { topics, nextCursor: null };
 }
 
-const missingTopic = (name: string): TopicAnswer => ({
+const missingTopic = (name: string, { access }: ClientView): TopicAnswer => ({
   errorCode:
     topicNameFault(name) === undefined
       ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION
       : errorCodes.INVALID_TOPIC_EXCEPTION,
   name,
   isInternal: isInternalTopic(name),
-  topicAuthorizedOperations: TOPIC_OPERATIONS,
+  topicAuthorizedOperations: authorizedOperations(access, 'Topic', name),
 });
 
 const topicAnswer = (topic: TopicImage, first: number, count: number, view: ClientView): TopicAnswer => ({
@@ -82,7 +91,7 @@ const topicAnswer = (topic: TopicImage, first: number, count: number, view: Clie
   topicId: topic.id,
   isInternal: isInternalTopic(topic.name),
   partitions: Array.from({ length: count }, (_, at) => described(topic.partitions.get(first + at)!, view)),
-  topicAuthorizedOperations: TOPIC_OPERATIONS,
+  topicAuthorizedOperations: authorizedOperations(view.access, 'Topic', topic.name),
 });
 
 /** As in Metadata, but a partition without a leader is no error. */

@@ -12,7 +12,8 @@ import { codec, type Messages } from '../../core/protocol/codec.ts';
 import { decodeRequestHeader, encodeAnswer, encodeRequest } from '../../core/protocol/headers.ts';
 import type { Channel } from '../../network/channels/channel.ts';
 import { Disconnected } from '../../network/channels/disconnected.ts';
-import { addressBytes, isPrincipal } from './envelope.ts';
+import { addressBytes } from '../../security/authorization/client-host.ts';
+import { isPrincipal } from './envelope.ts';
 import { forwardedApis } from './forwarded-apis.ts';
 import { RemoteController } from './remote-controller.ts';
 
@@ -141,7 +142,13 @@ test.each(Object.keys(bodies) as (keyof typeof bodies)[])(
 
 test('what a broker asks on behalf of a client goes in an Envelope with the header of the client', () => {
   const { controller, sent } = remote();
-  const client = { correlationId, clientId: 'one', clientAddress: '::1', apiVersion: 0 };
+  const client = {
+    principal: ANONYMOUS,
+    correlationId,
+    clientId: 'one',
+    clientAddress: '::1',
+    apiVersion: 0,
+  };
   const change = { name: 'retention.ms', operation: 0, value: '1' };
   const resource = { type: 2, name: 'a', replace: false, changes: [change] };
   const topic = { name: 'a', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };

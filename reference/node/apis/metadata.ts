@@ -3,11 +3,12 @@
  *
  * Shape   an answer from the image; the only effect is that a missing topic may be asked for at the controller.
  * Units   ids of topics are 32 hex digits; −1 is "none".
- * Errors  per topic: 3 unknown, 17 bad name, 100 unknown id; per partition: 5 without a leader, 72 if it lacks the listener;
+ * Errors  per topic: 29 forbidden, 3 unknown, 17 bad name, 100 unknown id; per partition: 5 without a leader, 72 if it lacks the listener;
  *         42 for the whole request.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleTopicMetadataRequest,
  *         server/metadata/KRaftMetadataCache.scala; answers compared with Apache Kafka 4.3.1
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { clientAddress } from '../../cluster/metadata/client-address.ts';
 import {
@@ -20,10 +21,15 @@ import { isInternalTopic, topicNameFault } from '../../cluster/metadata/topic-na
 import { ZERO_UUID } from '../../core/base/ids.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
-import { CLUSTER_OPERATIONS, NOT_ASKED, TOPIC_OPERATIONS } from './authorized-operations.ts';
+import { type Access, accessOf } from '../../security/authorization/access.ts';
+import {
+  authorizedOperations,
+  operationsOnCluster,
+} from '../../security/authorization/authorized-operations.ts';
 import { AutoTopicCreation } from './auto-topic-creation.ts';
 import { type BrokerContext, controllerForClients } from './broker-context.ts';
 import { creatableTopic } from './creatable-topic.ts';
+import { mayCreate } from './topic-permissions.ts';
 
 type Body = Messages['MetadataRequest'];
 type Answer = Draft<Messages['MetadataResponse']>;
@@ -45,17 +51,39 @@ export function metadataHandler(context: BrokerContext): ApiHandler<'Metadata'> 
       return;
     }
     const image = context.image();
-    const operations = body.includeTopicAuthorizedOperations ? TOPIC_OPERATIONS : NOT_ASKED; // META-011
-    const { topics, missing } = requestedTopics(body, { image, listenerName, apiVersion });
-    if (body.allowAutoTopicCreation && config().autoCreateTopicsEnable) creation.create(missing, request); // META-006, META-015
+    const access = accessOf(request);
+    const { topics, missing } = requestedTopics(body, { image, listenerName, apiVersion, access });
+    const creates = body.allowAutoTopicCreation && config().autoCreateTopicsEnable; // META-006
+    const forbidden = new Set(creates ? missing.filter((name) => !mayCreate(access, name)) : []); // ACL-013
+    if (creates)
+      creation.create(
+        missing.filter((name) => !forbidden.has(name)),
+        request,
+      ); // META-015
+    const shown = topics.map((topic) => (forbidden.has(topic.name!) ? forbiddenTopic(topic.name!) : topic));
     respond.answer({
       brokers: [...liveBrokers(image)].flatMap((broker) => clientAddress(broker, listenerName) ?? []), // GUA-001, GUA-007, GUA-008
       clusterId, // META-014
       controllerId: controllerForClients(context),
-      topics: topics.map((topic) => ({ ...topic, topicAuthorizedOperations: operations })),
-      ...clusterOperations(body, apiVersion),
+      topics: body.includeTopicAuthorizedOperations
+        ? shown.map((topic) => withOperations(topic, access))
+        : shown, // META-011
+      ...clusterOperations(body, apiVersion, access),
     });
   };
+}
+
+const forbiddenTopic = (name: string | null, topicId = ZERO_UUID): TopicAnswer => ({
+  errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED,
+  name,
+  topicId,
+  partitions: [],
+});
+
+function withOperations(topic: TopicAnswer, access: Access): TopicAnswer {
+  if (typeof topic.name !== 'string' || topic.errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED)
+    return topic;
+  return { ...topic, topicAuthorizedOperations: authorizedOperations(access, 'Topic', topic.name) };
 }
 
 interface RequestedTopics {
@@ -69,14 +97,16 @@ export interface ClientView {
   readonly image: MetadataImage;
   readonly listenerName: string | undefined;
   readonly apiVersion: number;
+  readonly access: Access;
 }
 
 function requestedTopics(body: Body, view: ClientView): RequestedTopics {
-  const { image, apiVersion } = view;
+  const { image, apiVersion, access } = view;
   const asked = body.topics;
   // META-005: null is "all"; in version 0, which knows no null, so is an empty list.
   if (asked === null || (apiVersion === 0 && asked.length === 0)) {
-    return { topics: [...image.topics.values()].map((topic) => topicAnswer(topic, view)), missing: [] };
+    const visible = [...image.topics.values()].filter(({ name }) => access.allows('Describe', 'Topic', name)); // ACL-012
+    return { topics: visible.map((topic) => topicAnswer(topic, view)), missing: [] };
   }
   const ids = new Set(asked.map(({ topicId }) => topicId).filter((id) => id !== ZERO_UUID));
   if (ids.size > 0) return { topics: [...ids].map((id) => byId(id, view)), missing: [] }; // Names beside ids are ignored.
@@ -87,6 +117,7 @@ function requestedTopics(body: Body, view: ClientView): RequestedTopics {
 function byName(names: readonly string[], view: ClientView): RequestedTopics {
   const missing: string[] = [];
   const topics = names.map((name): TopicAnswer => {
+    if (!view.access.allows('Describe', 'Topic', name)) return forbiddenTopic(name); // ACL-011
     const topic = view.image.topics.get(name); // GUA-002
     if (topic !== undefined) return topicAnswer(topic, view);
     const bad = topicNameFault(name) !== undefined; // META-012
@@ -118,6 +149,8 @@ function refusedWhole(body: Body): Answer {
 
 function byId(topicId: string, view: ClientView): TopicAnswer {
   const topic = view.image.topicsById.get(topicId);
+  if (topic !== undefined && !view.access.allows('Describe', 'Topic', topic.name))
+    return forbiddenTopic(null, topicId); // ACL-011
   if (topic !== undefined) return topicAnswer(topic, view);
   return { errorCode: errorCodes.UNKNOWN_TOPIC_ID, name: null, topicId, partitions: [] }; // META-007
 }
@@ -158,7 +191,7 @@ export function partitionAnswer(
 }
 
 /** Only versions 8 to 10 have the field. */
-function clusterOperations(body: Body, apiVersion: number): Answer {
+function clusterOperations(body: Body, apiVersion: number, access: Access): Answer {
   if (apiVersion < 8 || apiVersion > 10 || !body.includeClusterAuthorizedOperations) return {};
-  return { clusterAuthorizedOperations: CLUSTER_OPERATIONS }; // META-016
+  return { clusterAuthorizedOperations: operationsOnCluster(access) }; // META-016
 }

@@ -6,12 +6,14 @@
  * Errors  an API that the release does not advertise is a broken invariant.
  * Source  spec/protocol/api-versions; KIP-35
  */
+
 import { type AdvertisedBy, advertisedVersions, apiKeys } from '../../../spec/protocol/api-keys.ts';
 import { coordinatorApis } from '../../coordinators/apis/coordinator-apis.ts';
 import type { CoordinatorContext } from '../../coordinators/apis/coordinator-context.ts';
 import { assert } from '../../core/base/assert.ts';
 import { type Api, ApiRegistry } from '../../network/requests/api-registry.ts';
 import type { ApiDefinition } from '../../network/requests/define-api.ts';
+import { guarded } from '../../network/requests/guard.ts';
 import { partitionApis } from '../../partitions/apis/partition-apis.ts';
 import type { PartitionContext } from '../../partitions/apis/partition-context.ts';
 import { brokerApis } from './broker-apis.ts';
@@ -30,7 +32,7 @@ export function buildRegistry(node: NodeContext, administrative: readonly ApiDef
     ...administrative,
   ];
   const registry: ApiRegistry = new ApiRegistry(
-    withVersions(definitions, advertisedBy(node)), // OLD-029
+    withVersions(guarded(definitions, node.authorizer), advertisedBy(node)), // OLD-029
   );
   return registry;
 }

@@ -25,7 +25,8 @@ import { codec, type Draft, MalformedMessage, type Messages } from '../../core/p
 import { decodeResponseHeader, encodeRequest } from '../../core/protocol/headers.ts';
 import type { PeerApi, Sender } from '../../network/channels/channel.ts';
 import { isDisconnected } from '../../network/channels/disconnected.ts';
-import { addressBytes, principalBytes } from './envelope.ts';
+import { addressBytes } from '../../security/authorization/client-host.ts';
+import { principalBytes } from './envelope.ts';
 
 /** Kafka's `retryTimeoutMs` of forwarded requests. */
 const GIVE_UP_MS = 60_000;

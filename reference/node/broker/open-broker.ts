@@ -45,7 +45,8 @@ export interface BrokerParts {
 }
 
 /** The metadata log in KRaft mode; the UpdateMetadata requests of the controller in ZooKeeper mode. */
-export interface MetadataSource extends Pick<NodeContext, 'image' | 'kraftVersion' | 'zookeeperMode'> {
+export interface MetadataSource
+  extends Pick<NodeContext, 'image' | 'authorizer' | 'kraftVersion' | 'zookeeperMode'> {
   /** Of the metadata log: the node ends if it fails. */
   readonly directory?: string;
 }

@@ -16,11 +16,14 @@ import { decideControllerRegistration } from '../../cluster/membership/register-
 import type { MetadataFetches } from '../../cluster/quorum/metadata-fetches.ts';
 import { ApiRegistry } from '../../network/requests/api-registry.ts';
 import { type ApiDefinition, type ApiHandler, defineApi } from '../../network/requests/define-api.ts';
+import { guarded } from '../../network/requests/guard.ts';
+import { accessOf } from '../../security/authorization/access.ts';
 import { BETWEEN_NODES, NO_PERMISSION, onEach } from '../../security/authorization/access-rule.ts';
 import { administrativeApis } from '../apis/administrative-apis.ts';
 import { settingsIn } from '../apis/alter-configs.ts';
 import { apiVersionsHandler, unsupportedApiVersionsHandler } from '../apis/api-versions.ts';
 import type { BrokerContext } from '../apis/broker-context.ts';
+import { alterPermitted } from '../apis/config-permissions.ts';
 import { describeConfigsHandler } from '../apis/describe-configs.ts';
 import { changesIn } from '../apis/incremental-alter-configs.ts';
 import { withVersions } from '../apis/registry.ts';
@@ -35,6 +38,8 @@ export interface ControllerContext extends Omit<BrokerContext, 'apis'> {
   readonly membership: Membership;
   readonly active: ActiveOnly;
   readonly fetches: MetadataFetches;
+  /** The listener opens before, since the quorum needs it. */
+  readonly areAclsLoaded: () => boolean;
   /** Those of the quorum but Fetch. */
   readonly quorumApis: readonly ApiDefinition[];
 }
@@ -42,9 +47,8 @@ export interface ControllerContext extends Omit<BrokerContext, 'apis'> {
 export function controllerRegistry(node: ControllerContext): ApiRegistry {
   const context = { ...node, apis: () => registry };
   const release = node.config().layers.release ?? '4.3.1';
-  const registry: ApiRegistry = new ApiRegistry(
-    withVersions(controllerApis(context).map(node.active.guard), `${release}-kraft-controller`),
-  );
+  const apis = guarded(controllerApis(context).map(node.active.guard), node.authorizer, node.areAclsLoaded);
+  const registry: ApiRegistry = new ApiRegistry(withVersions(apis, `${release}-kraft-controller`));
   return registry;
 }
 
@@ -117,18 +121,20 @@ const producerIdsHandler =
 /** A broker has checked its own settings; the controller takes them as they are. */
 const alterConfigsHandler =
   ({ controller }: ControllerContext): ApiHandler<'AlterConfigs'> =>
-  ({ body }, respond) => {
+  (request, respond) => {
+    const { body } = request;
     const resources = settingsIn(body);
-    controller.alterConfigs({ resources, validateOnly: body.validateOnly }, (altered) =>
+    alterPermitted(controller, accessOf(request), { resources, validateOnly: body.validateOnly }, (altered) =>
       respond.answer({ responses: altered.map((result, at) => ({ ...result, ...named(resources[at]) })) }),
     );
   };
 
 const incrementalAlterConfigsHandler =
   ({ controller }: ControllerContext): ApiHandler<'IncrementalAlterConfigs'> =>
-  ({ body }, respond) => {
+  (request, respond) => {
+    const { body } = request;
     const resources = changesIn(body);
-    controller.alterConfigs({ resources, validateOnly: body.validateOnly }, (altered) =>
+    alterPermitted(controller, accessOf(request), { resources, validateOnly: body.validateOnly }, (altered) =>
       respond.answer({ responses: altered.map((result, at) => ({ ...result, ...named(resources[at]) })) }),
     );
   };

@@ -17,7 +17,8 @@ import type { ApiHandler } from '../../network/requests/define-api.ts';
 import type { Request, Respond } from '../../network/requests/handler.ts';
 import { type Parsed, parseRequest } from '../../network/requests/parse-request.ts';
 import { type Answers, encodedAnswer } from '../../network/requests/response.ts';
-import { addressIn, isPrincipal, principalIn } from '../apis/envelope.ts';
+import { addressIn } from '../../security/authorization/client-host.ts';
+import { isPrincipal, principalIn } from '../apis/envelope.ts';
 import { FORWARDED } from '../apis/forwarded-apis.ts';
 
 const FRAME_LENGTH_BYTES = 4;
@@ -43,7 +44,7 @@ export const envelopeHandler =
       apiVersion,
       correlationId,
       clientId,
-      principal: principalIn(envelope.body.requestPrincipal)!,
+      principal: principalIn(envelope.body.requestPrincipal)!, // ACL-019
       clientAddress: addressIn(envelope.body.clientHostAddress),
       connection: envelope.connection,
       receivedAt: envelope.receivedAt,
@@ -84,5 +85,6 @@ const insideEnvelope = (
   },
   answerParts: () => assert(false, 'no forwarded API encodes by itself'),
   nothing: () => respond.nothing(),
-  close: (reason) => respond.close(reason),
+  // The broker then closes the connection of its client.
+  close: () => respond.answer({ responseData: null, errorCode: errorCodes.UNSUPPORTED_VERSION }),
 });

@@ -22,6 +22,7 @@ import { defineApi } from '../../network/requests/define-api.ts';
 import { requestPipeline } from '../../network/requests/pipeline.ts';
 import type { SocketServer } from '../../network/requests/socket-server.ts';
 import { onCluster } from '../../security/authorization/access-rule.ts';
+import { authorizerOf } from '../../security/authorization/authorizer.ts';
 import { supportedFeatures, supportedLevels } from '../apis/broker-context.ts';
 import { CurrentConfig } from '../broker/current-config.ts';
 import { directoryIdOf } from '../broker/identity.ts';
@@ -132,6 +133,8 @@ export function openController(
     ],
     kraftVersion: () => node.kraftVersion,
     ports,
+    authorizer: authorizerOf(config, () => controller.loader.acls),
+    areAclsLoaded: () => node.isCaughtUp,
     config: () => current.config,
   });
   const actors: Actor[] = [controller, membership, elections];

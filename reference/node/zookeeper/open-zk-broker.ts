@@ -181,13 +181,26 @@ function connected(
   const side = kraft && { link: kraft, remote, isInCharge: isKRaft };
   const apis: ControllerAccess['apis'] = (partitions) => {
     const control = { ...partitions, nodeId, cache, isStopping, fence, changed };
-    const own = zkBrokerApis({ control, settings, controller, administrator, config, image, ports });
+    const own = zkBrokerApis({
+      control,
+      settings,
+      controller,
+      administrator,
+      config,
+      image,
+      ports,
+      aclStore: undefined,
+    });
     return side ? eitherApis(own, side) : own;
   };
   const broker: Broker = openBroker(
     { options, clusterId, logs, current, channels },
     // Any broker forwards to the KRaft controllers, whom no client can ask.
-    { image, zookeeperMode: { controllerId: () => (isKRaft() ? nodeId : cache.controllerId) } },
+    {
+      image,
+      authorizer: undefined,
+      zookeeperMode: { controllerId: () => (isKRaft() ? nodeId : cache.controllerId) },
+    },
     {
       brokerEpoch,
       isrChanges,

@@ -14,6 +14,7 @@ import type { Handler, Request } from '../../network/requests/handler.ts';
 import { controlApis } from '../../partitions/leader-and-isr/control-apis.ts';
 import type { ControlContext } from '../../partitions/leader-and-isr/control-context.ts';
 import { Partition } from '../../partitions/replication/partition.ts';
+import type { AclStore } from '../../security/authorization/acl-store.ts';
 import { administrativeApis } from '../apis/administrative-apis.ts';
 import type { BrokerContext } from '../apis/broker-context.ts';
 import { SECURITY_APIS } from '../apis/security-apis.ts';
@@ -24,12 +25,14 @@ export interface ZkBrokerApiContext extends Pick<BrokerContext, 'image' | 'confi
   readonly settings: StoredSettings;
   readonly controller: ZkController;
   readonly administrator: ZkAdministrator;
+  /** Absent without an authorizer. */
+  readonly aclStore: AclStore | undefined;
 }
 
 export const zkBrokerApis = (context: ZkBrokerApiContext): readonly ApiDefinition[] => [
   ...controlApis(context.control).map((api) => ({ ...api, handler: withSettings(context, api) })),
   ...zkControllerApis(context.controller),
-  ...administrativeApis({ controller: context.administrator, config: context.config }),
+  ...administrativeApis({ ...context, controller: context.administrator, isZooKeeperMode: true }),
   ...SECURITY_APIS.flatMap((group) => group.withZooKeeper(context)),
 ];
 

@@ -7,15 +7,19 @@
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleDeleteRecordsRequest
  */
 
+import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { later } from '../../core/base/ids.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { Int64 } from '../../core/protocol/int64.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
+import { accessOf } from '../../security/authorization/access.ts';
 import { DelayedDelete, type DeletionAnswer, type PendingDeletion } from '../offsets/delayed-delete.ts';
 import { deleteRecords } from '../offsets/delete-records.ts';
 import type { PartitionContext } from './partition-context.ts';
 
 type DeleteRecordsRequest = Messages['DeleteRecordsRequest'];
+
+const FORBIDDEN = { errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED, lowWatermark: -1 };
 
 export function deleteRecordsHandler({ replicas }: PartitionContext): ApiHandler<'DeleteRecords'> {
   return (request, respond, now) => {
@@ -24,7 +28,9 @@ export function deleteRecordsHandler({ replicas }: PartitionContext): ApiHandler
       name: topic,
       partitions: [...partitions].map(([partition, target]) => ({
         partitionIndex: partition,
-        answer: deleteRecords(replicas, { topic, partition, target }, waiting),
+        answer: accessOf(request).allows('Delete', 'Topic', topic)
+          ? deleteRecords(replicas, { topic, partition, target }, waiting)
+          : FORBIDDEN,
       })),
     }));
     const answer = (): void => respond.answer(answerOf(topics));

@@ -7,10 +7,12 @@
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleDescribeProducersRequest,
  *         kafka/cluster/Partition.scala#activeProducerState; KIP-664
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { topicNameFault } from '../../cluster/metadata/topic-name.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
+import { type Access, accessOf } from '../../security/authorization/access.ts';
 import type { ProducerEntry } from '../../storage/idempotence/producer-entry.ts';
 import { Partition } from '../replication/partition.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
@@ -23,18 +25,25 @@ export function describeProducersHandler({ replicas }: PartitionContext): ApiHan
   return (request, respond) => {
     const topics = request.body.topics.map(({ name, partitionIndexes }) => ({
       name,
-      partitions: partitionIndexes.map((index) => describe(replicas, name, index)),
+      partitions: partitionIndexes.map((index) => describe(replicas, accessOf(request), name, index)),
     }));
     respond.answer({ throttleTimeMs: 0, topics });
   };
 }
 
-function describe(replicas: ReplicaManager, topic: string, partitionIndex: number): PartitionAnswer {
+function describe(
+  replicas: ReplicaManager,
+  access: Access,
+  topic: string,
+  partitionIndex: number,
+): PartitionAnswer {
   const fault = topicNameFault(topic);
   if (fault !== undefined) {
     const errorCode = errorCodes.INVALID_TOPIC_EXCEPTION; // MARK-022
     return { partitionIndex, errorCode, errorMessage: fault, activeProducers: [] };
   }
+  if (!access.allows('Read', 'Topic', topic))
+    return { partitionIndex, errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED };
   const partition = replicas.find(topic, partitionIndex);
   if (!(partition instanceof Partition))
     return { partitionIndex, errorCode: partition, errorMessage: null, activeProducers: [] };

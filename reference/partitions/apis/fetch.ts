@@ -6,6 +6,7 @@
  * Errors  those of fetch sessions; −1 for an isolation level that does not exist.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleFetchRequest; KIP-227
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
 import { monotonicMs } from '../../core/base/ids.ts';
@@ -14,10 +15,13 @@ import { RACK_AWARE_SELECTOR } from '../../core/config/cross-checks.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { FetchableTopicResponse, PartitionData } from '../../core/protocol/generated/FetchResponse.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
+import { type Access, accessOf } from '../../security/authorization/access.ts';
+import { CLUSTER } from '../../security/authorization/operations.ts';
 import { DelayedFetch } from '../fetch/delayed-fetch.ts';
 import { downConversion } from '../fetch/down-conversion.ts';
 import { type FetchOutcome, mustWait, readAll, releaseAll, sortTargets } from '../fetch/fetch.ts';
 import {
+  type FetchParams,
   type FetchSettings,
   type Isolation,
   isFollower,
@@ -67,7 +71,11 @@ export function fetchHandler({
       respond.answer(wholeError(session));
       return;
     }
-    const { known: targets, unknown } = sortTargets(replicas, session.asked);
+    const { known: targets, unknown } = sortTargets(
+      replicas,
+      session.asked,
+      readableBy(accessOf(request), params),
+    );
     const known = heldBack(replicas, throttle, params, targets, now);
     let hasNews = false;
     const note = isFollower(params)
@@ -95,6 +103,12 @@ export function fetchHandler({
     replicas.fetches.tryCompleteElseWatch(waiting, keys, now);
   };
 }
+
+/** A follower reads every topic, or none. */
+const readableBy = (access: Access, params: FetchParams): ((topic: string) => boolean) =>
+  isFollower(params)
+    ? () => access.allows('ClusterAction', 'Cluster', CLUSTER) // ACL-016
+    : (topic) => access.allows('Read', 'Topic', topic);
 
 const settingsOf = (config: BrokerConfig): FetchSettings => ({
   fetchMaxBytes: config.fetchMaxBytes,
@@ -153,6 +167,7 @@ function abortedOf(
 ): PartitionResult['aborted'] | null {
   if (errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION || errorCode === errorCodes.UNKNOWN_TOPIC_ID)
     return []; // FET-039
+  if (errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED) return [];
   // FET-027: read_committed gets a list, which may be empty; read_uncommitted gets null.
   return isolation === 'read_committed' && errorCode === errorCodes.NONE ? aborted : null;
 }

@@ -7,9 +7,11 @@
  *         exist.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleListOffsetRequest
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
+import { accessOf } from '../../security/authorization/access.ts';
 import { listOffset, type OffsetAnswer, offsetError } from '../offsets/list-offsets.ts';
 import { oldStyleOffsets } from '../offsets/old-style-offsets.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
@@ -23,8 +25,9 @@ const READ_COMMITTED = 1;
 export function listOffsetsHandler({ replicas }: PartitionContext): ApiHandler<'ListOffsets'> {
   return (request, respond, now) => {
     const { body, apiVersion: version } = request;
+    const mayDescribe = (topic: string): boolean => accessOf(request).allows('Describe', 'Topic', topic);
     if (version === 0) {
-      respond.answer(oldStyleAnswer(replicas, body, now.wallMs)); // OLD-028
+      respond.answer(oldStyleAnswer(replicas, body, now.wallMs, mayDescribe)); // OLD-028
       return;
     }
     const twice = duplicatesOf(body);
@@ -35,6 +38,7 @@ export function listOffsetsHandler({ replicas }: PartitionContext): ApiHandler<'
       if (body.isolationLevel !== 0 && body.isolationLevel !== READ_COMMITTED) {
         return offsetError(errorCodes.UNKNOWN_SERVER_ERROR);
       }
+      if (!mayDescribe(topic)) return offsetError(errorCodes.TOPIC_AUTHORIZATION_FAILED);
       // LOF-010
       if (twice.has(`${topic}-${entry.partitionIndex}`)) return offsetError(errorCodes.INVALID_REQUEST);
       return listOffset(replicas, {
@@ -63,19 +67,22 @@ function oldStyleAnswer(
   replicas: ReplicaManager,
   { replicaId, topics }: ListOffsetsRequest,
   wallMs: number,
+  mayDescribe: (topic: string) => boolean,
 ): Answer {
   const answers = topics.map(({ name, partitions }) => ({
     name,
     partitions: partitions.map(({ partitionIndex, timestamp, maxNumOffsets }) => ({
       partitionIndex,
-      ...oldStyleOffsets(replicas, {
-        topic: name,
-        partition: partitionIndex,
-        timestamp,
-        maxNumOffsets,
-        replicaId,
-        wallMs,
-      }),
+      ...(mayDescribe(name)
+        ? oldStyleOffsets(replicas, {
+            topic: name,
+            partition: partitionIndex,
+            timestamp,
+            maxNumOffsets,
+            replicaId,
+            wallMs,
+          })
+        : { errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED }),
     })),
   }));
   return { topics: answers };

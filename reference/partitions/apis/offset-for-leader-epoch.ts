@@ -5,7 +5,10 @@
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleOffsetForLeaderEpochRequest
  */
 
+import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
+import { accessOf } from '../../security/authorization/access.ts';
+import { CLUSTER } from '../../security/authorization/operations.ts';
 import { offsetForLeaderEpoch } from '../offsets/offset-for-leader-epoch.ts';
 import type { PartitionContext } from './partition-context.ts';
 
@@ -13,9 +16,15 @@ export function offsetForLeaderEpochHandler({
   replicas,
 }: PartitionContext): ApiHandler<'OffsetForLeaderEpoch'> {
   return (request, respond) => {
+    const access = accessOf(request);
+    const isBroker = access.allows('ClusterAction', 'Cluster', CLUSTER);
     const topics = request.body.topics.map(({ topic, partitions }) => ({
       topic,
-      partitions: partitions.map((entry) => offsetForLeaderEpoch(replicas, { topic, ...entry })),
+      partitions: partitions.map((entry) =>
+        isBroker || access.allows('Describe', 'Topic', topic)
+          ? offsetForLeaderEpoch(replicas, { topic, ...entry })
+          : { partition: entry.partition, errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED },
+      ),
     }));
     respond.answer({ throttleTimeMs: 0, topics });
   };

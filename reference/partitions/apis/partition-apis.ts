@@ -14,7 +14,7 @@ import { firstServedProduce, produceHandler } from './produce.ts';
 import { writeTxnMarkersHandler } from './write-txn-markers.ts';
 
 export const partitionApis = (context: PartitionContext): readonly ApiDefinition[] => [
-  defineApi('Produce', onEach('Write', 'Topic'), produceHandler(context), {
+  defineApi('Produce', onEach('Write', 'resource'), produceHandler(context), {
     firstServed: firstServedProduce(context),
   }),
   defineApi('Fetch', onEach('Read', 'Topic'), fetchHandler(context)),

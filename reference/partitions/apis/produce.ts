@@ -6,12 +6,14 @@
  * Errors  with acks=0 there is no answer; an error can then only be shown by closing the connection.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleProduceRequest
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
 import { monotonicMs } from '../../core/base/ids.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { TopicProduceData } from '../../core/protocol/generated/ProduceRequest.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
+import { type Access, accessOf } from '../../security/authorization/access.ts';
 import { DelayedProduce } from '../produce/delayed-produce.ts';
 import { type ProduceCommand, type ProduceOutcome, produce } from '../produce/produce.ts';
 import { admissionFor } from '../produce/transactional.ts';
@@ -29,9 +31,12 @@ export const firstServedProduce = ({ config }: PartitionContext): number =>
 export function produceHandler(context: PartitionContext): ApiHandler<'Produce'> {
   const { replicas, config, admission } = context;
   return (request, respond, now) => {
-    const { transactionalId, acks, topicData: topics } = request.body;
+    const { acks, topicData: topics } = request.body;
+    const access = accessOf(request);
+    const transactionalId = ownTransactionalId(request.body, access);
+    const mayWrite = (topic: string): boolean => access.allows('Write', 'Topic', topic);
     const { apiVersion: version, clientId, listenerName } = request;
-    const command = { version, clientId, listenerName, transactionalId, acks, topics };
+    const command = { version, clientId, listenerName, transactionalId, acks, topics, mayWrite };
     const verifyTransactions = config().boolean('transaction.partition.verification.enable');
     const asked = admissionFor(replicas, { ...command, verifyTransactions });
     const { timeoutMs } = request.body;
@@ -39,12 +44,22 @@ export function produceHandler(context: PartitionContext): ApiHandler<'Produce'>
       append(context, { ...command, refusals: noRefusals }, timeoutMs, respond, now);
       return;
     }
-    const kept = { ...command, topics: topics.map(copied) };
+    // A topic that becomes writable meanwhile has not been admitted.
+    const writable = new Set(
+      topics.map((topic) => replicas.topicName(topic.topicId) ?? topic.name).filter(mayWrite),
+    );
+    const kept = { ...command, topics: topics.map(copied), mayWrite: (topic: string) => writable.has(topic) };
     admission.admit(asked, now, (refusals, then) =>
       append(context, { ...kept, refusals }, timeoutMs, respond, then),
     );
   };
 }
+
+/** An id that the client may not use counts as none, so that transactional batches get 53. */
+const ownTransactionalId = (
+  { transactionalId: id }: Messages['ProduceRequest'],
+  access: Access,
+): string | null => (id !== null && access.allows('Write', 'TransactionalId', id) ? id : null);
 
 interface ProduceRequest extends ProduceCommand {
   readonly listenerName: string | undefined;

@@ -22,7 +22,7 @@ export interface FetchOutcome {
   readonly bytes: number;
 }
 
-/** The partitions of a request that exist, and the answers for those that do not. */
+/** The partitions of a request that exist and may be read, and the answers for the others. */
 export interface SortedTargets {
   readonly known: readonly FetchTarget[];
   readonly unknown: readonly PartitionResult[];
@@ -32,12 +32,17 @@ export interface SortedTargets {
  * Kafka looks topics and partitions up in its metadata before it reads any log. An error found there ends no
  * wait, stays as it is even if the topic is created meanwhile, and comes last in the answer.
  */
-export function sortTargets(replicas: ReplicaManager, asked: readonly AskedPartition[]): SortedTargets {
+export function sortTargets(
+  replicas: ReplicaManager,
+  asked: readonly AskedPartition[],
+  mayRead: (topic: string) => boolean,
+): SortedTargets {
   const known: FetchTarget[] = [];
   const unknown: PartitionResult[] = [];
   for (const target of asked) {
     // FET-014: an id that no topic has now is unknown, even if a new topic has the old name.
     if (!hasTopic(target)) unknown.push(failed(target, errorCodes.UNKNOWN_TOPIC_ID));
+    else if (!mayRead(target.topic)) unknown.push(failed(target, errorCodes.TOPIC_AUTHORIZATION_FAILED));
     else if (replicas.find(target.topic, target.partition) === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) {
       unknown.push(failed(target, errorCodes.UNKNOWN_TOPIC_OR_PARTITION)); // FET-024
     } else known.push(target); // FET-031: only these are waited for.

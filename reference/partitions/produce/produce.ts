@@ -32,6 +32,7 @@ export interface ProduceCommand {
   readonly transactionalId: string | null;
   readonly acks: number;
   readonly topics: readonly TopicProduceData[];
+  readonly mayWrite: (topic: string) => boolean;
   /** What the coordinator of the transaction has refused. */
   readonly refusals: Refusals;
 }
@@ -82,7 +83,7 @@ export function produce(replicas: ReplicaManager, command: ProduceCommand, now: 
   const topics = lastWins(command.topics);
   const answers: TopicVerdicts[] = [];
   const entries: Entry[] = [];
-  for (const topic of topics) answers.push(sortTopic(replicas, command.version, topic, entries));
+  for (const topic of topics) answers.push(sortTopic(replicas, command, topic, entries));
   if (entries.length === 0) return outcomeOf(answers, [], []); // Bad acks are then not reported.
   const producers = producersOf(entries.map((entry) => entry.records));
   if (producers !== undefined) return allRefused(command.topics, producers);
@@ -97,17 +98,19 @@ export function produce(replicas: ReplicaManager, command: ProduceCommand, now: 
  */
 function sortTopic(
   replicas: ReplicaManager,
-  version: number,
+  { version, mayWrite }: ProduceCommand,
   topic: TopicProduceData,
   entries: Entry[],
 ): TopicVerdicts {
   const byId = version >= TOPIC_IDS_SINCE_VERSION;
   const name = byId ? replicas.topicName(topic.topicId) : topic.name;
+  const isForbidden = name !== undefined && !mayWrite(name); // ACL-009
   const verdicts: Verdict[] = [];
   for (const entry of topic.partitionData) {
     const position = verdicts.length;
     if (name === undefined)
       verdicts.push(refused(entry.index, errorCodes.UNKNOWN_TOPIC_ID)); // PRD-025
+    else if (isForbidden) verdicts.push(refused(entry.index, errorCodes.TOPIC_AUTHORIZATION_FAILED));
     else if (replicas.find(name, entry.index) === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) {
       verdicts.push(refused(entry.index, errorCodes.UNKNOWN_TOPIC_OR_PARTITION)); // PRD-025
     } else {

@@ -73,6 +73,7 @@ interface Asked {
   readonly version: number;
   readonly transactionalId: string | null;
   readonly topics: readonly TopicProduceData[];
+  readonly mayWrite: (topic: string) => boolean;
   /** `transaction.partition.verification.enable` */
   readonly verifyTransactions: boolean;
 }
@@ -87,7 +88,7 @@ export function admissionFor(replicas: ReplicaManager, command: Asked): Admissio
   const batches: Uint8Array[] = [];
   for (const { name, topicId, partitionData } of lastWins(topics)) {
     const topic = name === '' ? replicas.topicName(topicId) : name;
-    for (const entry of topic === undefined ? [] : partitionData) {
+    for (const entry of topic === undefined || !command.mayWrite(topic) ? [] : partitionData) {
       if (checkEntry(entry, version) !== undefined) continue;
       batches.push(entry.records!);
       const asked = toBeAsked(replicas, { topic: topic!, partition: entry.index }, entry.records!);

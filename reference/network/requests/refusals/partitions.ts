@@ -1,4 +1,5 @@
 /** The refusals of requests that read, write or describe partitions. */
+import { errorCodes } from '../../../../spec/protocol/errors.ts';
 import type { Refusals } from './refusal.ts';
 
 type PartitionApi =
@@ -39,6 +40,8 @@ export const partitionRefusals: Refusals<PartitionApi> = {
     nextCursor: null,
   }),
   Fetch: ({ topics }, { errorCode }) => ({
+    // A controller refuses the whole request; a broker has this code for no partition.
+    ...(errorCode === errorCodes.CLUSTER_AUTHORIZATION_FAILED ? { errorCode } : {}),
     responses: topics.map(({ topic, topicId, partitions }) => ({
       topic,
       topicId,

@@ -1,0 +1,60 @@
+/**
+ * ACLs in KRaft mode: each is an AccessControlEntryRecord with an id of its own.
+ *
+ * Shape   two decisions, each of which reads the stored ACLs once.
+ * Errors  44 for too many new ACLs, 18 if their records exceed a batch; those of `deletionsOf`.
+ * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/AclControlManager.java; KIP-801
+ */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import type { Random } from '../../core/ports/random.ts';
+import { type Acl, type AclFilter, aclKey } from '../../security/authorization/acl.ts';
+import {
+  type AclResult,
+  type AclStore,
+  type Deletion,
+  deletionsOf,
+  MAX_ACLS_PER_REQUEST,
+  SUCCESS,
+} from '../../security/authorization/acl-store.ts';
+import type { MetadataImage } from '../metadata/image.ts';
+import { keptOfType } from '../metadata/kept-records.ts';
+import { randomUuid } from '../metadata/random-uuid.ts';
+import type { MetadataRecord } from '../metadata/records.ts';
+import type { Controller } from './controller.ts';
+import type { Decision } from './decision.ts';
+import { batchFault } from './record-bounds.ts';
+import { topicFault } from './topic-fault.ts';
+
+export const aclsInLog = (controller: Controller, random: Random): AclStore => ({
+  create: (acls, reply) => controller.submit(({ image }) => decideCreateAcls(acls, image, random), reply),
+  delete: (filters, reply) => controller.submit(({ image }) => decideDeleteAcls(filters, image), reply),
+});
+
+/** @requirement ACL-025 */
+export const aclRecord = (acl: Acl, random: Random): MetadataRecord => ({
+  type: 'AccessControlEntryRecord',
+  version: 0,
+  value: { ...acl, id: randomUuid(random, 'acl-ids') },
+});
+
+function decideCreateAcls(acls: readonly Acl[], image: MetadataImage, random: Random): Decision<AclResult[]> {
+  const fresh = new Map(acls.map((acl) => [aclKey(acl), acl]));
+  const names = new Set(acls.map(({ resourceName }) => resourceName));
+  for (const stored of keptOfType(image.kept, 'AccessControlEntryRecord'))
+    if (names.has(stored.resourceName)) fresh.delete(aclKey(stored)); // ACL-020
+  const records = [...fresh.values()].map((acl) => aclRecord(acl, random));
+  const fault =
+    records.length > MAX_ACLS_PER_REQUEST
+      ? topicFault(errorCodes.POLICY_VIOLATION, `One request creates at most ${MAX_ACLS_PER_REQUEST} ACLs.`)
+      : batchFault(records);
+  return { result: acls.map(() => fault ?? SUCCESS), records: fault === undefined ? records : [] };
+}
+
+function decideDeleteAcls(filters: readonly AclFilter[], image: MetadataImage): Decision<Deletion[]> {
+  const result = deletionsOf(filters, [...keptOfType(image.kept, 'AccessControlEntryRecord')]);
+  const ids = new Set(result.flatMap(({ acls }) => acls.map(({ id }) => id)));
+  const records = [...ids].map(
+    (id): MetadataRecord => ({ type: 'RemoveAccessControlEntryRecord', version: 0, value: { id } }),
+  );
+  return { result, records };
+}

@@ -1,0 +1,38 @@
+/**
+ * Puts the rule of each API before its handler.
+ *
+ * Shape   a refused request never reaches its handler, so it changes nothing. A node without an authorizer keeps its handlers as they are.
+ * Errors  the code of the rule, in every place of the response where it can stand; −1 while the ACLs are not loaded.
+ * Source  kafka@1eb7644:core/src/main/scala/kafka/server/AuthHelper.scala
+ */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { UNRESTRICTED } from '../../security/authorization/access.ts';
+import { NO_PERMISSION } from '../../security/authorization/access-rule.ts';
+import type { Authorizer } from '../../security/authorization/authorizer.ts';
+import type { ApiDefinition } from './define-api.ts';
+import type { Handler } from './handler.ts';
+import { refusing } from './refusals/refuse.ts';
+
+/** `areAclsLoaded` is for a listener that opens before: until then only super users are served. */
+export function guarded(
+  definitions: readonly ApiDefinition[],
+  authorizer: Authorizer | undefined,
+  areAclsLoaded: () => boolean = () => true,
+): readonly ApiDefinition[] {
+  if (authorizer === undefined) return definitions;
+  return definitions.map((definition) => {
+    const { name, rule, handler } = definition;
+    const checked: Handler = (request, respond, now) => {
+      const access = authorizer.accessOf(request);
+      if (access === UNRESTRICTED) return handler(request, respond, now);
+      const errorCode =
+        areAclsLoaded() || rule === NO_PERMISSION
+          ? rule.refusal(request.body, access, request.apiVersion)
+          : errorCodes.UNKNOWN_SERVER_ERROR; // ACL-026
+      if (errorCode !== errorCodes.NONE) return refusing(name, errorCode)(request, respond, now); // ACL-010
+      const restricted = { ...request, access };
+      handler(restricted, respond, now);
+    };
+    return { ...definition, handler: checked };
+  });
+}

@@ -1,0 +1,54 @@
+/**
+ * What CreateAcls and DeleteAcls ask of the place where ACLs are stored: the metadata log, or ZooKeeper.
+ *
+ * Errors  per ACL or filter, as values.
+ * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/AclControlManager.java#deleteAcls
+ */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { type Acl, type AclFilter, filterFault, groupAcls, MATCH, matches } from './acl.ts';
+
+export interface AclResult {
+  readonly errorCode: number;
+  readonly errorMessage: string | null;
+}
+
+export interface Deletion<Stored extends Acl = Acl> extends AclResult {
+  readonly acls: readonly Stored[];
+}
+
+/** Each call is answered once, with a result for each entry. */
+export interface AclStore {
+  /** The ACLs are valid. One that exists already succeeds. */
+  create(acls: readonly Acl[], reply: (results: readonly AclResult[]) => void): void;
+  delete(filters: readonly AclFilter[], reply: (results: readonly Deletion[]) => void): void;
+}
+
+export const SUCCESS: AclResult = { errorCode: errorCodes.NONE, errorMessage: null };
+
+/** One request creates or deletes at most so many. An ACL counts once for each filter that matches it. */
+export const MAX_ACLS_PER_REQUEST = 10_000;
+
+/** What each filter deletes. Filters do not see each other, so two of them may list one ACL. @requirement ACL-023 */
+export function deletionsOf<Stored extends Acl>(
+  filters: readonly AclFilter[],
+  stored: readonly Stored[],
+): Deletion<Stored>[] {
+  const byName = groupAcls(stored, ({ resourceName }) => resourceName);
+  let room = MAX_ACLS_PER_REQUEST;
+  return filters.map((filter) => {
+    const fault = filterFault(filter);
+    if (fault !== undefined) return refused(fault);
+    const { resourceName: name, patternType } = filter;
+    const candidates = name === null || patternType === MATCH ? stored : (byName.get(name) ?? []);
+    const acls = candidates.filter((acl) => matches(filter, acl));
+    if (acls.length > room) return refused(`One request deletes at most ${MAX_ACLS_PER_REQUEST} ACLs.`);
+    room -= acls.length;
+    return { ...SUCCESS, acls };
+  });
+}
+
+const refused = (errorMessage: string): Deletion<never> => ({
+  errorCode: errorCodes.INVALID_REQUEST,
+  errorMessage,
+  acls: [],
+});
