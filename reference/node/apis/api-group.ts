@@ -8,7 +8,7 @@ import type { AclStore } from '../../security/authorization/acl-store.ts';
 import type { Authorizer } from '../../security/authorization/authorizer.ts';
 import type { BrokerContext } from './broker-context.ts';
 
-type NodeParts = Pick<BrokerContext, 'image' | 'config' | 'ports'>;
+type NodeParts = Pick<BrokerContext, 'image' | 'config' | 'ports' | 'security'>;
 
 export interface ApiGroup {
   /** Every broker answers them itself, in both modes. */

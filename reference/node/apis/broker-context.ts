@@ -15,6 +15,7 @@ import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import type { Digest } from '../../core/ports/codecs.ts';
 import type { Random } from '../../core/ports/random.ts';
 import type { ApiRegistry } from '../../network/requests/api-registry.ts';
+import type { NodeSecurity } from '../../security/authentication/settings/node-security.ts';
 import type { Authorizer } from '../../security/authorization/authorizer.ts';
 
 export interface BrokerContext {
@@ -29,6 +30,7 @@ export interface BrokerContext {
   readonly ports: { readonly random: Random; readonly digest: Digest };
   /** Absent without `authorizer.class.name`. */
   readonly authorizer?: Authorizer | undefined;
+  readonly security: Pick<NodeSecurity, 'tokens' | 'cryptography'>;
   /** Absent in KRaft mode. */
   readonly zookeeperMode?: { readonly controllerId: () => number };
   /** All APIs of this broker. */

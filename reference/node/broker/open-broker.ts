@@ -28,6 +28,7 @@ import type { LogManager } from '../../storage/directories/log-manager.ts';
 import { inOrder, type MetadataPublisher } from '../apis/broker-metadata.ts';
 import { creatableTopic } from '../apis/creatable-topic.ts';
 import { buildRegistry, type NodeContext } from '../apis/registry.ts';
+import { authenticationOf } from './authentication.ts';
 import { BrokerLinks } from './broker-links.ts';
 import type { CurrentConfig } from './current-config.ts';
 import { LogMaintenance } from './log-maintenance.ts';
@@ -117,12 +118,14 @@ export function openBroker(
     expressions: ports.expressions,
     random: ports.random,
     ports,
+    security: options.security,
   };
   const apis: ApiRegistry = buildRegistry(context, controllerApis({ replicas, fetchers }));
   const { server, actors } = requestPipeline({
     network: ports.network,
     apis: intercept === undefined ? apis : apis.withHandlers(intercept),
     config: pipelineConfig(current),
+    authentication: authenticationOf(options, options.security.listeners, image),
     explain,
   });
 

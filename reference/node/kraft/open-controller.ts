@@ -24,6 +24,7 @@ import type { SocketServer } from '../../network/requests/socket-server.ts';
 import { onCluster } from '../../security/authorization/access-rule.ts';
 import { authorizerOf } from '../../security/authorization/authorizer.ts';
 import { supportedFeatures, supportedLevels } from '../apis/broker-context.ts';
+import { authenticationOf } from '../broker/authentication.ts';
 import { CurrentConfig } from '../broker/current-config.ts';
 import { directoryIdOf } from '../broker/identity.ts';
 import type { KRaftNodeOptions } from '../broker/node.ts';
@@ -135,13 +136,21 @@ export function openController(
     ports,
     authorizer: authorizerOf(config, () => controller.loader.acls),
     areAclsLoaded: () => node.isCaughtUp,
+    security: options.security,
     config: () => current.config,
   });
   const actors: Actor[] = [controller, membership, elections];
   if (migration !== undefined) actors.push(options.zookeeper!, migration);
   const opened = { controller, config: () => current.config, apis, migration };
   if (network === undefined) return { ...opened, server: undefined, actors };
-  const pipeline = requestPipeline({ network, apis, config: pipelineConfig(current), explain });
+  const authentication = authenticationOf(options, [options.security.controller!], () => controller.image);
+  const pipeline = requestPipeline({
+    authentication,
+    network,
+    apis,
+    config: pipelineConfig(current),
+    explain,
+  });
   const clientId = `controller-${nodeId}`;
   const link = new ControllerLink({ channels, controllers, clientId, quorum: () => node });
   const registration = new ControllerRegistration({

@@ -80,7 +80,7 @@ export function openZkBroker(
   current.follow(cache.image);
   logs.reconfigure(current.config);
   const refused = logs.load((topic) => current.logConfig(cache.image, topic), now);
-  const channels = new Channels(ports.network);
+  const channels = new Channels(ports.network, options.security);
   const parts = { clusterId, logs, channels };
   const kraft =
     refused === undefined && migrates
@@ -106,7 +106,7 @@ function connected(
   { logs, current, channels, kraft }: OpenParts,
   now: Now,
 ): OpenZkBroker {
-  const { ports, nodeId, zookeeper } = options;
+  const { ports, nodeId, zookeeper, security } = options;
   const { clusterId, cache, isStopping } = prepared;
   const isKRaft = (): boolean => kraft !== undefined && cache.isKRaftController;
   const brokerEpoch = (): number => (isKRaft() ? kraft!.epoch() : prepared.brokerEpoch());
@@ -117,6 +117,7 @@ function connected(
     channels.open({
       clientId: `broker-${nodeId}-${purpose}`,
       address: () => (isKRaft() ? kraft!.address() : peerAddress(peers, cache.controllerId)),
+      isToController: isKRaft,
       requestTimeoutMs: config().number('controller.socket.timeout.ms'),
       backoffMs: BACKOFF_MS,
     });
@@ -190,6 +191,7 @@ function connected(
       image,
       ports,
       aclStore: undefined,
+      security,
     });
     return side ? eitherApis(own, side) : own;
   };

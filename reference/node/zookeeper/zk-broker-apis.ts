@@ -20,7 +20,7 @@ import type { BrokerContext } from '../apis/broker-context.ts';
 import { SECURITY_APIS } from '../apis/security-apis.ts';
 import type { StoredSettings } from './stored-settings.ts';
 
-export interface ZkBrokerApiContext extends Pick<BrokerContext, 'image' | 'config' | 'ports'> {
+export interface ZkBrokerApiContext extends Pick<BrokerContext, 'image' | 'config' | 'ports' | 'security'> {
   readonly control: ControlContext;
   readonly settings: StoredSettings;
   readonly controller: ZkController;
