@@ -9,12 +9,14 @@
  * Errors  a refusal to start is a value. What makes it impossible to go on is thrown and ends the node.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaRaftServer.scala, BrokerServer.scala#startup, #shutdown
  */
+
 import type { QuorumListener } from '../../cluster/quorum/quorum.ts';
 import type { GroupCoordinator } from '../../coordinators/groups/group-coordinator.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';
 import { Channels } from '../../network/channels/channels.ts';
 import type { SocketServer } from '../../network/requests/socket-server.ts';
 import type { ReplicaManager } from '../../partitions/replication/replica-manager.ts';
+import { authorizerOf } from '../../security/authorization/authorizer.ts';
 import { BrokerMetadata, inOrder } from '../apis/broker-metadata.ts';
 import { forwardedApis } from '../apis/forwarded-apis.ts';
 import { RemoteController } from '../apis/remote-controller.ts';
@@ -134,9 +136,16 @@ export class KRaftBroker implements Lifecycle {
     // A request that is sent again may be carried out twice, so a slow controller gets as much time as in Kafka.
     const forwarding = link.open('forwarding', options.config.number('request.timeout.ms')); // QUO-071
     const controller = new RemoteController(forwarding, { id: options.nodeId, epoch: brokerEpoch });
+    // Clients are accepted only after the metadata log has been read (ACL-026).
+    const authorizer = authorizerOf(options.config, () => this.#metadata.loader.acls);
     return openBroker(
       this.#parts,
-      { directory, image: () => this.#metadata.image, kraftVersion: () => this.#raft.node.kraftVersion },
+      {
+        directory,
+        authorizer,
+        image: () => this.#metadata.image,
+        kraftVersion: () => this.#raft.node.kraftVersion,
+      },
       { brokerEpoch, controller, isrChanges, apis: () => forwardedApis(controller) },
       now,
     );

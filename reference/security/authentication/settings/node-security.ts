@@ -95,8 +95,6 @@ function readSecurity(config: BrokerConfig, roles: NodeRoles, ports: SecurityPor
   const peerListener = peerListenerOf(config, roles.listeners);
   const ofControllers = controllerListener(config);
   checkProtocols(config, roles);
-  if ([...roles.listeners, ofControllers].some((name) => protocolOf(config, name) !== 'PLAINTEXT'))
-    refuse('All listeners must be PLAINTEXT');
   return {
     listeners: roles.listeners.map(read),
     controller: roles.isController ? read(ofControllers) : undefined,
