@@ -23,6 +23,8 @@ import { unexpected, untestable } from './endings.ts';
 /** Longer than any case is silent, also while it restarts brokers on a busy machine. */
 const sessionTimeoutMs = 600_000;
 const answerTimeoutMs = 60_000;
+/** The flag with which ZooKeeper appends a number to the name. */
+const sequential = 2;
 
 export interface Znode {
   readonly data: string;
@@ -37,14 +39,14 @@ export interface Znode {
 
 /** One change; `version` is the expected one, by default any. */
 export type ZnodeChange =
-  | { readonly create: string; readonly data?: string; readonly isEphemeral?: boolean }
+  | { readonly create: string; readonly data?: string; readonly isEphemeral?: boolean; readonly isSequential?: boolean }
   | { readonly set: string; readonly data: string; readonly version?: number }
   | { readonly delete: string; readonly version?: number }
   | { readonly check: string; readonly version: number };
 
 function requestOf(change: ZnodeChange): ZkRequest {
   if ('create' in change) {
-    const flags = change.isEphemeral ? ephemeral : 0;
+    const flags = (change.isEphemeral ? ephemeral : 0) | (change.isSequential ? sequential : 0);
     return { op: 'create', fields: { path: change.create, data: bytesOf(change.data ?? ''), flags } };
   }
   if ('set' in change) {

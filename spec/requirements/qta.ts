@@ -16,7 +16,7 @@ const METADATA = 'kafka@1eb7644:metadata/src/main/java/org/apache/kafka';
 const ALTER = `${METADATA}/controller/ClientQuotaControlManager.java`;
 const DESCRIBE = `${METADATA}/image/ClientQuotasImage.java#describe`;
 const bothModes = { modes: ['zk', 'kraft'], since: '2.8' } as const;
-/** Release 2.8 has neither quota in KRaft mode. */
+/** Earlier releases lack these quotas in KRaft mode. */
 const since3 = { modes: ['zk', 'kraft'], since: '3.5' } as const;
 
 /** Append only: a number is never given twice. */
@@ -208,9 +208,9 @@ export const qta = area('QTA', {
   }),
   'QTA-017': must({
     title: 'Above controller_mutation_rate a topic is refused with THROTTLING_QUOTA_EXCEEDED',
-    text: `While a client has created more partitions than its \`controller_mutation_rate\` permits, CreateTopics from
-      version 6 on MUST return THROTTLING_QUOTA_EXCEEDED (89) for a new topic, with a \`throttle_time_ms\` above 0,
-      and MUST NOT create it.`,
+    text: `While a client has created or deleted more partitions than its \`controller_mutation_rate\` permits,
+      CreateTopics from version 6 on, CreatePartitions from version 3 on and DeleteTopics from version 5 on MUST return
+      THROTTLING_QUOTA_EXCEEDED (89) for a topic, with a \`throttle_time_ms\` above 0, and MUST NOT change it.`,
     why: `The admin client waits for the throttle time and sends the refused topics again.`,
     profile: 'protocol',
     harm: 'client',

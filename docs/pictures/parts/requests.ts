@@ -203,4 +203,18 @@ export const requests: Readonly<Record<string, Picture>> = {
       ],
     ),
   },
+  quotas: {
+    title: 'A producer exceeds its quota, gets its response at once with a throttle time, and is served again after that time',
+    drawing: sequence(
+      ['producer', 'broker'],
+      [
+        ['producer', 'broker', 'Produce of 100,106 bytes'],
+        ['broker', 'broker', 'appends; the quota is 9,000 bytes a second'],
+        ['broker', 'producer', 'offset 0, throttle time 1,123 ms', 'response'],
+        'For 1,123 ms the producer sends nothing, and the broker reads nothing from the connection',
+        ['producer', 'broker', 'the next Produce'],
+        ['broker', 'producer', 'answered at once', 'response'],
+      ],
+    ),
+  },
 };

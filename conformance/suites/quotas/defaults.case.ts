@@ -1,0 +1,30 @@
+import { defineCase } from '../../case.ts';
+import { ofClient, set } from './quotas.ts';
+import { applyQuotas, burstBytes, produceQuota, rate, smallBytes, throttleOf, Traffic, trafficApis } from './traffic.ts';
+
+
+export default defineCase({
+  id: 'quotas/defaults',
+  why: 'A default must limit each client by itself, and give way to the quota of a client id.',
+  checks: ['QTA-012', 'QTA-014'],
+  apis: trafficApis,
+  // A default would slow down other clients.
+  destructive: true,
+
+  async run(context) {
+
+const { expect, topicName } = context;
+const [exempt, consumer] = [topicName('exempt'), topicName('consumer')];
+const traffic = await Traffic.open(context);
+await applyQuotas(context, traffic, [
+  set(ofClient(exempt), { producer_byte_rate: 1_000_000 * rate }),
+  set(ofClient(consumer), { consumer_byte_rate: 1_000_000 * rate }),
+  produceQuota(null),
+]);
+
+expect('QTA-012', throttleOf(await traffic.overdraw(topicName('any'))), 'throttle time of a client id without a quota').atLeast(1).orStop();
+expect('QTA-014', throttleOf(await traffic.produce(topicName('next'), smallBytes)), 'throttle time of the next such client id').equals(0);
+expect('QTA-012', throttleOf(await traffic.produce(exempt, 2 * burstBytes)), 'throttle time of a client id with a larger quota').equals(0);
+expect('QTA-012', throttleOf(await traffic.overdraw(consumer)), 'throttle time of a client id with a quota for another key').atLeast(1);
+  },
+});
