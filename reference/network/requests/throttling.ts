@@ -12,7 +12,7 @@ import type { ClientQuotas } from '../../security/quotas/client-quotas.ts';
 import type { Api } from './api-registry.ts';
 import type { Handler, Request, Respond } from './handler.ts';
 
-/** Requests between nodes have no quota. */
+/** Fetch, and the requests that only nodes send. */
 const NOT_COUNTED_HERE: ReadonlySet<string> = new Set([
   'Fetch',
   'LeaderAndIsr',
