@@ -39,7 +39,12 @@ export interface Znode {
 
 /** One change; `version` is the expected one, by default any. */
 export type ZnodeChange =
-  | { readonly create: string; readonly data?: string; readonly isEphemeral?: boolean; readonly isSequential?: boolean }
+  | {
+      readonly create: string;
+      readonly data?: string;
+      readonly isEphemeral?: boolean;
+      readonly isSequential?: boolean;
+    }
   | { readonly set: string; readonly data: string; readonly version?: number }
   | { readonly delete: string; readonly version?: number }
   | { readonly check: string; readonly version: number };

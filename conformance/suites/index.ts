@@ -516,6 +516,29 @@ import quorumSlowController from './quorum/slow-controller.case.ts';
 import quorumSnapshot from './quorum/snapshot.case.ts';
 import quorumStandbyControllers from './quorum/standby-controllers.case.ts';
 import quorumStaticVoters from './quorum/static-voters.case.ts';
+import quotasAddressRate from './quotas/address-rate.case.ts';
+import quotasAlter from './quotas/alter.case.ts';
+import quotasConnectionRate from './quotas/connection-rate.case.ts';
+import quotasDefaults from './quotas/defaults.case.ts';
+import quotasEarlyResponse from './quotas/early-response.case.ts';
+import quotasFetchSession from './quotas/fetch-session.case.ts';
+import quotasFetch from './quotas/fetch.case.ts';
+import quotasFilters from './quotas/filters.case.ts';
+import quotasFollowers from './quotas/followers.case.ts';
+import quotasInvalidEntries from './quotas/invalid-entries.case.ts';
+import quotasInvalidFilters from './quotas/invalid-filters.case.ts';
+import quotasInvalidValues from './quotas/invalid-values.case.ts';
+import quotasMigration from './quotas/migration.case.ts';
+import quotasMutations from './quotas/mutations.case.ts';
+import quotasMuting from './quotas/muting.case.ts';
+import quotasProduce from './quotas/produce.case.ts';
+import quotasRefusedTopic from './quotas/refused-topic.case.ts';
+import quotasRequestTime from './quotas/request-time.case.ts';
+import quotasRestart from './quotas/restart.case.ts';
+import quotasThrottleTime from './quotas/throttle-time.case.ts';
+import quotasUsers from './quotas/users.case.ts';
+import quotasWaited from './quotas/waited.case.ts';
+import quotasZnodes from './quotas/znodes.case.ts';
 import reassignmentAddAndRemove from './reassignment/add-and-remove.case.ts';
 import reassignmentImpossibleReplicas from './reassignment/impossible-replicas.case.ts';
 import reassignmentJoiningBroker from './reassignment/joining-broker.case.ts';
@@ -1146,6 +1169,29 @@ export const cases: readonly CaseDefinition[] = [
   quorumSnapshot,
   quorumStandbyControllers,
   quorumStaticVoters,
+  quotasAddressRate,
+  quotasAlter,
+  quotasConnectionRate,
+  quotasDefaults,
+  quotasEarlyResponse,
+  quotasFetchSession,
+  quotasFetch,
+  quotasFilters,
+  quotasFollowers,
+  quotasInvalidEntries,
+  quotasInvalidFilters,
+  quotasInvalidValues,
+  quotasMigration,
+  quotasMutations,
+  quotasMuting,
+  quotasProduce,
+  quotasRefusedTopic,
+  quotasRequestTime,
+  quotasRestart,
+  quotasThrottleTime,
+  quotasUsers,
+  quotasWaited,
+  quotasZnodes,
   reassignmentAddAndRemove,
   reassignmentImpossibleReplicas,
   reassignmentJoiningBroker,

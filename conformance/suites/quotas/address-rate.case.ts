@@ -1,8 +1,7 @@
 import { defineCase } from '../../case.ts';
+import type { Reply } from '../../driver/client.ts';
 import { eventually } from '../support/replicas.ts';
 import { alterQuotas, quotaApis, set, setQuotas } from './quotas.ts';
-import { type Reply } from '../../driver/client.ts';
-
 
 export default defineCase({
   id: 'quotas/address-rate',
@@ -14,23 +13,26 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    const { client, expect } = context;
+    const open = await client.connect();
+    await open.request('ApiVersions', 0, {});
+    await setQuotas(context, [set({ ip: null }, { connection_creation_rate: 1 })]);
 
-const { client, expect } = context;
-const open = await client.connect();
-await open.request('ApiVersions', 0, {});
-await setQuotas(context, [set({ ip: null }, { connection_creation_rate: 1 })]);
+    const connectAndAsk = async (): Promise<Reply> => {
+      const connection = await client.connect();
+      const reply = await connection.tryRequest('ApiVersions', 0, {});
+      await connection.close();
+      return reply;
+    };
+    const last = await eventually(client, connectAndAsk, ({ kind }) => kind !== 'answer');
+    expect('QTA-021', last, 'a connection above the rate').isClosed();
+    expect(
+      'QTA-021',
+      await open.tryRequest('ApiVersions', 0, {}),
+      'a connection that was open before',
+    ).isAnswer();
 
-const connectAndAsk = async (): Promise<Reply> => {
-  const connection = await client.connect();
-  const reply = await connection.tryRequest('ApiVersions', 0, {});
-  await connection.close();
-  return reply;
-};
-const last = await eventually(client, connectAndAsk, ({ kind }) => kind !== 'answer');
-expect('QTA-021', last, 'a connection above the rate').isClosed();
-expect('QTA-021', await open.tryRequest('ApiVersions', 0, {}), 'a connection that was open before').isAnswer();
-
-await alterQuotas(client, [set({ ip: null }, { connection_creation_rate: null })], { over: open });
-await eventually(client, connectAndAsk, ({ kind }) => kind === 'answer');
+    await alterQuotas(client, [set({ ip: null }, { connection_creation_rate: null })], { over: open });
+    await eventually(client, connectAndAsk, ({ kind }) => kind === 'answer');
   },
 });

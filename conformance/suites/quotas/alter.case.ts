@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { alterQuotas, ofClient, quotaApis, set, untilDescribed } from './quotas.ts';
 
-
 export default defineCase({
   id: 'quotas/alter',
   why: 'A tool must read back the quotas that it has set, and change one without the others.',
@@ -9,37 +8,49 @@ export default defineCase({
   apis: quotaApis,
 
   async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const entity = ofClient(`${topicName()} a/b%2F+*<default>ü`);
+    const values = { producer_byte_rate: 1_234_567_890, consumer_byte_rate: 2_000_000 };
 
-const { client, cluster, expect, topicName } = context;
-const entity = ofClient(`${topicName()} a/b%2F+*<default>ü`);
-const values = { producer_byte_rate: 1_234_567_890, consumer_byte_rate: 2_000_000 };
+    const created = await alterQuotas(client, [set(entity, values)]);
+    expect('QTA-024', created, 'error codes of setting two keys')
+      .equals([[0]])
+      .orStop();
+    for (const node of cluster.nodes) {
+      const { found, wanted } = await untilDescribed(client, entity, values, await client.connect(node));
+      expect('QTA-023', found, `quotas at broker ${node}`).equals(wanted).orStop();
+    }
 
-const created = await alterQuotas(client, [set(entity, values)]);
-expect('QTA-024', created, 'error codes of setting two keys').equals([[0]]).orStop();
-for (const node of cluster.nodes) {
-  const { found, wanted } = await untilDescribed(client, entity, values, await client.connect(node));
-  expect('QTA-023', found, `quotas at broker ${node}`).equals(wanted).orStop();
-}
+    const valid = set(entity, { consumer_byte_rate: null });
+    const invalid = set(ofClient(topicName('invalid')), { no_such_rate: 1 });
+    const checked = await alterQuotas(client, [valid, invalid], { validateOnly: true });
+    expect('QTA-025', checked, 'error codes with validate_only').equals([
+      [0],
+      ...(await alterQuotas(client, [invalid])),
+    ]);
 
-const valid = set(entity, { consumer_byte_rate: null });
-const invalid = set(ofClient(topicName('invalid')), { no_such_rate: 1 });
-const checked = await alterQuotas(client, [valid, invalid], { validateOnly: true });
-expect('QTA-025', checked, 'error codes with validate_only').equals([[0], ...(await alterQuotas(client, [invalid]))]);
+    // When this change is described, so is everything that the requests before it have changed.
+    const changed = await alterQuotas(client, [set(entity, { producer_byte_rate: 5_000_000 })]);
+    expect('QTA-024', changed, 'error codes of changing one key')
+      .equals([[0]])
+      .orStop();
+    const after = await untilDescribed(client, entity, { ...values, producer_byte_rate: 5_000_000 });
+    expect('QTA-025', after.found, 'quotas after validate_only and a change of the other key').equals(
+      after.wanted,
+    );
 
-// When this change is described, so is everything that the requests before it have changed.
-const changed = await alterQuotas(client, [set(entity, { producer_byte_rate: 5_000_000 })]);
-expect('QTA-024', changed, 'error codes of changing one key').equals([[0]]).orStop();
-const after = await untilDescribed(client, entity, { ...values, producer_byte_rate: 5_000_000 });
-expect('QTA-025', after.found, 'quotas after validate_only and a change of the other key').equals(after.wanted);
-
-await alterQuotas(client, [set(entity, { ...values, producer_byte_rate: 6_000_000 })]);
-for (const time of ['first', 'second']) {
-  const removed = await alterQuotas(client, [set(entity, { producer_byte_rate: null })]);
-  expect('QTA-024', removed, `error codes of removing a key for the ${time} time`).equals([[0]]);
-}
-const left = await untilDescribed(client, entity, { consumer_byte_rate: values.consumer_byte_rate });
-expect('QTA-024', left.found, 'quotas after one key was removed').equals(left.wanted);
-await alterQuotas(client, [set(entity, { consumer_byte_rate: null })]);
-expect('QTA-024', (await untilDescribed(client, entity, {})).found, 'quotas after both were removed').equals([]);
+    await alterQuotas(client, [set(entity, { ...values, producer_byte_rate: 6_000_000 })]);
+    for (const time of ['first', 'second']) {
+      const removed = await alterQuotas(client, [set(entity, { producer_byte_rate: null })]);
+      expect('QTA-024', removed, `error codes of removing a key for the ${time} time`).equals([[0]]);
+    }
+    const left = await untilDescribed(client, entity, { consumer_byte_rate: values.consumer_byte_rate });
+    expect('QTA-024', left.found, 'quotas after one key was removed').equals(left.wanted);
+    await alterQuotas(client, [set(entity, { consumer_byte_rate: null })]);
+    expect(
+      'QTA-024',
+      (await untilDescribed(client, entity, {})).found,
+      'quotas after both were removed',
+    ).equals([]);
   },
 });

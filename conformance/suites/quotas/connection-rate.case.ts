@@ -11,17 +11,18 @@ export default defineCase({
   config: { 'max.connection.creation.rate': String(perSecond), 'quota.window.num': '2' },
 
   async run(context) {
-
-const { client, expect } = context;
-const began = await client.now();
-for (let count = 1; count <= connections; count++) {
-  const connection = await client.connect();
-  expect('QTA-022', await connection.tryRequest('ApiVersions', 0, {}), `connection ${count}`).isAnswer().orStop();
-  await connection.close();
-}
-const tookMs = (await client.now()).monotonicMs - began.monotonicMs;
-// Both windows may be empty at first, and the last connection begins another one.
-const leastMs = (connections / perSecond - 3) * 1_000;
-expect('QTA-022', tookMs, `milliseconds for ${connections} connections`).atLeast(leastMs);
+    const { client, expect } = context;
+    const began = await client.now();
+    for (let count = 1; count <= connections; count++) {
+      const connection = await client.connect();
+      expect('QTA-022', await connection.tryRequest('ApiVersions', 0, {}), `connection ${count}`)
+        .isAnswer()
+        .orStop();
+      await connection.close();
+    }
+    const tookMs = (await client.now()).monotonicMs - began.monotonicMs;
+    // Both windows may be empty at first, and the last connection begins another one.
+    const leastMs = (connections / perSecond - 3) * 1_000;
+    expect('QTA-022', tookMs, `milliseconds for ${connections} connections`).atLeast(leastMs);
   },
 });

@@ -1,7 +1,15 @@
 import { defineCase } from '../../case.ts';
 import { ofClient, set } from './quotas.ts';
-import { applyQuotas, burstBytes, produceQuota, rate, smallBytes, throttleOf, Traffic, trafficApis } from './traffic.ts';
-
+import {
+  applyQuotas,
+  burstBytes,
+  produceQuota,
+  rate,
+  smallBytes,
+  Traffic,
+  throttleOf,
+  trafficApis,
+} from './traffic.ts';
 
 export default defineCase({
   id: 'quotas/defaults',
@@ -12,19 +20,36 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    const { expect, topicName } = context;
+    const [exempt, consumer] = [topicName('exempt'), topicName('consumer')];
+    const traffic = await Traffic.open(context);
+    await applyQuotas(context, traffic, [
+      set(ofClient(exempt), { producer_byte_rate: 1_000_000 * rate }),
+      set(ofClient(consumer), { consumer_byte_rate: 1_000_000 * rate }),
+      produceQuota(null),
+    ]);
 
-const { expect, topicName } = context;
-const [exempt, consumer] = [topicName('exempt'), topicName('consumer')];
-const traffic = await Traffic.open(context);
-await applyQuotas(context, traffic, [
-  set(ofClient(exempt), { producer_byte_rate: 1_000_000 * rate }),
-  set(ofClient(consumer), { consumer_byte_rate: 1_000_000 * rate }),
-  produceQuota(null),
-]);
-
-expect('QTA-012', throttleOf(await traffic.overdraw(topicName('any'))), 'throttle time of a client id without a quota').atLeast(1).orStop();
-expect('QTA-014', throttleOf(await traffic.produce(topicName('next'), smallBytes)), 'throttle time of the next such client id').equals(0);
-expect('QTA-012', throttleOf(await traffic.produce(exempt, 2 * burstBytes)), 'throttle time of a client id with a larger quota').equals(0);
-expect('QTA-012', throttleOf(await traffic.overdraw(consumer)), 'throttle time of a client id with a quota for another key').atLeast(1);
+    expect(
+      'QTA-012',
+      throttleOf(await traffic.overdraw(topicName('any'))),
+      'throttle time of a client id without a quota',
+    )
+      .atLeast(1)
+      .orStop();
+    expect(
+      'QTA-014',
+      throttleOf(await traffic.produce(topicName('next'), smallBytes)),
+      'throttle time of the next such client id',
+    ).equals(0);
+    expect(
+      'QTA-012',
+      throttleOf(await traffic.produce(exempt, 2 * burstBytes)),
+      'throttle time of a client id with a larger quota',
+    ).equals(0);
+    expect(
+      'QTA-012',
+      throttleOf(await traffic.overdraw(consumer)),
+      'throttle time of a client id with a quota for another key',
+    ).atLeast(1);
   },
 });

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { applyQuotas, produceQuota, rate, throttleOf, Traffic, trafficApis } from './traffic.ts';
+import { applyQuotas, produceQuota, rate, Traffic, throttleOf, trafficApis } from './traffic.ts';
 
 /** A busy machine alone may delay a response for less. */
 const longMs = 5_000;
@@ -12,25 +12,24 @@ export default defineCase({
   minEvidence: { 'long throttle times': 1 },
 
   async run(context) {
+    const { client, expect, evidence, topicName } = context;
+    const clientId = topicName('client');
+    const traffic = await Traffic.open(context);
+    await applyQuotas(context, traffic, [produceQuota(clientId)]);
 
-const { client, expect, evidence, topicName } = context;
-const clientId = topicName('client');
-const traffic = await Traffic.open(context);
-await applyQuotas(context, traffic, [produceQuota(clientId)]);
-
-const connection = await traffic.connect();
-const body = traffic.produceBody(22 * rate);
-for (let tries = 0; tries < 3; tries++) {
-  const sent = await client.now();
-  const response = await connection.request('Produce', traffic.produceVersion, body, { clientId });
-  const tookMs = (await client.now()).monotonicMs - sent.monotonicMs;
-  if (throttleOf(response) < longMs) {
-    await client.sleep(throttleOf(response));
-    continue;
-  }
-  evidence('long throttle times');
-  expect('QTA-002', tookMs, 'milliseconds until the throttled response').atMost(throttleOf(response) - 1);
-  return;
-}
+    const connection = await traffic.connect();
+    const body = traffic.produceBody(22 * rate);
+    for (let tries = 0; tries < 3; tries++) {
+      const sent = await client.now();
+      const response = await connection.request('Produce', traffic.produceVersion, body, { clientId });
+      const tookMs = (await client.now()).monotonicMs - sent.monotonicMs;
+      if (throttleOf(response) < longMs) {
+        await client.sleep(throttleOf(response));
+        continue;
+      }
+      evidence('long throttle times');
+      expect('QTA-002', tookMs, 'milliseconds until the throttled response').atMost(throttleOf(response) - 1);
+      return;
+    }
   },
 });

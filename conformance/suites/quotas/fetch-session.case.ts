@@ -1,8 +1,17 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../driver/destinations.ts';
+import type { Tree } from '../../wire/tree.ts';
 import { ofClient, set } from './quotas.ts';
-import { applyQuotas, firstPartition, isThrottled, rate, smallBytes, throttleOf, Traffic, trafficApis } from './traffic.ts';
-import { type Tree } from '../../wire/tree.ts';
+import {
+  applyQuotas,
+  firstPartition,
+  isThrottled,
+  rate,
+  smallBytes,
+  Traffic,
+  throttleOf,
+  trafficApis,
+} from './traffic.ts';
 
 const rounds = 6;
 
@@ -14,49 +23,52 @@ export default defineCase({
   minEvidence: { 'throttled responses': 1 },
 
   async run(context) {
+    const { client, expect, evidence, topicName, untestable } = context;
+    const clientId = topicName('client');
+    const traffic = await Traffic.open(context);
+    const trimmed = topicName('trimmed');
+    await client.createTopic(trimmed);
+    for (let count = 0; count < rounds; count++) await client.store(trimmed, 0, traffic.batch(smallBytes));
+    // The batch that follows the records of `applyQuotas` is fetched again and again.
+    await applyQuotas(context, traffic, [set(ofClient(clientId), { consumer_byte_rate: rate })]);
+    const { baseOffset } = await client.store(traffic.topic, 0, traffic.batch(3.6 * rate));
 
-const { client, expect, evidence, topicName, untestable } = context;
-const clientId = topicName('client');
-const traffic = await Traffic.open(context);
-const trimmed = topicName('trimmed');
-await client.createTopic(trimmed);
-for (let count = 0; count < rounds; count++) await client.store(trimmed, 0, traffic.batch(smallBytes));
-// The batch that follows the records of `applyQuotas` is fetched again and again.
-await applyQuotas(context, traffic, [set(ofClient(clientId), { consumer_byte_rate: rate })]);
-const { baseOffset } = await client.store(traffic.topic, 0, traffic.batch(3.6 * rate));
+    const connection = await traffic.connect();
+    const full = traffic.fetchBody({ offset: baseOffset });
+    const atEnd = traffic.fetchBody({ topic: trimmed, offset: BigInt(rounds) });
+    const topics = [...rowsOf(full.topics), ...rowsOf(atEnd.topics)];
+    const { sessionId = 0 } = await traffic.fetch(clientId, { ...full, topics, sessionEpoch: 0 }, connection);
+    if (sessionId === 0) untestable('the broker has opened no fetch session');
 
-const connection = await traffic.connect();
-const full = traffic.fetchBody({ offset: baseOffset });
-const atEnd = traffic.fetchBody({ topic: trimmed, offset: BigInt(rounds) });
-const topics = [...rowsOf(full.topics), ...rowsOf(atEnd.topics)];
-const { sessionId = 0 } = await traffic.fetch(clientId, { ...full, topics, sessionEpoch: 0 }, connection);
-if (sessionId === 0) untestable('the broker has opened no fetch session');
+    let sessionEpoch = 0;
+    let toldLogStart: unknown = 0n;
+    const fetchNext = async (forgottenTopicsData: readonly Tree[] = []): Promise<Tree> => {
+      const body = { ...full, topics: [], forgottenTopicsData, sessionId, sessionEpoch: ++sessionEpoch };
+      const response = await traffic.fetch(clientId, body, connection);
+      const responses = rowsOf(response.responses).filter(({ topic }) => topic === trimmed);
+      toldLogStart = firstPartition({ responses })?.logStartOffset ?? toldLogStart;
+      return response;
+    };
 
-let sessionEpoch = 0;
-let toldLogStart: unknown = 0n;
-const fetchNext = async (forgottenTopicsData: readonly Tree[] = []): Promise<Tree> => {
-  const body = { ...full, topics: [], forgottenTopicsData, sessionId, sessionEpoch: ++sessionEpoch };
-  const response = await traffic.fetch(clientId, body, connection);
-  const responses = rowsOf(response.responses).filter(({ topic }) => topic === trimmed);
-  toldLogStart = firstPartition({ responses })?.logStartOffset ?? toldLogStart;
-  return response;
-};
-
-for (let offset = 1n; offset <= rounds; offset++) {
-  const deletion = { topics: [{ name: trimmed, partitions: [{ partitionIndex: 0, offset }] }], timeoutMs: 15_000 };
-  const deleted = await client.request('DeleteRecords', client.version('DeleteRecords'), deletion);
-  if (firstPartition({ responses: deleted.topics ?? [] })?.errorCode !== 0) untestable('the broker has deleted no records');
-  let response = await fetchNext();
-  if (response.errorCode !== 0) untestable('the broker has ended the fetch session');
-  if (!isThrottled(response)) continue;
-  evidence('throttled responses');
-  for (let tries = 0; tries < rounds && isThrottled(response); tries++) {
-    await client.sleep(throttleOf(response));
-    response = await fetchNext([{ topic: traffic.topic, partitions: [0] }]);
-  }
-  expect('QTA-010', response.errorCode, 'error code of the next epoch').equals(0).orStop();
-  expect('QTA-010', toldLogStart, 'last log start offset that the session was told').equals(offset);
-  return;
-}
+    for (let offset = 1n; offset <= rounds; offset++) {
+      const deletion = {
+        topics: [{ name: trimmed, partitions: [{ partitionIndex: 0, offset }] }],
+        timeoutMs: 15_000,
+      };
+      const deleted = await client.request('DeleteRecords', client.version('DeleteRecords'), deletion);
+      if (firstPartition({ responses: deleted.topics ?? [] })?.errorCode !== 0)
+        untestable('the broker has deleted no records');
+      let response = await fetchNext();
+      if (response.errorCode !== 0) untestable('the broker has ended the fetch session');
+      if (!isThrottled(response)) continue;
+      evidence('throttled responses');
+      for (let tries = 0; tries < rounds && isThrottled(response); tries++) {
+        await client.sleep(throttleOf(response));
+        response = await fetchNext([{ topic: traffic.topic, partitions: [0] }]);
+      }
+      expect('QTA-010', response.errorCode, 'error code of the next epoch').equals(0).orStop();
+      expect('QTA-010', toldLogStart, 'last log start offset that the session was told').equals(offset);
+      return;
+    }
   },
 });

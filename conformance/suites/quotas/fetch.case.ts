@@ -1,9 +1,17 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../driver/destinations.ts';
+import type { Tree } from '../../wire/tree.ts';
 import { eventually } from '../support/replicas.ts';
 import { ofClient, set } from './quotas.ts';
-import { applyQuotas, firstPartition, isThrottled, rate, throttleOf, Traffic, trafficApis } from './traffic.ts';
-import { type Tree } from '../../wire/tree.ts';
+import {
+  applyQuotas,
+  firstPartition,
+  isThrottled,
+  rate,
+  Traffic,
+  throttleOf,
+  trafficApis,
+} from './traffic.ts';
 
 const mostFetches = 6;
 
@@ -14,36 +22,41 @@ export default defineCase({
   apis: trafficApis,
 
   async run(context) {
+    const { client, expect, topicName } = context;
+    const [greedy, patient] = [topicName('greedy'), topicName('patient')];
+    const traffic = await Traffic.open(context);
+    const batch = traffic.batch(0.9 * rate);
+    for (let count = 0; count < 20; count++) await client.store(traffic.topic, 0, batch);
+    await applyQuotas(
+      context,
+      traffic,
+      [greedy, patient].map((id) => set(ofClient(id), { consumer_byte_rate: rate })),
+    );
 
-const { client, expect, topicName } = context;
-const [greedy, patient] = [topicName('greedy'), topicName('patient')];
-const traffic = await Traffic.open(context);
-const batch = traffic.batch(0.9 * rate);
-for (let count = 0; count < 20; count++) await client.store(traffic.topic, 0, batch);
-await applyQuotas(context, traffic, [greedy, patient].map((id) => set(ofClient(id), { consumer_byte_rate: rate })));
+    // Each request closes the session of the one before, and asks for a new one.
+    let sessionId = 0;
+    const fetchSome = async (): Promise<Tree> => {
+      const body = { ...traffic.fetchBody({ maxBytes: 4 * rate }), sessionId, sessionEpoch: 0 };
+      const response = await traffic.fetch(greedy, body);
+      sessionId = Number(response.sessionId ?? 0);
+      return response;
+    };
+    const throttled = await eventually(client, fetchSome, isThrottled);
+    expect('QTA-008', throttleOf(throttled), 'throttle time above the quota').atLeast(1).orStop();
+    expect('QTA-008', throttled.errorCode, 'error code of the throttled Fetch').equals(0);
+    expect('QTA-008', firstPartition(throttled)?.errorCode ?? 0, 'error code of its partition').equals(0);
+    expect('QTA-009', rowsOf(throttled.responses).length, 'topics of the throttled response').equals(0);
+    expect('QTA-009', throttled.sessionId, 'session id of the throttled response').equals(0);
 
-// Each request closes the session of the one before, and asks for a new one.
-let sessionId = 0;
-const fetchSome = async (): Promise<Tree> => {
-  const body = { ...traffic.fetchBody({ maxBytes: 4 * rate }), sessionId, sessionEpoch: 0 };
-  const response = await traffic.fetch(greedy, body);
-  sessionId = Number(response.sessionId ?? 0);
-  return response;
-};
-const throttled = await eventually(client, fetchSome, isThrottled);
-expect('QTA-008', throttleOf(throttled), 'throttle time above the quota').atLeast(1).orStop();
-expect('QTA-008', throttled.errorCode, 'error code of the throttled Fetch').equals(0);
-expect('QTA-008', firstPartition(throttled)?.errorCode ?? 0, 'error code of its partition').equals(0);
-expect('QTA-009', rowsOf(throttled.responses).length, 'topics of the throttled response').equals(0);
-expect('QTA-009', throttled.sessionId, 'session id of the throttled response').equals(0);
-
-const connection = await traffic.connect();
-let fetchedBytes = 0;
-for (let tries = 0; tries < mostFetches && fetchedBytes < batch.length; tries++) {
-  const response = await traffic.fetch(patient, traffic.fetchBody({ maxWaitMs: 500 }), connection);
-  fetchedBytes = (firstPartition(response)?.records as Uint8Array | null | undefined)?.length ?? 0;
-  if (fetchedBytes < batch.length) await client.sleep(throttleOf(response));
-}
-expect('QTA-011', fetchedBytes, `bytes of records in the last of ${mostFetches} responses`).atLeast(batch.length);
+    const connection = await traffic.connect();
+    let fetchedBytes = 0;
+    for (let tries = 0; tries < mostFetches && fetchedBytes < batch.length; tries++) {
+      const response = await traffic.fetch(patient, traffic.fetchBody({ maxWaitMs: 500 }), connection);
+      fetchedBytes = (firstPartition(response)?.records as Uint8Array | null | undefined)?.length ?? 0;
+      if (fetchedBytes < batch.length) await client.sleep(throttleOf(response));
+    }
+    expect('QTA-011', fetchedBytes, `bytes of records in the last of ${mostFetches} responses`).atLeast(
+      batch.length,
+    );
   },
 });

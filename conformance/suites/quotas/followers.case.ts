@@ -3,7 +3,6 @@ import { untilInSync } from '../support/replicas.ts';
 import { ofClient, set } from './quotas.ts';
 import { applyQuotas, burstBytes, Traffic, trafficApis } from './traffic.ts';
 
-
 export default defineCase({
   id: 'quotas/followers',
   why: 'A default for consumers must not stop replication.',
@@ -14,16 +13,15 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    const { client, cluster, expect } = context;
+    const replicas = cluster.nodes.slice(0, 2);
+    const traffic = await Traffic.open(context, { replicas });
+    await untilInSync(client, traffic.topic, replicas);
+    await applyQuotas(context, traffic, [set(ofClient(null), { consumer_byte_rate: 1 })]);
 
-const { client, cluster, expect } = context;
-const replicas = cluster.nodes.slice(0, 2);
-const traffic = await Traffic.open(context, { replicas });
-await untilInSync(client, traffic.topic, replicas);
-await applyQuotas(context, traffic, [set(ofClient(null), { consumer_byte_rate: 1 })]);
-
-for (const time of ['first', 'second']) {
-  const { errorCode } = await client.produce(traffic.topic, 0, traffic.batch(burstBytes), { acks: -1 });
-  expect('QTA-035', errorCode, `error code of the ${time} Produce with acks=all`).equals(0).orStop();
-}
+    for (const time of ['first', 'second']) {
+      const { errorCode } = await client.produce(traffic.topic, 0, traffic.batch(burstBytes), { acks: -1 });
+      expect('QTA-035', errorCode, `error code of the ${time} Produce with acks=all`).equals(0).orStop();
+    }
   },
 });

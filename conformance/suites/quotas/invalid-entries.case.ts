@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { alterQuotas, ofClient, quotaApis, set, untilDescribed } from './quotas.ts';
 
-
 export default defineCase({
   id: 'quotas/invalid-entries',
   why: 'A misspelt quota must not look as if it were set.',
@@ -9,25 +8,28 @@ export default defineCase({
   apis: quotaApis,
 
   async run(context) {
-
-const { client, expect, topicName } = context;
-const [valid, misspelt] = [ofClient(topicName('valid')), ofClient(topicName('misspelt'))];
-const values = { producer_byte_rate: 1_000_000 };
-const invalid = {
-  'an unknown key': set(misspelt, { ...values, producer_bytes_rate: 1_000_000 }),
-  'an unknown entity type': set({ 'no-such-type': topicName() }, values),
-  'an empty entity': set({}, values),
-};
-const codes = await alterQuotas(client, [...Object.values(invalid), set(valid, values)]);
-for (const [at, name] of Object.keys(invalid).entries())
-  expect('QTA-026', codes[at], `error codes for ${name}`).holds(
-    (found: unknown[]) => found.length === 1 && found[0] !== 0,
-    'one error',
-  );
-expect('QTA-026', codes.at(-1), 'error codes of the valid entry').equals([0]).orStop();
-const { found, wanted } = await untilDescribed(client, valid, values);
-expect('QTA-026', found, 'quotas of the valid entry').equals(wanted);
-expect('QTA-026', (await untilDescribed(client, misspelt, {})).found, 'quotas of the entry with an unknown key').equals([]);
-await client.expectAlive();
+    const { client, expect, topicName } = context;
+    const [valid, misspelt] = [ofClient(topicName('valid')), ofClient(topicName('misspelt'))];
+    const values = { producer_byte_rate: 1_000_000 };
+    const invalid = {
+      'an unknown key': set(misspelt, { ...values, producer_bytes_rate: 1_000_000 }),
+      'an unknown entity type': set({ 'no-such-type': topicName() }, values),
+      'an empty entity': set({}, values),
+    };
+    const codes = await alterQuotas(client, [...Object.values(invalid), set(valid, values)]);
+    for (const [at, name] of Object.keys(invalid).entries())
+      expect('QTA-026', codes[at], `error codes for ${name}`).holds(
+        (found: unknown[]) => found.length === 1 && found[0] !== 0,
+        'one error',
+      );
+    expect('QTA-026', codes.at(-1), 'error codes of the valid entry').equals([0]).orStop();
+    const { found, wanted } = await untilDescribed(client, valid, values);
+    expect('QTA-026', found, 'quotas of the valid entry').equals(wanted);
+    expect(
+      'QTA-026',
+      (await untilDescribed(client, misspelt, {})).found,
+      'quotas of the entry with an unknown key',
+    ).equals([]);
+    await client.expectAlive();
   },
 });

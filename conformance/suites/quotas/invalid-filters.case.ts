@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
 import { byAnyName, component, describeQuotas, quotaApis } from './quotas.ts';
-import { type Tree } from '../../wire/tree.ts';
-
 
 export default defineCase({
   id: 'quotas/invalid-filters',
@@ -10,19 +9,18 @@ export default defineCase({
   apis: quotaApis,
 
   async run(context) {
-
-const { client, expect } = context;
-const anyOf = (type: string): Tree => component(type, byAnyName);
-const filters = [
-  ['an unknown type', [anyOf('no-such-type')], 'UNSUPPORTED_VERSION'],
-  ['a type twice', [anyOf('user'), anyOf('user')], 'INVALID_REQUEST'],
-  ['ip with user', [anyOf('ip'), anyOf('user')], 'INVALID_REQUEST'],
-] as const;
-for (const [name, components, error] of filters) {
-  const { errorCode, entries } = await describeQuotas(client, components);
-  expect('QTA-030', errorCode, `error code for ${name}`).isError(error);
-  expect('QTA-030', entries, `entries for ${name}`).equals(null);
-}
-await client.expectAlive();
+    const { client, expect } = context;
+    const anyOf = (type: string): Tree => component(type, byAnyName);
+    const filters = [
+      ['an unknown type', [anyOf('no-such-type')], 'UNSUPPORTED_VERSION'],
+      ['a type twice', [anyOf('user'), anyOf('user')], 'INVALID_REQUEST'],
+      ['ip with user', [anyOf('ip'), anyOf('user')], 'INVALID_REQUEST'],
+    ] as const;
+    for (const [name, components, error] of filters) {
+      const { errorCode, entries } = await describeQuotas(client, components);
+      expect('QTA-030', errorCode, `error code for ${name}`).isError(error);
+      expect('QTA-030', entries, `entries for ${name}`).equals(null);
+    }
+    await client.expectAlive();
   },
 });

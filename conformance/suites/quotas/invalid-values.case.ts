@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../driver/destinations.ts';
+import type { Tree } from '../../wire/tree.ts';
 import { alterQuotas, ofClient, quotaApis, set } from './quotas.ts';
-import { type Tree } from '../../wire/tree.ts';
 
 const invalidRequest = 42;
 
@@ -13,26 +13,27 @@ export default defineCase({
   apis: quotaApis,
 
   async run(context) {
-
-const { client, expect, topicName } = context;
-const entity = ofClient(topicName());
-const valid = set(entity, { producer_byte_rate: 1_000_000 });
-// Reserved for documentation (RFC 5737): no client has it.
-const address = { ip: '192.0.2.1' };
-const requests: Record<string, Tree[]> = {
-  'a value of 0': [set(entity, { request_percentage: 0 })],
-  'a negative value': [set(entity, { consumer_byte_rate: -1 })],
-  'a fraction of a byte': [set(entity, { producer_byte_rate: 1_000_000.5 })],
-  'an unknown key': [set(entity, { no_such_rate: 1 })],
-  'a key of addresses': [set(entity, { connection_creation_rate: 1 })],
-  'a key of clients': [set(address, { producer_byte_rate: 1 })],
-  'a key twice': [{ ...valid, ops: [...rowsOf(valid.ops), ...rowsOf(valid.ops)] }],
-  'an empty name': [set(ofClient(''), { producer_byte_rate: 1e15 })],
-  'an address with a client id': [set({ ...address, ...entity }, { connection_creation_rate: 1 })],
-  'an entity twice': [valid, valid],
-};
-for (const [name, entries] of Object.entries(requests))
-  expect('QTA-027', (await alterQuotas(client, entries))[0], `error codes for ${name}`).equals([invalidRequest]);
-await client.expectAlive();
+    const { client, expect, topicName } = context;
+    const entity = ofClient(topicName());
+    const valid = set(entity, { producer_byte_rate: 1_000_000 });
+    // Reserved for documentation (RFC 5737): no client has it.
+    const address = { ip: '192.0.2.1' };
+    const requests: Record<string, Tree[]> = {
+      'a value of 0': [set(entity, { request_percentage: 0 })],
+      'a negative value': [set(entity, { consumer_byte_rate: -1 })],
+      'a fraction of a byte': [set(entity, { producer_byte_rate: 1_000_000.5 })],
+      'an unknown key': [set(entity, { no_such_rate: 1 })],
+      'a key of addresses': [set(entity, { connection_creation_rate: 1 })],
+      'a key of clients': [set(address, { producer_byte_rate: 1 })],
+      'a key twice': [{ ...valid, ops: [...rowsOf(valid.ops), ...rowsOf(valid.ops)] }],
+      'an empty name': [set(ofClient(''), { producer_byte_rate: 1e15 })],
+      'an address with a client id': [set({ ...address, ...entity }, { connection_creation_rate: 1 })],
+      'an entity twice': [valid, valid],
+    };
+    for (const [name, entries] of Object.entries(requests))
+      expect('QTA-027', (await alterQuotas(client, entries))[0], `error codes for ${name}`).equals([
+        invalidRequest,
+      ]);
+    await client.expectAlive();
   },
 });

@@ -1,11 +1,10 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
+import type { Tree } from '../../wire/tree.ts';
 import { migrates, restartWith, untilCopied } from '../support/migration.ts';
 import { eventually } from '../support/replicas.ts';
 import { alterQuotas, ofClient, set, setQuotas } from './quotas.ts';
 import { trafficApis } from './traffic.ts';
-import { type Tree } from '../../wire/tree.ts';
-
 
 export default defineCase({
   id: 'quotas/migration',
@@ -19,27 +18,30 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const zookeeper = await ZooKeeper.open(context);
+    const [user, clientId] = [topicName('user'), topicName('client')];
+    const entity = { user, ...ofClient(clientId) };
+    await setQuotas(context, [set(entity, { producer_byte_rate: 1_000_000, consumer_byte_rate: 2_000_000 })]);
 
-const { client, cluster, expect, topicName } = context;
-const zookeeper = await ZooKeeper.open(context);
-const [user, clientId] = [topicName('user'), topicName('client')];
-const entity = { user, ...ofClient(clientId) };
-await setQuotas(context, [set(entity, { producer_byte_rate: 1_000_000, consumer_byte_rate: 2_000_000 })]);
+    await cluster.start(cluster.controller!, migrates);
+    for (const node of cluster.nodes) await restartWith(context, node, migrates);
+    await untilCopied({ client, zookeeper });
 
-await cluster.start(cluster.controller!, migrates);
-for (const node of cluster.nodes) await restartWith(context, node, migrates);
-await untilCopied({ client, zookeeper });
-
-// The controller writes all values of an entity, so the one that is not changed must have been copied.
-const change = async (): Promise<unknown[][]> => await alterQuotas(client, [set(entity, { producer_byte_rate: 3_000_000 })]);
-const codes = await eventually(client, change, ([found]) => found?.[0] === 0);
-expect('QTA-033', codes, 'error codes of a change during the migration').equals([[0]]).orStop();
-const stored = await eventually(
-  client,
-  async () => (jsonOf(await zookeeper.get(`/config/users/${user}/clients/${clientId}`)).config ?? {}) as Tree,
-  (config) => Number(config.producer_byte_rate) === 3_000_000,
-);
-expect('QTA-033', Number(stored.producer_byte_rate), 'the changed quota in ZooKeeper').equals(3_000_000);
-expect('QTA-033', Number(stored.consumer_byte_rate), 'the other quota in ZooKeeper').equals(2_000_000);
+    // The controller writes all values of an entity, so the one that is not changed must have been copied.
+    const change = async (): Promise<unknown[][]> =>
+      await alterQuotas(client, [set(entity, { producer_byte_rate: 3_000_000 })]);
+    const codes = await eventually(client, change, ([found]) => found?.[0] === 0);
+    expect('QTA-033', codes, 'error codes of a change during the migration')
+      .equals([[0]])
+      .orStop();
+    const stored = await eventually(
+      client,
+      async () =>
+        (jsonOf(await zookeeper.get(`/config/users/${user}/clients/${clientId}`)).config ?? {}) as Tree,
+      (config) => Number(config.producer_byte_rate) === 3_000_000,
+    );
+    expect('QTA-033', Number(stored.producer_byte_rate), 'the changed quota in ZooKeeper').equals(3_000_000);
+    expect('QTA-033', Number(stored.consumer_byte_rate), 'the other quota in ZooKeeper').equals(2_000_000);
   },
 });

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { brokerSetting } from '../support/broker-settings.ts';
-import { mutationApis, Mutations, type Mutated } from './mutations.ts';
+import { type Mutated, Mutations, mutationApis } from './mutations.ts';
 import { ofClient, set, setQuotas } from './quotas.ts';
 
 const roundingMs = 20;
@@ -13,47 +13,59 @@ export default defineCase({
   apis: mutationApis,
 
   async run(context) {
+    const { client, expect, topicName, untestable } = context;
+    if (Object.entries(mutationApis).some(([api, first]) => first > 0 && client.versions(api)!.min >= first))
+      untestable('the subject has no versions before THROTTLING_QUOTA_EXCEEDED');
+    const [clientId, last] = [topicName('client'), topicName('last')];
+    const windows = Number((await brokerSetting(context, 'controller.quota.window.num')) ?? 11);
+    const windowSeconds = Number((await brokerSetting(context, 'controller.quota.window.size.seconds')) ?? 1);
+    const perSecond = 1.1 / (windows * windowSeconds);
+    for (const id of [clientId, last])
+      await setQuotas(context, [set(ofClient(id), { controller_mutation_rate: perSecond })]);
+    // The controller applies both quotas when it applies the last.
+    const refused = await new Mutations(context, last).overdraw(2);
+    expect('QTA-017', refused.errorCode, 'error code of CreateTopics')
+      .isError('THROTTLING_QUOTA_EXCEEDED')
+      .orStop();
 
-const { client, expect, topicName, untestable } = context;
-if (Object.entries(mutationApis).some(([api, first]) => first > 0 && client.versions(api)!.min >= first))
-  untestable('the subject has no versions before THROTTLING_QUOTA_EXCEEDED');
-const [clientId, last] = [topicName('client'), topicName('last')];
-const windows = Number((await brokerSetting(context, 'controller.quota.window.num')) ?? 11);
-const windowSeconds = Number((await brokerSetting(context, 'controller.quota.window.size.seconds')) ?? 1);
-const perSecond = 1.1 / (windows * windowSeconds);
-for (const id of [clientId, last]) await setQuotas(context, [set(ofClient(id), { controller_mutation_rate: perSecond })]);
-// The controller applies both quotas when it applies the last.
-const refused = await new Mutations(context, last).overdraw(2);
-expect('QTA-017', refused.errorCode, 'error code of CreateTopics').isError('THROTTLING_QUOTA_EXCEEDED').orStop();
+    const mutations = new Mutations(context, clientId);
+    const topic = topicName();
+    const began = await client.now();
+    const expectDeficit = async (
+      { throttleMs }: Mutated,
+      partitions: number,
+      after: string,
+    ): Promise<void> => {
+      const mostMs = Math.round(((partitions - 1.1) / perSecond) * 1_000);
+      const leastMs = mostMs - ((await client.now()).monotonicMs - began.monotonicMs);
+      expect('QTA-019', throttleMs, `throttle time after ${after}`).holds(
+        (ms: number) => ms >= leastMs - roundingMs && ms <= mostMs + roundingMs,
+        `${mostMs} ms, less the time that has passed`,
+      );
+    };
+    const first = await mutations.create(mutationApis.CreateTopics, topic, 2);
+    expect('QTA-019', first.errorCode, 'error code of a topic that is larger than the allowance')
+      .equals(0)
+      .orStop();
 
-const mutations = new Mutations(context, clientId);
-const topic = topicName();
-const began = await client.now();
-const expectDeficit = async ({ throttleMs }: Mutated, partitions: number, after: string): Promise<void> => {
-  const mostMs = Math.round(((partitions - 1.1) / perSecond) * 1_000);
-  const leastMs = mostMs - ((await client.now()).monotonicMs - began.monotonicMs);
-  expect('QTA-019', throttleMs, `throttle time after ${after}`).holds(
-    (ms: number) => ms >= leastMs - roundingMs && ms <= mostMs + roundingMs,
-    `${mostMs} ms, less the time that has passed`,
-  );
-};
-const first = await mutations.create(mutationApis.CreateTopics, topic, 2);
-expect('QTA-019', first.errorCode, 'error code of a topic that is larger than the allowance').equals(0).orStop();
+    const grown = await mutations.grow(mutationApis.CreatePartitions - 1, topic, 3);
+    expect('QTA-018', grown.errorCode, 'error code of CreatePartitions v2').equals(0);
+    await expectDeficit(grown, 3, 'CreatePartitions');
+    const created = await mutations.create(mutationApis.CreateTopics - 1, topicName('old'), 1);
+    expect('QTA-018', created.errorCode, 'error code of CreateTopics v5').equals(0);
+    await expectDeficit(created, 4, 'CreateTopics');
+    const deleted = await mutations.delete(mutationApis.DeleteTopics - 1, topic);
+    expect('QTA-018', deleted.errorCode, 'error code of DeleteTopics v4').equals(0);
+    await expectDeficit(deleted, 7, 'DeleteTopics');
 
-const grown = await mutations.grow(mutationApis.CreatePartitions - 1, topic, 3);
-expect('QTA-018', grown.errorCode, 'error code of CreatePartitions v2').equals(0);
-await expectDeficit(grown, 3, 'CreatePartitions');
-const created = await mutations.create(mutationApis.CreateTopics - 1, topicName('old'), 1);
-expect('QTA-018', created.errorCode, 'error code of CreateTopics v5').equals(0);
-await expectDeficit(created, 4, 'CreateTopics');
-const deleted = await mutations.delete(mutationApis.DeleteTopics - 1, topic);
-expect('QTA-018', deleted.errorCode, 'error code of DeleteTopics v4').equals(0);
-await expectDeficit(deleted, 7, 'DeleteTopics');
-
-const notGrown = await mutations.grow(mutationApis.CreatePartitions, created.topic, 2);
-expect('QTA-017', notGrown.errorCode, 'error code of CreatePartitions v3').isError('THROTTLING_QUOTA_EXCEEDED');
-const notDeleted = await mutations.delete(mutationApis.DeleteTopics, created.topic);
-expect('QTA-017', notDeleted.errorCode, 'error code of DeleteTopics v5').isError('THROTTLING_QUOTA_EXCEEDED');
-await expectDeficit(notDeleted, 7, 'two refused requests');
+    const notGrown = await mutations.grow(mutationApis.CreatePartitions, created.topic, 2);
+    expect('QTA-017', notGrown.errorCode, 'error code of CreatePartitions v3').isError(
+      'THROTTLING_QUOTA_EXCEEDED',
+    );
+    const notDeleted = await mutations.delete(mutationApis.DeleteTopics, created.topic);
+    expect('QTA-017', notDeleted.errorCode, 'error code of DeleteTopics v5').isError(
+      'THROTTLING_QUOTA_EXCEEDED',
+    );
+    await expectDeficit(notDeleted, 7, 'two refused requests');
   },
 });

@@ -46,7 +46,8 @@ export class Mutations {
     const { client, topicName } = this.#context;
     for (let count = 1; ; count++) {
       const result = await this.create(mutationApis.CreateTopics, topicName(`over-${count}`), partitions);
-      const isCreatedOrDue = result.errorCode === 0 || (result.errorCode === exceeded && result.throttleMs === 0);
+      const isCreatedOrDue =
+        result.errorCode === 0 || (result.errorCode === exceeded && result.throttleMs === 0);
       if (!isCreatedOrDue || count === mostTopics) return result;
       if (count >= mostTopics / 2) await client.sleep(pauseMs); // The controller may not apply the quota yet.
     }

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { applyQuotas, produceQuota, rate, throttleOf, Traffic, trafficApis } from './traffic.ts';
+import { applyQuotas, produceQuota, rate, Traffic, throttleOf, trafficApis } from './traffic.ts';
 
 const minuteBytes = 70 * rate;
 const silenceMs = 300;
@@ -13,29 +13,34 @@ export default defineCase({
   apis: trafficApis,
 
   async run(context) {
+    const { client, expect, topicName } = context;
+    const [briefly, long, unanswered] = [topicName('briefly'), topicName('long'), topicName('acks-0')];
+    const traffic = await Traffic.open(context);
+    await applyQuotas(context, traffic, [briefly, long, unanswered].map(produceQuota));
 
-const { client, expect, topicName } = context;
-const [briefly, long, unanswered] = [topicName('briefly'), topicName('long'), topicName('acks-0')];
-const traffic = await Traffic.open(context);
-await applyQuotas(context, traffic, [briefly, long, unanswered].map(produceQuota));
+    const first = await traffic.connect();
+    const sent = await client.now();
+    const throttleMs = throttleOf(await traffic.produce(briefly, 11 * rate, first));
+    await first.request('ApiVersions', 0, {});
+    const tookMs = (await client.now()).monotonicMs - sent.monotonicMs;
+    expect('QTA-003', tookMs, 'milliseconds until the next response').atLeast(throttleMs - roundingMs);
 
-const first = await traffic.connect();
-const sent = await client.now();
-const throttleMs = throttleOf(await traffic.produce(briefly, 11 * rate, first));
-await first.request('ApiVersions', 0, {});
-const tookMs = (await client.now()).monotonicMs - sent.monotonicMs;
-expect('QTA-003', tookMs, 'milliseconds until the next response').atLeast(throttleMs - roundingMs);
+    const muted = await traffic.connect();
+    await traffic.produce(long, minuteBytes, muted);
+    await muted.send('ApiVersions', 0, {}, { clientId: long });
+    const other = await (await traffic.connect()).tryRequest('ApiVersions', 0, {}, { clientId: long });
+    expect('QTA-003', other, 'ApiVersions on another connection of the client').isAnswer();
+    expect(
+      'QTA-003',
+      (await muted.receive(silenceMs)).kind,
+      'ApiVersions on the throttled connection',
+    ).equals('timeout');
 
-const muted = await traffic.connect();
-await traffic.produce(long, minuteBytes, muted);
-await muted.send('ApiVersions', 0, {}, { clientId: long });
-const other = await (await traffic.connect()).tryRequest('ApiVersions', 0, {}, { clientId: long });
-expect('QTA-003', other, 'ApiVersions on another connection of the client').isAnswer();
-expect('QTA-003', (await muted.receive(silenceMs)).kind, 'ApiVersions on the throttled connection').equals('timeout');
-
-const silent = await traffic.connect();
-await silent.send('Produce', traffic.produceVersion, traffic.produceBody(minuteBytes, { acks: 0 }), { clientId: unanswered });
-const behind = await silent.tryRequest('ApiVersions', 0, {}, { timeoutMs: silenceMs });
-expect('QTA-004', behind.kind, 'ApiVersions behind a Produce with acks=0').equals('timeout');
+    const silent = await traffic.connect();
+    await silent.send('Produce', traffic.produceVersion, traffic.produceBody(minuteBytes, { acks: 0 }), {
+      clientId: unanswered,
+    });
+    const behind = await silent.tryRequest('ApiVersions', 0, {}, { timeoutMs: silenceMs });
+    expect('QTA-004', behind.kind, 'ApiVersions behind a Produce with acks=0').equals('timeout');
   },
 });

@@ -1,7 +1,16 @@
 import { defineCase } from '../../case.ts';
 import { ofClient, set, setQuotas, untilDescribed } from './quotas.ts';
-import { burstBytes, firstPartition, isThrottled, produceQuota, rate, smallBytes, throttleOf, Traffic, trafficApis } from './traffic.ts';
-
+import {
+  burstBytes,
+  firstPartition,
+  isThrottled,
+  produceQuota,
+  rate,
+  smallBytes,
+  Traffic,
+  throttleOf,
+  trafficApis,
+} from './traffic.ts';
 
 export default defineCase({
   id: 'quotas/produce',
@@ -10,32 +19,33 @@ export default defineCase({
   apis: trafficApis,
 
   async run(context) {
+    const { client, expect, topicName } = context;
+    const [limited, other] = [topicName('limited'), topicName('other')];
+    const traffic = await Traffic.open(context);
+    await setQuotas(context, [produceQuota(limited), produceQuota(other)]);
+    await untilDescribed(client, ofClient(limited), { producer_byte_rate: rate }, await traffic.connect());
 
-const { client, expect, topicName } = context;
-const [limited, other] = [topicName('limited'), topicName('other')];
-const traffic = await Traffic.open(context);
-await setQuotas(context, [produceQuota(limited), produceQuota(other)]);
-await untilDescribed(client, ofClient(limited), { producer_byte_rate: rate }, await traffic.connect());
+    const throttled = await traffic.overdraw(limited);
+    expect('QTA-001', throttleOf(throttled), 'throttle time above the quota').atLeast(1).orStop();
+    const { errorCode, baseOffset } = firstPartition(throttled) ?? {};
+    expect('QTA-001', errorCode, 'error code of the throttled Produce').equals(0).orStop();
+    const next = await client.store(traffic.topic, 0, traffic.batch(smallBytes));
+    expect('QTA-001', baseOffset, 'base offset of the throttled Produce').equals(next.baseOffset - 1n);
 
-const throttled = await traffic.overdraw(limited);
-expect('QTA-001', throttleOf(throttled), 'throttle time above the quota').atLeast(1).orStop();
-const { errorCode, baseOffset } = firstPartition(throttled) ?? {};
-expect('QTA-001', errorCode, 'error code of the throttled Produce').equals(0).orStop();
-const next = await client.store(traffic.topic, 0, traffic.batch(smallBytes));
-expect('QTA-001', baseOffset, 'base offset of the throttled Produce').equals(next.baseOffset - 1n);
+    const apart = await traffic.produce(other, smallBytes);
+    expect('QTA-006', throttleOf(apart), 'throttle time of another client id').equals(0);
+    // On a slow machine the excess may have passed before the second connection is open.
+    let shared = await traffic.produce(limited, smallBytes);
+    for (let tries = 1; tries < 3 && !isThrottled(shared); tries++) {
+      await traffic.overdraw(limited);
+      shared = await traffic.produce(limited, smallBytes);
+    }
+    expect('QTA-006', throttleOf(shared), 'throttle time of a small Produce on another connection').atLeast(
+      1,
+    );
 
-const apart = await traffic.produce(other, smallBytes);
-expect('QTA-006', throttleOf(apart), 'throttle time of another client id').equals(0);
-// On a slow machine the excess may have passed before the second connection is open.
-let shared = await traffic.produce(limited, smallBytes);
-for (let tries = 1; tries < 3 && !isThrottled(shared); tries++) {
-  await traffic.overdraw(limited);
-  shared = await traffic.produce(limited, smallBytes);
-}
-expect('QTA-006', throttleOf(shared), 'throttle time of a small Produce on another connection').atLeast(1);
-
-await setQuotas(context, [set(ofClient(limited), { producer_byte_rate: null })]);
-const free = await traffic.untilFree(limited, burstBytes);
-expect('QTA-034', throttleOf(free), 'throttle time after the quota was removed').equals(0);
+    await setQuotas(context, [set(ofClient(limited), { producer_byte_rate: null })]);
+    const free = await traffic.untilFree(limited, burstBytes);
+    expect('QTA-034', throttleOf(free), 'throttle time after the quota was removed').equals(0);
   },
 });

@@ -33,7 +33,9 @@ export const entityText = (entity: Entity): string =>
     .join();
 
 const textOf = ({ entity }: Tree): string =>
-  entityText(Object.fromEntries(rowsOf(entity).map(({ entityType, entityName }) => [entityType, entityName])));
+  entityText(
+    Object.fromEntries(rowsOf(entity).map(({ entityType, entityName }) => [entityType, entityName])),
+  );
 
 /** For each entry, the error codes that the response has for its entity. */
 export async function alterQuotas(
@@ -50,7 +52,10 @@ export async function alterQuotas(
   );
 }
 
-export async function setQuotas({ client, untestable }: CaseContext, entries: readonly Tree[]): Promise<void> {
+export async function setQuotas(
+  { client, untestable }: CaseContext,
+  entries: readonly Tree[],
+): Promise<void> {
   const errorCode = (await alterQuotas(client, entries)).flat().find((code) => code !== 0);
   if (errorCode !== undefined)
     untestable(`the subject has refused a quota that the case needs, with error ${errorCode}`);

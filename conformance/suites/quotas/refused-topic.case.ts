@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { mutationApis, Mutations } from './mutations.ts';
+import { Mutations, mutationApis } from './mutations.ts';
 import { ofClient, set, setQuotas, untilDescribed } from './quotas.ts';
 
 const partitions = 3;
@@ -14,21 +14,22 @@ export default defineCase({
   apis: mutationApis,
 
   async run(context) {
+    const { client, expect, topicName } = context;
+    const clientId = topicName('client');
+    const values = { controller_mutation_rate: 0.5 };
+    await setQuotas(context, [set(ofClient(clientId), values)]);
+    await untilDescribed(client, ofClient(clientId), values);
+    const mutations = new Mutations(context, clientId);
 
-const { client, expect, topicName } = context;
-const clientId = topicName('client');
-const values = { controller_mutation_rate: 0.5 };
-await setQuotas(context, [set(ofClient(clientId), values)]);
-await untilDescribed(client, ofClient(clientId), values);
-const mutations = new Mutations(context, clientId);
+    const { topic, errorCode, throttleMs } = await mutations.overdraw(partitions);
+    expect('QTA-017', errorCode, 'error code above the quota').isError('THROTTLING_QUOTA_EXCEEDED').orStop();
+    expect('QTA-017', throttleMs, 'throttle time of the refused topic').atLeast(1).orStop();
 
-const { topic, errorCode, throttleMs } = await mutations.overdraw(partitions);
-expect('QTA-017', errorCode, 'error code above the quota').isError('THROTTLING_QUOTA_EXCEEDED').orStop();
-expect('QTA-017', throttleMs, 'throttle time of the refused topic').atLeast(1).orStop();
-
-await client.sleep(throttleMs + roundingMs);
-const again = await mutations.create(mutationApis.CreateTopics, topic, partitions);
-expect('QTA-017', again.errorCode, 'error code of the second attempt').notEquals(topicAlreadyExists).orStop();
-expect('QTA-020', again.errorCode, 'error code after the throttle time').equals(0);
+    await client.sleep(throttleMs + roundingMs);
+    const again = await mutations.create(mutationApis.CreateTopics, topic, partitions);
+    expect('QTA-017', again.errorCode, 'error code of the second attempt')
+      .notEquals(topicAlreadyExists)
+      .orStop();
+    expect('QTA-020', again.errorCode, 'error code after the throttle time').equals(0);
   },
 });

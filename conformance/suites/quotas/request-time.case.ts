@@ -1,11 +1,10 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../driver/destinations.ts';
+import type { Tree } from '../../wire/tree.ts';
 import { brokerSetting } from '../support/broker-settings.ts';
 import { eventually } from '../support/replicas.ts';
 import { ofClient, quotaApis, set, setQuotas } from './quotas.ts';
 import { isThrottled, throttleOf } from './traffic.ts';
-import { type Tree } from '../../wire/tree.ts';
-
 
 export default defineCase({
   id: 'quotas/request-time',
@@ -14,21 +13,25 @@ export default defineCase({
   apis: { ...quotaApis, Metadata: 6 },
 
   async run(context) {
+    const { client, expect, topicName } = context;
+    const clientId = topicName('client');
+    const windowMs = Number((await brokerSetting(context, 'quota.window.size.seconds')) ?? 1) * 1_000;
+    await setQuotas(context, [set(ofClient(clientId), { request_percentage: 0.000_01 })]);
 
-const { client, expect, topicName } = context;
-const clientId = topicName('client');
-const windowMs = Number((await brokerSetting(context, 'quota.window.size.seconds')) ?? 1) * 1_000;
-await setQuotas(context, [set(ofClient(clientId), { request_percentage: 0.000_01 })]);
-
-const ask = async (): Promise<Tree> => {
-  const connection = await client.connect();
-  const response = await connection.request('Metadata', client.version('Metadata', 9), { topics: [] }, { clientId });
-  await connection.close();
-  return response;
-};
-const throttled = await eventually(client, ask, isThrottled);
-expect('QTA-015', throttleOf(throttled), 'throttle time of Metadata').atLeast(1).orStop();
-expect('QTA-015', rowsOf(throttled.brokers).length, 'brokers in the throttled response').atLeast(1);
-expect('QTA-016', throttleOf(throttled), 'throttle time far above the quota').atMost(windowMs);
+    const ask = async (): Promise<Tree> => {
+      const connection = await client.connect();
+      const response = await connection.request(
+        'Metadata',
+        client.version('Metadata', 9),
+        { topics: [] },
+        { clientId },
+      );
+      await connection.close();
+      return response;
+    };
+    const throttled = await eventually(client, ask, isThrottled);
+    expect('QTA-015', throttleOf(throttled), 'throttle time of Metadata').atLeast(1).orStop();
+    expect('QTA-015', rowsOf(throttled.brokers).length, 'brokers in the throttled response').atLeast(1);
+    expect('QTA-016', throttleOf(throttled), 'throttle time far above the quota').atMost(windowMs);
   },
 });

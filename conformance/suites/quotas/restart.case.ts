@@ -1,7 +1,15 @@
 import { defineCase } from '../../case.ts';
 import { ofClient, set, setQuotas, untilDescribed } from './quotas.ts';
-import { applyQuotas, burstBytes, produceQuota, rate, smallBytes, throttleOf, Traffic, trafficApis } from './traffic.ts';
-
+import {
+  applyQuotas,
+  burstBytes,
+  produceQuota,
+  rate,
+  smallBytes,
+  Traffic,
+  throttleOf,
+  trafficApis,
+} from './traffic.ts';
 
 export default defineCase({
   id: 'quotas/restart',
@@ -12,19 +20,27 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const [kept, removed] = [topicName('kept'), topicName('removed')];
+    const before = await Traffic.open(context);
+    await setQuotas(context, [produceQuota(kept), produceQuota(removed)]);
+    await applyQuotas(context, before, [set(ofClient(removed), { producer_byte_rate: null })]);
 
-const { client, cluster, expect, topicName } = context;
-const [kept, removed] = [topicName('kept'), topicName('removed')];
-const before = await Traffic.open(context);
-await setQuotas(context, [produceQuota(kept), produceQuota(removed)]);
-await applyQuotas(context, before, [set(ofClient(removed), { producer_byte_rate: null })]);
-
-await cluster.restart(await client.leaderOf(before.topic), 'clean');
-await client.store(before.topic, 0, before.batch(smallBytes));
-const traffic = await Traffic.to(client, before.topic);
-const { found, wanted } = await untilDescribed(client, ofClient(kept), { producer_byte_rate: rate }, await traffic.connect());
-expect('QTA-031', found, 'quotas after the restart').equals(wanted);
-expect('QTA-031', throttleOf(await traffic.overdraw(kept)), 'throttle time above the quota').atLeast(1);
-expect('QTA-031', throttleOf(await traffic.produce(removed, 2 * burstBytes)), 'throttle time above the removed quota').equals(0);
+    await cluster.restart(await client.leaderOf(before.topic), 'clean');
+    await client.store(before.topic, 0, before.batch(smallBytes));
+    const traffic = await Traffic.to(client, before.topic);
+    const { found, wanted } = await untilDescribed(
+      client,
+      ofClient(kept),
+      { producer_byte_rate: rate },
+      await traffic.connect(),
+    );
+    expect('QTA-031', found, 'quotas after the restart').equals(wanted);
+    expect('QTA-031', throttleOf(await traffic.overdraw(kept)), 'throttle time above the quota').atLeast(1);
+    expect(
+      'QTA-031',
+      throttleOf(await traffic.produce(removed, 2 * burstBytes)),
+      'throttle time above the removed quota',
+    ).equals(0);
   },
 });

@@ -1,8 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { encodeRequest } from '../../wire/request.ts';
 import { brokerSetting } from '../support/broker-settings.ts';
-import { applyQuotas, produceQuota, rate, throttleOf, Traffic, trafficApis } from './traffic.ts';
-
+import { applyQuotas, produceQuota, rate, Traffic, throttleOf, trafficApis } from './traffic.ts';
 
 export default defineCase({
   id: 'quotas/throttle-time',
@@ -11,27 +10,36 @@ export default defineCase({
   apis: trafficApis,
 
   async run(context) {
+    const { expect, topicName } = context;
+    const traffic = await Traffic.open(context);
+    const windows = Number((await brokerSetting(context, 'quota.window.num')) ?? 11);
+    const windowSeconds = Number((await brokerSetting(context, 'quota.window.size.seconds')) ?? 1);
+    const freeSeconds = (windows - 1) * windowSeconds;
+    const requests = [
+      { clientId: topicName('below'), body: traffic.produceBody((freeSeconds * rate) / 2) },
+      { clientId: topicName('above'), body: traffic.produceBody(freeSeconds * rate + 2_345) },
+      {
+        clientId: topicName('refused'),
+        body: traffic.produceBody(freeSeconds * rate + 567, { partition: 7 }),
+      },
+    ];
+    await applyQuotas(
+      context,
+      traffic,
+      requests.map(({ clientId }) => produceQuota(clientId)),
+    );
 
-const { expect, topicName } = context;
-const traffic = await Traffic.open(context);
-const windows = Number((await brokerSetting(context, 'quota.window.num')) ?? 11);
-const windowSeconds = Number((await brokerSetting(context, 'quota.window.size.seconds')) ?? 1);
-const freeSeconds = (windows - 1) * windowSeconds;
-const requests = [
-  { clientId: topicName('below'), body: traffic.produceBody((freeSeconds * rate) / 2) },
-  { clientId: topicName('above'), body: traffic.produceBody(freeSeconds * rate + 2_345) },
-  { clientId: topicName('refused'), body: traffic.produceBody(freeSeconds * rate + 567, { partition: 7 }) },
-];
-await applyQuotas(context, traffic, requests.map(({ clientId }) => produceQuota(clientId)));
-
-for (const { clientId, body } of requests) {
-  const { length } = encodeRequest('Produce', traffic.produceVersion, body, { correlationId: 1, clientId });
-  const wantedMs = Math.max(0, Math.round((length / rate - freeSeconds) * 1_000));
-  const response = await traffic.request(clientId, 'Produce', traffic.produceVersion, body);
-  expect('QTA-005', throttleOf(response), `throttle time of ${length} bytes`).holds(
-    (ms: number) => Math.abs(ms - wantedMs) <= 1,
-    `${wantedMs} ms`,
-  );
-}
+    for (const { clientId, body } of requests) {
+      const { length } = encodeRequest('Produce', traffic.produceVersion, body, {
+        correlationId: 1,
+        clientId,
+      });
+      const wantedMs = Math.max(0, Math.round((length / rate - freeSeconds) * 1_000));
+      const response = await traffic.request(clientId, 'Produce', traffic.produceVersion, body);
+      expect('QTA-005', throttleOf(response), `throttle time of ${length} bytes`).holds(
+        (ms: number) => Math.abs(ms - wantedMs) <= 1,
+        `${wantedMs} ms`,
+      );
+    }
   },
 });

@@ -94,7 +94,13 @@ export class Traffic {
     return await this.request(clientId, 'Fetch', this.fetchVersion, body, over);
   }
 
-  async request(clientId: string, api: string, version: number, body: Tree, over?: Connection): Promise<Tree> {
+  async request(
+    clientId: string,
+    api: string,
+    version: number,
+    body: Tree,
+    over?: Connection,
+  ): Promise<Tree> {
     const connection = over ?? (await this.connect());
     const response = await connection.request(api, version, body, { clientId });
     if (over === undefined) await connection.close();
@@ -103,7 +109,11 @@ export class Traffic {
 
   /** Produces until a response is throttled, and returns the last one. */
   async overdraw(clientId: string, over?: Connection): Promise<Tree> {
-    return await eventually(this.#client, async () => await this.produce(clientId, burstBytes, over), isThrottled);
+    return await eventually(
+      this.#client,
+      async () => await this.produce(clientId, burstBytes, over),
+      isThrottled,
+    );
   }
 
   /** Produces a little until a response is not throttled, and returns the last one. */
@@ -117,7 +127,11 @@ export class Traffic {
  * Sets quotas and waits until the leader applies them, without using them up: a broker may describe a quota before it applies it, so
  * another client id, whose quota is set last, exceeds its own.
  */
-export async function applyQuotas(context: CaseContext, traffic: Traffic, entries: readonly Tree[]): Promise<void> {
+export async function applyQuotas(
+  context: CaseContext,
+  traffic: Traffic,
+  entries: readonly Tree[],
+): Promise<void> {
   const last = context.topicName('last');
   await setQuotas(context, entries);
   await setQuotas(context, [set(ofClient(last), { producer_byte_rate: rate })]);
@@ -125,4 +139,5 @@ export async function applyQuotas(context: CaseContext, traffic: Traffic, entrie
     context.untestable('the subject does not throttle a producer above its quota (QTA-001)');
 }
 
-export const produceQuota = (clientId: string | null): Tree => set(ofClient(clientId), { producer_byte_rate: rate });
+export const produceQuota = (clientId: string | null): Tree =>
+  set(ofClient(clientId), { producer_byte_rate: rate });

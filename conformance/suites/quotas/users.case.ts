@@ -1,8 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { entityText, ofClient, set, setQuotas, type Entity } from './quotas.ts';
-import { burstBytes, isThrottled, rate, smallBytes, throttleOf, Traffic, trafficApis } from './traffic.ts';
-import { type Tree } from '../../wire/tree.ts';
-
+import type { Tree } from '../../wire/tree.ts';
+import { type Entity, entityText, ofClient, set, setQuotas } from './quotas.ts';
+import { burstBytes, isThrottled, rate, smallBytes, Traffic, throttleOf, trafficApis } from './traffic.ts';
 
 export default defineCase({
   id: 'quotas/users',
@@ -14,41 +13,57 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
+    const { client, expect, security, topicName } = context;
+    const ann = await security.user();
+    const bob = await security.user();
+    const traffic = await Traffic.open(context);
+    const [asAnn, asBob] = [traffic.as(security.as(ann)), traffic.as(security.as(bob))];
+    const user = ann.principal.slice('User:'.length);
+    const clientId = topicName('client');
+    const limit = (entity: Entity, value: number | null): Tree => set(entity, { producer_byte_rate: value });
 
-const { client, expect, security, topicName } = context;
-const ann = await security.user();
-const bob = await security.user();
-const traffic = await Traffic.open(context);
-const [asAnn, asBob] = [traffic.as(security.as(ann)), traffic.as(security.as(bob))];
-const user = ann.principal.slice('User:'.length);
-const clientId = topicName('client');
-const limit = (entity: Entity, value: number | null): Tree => set(entity, { producer_byte_rate: value });
+    // The accounts have no permissions, and their refused bytes count.
+    await setQuotas(context, [limit({ user: null }, rate)]);
+    const ofAnotherId = async (): Promise<Tree> => {
+      await asAnn.overdraw(topicName('first'));
+      return await asAnn.produce(topicName('second'), smallBytes);
+    };
+    let shared = await ofAnotherId();
+    for (let tries = 1; tries < 3 && !isThrottled(shared); tries++) shared = await ofAnotherId();
+    expect('QTA-014', throttleOf(shared), 'throttle time of another client id of the user').atLeast(1);
+    expect(
+      'QTA-014',
+      throttleOf(await asBob.produce(topicName('first'), smallBytes)),
+      'throttle time of another user',
+    ).equals(0);
 
-// The accounts have no permissions, and their refused bytes count.
-await setQuotas(context, [limit({ user: null }, rate)]);
-const ofAnotherId = async (): Promise<Tree> => {
-  await asAnn.overdraw(topicName('first'));
-  return await asAnn.produce(topicName('second'), smallBytes);
-};
-let shared = await ofAnotherId();
-for (let tries = 1; tries < 3 && !isThrottled(shared); tries++) shared = await ofAnotherId();
-expect('QTA-014', throttleOf(shared), 'throttle time of another client id of the user').atLeast(1);
-expect('QTA-014', throttleOf(await asBob.produce(topicName('first'), smallBytes)), 'throttle time of another user').equals(0);
-
-const entities: Entity[] = [
-  ...[user, null].flatMap((name) => [{ user: name, ...ofClient(clientId) }, { user: name, ...ofClient(null) }, { user: name }]),
-  ofClient(clientId),
-  ofClient(null),
-];
-await setQuotas(context, entities.map((entity) => limit(entity, rate)));
-for (const entity of entities) {
-  const name = entityText(entity);
-  expect('QTA-013', throttleOf(await asAnn.overdraw(clientId)), `throttle time while ${name} is the first`).atLeast(1).orStop();
-  await setQuotas(context, [limit(entity, 1_000_000 * rate)]);
-  const free = await asAnn.untilFree(clientId, burstBytes);
-  expect('QTA-013', throttleOf(free), `throttle time when only ${name} is large`).equals(0).orStop();
-  await setQuotas(context, [limit(entity, null)]);
-}
-await client.expectAlive();
+    const entities: Entity[] = [
+      ...[user, null].flatMap((name) => [
+        { user: name, ...ofClient(clientId) },
+        { user: name, ...ofClient(null) },
+        { user: name },
+      ]),
+      ofClient(clientId),
+      ofClient(null),
+    ];
+    await setQuotas(
+      context,
+      entities.map((entity) => limit(entity, rate)),
+    );
+    for (const entity of entities) {
+      const name = entityText(entity);
+      expect(
+        'QTA-013',
+        throttleOf(await asAnn.overdraw(clientId)),
+        `throttle time while ${name} is the first`,
+      )
+        .atLeast(1)
+        .orStop();
+      await setQuotas(context, [limit(entity, 1_000_000 * rate)]);
+      const free = await asAnn.untilFree(clientId, burstBytes);
+      expect('QTA-013', throttleOf(free), `throttle time when only ${name} is large`).equals(0).orStop();
+      await setQuotas(context, [limit(entity, null)]);
+    }
+    await client.expectAlive();
   },
 });

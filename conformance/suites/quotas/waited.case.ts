@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { applyQuotas, produceQuota, smallBytes, throttleOf, Traffic, trafficApis } from './traffic.ts';
+import { applyQuotas, produceQuota, smallBytes, Traffic, throttleOf, trafficApis } from './traffic.ts';
 
 const leastMs = 1_000;
 const mostPercent = 75;
@@ -12,26 +12,29 @@ export default defineCase({
   minEvidence: { 'throttle times waited for': 1 },
 
   async run(context) {
+    const { client, expect, evidence, topicName } = context;
+    const clientId = topicName('client');
+    const traffic = await Traffic.open(context);
+    await applyQuotas(context, traffic, [produceQuota(clientId)]);
+    const connection = await traffic.connect();
 
-const { client, expect, evidence, topicName } = context;
-const clientId = topicName('client');
-const traffic = await Traffic.open(context);
-await applyQuotas(context, traffic, [produceQuota(clientId)]);
-const connection = await traffic.connect();
-
-// The delay in percent of the throttle time. A busy machine may add to one of them, but not to all.
-const delays: number[] = [];
-for (let tries = 0; tries < 4 && delays.every((percent) => percent > mostPercent); tries++) {
-  const throttleMs = throttleOf(await traffic.overdraw(clientId, connection));
-  await client.sleep(throttleMs);
-  if (throttleMs < leastMs) continue;
-  const sent = await client.now();
-  const next = await traffic.produce(clientId, smallBytes, connection);
-  delays.push(Math.round((100 * ((await client.now()).monotonicMs - sent.monotonicMs)) / throttleMs));
-  if (delays.at(-1)! > mostPercent) await client.sleep(throttleOf(next));
-}
-if (delays.length === 0) return;
-evidence('throttle times waited for');
-expect('QTA-007', Math.min(...delays), 'delay of the next request, in percent of the throttle time').atMost(mostPercent);
+    // The delay in percent of the throttle time. A busy machine may add to one of them, but not to all.
+    const delays: number[] = [];
+    for (let tries = 0; tries < 4 && delays.every((percent) => percent > mostPercent); tries++) {
+      const throttleMs = throttleOf(await traffic.overdraw(clientId, connection));
+      await client.sleep(throttleMs);
+      if (throttleMs < leastMs) continue;
+      const sent = await client.now();
+      const next = await traffic.produce(clientId, smallBytes, connection);
+      delays.push(Math.round((100 * ((await client.now()).monotonicMs - sent.monotonicMs)) / throttleMs));
+      if (delays.at(-1)! > mostPercent) await client.sleep(throttleOf(next));
+    }
+    if (delays.length === 0) return;
+    evidence('throttle times waited for');
+    expect(
+      'QTA-007',
+      Math.min(...delays),
+      'delay of the next request, in percent of the throttle time',
+    ).atMost(mostPercent);
   },
 });

@@ -1,9 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
+import type { Tree } from '../../wire/tree.ts';
 import { ofClient, set, setQuotas } from './quotas.ts';
-import { rate, throttleOf, Traffic, trafficApis } from './traffic.ts';
-import { type Tree } from '../../wire/tree.ts';
-
+import { rate, Traffic, throttleOf, trafficApis } from './traffic.ts';
 
 export default defineCase({
   id: 'quotas/znodes',
@@ -14,31 +13,34 @@ export default defineCase({
   needs: ['zookeeper'],
 
   async run(context) {
+    const { expect, topicName } = context;
+    const zookeeper = await ZooKeeper.open(context);
+    const name = topicName();
+    const [given, encoded] = [`${name} a/b*`, `${name}%20a%2Fb%2A`];
+    const places = [
+      [ofClient(given), `/config/clients/${encoded}`],
+      [{ user: given }, `/config/users/${encoded}`],
+      [{ user: given, ...ofClient(null) }, `/config/users/${encoded}/clients/<default>`],
+    ] as const;
+    for (const [entity, path] of places) {
+      await setQuotas(context, [set(entity, { producer_byte_rate: 20_000_000, request_percentage: 12.5 })]);
+      const wanted = { producer_byte_rate: '20000000', request_percentage: '12.5' };
+      expect('QTA-032', jsonOf(await zookeeper.get(path)).config, `settings in ${path}`).equals(wanted);
+    }
 
-const { expect, topicName } = context;
-const zookeeper = await ZooKeeper.open(context);
-const name = topicName();
-const [given, encoded] = [`${name} a/b*`, `${name}%20a%2Fb%2A`];
-const places = [
-  [ofClient(given), `/config/clients/${encoded}`],
-  [{ user: given }, `/config/users/${encoded}`],
-  [{ user: given, ...ofClient(null) }, `/config/users/${encoded}/clients/<default>`],
-] as const;
-for (const [entity, path] of places) {
-  await setQuotas(context, [set(entity, { producer_byte_rate: 20_000_000, request_percentage: 12.5 })]);
-  const wanted = { producer_byte_rate: '20000000', request_percentage: '12.5' };
-  expect('QTA-032', jsonOf(await zookeeper.get(path)).config, `settings in ${path}`).equals(wanted);
-}
-
-const traffic = await Traffic.open(context);
-const clientId = topicName('written');
-const path = `/config/clients/${clientId}`;
-const settings = (config: Tree): string => JSON.stringify({ version: 1, config });
-const change = JSON.stringify({ version: 2, entity_path: `clients/${clientId}` });
-const announce = { create: '/config/changes/config_change_', data: change, isSequential: true };
-await zookeeper.change({ create: path, data: settings({ producer_byte_rate: String(rate) }) }, announce);
-const throttled = await traffic.overdraw(clientId);
-await zookeeper.change({ delete: path }, announce);
-expect('QTA-032', throttleOf(throttled), 'throttle time above a quota that another node has written').atLeast(1);
+    const traffic = await Traffic.open(context);
+    const clientId = topicName('written');
+    const path = `/config/clients/${clientId}`;
+    const settings = (config: Tree): string => JSON.stringify({ version: 1, config });
+    const change = JSON.stringify({ version: 2, entity_path: `clients/${clientId}` });
+    const announce = { create: '/config/changes/config_change_', data: change, isSequential: true };
+    await zookeeper.change({ create: path, data: settings({ producer_byte_rate: String(rate) }) }, announce);
+    const throttled = await traffic.overdraw(clientId);
+    await zookeeper.change({ delete: path }, announce);
+    expect(
+      'QTA-032',
+      throttleOf(throttled),
+      'throttle time above a quota that another node has written',
+    ).atLeast(1);
   },
 });

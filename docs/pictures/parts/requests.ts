@@ -204,7 +204,8 @@ export const requests: Readonly<Record<string, Picture>> = {
     ),
   },
   quotas: {
-    title: 'A producer exceeds its quota, gets its response at once with a throttle time, and is served again after that time',
+    title:
+      'A producer exceeds its quota, gets its response at once with a throttle time, and is served again after that time',
     drawing: sequence(
       ['producer', 'broker'],
       [

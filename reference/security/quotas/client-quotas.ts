@@ -82,7 +82,7 @@ export class ClientQuotas {
 
   #record(key: ClientKey, client: QuotaClient, amount: number, { monotonicMs }: Now): number {
     const quota = this.#applied(key, client);
-    if (quota === undefined) return 0;
+    if (quota === undefined) return 0; // QTA-034
     const rate = this.#rates.of(`${key}:${quota.sharedBy}`, monotonicMs); // QTA-006
     rate.record(amount, monotonicMs);
     return rate.throttleMs(quota.limit, monotonicMs);

@@ -58,7 +58,7 @@ export class MutationQuotas {
         if (!isStrict) bucket.take(partitions, limit, monotonicMs);
         quota.throttleTimeMs = bucket.throttleMs(limit, monotonicMs);
         if (!isStrict) return true;
-        if (quota.throttleTimeMs > 0) return false;
+        if (quota.throttleTimeMs > 0) return false; // QTA-020
         bucket.take(partitions, limit, monotonicMs); // A topic of any size may overdraw the allowance.
         return true;
       },

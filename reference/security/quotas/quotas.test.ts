@@ -29,7 +29,8 @@ test('a producer that waits for its throttle times gets its quota in the long ru
   const property = fc.property(fc.integer({ min: 1_000, max: 20_000 }), (requestBytes) => {
     const quotas = new ClientQuotas(tableOf([{ user: 'ann' }, 'producer_byte_rate', 10_000]), defaults);
     let sent = 0;
-    for (let now = 0; now < 300_000; sent += requestBytes) now += 1 + quotas.produced(ann, requestBytes, at(now));
+    for (let now = 0; now < 300_000; sent += requestBytes)
+      now += 1 + quotas.produced(ann, requestBytes, at(now));
     expect(sent / 300).toBeGreaterThan(8_000);
     expect(sent / 300).toBeLessThan(12_000);
   });
@@ -42,14 +43,17 @@ test('fetches that are throttled use nothing of the quota', () => {
   expect(quotas.fetched(ann, 10_000, at(0))).toBe(0);
 });
 
-test.each([0, Number.MIN_VALUE, Infinity, Number.NaN])('a stored quota of %d gives throttle times of 32 bits', (value) => {
-  const keys = ['producer_byte_rate', 'controller_mutation_rate'];
-  const table = tableOf(...keys.map((key) => [{ user: 'ann' }, key, value]));
-  const mutation = new MutationQuotas(table, defaults).of({ ...ann, apiVersion: 0 }, 6, at(5));
-  mutation.admit(1);
-  for (const ms of [new ClientQuotas(table, defaults).produced(ann, 100, at(5)), mutation.throttleTimeMs])
-    expect(ms >= 0 && (ms | 0) === ms).toBe(true);
-});
+test.each([0, Number.MIN_VALUE, Infinity, Number.NaN])(
+  'a stored quota of %d gives throttle times of 32 bits',
+  (value) => {
+    const keys = ['producer_byte_rate', 'controller_mutation_rate'];
+    const table = tableOf(...keys.map((key) => [{ user: 'ann' }, key, value]));
+    const mutation = new MutationQuotas(table, defaults).of({ ...ann, apiVersion: 0 }, 6, at(5));
+    mutation.admit(1);
+    for (const ms of [new ClientQuotas(table, defaults).produced(ann, 100, at(5)), mutation.throttleTimeMs])
+      expect(ms >= 0 && (ms | 0) === ms).toBe(true);
+  },
+);
 
 test('a client id cannot imitate the entity of a user, and an empty one has no default', () => {
   const table = tableOf(
@@ -76,7 +80,9 @@ test('an address has its own quota before the default, and refused connections d
   const table = tableOf([{ ip: null }, key, 1], [{ ip: '10.0.0.2' }, key, 2]);
   const rates = new ConnectionRates({ table, config: () => defaults });
   const served = (address, now) =>
-    Array.from({ length: 50 }, () => rates.opened(address, 'A', at(now))).filter(({ isRefused }) => !isRefused).length;
+    Array.from({ length: 50 }, () => rates.opened(address, 'A', at(now))).filter(
+      ({ isRefused }) => !isRefused,
+    ).length;
   expect([served('10.0.0.1', 0), served('10.0.0.2', 0), served('10.0.0.3', 0)]).toEqual([10, 20, 10]);
   expect([served('10.0.0.1', 5_000), served('10.0.0.1', 11_000 + 5_000)]).toEqual([0, 10]);
 });
@@ -89,5 +95,7 @@ test('the listener for other brokers has only its own limit', () => {
   };
   expect(waitsOn('OUTER', { 'max.connection.creation.rate': '1' })).toEqual([0, 1_000, 2_000]);
   expect(waitsOn('INNER', { 'max.connection.creation.rate': '1' })).toEqual([0, 0, 0]);
-  expect(waitsOn('INNER', { 'listener.name.inner.max.connection.creation.rate': '1' })).toEqual([0, 1_000, 2_000]);
+  expect(waitsOn('INNER', { 'listener.name.inner.max.connection.creation.rate': '1' })).toEqual([
+    0, 1_000, 2_000,
+  ]);
 });
