@@ -1,10 +1,11 @@
 /*
  * A raw Kafka client that costs next to nothing: it replays prepared request frames and counts answers.
  *
- *     raw HOST PORT FRAMES CONNECTIONS WINDOW REQUESTS SECONDS
+ *     raw HOST PORT FRAMES CONNECTIONS WINDOW REQUESTS SECONDS [OPENING]
  *
  * FRAMES holds whole frames one after the other (length included); connections take them round robin. Every connection keeps WINDOW
  * requests in flight. It ends after REQUESTS answers in all, or, when REQUESTS is 0, after SECONDS. One thread, epoll.
+ * OPENING holds frames that each connection sends first, one at a time: a login.
  * Prints one JSON line; times are in microseconds. Whether the broker stored what was sent is for the caller to check.
  */
 #include <arpa/inet.h>
@@ -136,6 +137,17 @@ static int by_value(const void *a, const void *b) {
   return (x > y) - (x < y);
 }
 
+/* Sends each frame that is loaded, and waits for its answer. */
+static void open_with_frames(int fd) {
+  static unsigned char answer[1 << 16];
+  for (size_t i = 0; i < frame_count; i++) {
+    uint32_t length;
+    if (write(fd, frames[i].bytes, frames[i].length) != (ssize_t)frames[i].length) die("write");
+    if (recv(fd, &length, 4, MSG_WAITALL) != 4 || ntohl(length) > sizeof answer) die("the opening");
+    if (recv(fd, answer, ntohl(length), MSG_WAITALL) != (ssize_t)ntohl(length)) die("the opening");
+  }
+}
+
 static line_t *dial(const char *host, int port) {
   line_t *line = calloc(1, sizeof *line);
   struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(port)};
@@ -144,14 +156,15 @@ static line_t *dial(const char *host, int port) {
   if (connect(line->fd, (struct sockaddr *)&address, sizeof address)) die("connect");
   int one = 1;
   setsockopt(line->fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
+  open_with_frames(line->fd);
   struct epoll_event event = {.events = EPOLLIN, .data.ptr = line};
   if (epoll_ctl(epoll_fd, EPOLL_CTL_ADD, line->fd, &event)) die("epoll_ctl");
   return line;
 }
 
 int main(int argc, char **argv) {
-  if (argc != 8) return 64;
-  load(argv[3]);
+  if (argc != 8 && argc != 9) return 64;
+  if (argc == 9) load(argv[8]);
   int connections = atoi(argv[4]);
   window = atoi(argv[5]) > 64 ? 64 : atoi(argv[5]);
   wanted = atol(argv[6]);
@@ -160,6 +173,8 @@ int main(int argc, char **argv) {
   epoll_fd = epoll_create1(0);
   line_t **lines = calloc(connections, sizeof *lines);
   for (int i = 0; i < connections; i++) lines[i] = dial(argv[1], atoi(argv[2]));
+  frame_count = 0;
+  load(argv[3]);
   double start = now_us(), stop = wanted ? 1e300 : start + seconds * 1e6;
   for (int i = 0; i < connections; i++) send_more(lines[i], 1);
   int more = 1;

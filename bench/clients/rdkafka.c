@@ -4,6 +4,7 @@
  *     rdkafka produce BOOTSTRAP TOPIC PARTITIONS RECORDS BATCH_RECORDS LINGER_MS
  *     rdkafka consume BOOTSTRAP TOPIC PARTITIONS RECORDS
  *
+ * With the file of an authority in TLS_AUTHORITY it connects with TLS.
  * Prints one JSON line. A record that is not delivered, or an error of the broker, ends it with code 1.
  */
 #include <librdkafka/rdkafka.h>
@@ -108,6 +109,10 @@ int main(int argc, char **argv) {
   if (argc < 6) return 64;
   rd_kafka_conf_t *conf = rd_kafka_conf_new();
   set(conf, "bootstrap.servers", argv[2]);
+  if (getenv("TLS_AUTHORITY")) {
+    set(conf, "security.protocol", "ssl");
+    set(conf, "ssl.ca.location", getenv("TLS_AUTHORITY"));
+  }
   if (!strcmp(argv[1], "produce") && argc == 8) return produce(conf, argv);
   if (!strcmp(argv[1], "consume")) return consume(conf, argv);
   return 64;

@@ -14,6 +14,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { ApacheBroker } from '../../adapters/apache-kafka/broker.ts';
 import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';
 import { freePorts, ManagedProcess } from '../../adapters/common/processes.ts';
+import { type ListenerPorts, protocolsIn, withListeners } from '../../adapters/common/secured-cluster.ts';
 import { RawClient } from '../../conformance/clients/raw-client.ts';
 import { acknowledged, produceFrame } from './frames.ts';
 
@@ -22,9 +23,13 @@ export interface BenchBroker {
   readonly pid: number;
   readonly port: number;
   readonly bootstrap: string;
+  /** Of the listeners with TLS or SASL that the settings name. */
+  readonly securedPorts: ListenerPorts;
   readonly secondsToFirstAck: number;
   stop(): Promise<void>;
 }
+
+type Settings = Readonly<Record<string, string>>;
 
 const root = join(import.meta.dirname, '../..');
 const bundle = join(root, 'dist/ktck.js');
@@ -45,12 +50,15 @@ function isFresh(file: string): boolean {
 }
 
 /** Starts `ktck reference` with a port and a directory. With `profileInto` it writes a CPU profile to that folder. */
-export async function startReference(profileInto?: string): Promise<BenchBroker> {
+export async function startReference(profileInto?: string, more: Settings = {}): Promise<BenchBroker> {
   const home = mkdtempSync(join(tmpdir(), 'ktck-bench-'));
-  const [port] = await freePorts(1);
-  const settings = Object.entries(config).flatMap(([key, value]) => ['--config', `${key}=${value}`]);
+  const protocols = protocolsIn(more);
+  const [port, ...others] = await freePorts(1 + protocols.length);
+  const securedPorts = Object.fromEntries(protocols.map((protocol, at) => [protocol, others[at]]));
+  const listeners = withListeners({ listeners: `PLAINTEXT://127.0.0.1:${port}` }, securedPorts);
+  const settings = Object.entries({ ...config, ...more, ...listeners }).flatMap(([key, value]) => ['--config', `${key}=${value}`]);
   const profile = profileInto === undefined ? [] : ['--cpu-prof', '--cpu-prof-dir', profileInto];
-  const where = ['--port', String(port), '--data', join(home, 'data')];
+  const where = ['--data', join(home, 'data')];
   const began = performance.now();
   const args = [...profile, join(root, referenceCommand), 'reference', ...where, ...settings];
   const node = new ManagedProcess(process.execPath, args);
@@ -62,23 +70,24 @@ export async function startReference(profileInto?: string): Promise<BenchBroker>
   const bootstrap = `127.0.0.1:${port}`;
   await firstAck(bootstrap);
   const secondsToFirstAck = (performance.now() - began) / 1_000;
-  return { name: 'reference', pid: node.child.pid!, port: port!, bootstrap, secondsToFirstAck, stop };
+  return { name: 'reference', pid: node.child.pid!, port: port!, bootstrap, securedPorts, secondsToFirstAck, stop };
 }
 
 /** Starts Apache Kafka with the C2 compiler and 1 GB of heap, as in production. */
-export async function startApache(): Promise<BenchBroker> {
+export async function startApache(more: Settings = {}): Promise<BenchBroker> {
   const home = mkdtempSync(join(tmpdir(), 'ktck-bench-'));
   const toolchain = resolveToolchain(release, (line) => void process.stderr.write(`${line}\n`));
   const broker = new ApacheBroker(home, release, toolchain, ['-Xmx1g', '-XX:TieredStopAtLevel=4']);
   await broker.format();
   const began = performance.now();
-  await broker.start(config);
+  await broker.start({ ...config, ...more });
+  const { securedPorts } = broker;
   const { host, port } = broker.address;
   const bootstrap = `${host}:${port}`;
   await firstAck(bootstrap);
   const secondsToFirstAck = (performance.now() - began) / 1_000;
   const stop = (): Promise<void> => broker.discard();
-  return { name: `Apache Kafka ${release}`, pid: broker.pid!, port, bootstrap, secondsToFirstAck, stop };
+  return { name: `Apache Kafka ${release}`, pid: broker.pid!, port, bootstrap, securedPorts, secondsToFirstAck, stop };
 }
 
 /** Creates a topic and waits until a record is acknowledged. */

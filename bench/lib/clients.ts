@@ -17,6 +17,8 @@ const sources = join(import.meta.dirname, '../clients');
 /** The folder of the compiled clients. */
 export interface Clients {
   readonly folder: string;
+  /** librdkafka then connects with TLS, and trusts the certificates in this file. */
+  readonly authority?: string;
 }
 
 export interface RdkafkaResult {
@@ -47,7 +49,8 @@ export function buildClients(): Clients {
 }
 
 async function run(clients: Clients, name: string, args: readonly (string | number)[]): Promise<unknown> {
-  const client = spawn(join(clients.folder, name), args.map(String), { stdio: ['ignore', 'pipe', 'pipe'] });
+  const env = { ...process.env, TLS_AUTHORITY: clients.authority };
+  const client = spawn(join(clients.folder, name), args.map(String), { env, stdio: ['ignore', 'pipe', 'pipe'] });
   let [out, said] = ['', ''];
   client.stdout.on('data', (chunk: Buffer) => {
     out += chunk.toString('utf8');
@@ -70,14 +73,14 @@ export type Until = { readonly requests: number } | { readonly seconds: number }
 export const rdkafka = async (clients: Clients, ...args: (string | number)[]): Promise<RdkafkaResult> =>
   (await run(clients, 'rdkafka', args)) as RdkafkaResult;
 
-/** Sends prepared frames over sockets. */
+/** Sends prepared frames over sockets. Each connection begins with those in the file `opening`. */
 export async function raw(
   clients: Clients,
   port: number,
   frames: string,
-  load: { readonly connections: number; readonly window: number; readonly until: Until },
+  load: { readonly connections: number; readonly window: number; readonly until: Until; readonly opening?: string },
 ): Promise<RawResult> {
-  const { connections, window, until } = load;
+  const { connections, window, until, opening = [] } = load;
   const end = 'requests' in until ? [until.requests, 0] : [0, until.seconds];
-  return (await run(clients, 'raw', ['127.0.0.1', port, frames, connections, window, ...end])) as RawResult;
+  return (await run(clients, 'raw', ['127.0.0.1', port, frames, connections, window, ...end, opening].flat())) as RawResult;
 }

@@ -10,6 +10,7 @@ import { machineLine } from './report.ts';
 
 const titles = [
   'One broker',
+  'Security',
   'Transactions',
   'Replication',
   'Consumer groups',
