@@ -6,7 +6,7 @@
  * Errors  exit code 64 for invalid flags, 69 for a missing tool. A missing record or a refused login ends the benchmark.
  */
 import { rmSync } from 'node:fs';
-import { saslSettings, SecuredSockets } from '../adapters/common/secured-cluster.ts';
+import { SecuredSockets, saslSettings } from '../adapters/common/secured-cluster.ts';
 import { RawClient } from '../conformance/clients/raw-client.ts';
 import { flagsOf, refuse } from '../tools/flags.ts';
 import { type BenchBroker, startApache, startReference } from './lib/brokers.ts';
@@ -26,7 +26,8 @@ Broker CPU for records over TLS, for logins, and for a Produce among 10,000 ACLs
   --write   renews its section of docs/generated/bench.md`;
 const off = { type: 'boolean', default: false } as const;
 const { values: flags } = flagsOf(help, { options: { only: { type: 'string' }, tiny: off, write: off } });
-if (flags.write && (flags.tiny || flags.only !== undefined)) refuse(help, '--write needs the whole benchmark.');
+if (flags.write && (flags.tiny || flags.only !== undefined))
+  refuse(help, '--write needs the whole benchmark.');
 const isChosen = choice(help, flags.only, ['tls', 'logins', 'acls']);
 
 const share = flags.tiny ? 0.01 : 1;
@@ -75,13 +76,19 @@ async function loginRows(ca: string, brokers: Pair<BenchBroker>): Promise<Measur
   for (const broker of brokers) await addScramUser(broker);
   const rows: Measured[] = [];
   for (const kind of loginKinds) {
-    const costs = await inTurns(kind, brokers, { warm: 2, rounds: 3 }, (broker) => loginCpuUs(broker, kind, ca, logins));
+    const costs = await inTurns(kind, brokers, { warm: 2, rounds: 3 }, (broker) =>
+      loginCpuUs(broker, kind, ca, logins),
+    );
     rows.push(row(`connection and login with ${kind}: broker CPU µs`, 0, costs));
   }
   return rows;
 }
 
-async function aclRows(clients: Clients, secured: Pair<BenchBroker>, open: Pair<BenchBroker>): Promise<Measured[]> {
+async function aclRows(
+  clients: Clients,
+  secured: Pair<BenchBroker>,
+  open: Pair<BenchBroker>,
+): Promise<Measured[]> {
   for (const broker of [...open, ...secured]) {
     const client = await RawClient.connect(broker.bootstrap);
     await client.createTopic(aclTopic);
@@ -125,8 +132,14 @@ await conclude(async () => {
     }
     if (isChosen('logins')) rows.unshift(...(await loginRows((await sockets.authority).cert, secured)));
     if (isChosen('tls'))
-      rows.unshift(...(await tlsRows({ ...clients, authority: settings['ssl.truststore.location']! }, secured)));
-    publish('bench:security', [{ title: 'Security', text: `${introduction}\n\n${comparison(rows)}` }], flags.write);
+      rows.unshift(
+        ...(await tlsRows({ ...clients, authority: settings['ssl.truststore.location']! }, secured)),
+      );
+    publish(
+      'bench:security',
+      [{ title: 'Security', text: `${introduction}\n\n${comparison(rows)}` }],
+      flags.write,
+    );
   } finally {
     for (const broker of started) await broker.stop();
     rmSync(clients.folder, { recursive: true, force: true });

@@ -56,7 +56,10 @@ export async function startReference(profileInto?: string, more: Settings = {}):
   const [port, ...others] = await freePorts(1 + protocols.length);
   const securedPorts = Object.fromEntries(protocols.map((protocol, at) => [protocol, others[at]]));
   const listeners = withListeners({ listeners: `PLAINTEXT://127.0.0.1:${port}` }, securedPorts);
-  const settings = Object.entries({ ...config, ...more, ...listeners }).flatMap(([key, value]) => ['--config', `${key}=${value}`]);
+  const settings = Object.entries({ ...config, ...more, ...listeners }).flatMap(([key, value]) => [
+    '--config',
+    `${key}=${value}`,
+  ]);
   const profile = profileInto === undefined ? [] : ['--cpu-prof', '--cpu-prof-dir', profileInto];
   const where = ['--data', join(home, 'data')];
   const began = performance.now();
@@ -70,7 +73,15 @@ export async function startReference(profileInto?: string, more: Settings = {}):
   const bootstrap = `127.0.0.1:${port}`;
   await firstAck(bootstrap);
   const secondsToFirstAck = (performance.now() - began) / 1_000;
-  return { name: 'reference', pid: node.child.pid!, port: port!, bootstrap, securedPorts, secondsToFirstAck, stop };
+  return {
+    name: 'reference',
+    pid: node.child.pid!,
+    port: port!,
+    bootstrap,
+    securedPorts,
+    secondsToFirstAck,
+    stop,
+  };
 }
 
 /** Starts Apache Kafka with the C2 compiler and 1 GB of heap, as in production. */
@@ -87,7 +98,15 @@ export async function startApache(more: Settings = {}): Promise<BenchBroker> {
   await firstAck(bootstrap);
   const secondsToFirstAck = (performance.now() - began) / 1_000;
   const stop = (): Promise<void> => broker.discard();
-  return { name: `Apache Kafka ${release}`, pid: broker.pid!, port, bootstrap, securedPorts, secondsToFirstAck, stop };
+  return {
+    name: `Apache Kafka ${release}`,
+    pid: broker.pid!,
+    port,
+    bootstrap,
+    securedPorts,
+    secondsToFirstAck,
+    stop,
+  };
 }
 
 /** Creates a topic and waits until a record is acknowledged. */

@@ -50,7 +50,10 @@ export function buildClients(): Clients {
 
 async function run(clients: Clients, name: string, args: readonly (string | number)[]): Promise<unknown> {
   const env = { ...process.env, TLS_AUTHORITY: clients.authority };
-  const client = spawn(join(clients.folder, name), args.map(String), { env, stdio: ['ignore', 'pipe', 'pipe'] });
+  const client = spawn(join(clients.folder, name), args.map(String), {
+    env,
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
   let [out, said] = ['', ''];
   client.stdout.on('data', (chunk: Buffer) => {
     out += chunk.toString('utf8');
@@ -78,9 +81,18 @@ export async function raw(
   clients: Clients,
   port: number,
   frames: string,
-  load: { readonly connections: number; readonly window: number; readonly until: Until; readonly opening?: string },
+  load: {
+    readonly connections: number;
+    readonly window: number;
+    readonly until: Until;
+    readonly opening?: string;
+  },
 ): Promise<RawResult> {
   const { connections, window, until, opening = [] } = load;
   const end = 'requests' in until ? [until.requests, 0] : [0, until.seconds];
-  return (await run(clients, 'raw', ['127.0.0.1', port, frames, connections, window, ...end, opening].flat())) as RawResult;
+  return (await run(
+    clients,
+    'raw',
+    ['127.0.0.1', port, frames, connections, window, ...end, opening].flat(),
+  )) as RawResult;
 }

@@ -33,18 +33,31 @@ const mayWrite = (user: string, resourceName: string, resourcePatternType: numbe
 /** Half are literal and half prefixed, each for a team of its own. The last one is that of the producer. */
 export async function addAcls(broker: BenchBroker, count: number): Promise<void> {
   const others = Array.from({ length: count - 1 }, (_, at) =>
-    at % 2 === 0 ? mayWrite(`team-${at}`, `team-${at}.`, prefixed) : mayWrite(`team-${at}`, `team-${at}.orders`, literal),
+    at % 2 === 0
+      ? mayWrite(`team-${at}`, `team-${at}.`, prefixed)
+      : mayWrite(`team-${at}`, `team-${at}.orders`, literal),
   );
   const all = [...others, mayWrite(benchUser, aclTopic, literal)];
   const client = await RawClient.connect(broker.bootstrap);
   for (let at = 0; at < count; at += aclsPerRequest) {
     const { results } = await client.call('CreateAcls', 2, { creations: all.slice(at, at + aclsPerRequest) });
     const refused = rowsOf(results).find(({ errorCode }) => errorCode !== 0);
-    if (refused !== undefined) throw new Error(`${broker.name} answered CreateAcls with error ${refused.errorCode}`);
+    if (refused !== undefined)
+      throw new Error(`${broker.name} answered CreateAcls with error ${refused.errorCode}`);
   }
   const anyResource = { resourceTypeFilter: any, resourceNameFilter: null, patternTypeFilter: any };
-  const filter = { ...anyResource, principalFilter: `User:${benchUser}`, hostFilter: null, operation: any, permissionType: any };
-  for (let tries = 1; rowsOf((await client.call('DescribeAcls', 2, filter)).resources).length === 0; tries++) {
+  const filter = {
+    ...anyResource,
+    principalFilter: `User:${benchUser}`,
+    hostFilter: null,
+    operation: any,
+    permissionType: any,
+  };
+  for (
+    let tries = 1;
+    rowsOf((await client.call('DescribeAcls', 2, filter)).resources).length === 0;
+    tries++
+  ) {
     if (tries === 600) throw new Error(`${broker.name} does not describe the ACL of the producer`);
     await pause(100);
   }
@@ -74,6 +87,7 @@ export async function produceCpuUs(clients: Clients, broker: BenchBroker, second
   const cpuUs = ((cpuSeconds(broker.pid) - before) * 1e6) / requests;
   const stored = (await client.endOffset(aclTopic)) - endBefore;
   client.close();
-  if (stored !== BigInt(requests)) throw new Error(`${broker.name} has stored ${stored} of ${requests} records`);
+  if (stored !== BigInt(requests))
+    throw new Error(`${broker.name} has stored ${stored} of ${requests} records`);
   return cpuUs;
 }

@@ -40,14 +40,20 @@ export async function addScramUser(broker: BenchBroker): Promise<void> {
 
 function endpointOf({ securedPorts }: BenchBroker, kind: LoginKind, ca: string): Endpoint {
   const [host, port] = ['127.0.0.1', securedPorts.SASL_PLAINTEXT!];
-  if (kind === 'SCRAM-SHA-256') return { host, port, sasl: async () => scram({ ...account, nonce: randomUUID() }) };
+  if (kind === 'SCRAM-SHA-256')
+    return { host, port, sasl: async () => scram({ ...account, nonce: randomUUID() }) };
   const sasl = async () => mechanismOf(benchUser);
   if (kind === 'PLAIN') return { host, port, sasl };
   return { host, port: securedPorts.SASL_SSL!, sasl, tls: { secureContext: createSecureContext({ ca }) } };
 }
 
 /** Microseconds for each of `count` logins. `ca` is the certificate of the authority. */
-export async function loginCpuUs(broker: BenchBroker, kind: LoginKind, ca: string, count: number): Promise<number> {
+export async function loginCpuUs(
+  broker: BenchBroker,
+  kind: LoginKind,
+  ca: string,
+  count: number,
+): Promise<number> {
   const endpoint = endpointOf(broker, kind, ca);
   const { handlers } = socketOperations(() => endpoint);
   const before = cpuSeconds(broker.pid);

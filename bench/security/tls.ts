@@ -13,7 +13,12 @@ export interface TlsCost {
 const batchRecords = 10_000;
 const lingerMs = 5;
 
-export async function tlsCost(clients: Clients, broker: BenchBroker, topic: string, records: number): Promise<TlsCost> {
+export async function tlsCost(
+  clients: Clients,
+  broker: BenchBroker,
+  topic: string,
+  records: number,
+): Promise<TlsCost> {
   const client = await RawClient.connect(broker.bootstrap);
   await client.createTopic(topic);
   const measured = async (work: string, ...more: number[]): Promise<number> => {
