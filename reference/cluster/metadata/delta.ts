@@ -6,6 +6,7 @@
  * Errors  none.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/TopicsDelta.java
  */
+import type { ResourcePattern } from '../../security/authorization/acl.ts';
 import type { QuotaEntity } from '../../security/quotas/quota-table.ts';
 import type { TopicImage } from './image.ts';
 
@@ -25,6 +26,8 @@ export class MetadataDelta {
   readonly changedBrokers = new Set<number>();
   /** Entities whose quotas a record has changed. */
   readonly changedQuotas: QuotaEntity[] = [];
+  /** The patterns of ACLs that were created or deleted. */
+  readonly changedAcls: ResourcePattern[] = [];
 
   /** @internal */
   partitionChanged(topicId: string, partition: number): void {
@@ -40,6 +43,7 @@ export class MetadataDelta {
       this.changedTopicConfigs.size === 0 &&
       this.changedBrokerConfigs.size === 0 &&
       this.changedQuotas.length === 0 &&
+      this.changedAcls.length === 0 &&
       this.changedBrokers.size === 0
     );
   }

@@ -118,10 +118,16 @@ export class MetadataLoader {
 
   /** @requirement ACL-008 */
   #applyRecord(record: MetadataRecord, delta: MetadataDelta): void {
-    if (record.type === 'AccessControlEntryRecord') this.#acls?.add(record.value);
+    if (record.type === 'AccessControlEntryRecord') {
+      this.#acls?.add(record.value);
+      delta.changedAcls.push(record.value);
+    }
     if (record.type === 'RemoveAccessControlEntryRecord') {
       const removed = this.#image.kept.get(`AccessControlEntryRecord:${record.value.id}`);
-      if (removed?.type === 'AccessControlEntryRecord') this.#acls?.remove(removed.value);
+      if (removed?.type === 'AccessControlEntryRecord') {
+        this.#acls?.remove(removed.value);
+        delta.changedAcls.push(removed.value);
+      }
     }
     applyRecord(this.#image, record, delta);
   }

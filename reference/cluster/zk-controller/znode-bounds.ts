@@ -6,11 +6,13 @@
  * Errors  44 for partitions, 40 for settings.
  * Source  OURS: Apache Kafka 3.9.2 has no such limits, and answers neither this request nor later ones.
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { MAX_ZNODE_BYTES } from '../../zookeeper/znodes/json.ts';
 import { type TopicFault, topicFault } from '../controller/topic-fault.ts';
 
-/** Below `jute.maxbuffer` by what stands around the data in a request. */
-export const MAX_ZNODE_BYTES = 1_000_000;
+export { MAX_ZNODE_BYTES };
+
 /** New partitions in one request. */
 export const MAX_NEW_PARTITIONS = 50_000;
 

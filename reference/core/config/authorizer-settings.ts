@@ -37,15 +37,12 @@ export function authorizerSettings(config: BrokerConfig): AuthorizerSettings | u
   return { superUsers: new Set(superUsersOf(config)), allowsWithoutAcls };
 }
 
-/** Why a node of the mode cannot start with these settings, or `undefined`. */
-export function authorizerFault(
-  config: BrokerConfig,
-  mode: keyof typeof AUTHORIZER_CLASSES,
-): string | undefined {
+/** Why a node cannot start with these settings, or `undefined`. OURS: either class works in either mode, since both decide alike. */
+export function authorizerFault(config: BrokerConfig): string | undefined {
   const name = classOf(config);
   if (name === '') return undefined;
-  if (name !== AUTHORIZER_CLASSES[mode])
-    return `The setting authorizer.class.name=${name} cannot be honoured: in this mode the only authorizer is ${AUTHORIZER_CLASSES[mode]}`;
+  if (!Object.values<string>(AUTHORIZER_CLASSES).includes(name))
+    return `The setting authorizer.class.name=${name} cannot be honoured: this broker loads no plug-in. Use ${AUTHORIZER_CLASSES.kraft}, or in ZooKeeper mode ${AUTHORIZER_CLASSES.zk}`;
   const malformed = superUsersOf(config).find((user) => !user.includes(':'));
   return (
     malformed &&

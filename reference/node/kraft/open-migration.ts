@@ -21,12 +21,20 @@ interface ControllerParts {
 
 /** `undefined` for a controller that does not migrate. */
 export function openMigration(
-  { nodeId, controllers = [], zookeeper, migrationEntered: entered }: KRaftNodeOptions,
+  { nodeId, controllers = [], zookeeper, ports, migrationEntered: entered }: KRaftNodeOptions,
   { controller, channels, config }: ControllerParts,
 ): MigrationDriver | undefined {
   if (zookeeper === undefined) return undefined;
   const voters = (): readonly number[] => controllers.map(({ id }) => id);
-  const cluster = { controllerId: nodeId, zookeeper, controller, channels, config, voters };
+  const cluster = {
+    controllerId: nodeId,
+    zookeeper,
+    controller,
+    channels,
+    config,
+    voters,
+    random: ports.random,
+  };
   return new MigrationDriver(entered === undefined ? cluster : { ...cluster, entered });
 }
 

@@ -20,6 +20,8 @@ import type { Channel } from '../../network/channels/channel.ts';
 import { Channels } from '../../network/channels/channels.ts';
 import { ControlFence } from '../../partitions/leader-and-isr/control-fence.ts';
 import type { MetadataCache } from '../../partitions/leader-and-isr/metadata-cache.ts';
+import type { AclIndex } from '../../security/authorization/acl-index.ts';
+import { authorizerOf } from '../../security/authorization/authorizer.ts';
 import { LogManager } from '../../storage/directories/log-manager.ts';
 import type { ZkConnection } from '../../zookeeper/api/zookeeper.ts';
 import { RemoteController } from '../apis/remote-controller.ts';
@@ -34,6 +36,7 @@ import { ControlledShutdown } from './controlled-shutdown.ts';
 import { eitherApis, eitherController, eitherShutdown, type ShutdownRequest } from './either-controller.ts';
 import { FailedDirectories } from './failed-directories.ts';
 import { type KRaftLink, openKRaftLink } from './kraft-link.ts';
+import { StoredAcls } from './stored-acls.ts';
 import { StoredSettings } from './stored-settings.ts';
 import { zkBrokerApis } from './zk-broker-apis.ts';
 import { ZnodeIsrChanges } from './znode-isr-changes.ts';
@@ -49,6 +52,8 @@ export interface ZkBrokerOptions extends NodeOptions {
 /** What is known before the logs are opened. */
 export interface PreparedBroker extends BrokerIdentity {
   readonly cache: MetadataCache;
+  /** Absent without an authorizer. */
+  readonly acls: AclIndex | undefined;
   readonly brokerEpoch: () => number;
   readonly isStopping: () => boolean;
 }
@@ -179,6 +184,8 @@ function connected(
     brokerEpoch,
     config,
   });
+  const aclStore = prepared.acls && new StoredAcls(zookeeper, prepared.acls);
+  const authorizer = aclStore && authorizerOf(options.config, () => aclStore.index);
   const side = kraft && { link: kraft, remote, isInCharge: isKRaft };
   const apis: ControllerAccess['apis'] = (partitions) => {
     const control = { ...partitions, nodeId, cache, isStopping, fence, changed };
@@ -190,7 +197,7 @@ function connected(
       config,
       image,
       ports,
-      aclStore: undefined,
+      aclStore,
       security,
     });
     return side ? eitherApis(own, side) : own;
@@ -200,7 +207,7 @@ function connected(
     // Any broker forwards to the KRaft controllers, whom no client can ask.
     {
       image,
-      authorizer: undefined,
+      authorizer,
       zookeeperMode: { controllerId: () => (isKRaft() ? nodeId : cache.controllerId) },
     },
     {
@@ -227,6 +234,7 @@ function connected(
       administrator,
       shutdown,
       failures,
+      ...(aclStore === undefined ? [] : [aclStore]),
       ...(kraft?.actors ?? []),
     ],
     close(then) {

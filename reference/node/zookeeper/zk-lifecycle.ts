@@ -9,12 +9,13 @@
  */
 
 import { isAtLeast } from '../../cluster/control-requests/request-versions.ts';
-
 import { StepRunner, type Steps } from '../../cluster/zk-controller/steps.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';
 import { later, type MonotonicMs, monotonicMs } from '../../core/base/ids.ts';
+import { authorizerSettings } from '../../core/config/authorizer-settings.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import { MetadataCache } from '../../partitions/leader-and-isr/metadata-cache.ts';
+import type { AclIndex } from '../../security/authorization/acl-index.ts';
 import type { ZkSessionListener } from '../../zookeeper/api/zookeeper.ts';
 import { type BrokerJsonVersion, encodeBroker } from '../../zookeeper/znodes/broker.ts';
 import { failureOf, type Lifecycle, NodeUnavailable, type Refused } from '../broker/node.ts';
@@ -24,6 +25,7 @@ import { accessRulesFault } from './access-rules.ts';
 import { type BrokerIdentity, identify } from './broker-identity.ts';
 import { type OpenZkBroker, openZkBroker, type ZkBrokerOptions } from './open-zk-broker.ts';
 import { checkAddresses, register } from './registration.ts';
+import { loadAcls } from './stored-acls.ts';
 import { loadSettings } from './stored-settings.ts';
 
 export class ZkLifecycle implements Actor, ZkSessionListener {
@@ -33,6 +35,8 @@ export class ZkLifecycle implements Actor, ZkSessionListener {
   readonly #cache = new MetadataCache();
   #state: Lifecycle['state'] = 'starting';
   #broker: OpenZkBroker | undefined;
+  /** As they were at the start. */
+  #acls: AclIndex | undefined;
   #epoch = -1;
   #session: bigint | undefined;
   #previousSession: bigint | undefined;
@@ -125,11 +129,12 @@ export class ZkLifecycle implements Actor, ZkSessionListener {
   }
 
   *#preparation(): Steps<BrokerIdentity | Refused> {
-    const identity = (yield* accessRulesFault()) ?? (yield* identify(this.#options));
+    const identity = (yield* accessRulesFault(this.#options.config)) ?? (yield* identify(this.#options));
     if ('refused' in identity) return identity;
     yield* loadSettings(this.#cache.image, identity.nodeId);
     const unserved = metadataFault(this.#cache.image, this.#options);
     if (unserved !== undefined) return unserved;
+    if (authorizerSettings(this.#options.config) !== undefined) this.#acls = yield* loadAcls();
     const taken = yield* checkAddresses(identity.nodeId, endPointsOf(this.#options));
     return taken ?? identity;
   }
@@ -140,7 +145,7 @@ export class ZkLifecycle implements Actor, ZkSessionListener {
     const brokerEpoch = (): number => this.#epoch;
     const isStopping = (): boolean => this.#state !== 'running' && this.#state !== 'starting';
     this.#broker = accepted(
-      openZkBroker(this.#options, { ...prepared, cache, brokerEpoch, isStopping }, now),
+      openZkBroker(this.#options, { ...prepared, cache, acls: this.#acls, brokerEpoch, isStopping }, now),
     );
     this.#mustRegister = true;
   }

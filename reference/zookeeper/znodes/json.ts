@@ -9,6 +9,9 @@
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
+/** Below `jute.maxbuffer` by what stands around the data in a request. */
+export const MAX_ZNODE_BYTES = 1_000_000;
+
 export type JsonObject = { readonly [name: string]: unknown };
 
 export const writeJson = (value: JsonObject): Uint8Array => encoder.encode(JSON.stringify(value));

@@ -1,0 +1,106 @@
+/**
+ * Reads and changes the ACLs in ZooKeeper. Any broker may change them.
+ *
+ * Shape   steps. A change is written with the version that was read, and begun again if another broker was quicker.
+ * Errors  42 for a name that no znode can have and for too many ACLs on one pattern; −1 if ZooKeeper refuses the write.
+ * Source  kafka@3.9:core/src/main/scala/kafka/security/authorizer/AclAuthorizer.scala#updateResourceAcls, #loadAllAcls
+ */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { type Acl, aclKey, type ResourcePattern } from '../../security/authorization/acl.ts';
+import { type AclResult, SUCCESS } from '../../security/authorization/acl-store.ts';
+import { isZkFailure, type ZkErrorName, type ZkWrite } from '../../zookeeper/api/zookeeper.ts';
+import {
+  ACL_FOLDERS,
+  aclChange,
+  aclFolderPath,
+  aclPath,
+  decodeAcls,
+  encodeAcls,
+  isZnodeName,
+} from '../../zookeeper/znodes/acls.ts';
+import { topicFault } from '../controller/topic-fault.ts';
+import { ask, askAll, type Steps } from './steps.ts';
+import { MAX_ZNODE_BYTES } from './znode-bounds.ts';
+
+export interface AclZnode {
+  readonly pattern: ResourcePattern;
+  readonly acls: readonly Acl[];
+  /** `undefined` if the pattern has no znode. */
+  readonly version: number | undefined;
+}
+
+export function* storedPatterns(): Steps<ResourcePattern[]> {
+  const answers = yield* askAll(
+    ACL_FOLDERS.map((folder) => ({ op: 'getChildren', path: aclFolderPath(folder) }) as const),
+  );
+  return answers.flatMap((answer, at) =>
+    isZkFailure(answer) ? [] : answer.children.map((resourceName) => ({ ...ACL_FOLDERS[at]!, resourceName })),
+  );
+}
+
+export function* readAclZnodes(patterns: readonly ResourcePattern[]): Steps<AclZnode[]> {
+  const answers = yield* askAll(
+    patterns.map((pattern) => ({ op: 'getData', path: aclPath(pattern) }) as const),
+  );
+  return answers.map((answer, at) => {
+    const pattern = patterns[at]!;
+    if (isZkFailure(answer)) return { pattern, acls: [], version: undefined };
+    return { pattern, acls: decodeAcls(pattern, answer.data), version: answer.stat.version };
+  });
+}
+
+export function* readAllAcls(): Steps<Acl[]> {
+  return (yield* readAclZnodes(yield* storedPatterns())).flatMap(({ acls }) => acls);
+}
+
+/** The write that gives the znode these ACLs; `undefined` if it has them. A pattern without ACLs has no znode. */
+export function aclWrite(
+  { pattern, acls: stored, version }: AclZnode,
+  acls: readonly Acl[],
+): ZkWrite | undefined {
+  const keys = new Set(stored.map(aclKey));
+  if (keys.size === acls.length && acls.every((acl) => keys.has(aclKey(acl)))) return undefined;
+  const path = aclPath(pattern);
+  if (version === undefined) return { op: 'create', path, data: encodeAcls(acls), mode: 'persistent' };
+  return acls.length === 0
+    ? { op: 'delete', path, version }
+    : { op: 'setData', path, data: encodeAcls(acls), version };
+}
+
+export const isTooLarge = (write: ZkWrite): boolean =>
+  write.op !== 'delete' && (write.data?.length ?? 0) > MAX_ZNODE_BYTES;
+
+/** Another broker has changed the znode, or the answer to this broker's write was lost. */
+const CONFLICTS: ReadonlySet<ZkErrorName> = new Set(['bad-version', 'node-exists', 'no-node']);
+const MOST_ATTEMPTS = 10;
+
+/** Adds and removes ACLs of one pattern. */
+export function* changeAcls(
+  pattern: ResourcePattern,
+  { added = [], removed = [] }: { readonly added?: readonly Acl[]; readonly removed?: readonly Acl[] },
+): Steps<AclResult> {
+  if (!isZnodeName(pattern.resourceName))
+    return topicFault(errorCodes.INVALID_REQUEST, 'ZooKeeper cannot store a resource with this name.');
+  for (let attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
+    const [znode] = yield* readAclZnodes([pattern]);
+    const acls = new Map([...znode!.acls, ...added].map((acl) => [aclKey(acl), acl]));
+    for (const acl of removed) acls.delete(aclKey(acl));
+    const write = aclWrite(znode!, [...acls.values()]);
+    if (write !== undefined && isTooLarge(write))
+      return topicFault(
+        errorCodes.INVALID_REQUEST,
+        `The ACLs of a resource take at most ${MAX_ZNODE_BYTES} bytes.`,
+      );
+    // The notification is written with the change, so that no broker misses a change whose writer has crashed.
+    const answer = write && (yield* ask({ op: 'multi', operations: [write, aclNotification(pattern)] }));
+    if (answer === undefined || !isZkFailure(answer)) return SUCCESS;
+    if (!CONFLICTS.has(answer.failed)) break;
+  }
+  return topicFault(errorCodes.UNKNOWN_SERVER_ERROR, `The ACLs cannot be written to ${aclPath(pattern)}.`);
+}
+
+export const aclNotification = (pattern: ResourcePattern): ZkWrite => ({
+  op: 'create',
+  ...aclChange(pattern),
+  mode: 'persistent-sequential',
+});
