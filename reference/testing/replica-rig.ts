@@ -34,6 +34,7 @@ import { produceHandler } from '../partitions/apis/produce.ts';
 import type { IsrProposal } from '../partitions/isr/isr-port.ts';
 import type { TransactionGate } from '../partitions/produce/transactional.ts';
 import { ReplicaManager } from '../partitions/replication/replica-manager.ts';
+import { ClientQuotas } from '../security/quotas/client-quotas.ts';
 import { LogManager } from '../storage/directories/log-manager.ts';
 import { compression, digest } from './disk-log.ts';
 import { seededRandom } from './disk-random.ts';
@@ -140,6 +141,7 @@ export class ReplicaRig {
       compression: ports.compression,
       random,
       admission: withoutTransactions,
+      quotas: new ClientQuotas(() => this.image.quotas, brokerConfig),
     };
     this.#handlers = {
       Produce: produceHandler(context),

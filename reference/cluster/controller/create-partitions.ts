@@ -19,7 +19,7 @@ import type { MetadataRecord } from '../metadata/records.ts';
 import { isActive, replicaListFault } from './assignment.ts';
 import { partitionRecord } from './partition-record.ts';
 import { placeReplicas } from './placement.ts';
-import { isTopicFault, late, type TopicFault, topicFault } from './topic-fault.ts';
+import { isTopicFault, late, quotaFault, type TopicFault, topicFault } from './topic-fault.ts';
 
 /** One request makes at most so many partitions. */
 const MAX_NEW_PARTITIONS = 10_000;
@@ -31,7 +31,7 @@ export interface CreatePartitionsDecision {
 
 /** @requirement TOP-032 TOP-036 */
 export function decideCreatePartitions(
-  { topics, timeoutMs, validateOnly }: CreatePartitionsCommand,
+  { topics, timeoutMs, validateOnly, quota }: CreatePartitionsCommand,
   image: MetadataImage,
   random: Random,
 ): CreatePartitionsDecision {
@@ -46,7 +46,12 @@ export function decideCreatePartitions(
   for (const topic of topics) {
     if (counts.get(topic.name) !== 1) continue;
     const made = tooLate ?? grown(topic, image, random, MAX_NEW_PARTITIONS - records.length);
-    if (isTopicFault(made)) results.push(resultOf(topic.name, made));
+    if (isTopicFault(made)) {
+      results.push(resultOf(topic.name, made));
+      continue;
+    }
+    const exceeded = quotaFault(quota, made.length);
+    if (exceeded !== undefined) results.push(resultOf(topic.name, exceeded));
     else {
       results.push({ name: topic.name, errorCode: 0, errorMessage: null });
       records.push(...made);

@@ -8,8 +8,10 @@
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java#createTopics; the order of
  *         checks and the sentences as Apache Kafka 4.3.1 answers them.
  */
+
 import { ZERO_UUID } from '../../core/base/ids.ts';
 import type { Random } from '../../core/ports/random.ts';
+import type { MutationQuota } from '../../security/quotas/mutation-quotas.ts';
 import type { CreatedTopic, CreateTopicsCommand, NewTopic } from '../metadata/admin.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { randomUuid } from '../metadata/random-uuid.ts';
@@ -20,7 +22,7 @@ import type { ClusterView } from './cluster-view.ts';
 import { partitionRecord } from './partition-record.ts';
 import { batchFault, settingsFault } from './record-bounds.ts';
 import type { TopicConfigs, TopicDefaults } from './topic-configs.ts';
-import { isTopicFault, late, type TopicFault, topicFault } from './topic-fault.ts';
+import { isTopicFault, late, quotaFault, type TopicFault, topicFault } from './topic-fault.ts';
 
 /** More records than this are not written for one request. */
 const MAX_RECORDS_PER_OPERATION = 10_000;
@@ -41,7 +43,7 @@ export interface CreateTopicsDecision {
  * @requirement TOP-007 TOP-019 TOP-020 TOP-021 TOP-028 TOP-029
  */
 export function decideCreateTopics(
-  { topics: requested, validateOnly, timeoutMs }: CreateTopicsCommand,
+  { topics: requested, validateOnly, timeoutMs, quota }: CreateTopicsCommand,
   context: CreateTopicsContext,
 ): CreateTopicsDecision {
   const { once, twice } = splitDuplicates(requested);
@@ -49,7 +51,7 @@ export function decideCreateTopics(
   const results: CreatedTopic[] = [];
   const records: MetadataRecord[] = [];
   for (const topic of once) {
-    const made = wholeFault ?? createOne(topic, context);
+    const made = wholeFault ?? withinQuota(createOne(topic, context), quota);
     if (isTopicFault(made)) results.push(refused(topic.name, made));
     else {
       results.push(made.result);
@@ -95,6 +97,13 @@ interface NewlyMade {
   readonly result: CreatedTopic;
   readonly records: readonly MetadataRecord[];
 }
+
+/** The quota is checked last. */
+const withinQuota = (
+  made: NewlyMade | TopicFault,
+  quota: MutationQuota | undefined,
+): NewlyMade | TopicFault =>
+  isTopicFault(made) ? made : (quotaFault(quota, made.result.numPartitions) ?? made);
 
 function createOne(topic: NewTopic, context: CreateTopicsContext): NewlyMade | TopicFault {
   const { image } = context.view;

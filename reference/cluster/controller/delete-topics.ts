@@ -9,7 +9,7 @@ import { ZERO_UUID } from '../../core/base/ids.ts';
 import type { DeletedTopic, DeleteTopicsCommand, TopicToDelete } from '../metadata/admin.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
-import { late, type TopicFault } from './topic-fault.ts';
+import { late, quotaFault, type TopicFault } from './topic-fault.ts';
 
 export interface DeleteTopicsDecision {
   readonly results: readonly DeletedTopic[];
@@ -18,14 +18,16 @@ export interface DeleteTopicsDecision {
 
 /** @requirement TOP-021 */
 export function decideDeleteTopics(
-  { topics, timeoutMs }: DeleteTopicsCommand,
+  { topics, timeoutMs, quota }: DeleteTopicsCommand,
   image: MetadataImage,
 ): DeleteTopicsDecision {
   const tooLate = late(timeoutMs);
   if (tooLate !== undefined) return { results: topics.map((topic) => notBegun(topic, tooLate)), records: [] };
   const results: DeletedTopic[] = [];
   const records: MetadataRecord[] = [];
-  for (const result of verdicts(topics, image)) {
+  for (const verdict of verdicts(topics, image)) {
+    const topic = verdict.errorCode === 0 ? image.topicsById.get(verdict.topicId) : undefined;
+    const result = { ...verdict, ...(topic && quotaFault(quota, topic.partitions.size)) };
     results.push(result);
     if (result.errorCode === 0) {
       records.push({ type: 'RemoveTopicRecord', version: 0, value: { topicId: result.topicId } });

@@ -4,6 +4,7 @@
  * Shape   a code and a sentence, told apart from an answer by `isTopicFault`.
  * Errors  the codes are Kafka's.
  */
+import type { MutationQuota } from '../../security/quotas/mutation-quotas.ts';
 export interface TopicFault {
   readonly errorCode: number;
   readonly errorMessage: string | null;
@@ -20,3 +21,7 @@ export const isTopicFault = (result: object): result is TopicFault => 'errorCode
 export function late(timeoutMs: number | undefined): TopicFault | undefined {
   return timeoutMs !== undefined && timeoutMs <= 0 ? topicFault(7, null) : undefined; // TOP-028
 }
+
+/** Counts the partitions of a topic against the quota of the client, or refuses the topic. @requirement QTA-017 */
+export const quotaFault = (quota: MutationQuota | undefined, partitions: number): TopicFault | undefined =>
+  quota?.admit(partitions) === false ? topicFault(89, 'The throttling quota has been exceeded.') : undefined;

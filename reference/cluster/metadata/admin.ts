@@ -6,9 +6,11 @@
  * Errors  `errorCode` is Kafka's; 0 is success.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala
  */
+
 import type { Principal } from '../../core/base/principal.ts';
 import type { ResourceChange } from '../../core/config/change-config.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
+import type { MutationQuota } from '../../security/quotas/mutation-quotas.ts';
 
 /** What the controller decides as a whole goes to it as it came. */
 export type ElectLeadersRequest = Messages['ElectLeadersRequest'];
@@ -74,7 +76,12 @@ export interface ClientOfRequest {
   readonly clientAddress?: string;
 }
 
-export interface CreateTopicsCommand {
+interface CountedCommand {
+  /** Of the client; absent if the broker asks for itself. */
+  readonly quota?: MutationQuota;
+}
+
+export interface CreateTopicsCommand extends CountedCommand {
   readonly topics: readonly NewTopic[];
   readonly validateOnly: boolean;
   /** How long the client waits; with 0 or less the controller does not begin. Absent: as long as it takes. */
@@ -82,7 +89,7 @@ export interface CreateTopicsCommand {
   readonly client?: ClientOfRequest;
 }
 
-export interface DeleteTopicsCommand {
+export interface DeleteTopicsCommand extends CountedCommand {
   readonly topics: readonly TopicToDelete[];
   readonly timeoutMs: number;
 }
@@ -95,7 +102,7 @@ export interface CreatePartitionsTopic {
   readonly assignments: readonly { readonly brokerIds: readonly number[] }[] | null;
 }
 
-export interface CreatePartitionsCommand {
+export interface CreatePartitionsCommand extends CountedCommand {
   readonly topics: readonly CreatePartitionsTopic[];
   readonly timeoutMs: number;
   readonly validateOnly: boolean;

@@ -6,13 +6,15 @@
  * Errors  per topic; the first fault is returned.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/ZkAdminManager.scala#createTopics, #createPartitions, zk/AdminZkClient.scala
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Random } from '../../core/ports/random.ts';
+import type { MutationQuota } from '../../security/quotas/mutation-quotas.ts';
 import { ANY_VERSION, isZkFailure } from '../../zookeeper/api/zookeeper.ts';
 import { deleteTopicPath, TOPICS_PATH, topicPath } from '../../zookeeper/znodes/paths.ts';
 import { decodeTopic, encodeTopic } from '../../zookeeper/znodes/topic.ts';
 import type { TopicConfigs, TopicDefaults } from '../controller/topic-configs.ts';
-import { isTopicFault, type TopicFault, topicFault } from '../controller/topic-fault.ts';
+import { isTopicFault, quotaFault, type TopicFault, topicFault } from '../controller/topic-fault.ts';
 import type { CreatedTopic, CreatePartitionsTopic, NewTopic } from '../metadata/admin.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { randomUuid } from '../metadata/random-uuid.ts';
@@ -43,6 +45,7 @@ export function* createTopic(
   topic: NewTopic,
   validateOnly: boolean,
   room: number,
+  quota?: MutationQuota,
 ): Steps<CreatedTopic | TopicFault> {
   const { configs, random } = context;
   const { name } = topic;
@@ -56,7 +59,10 @@ export function* createTopic(
   const data = encodeTopic({ topicId, partitions });
   if (data.length > MAX_ZNODE_BYTES) return TOO_MANY_PARTITIONS;
   if (!validateOnly) {
-    const unwritten = (yield* writeSettings('topics', name, settings)) ?? (yield* writeTopic(name, data));
+    const unwritten =
+      quotaFault(quota, replicas.length) ??
+      (yield* writeSettings('topics', name, settings)) ??
+      (yield* writeTopic(name, data));
     if (unwritten !== undefined) return unwritten;
   }
   return {
@@ -151,6 +157,7 @@ export function* createPartitions(
   brokers: readonly PlaceableBroker[],
   validateOnly: boolean,
   room: number,
+  quota?: MutationQuota,
 ): Steps<number | TopicFault> {
   const path = topicPath(name);
   const answer = yield* ask({ op: 'getData', path });
@@ -171,6 +178,8 @@ export function* createPartitions(
   const data = encodeTopic({ topicId: topic.topicId, partitions });
   if (data.length > MAX_ZNODE_BYTES) return TOO_MANY_PARTITIONS;
   if (validateOnly) return added.length;
+  const exceeded = quotaFault(quota, added.length);
+  if (exceeded !== undefined) return exceeded;
   const written = yield* ask({ op: 'setData', path, data, version: ANY_VERSION });
   return isZkFailure(written) ? topicFault(errorCodes.UNKNOWN_SERVER_ERROR, null) : added.length;
 }

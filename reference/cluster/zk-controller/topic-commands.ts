@@ -6,11 +6,13 @@
  * Errors  per topic. NOT_CONTROLLER at other brokers; REQUEST_TIMED_OUT for topics of which this broker has not learned in time.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/KafkaApis.scala, ZkAdminManager.scala, DelayedCreatePartitions.scala
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { ZERO_UUID } from '../../core/base/ids.ts';
+import type { MutationQuota } from '../../security/quotas/mutation-quotas.ts';
 import { isZkFailure } from '../../zookeeper/api/zookeeper.ts';
 import { deleteTopicPath, topicPath } from '../../zookeeper/znodes/paths.ts';
-import { type TopicFault, topicFault } from '../controller/topic-fault.ts';
+import { quotaFault, type TopicFault, topicFault } from '../controller/topic-fault.ts';
 import type {
   CreatedTopic,
   CreatePartitionsCommand,
@@ -35,7 +37,7 @@ const TIMED_OUT = topicFault(errorCodes.REQUEST_TIMED_OUT, null);
 /** A broker that creates a topic for a client of its own may do so wherever the controller is. */
 export function* createTopicsCommand(
   context: TopicCommandContext,
-  { topics, validateOnly, timeoutMs, client }: CreateTopicsCommand,
+  { topics, validateOnly, timeoutMs, client, quota }: CreateTopicsCommand,
 ): Steps<readonly CreatedTopic[]> {
   const { controller, image } = context;
   const isDoubled = duplicates(topics);
@@ -47,7 +49,7 @@ export function* createTopicsCommand(
     if (isRefused) created = NOT_CONTROLLER;
     else if (isDoubled(topic.name))
       created = topicFault(errorCodes.INVALID_REQUEST, 'Found multiple entries for this topic.'); // TOP-017
-    else created = yield* createTopic(context, topic, validateOnly, room);
+    else created = yield* createTopic(context, topic, validateOnly, room, quota);
     if ('name' in created) room -= created.numPartitions;
     results.push('name' in created ? created : refusedTopic(topic.name, created));
   }
@@ -86,7 +88,7 @@ function duplicates(topics: readonly { readonly name: string }[]): (name: string
 
 export function* createPartitionsCommand(
   context: TopicCommandContext,
-  { topics, validateOnly, timeoutMs }: CreatePartitionsCommand,
+  { topics, validateOnly, timeoutMs, quota }: CreatePartitionsCommand,
 ): Steps<readonly CreatePartitionsResult[]> {
   const { controller, image } = context;
   const isDoubled = duplicates(topics);
@@ -100,7 +102,7 @@ export function* createPartitionsCommand(
     else if (controller.isDeleted(name))
       counts.set(name, topicFault(errorCodes.INVALID_TOPIC_EXCEPTION, 'The topic is queued for deletion.'));
     else {
-      const added = yield* createPartitions(topic, [...image().brokers.values()], validateOnly, room);
+      const added = yield* createPartitions(topic, [...image().brokers.values()], validateOnly, room, quota);
       if (typeof added === 'number') room -= added;
       counts.set(name, typeof added === 'number' ? topic.count : added);
     }
@@ -121,7 +123,7 @@ export function* createPartitionsCommand(
 
 export function* deleteTopicsCommand(
   { controller, image }: TopicCommandContext,
-  { topics, timeoutMs }: DeleteTopicsCommand,
+  { topics, timeoutMs, quota }: DeleteTopicsCommand,
 ): Steps<readonly DeletedTopic[]> {
   const results: DeletedTopic[] = [];
   for (const { name, topicId } of topics) {
@@ -131,7 +133,7 @@ export function* deleteTopicsCommand(
     if (!controller.isActive) errorCode = errorCodes.NOT_CONTROLLER;
     else if (isBoth) errorCode = errorCodes.INVALID_REQUEST;
     else if (known === undefined) errorCode = errorCodes.UNKNOWN_TOPIC_ID;
-    else errorCode = yield* markForDeletion(image(), known);
+    else errorCode = yield* markForDeletion(image(), known, quota);
     results.push({ name: known ?? null, topicId: topicId ?? ZERO_UUID, errorCode, errorMessage: null });
   }
   const isThere = ({ name, errorCode }: DeletedTopic): boolean =>
@@ -145,10 +147,17 @@ export function* deleteTopicsCommand(
 }
 
 /** A topic that is marked already is deleted all the same. */
-function* markForDeletion(image: MetadataImage, name: string): Steps<number> {
-  if (!image.topics.has(name)) return errorCodes.UNKNOWN_TOPIC_OR_PARTITION;
+function* markForDeletion(
+  image: MetadataImage,
+  name: string,
+  quota: MutationQuota | undefined,
+): Steps<number> {
+  const partitions = image.topics.get(name)?.partitions.size;
+  if (partitions === undefined) return errorCodes.UNKNOWN_TOPIC_OR_PARTITION;
   const topic = yield* ask({ op: 'exists', path: topicPath(name) });
   if (isZkFailure(topic)) return errorCodes.UNKNOWN_TOPIC_OR_PARTITION;
+  const exceeded = quotaFault(quota, partitions);
+  if (exceeded !== undefined) return exceeded.errorCode;
   yield* ask({ op: 'create', path: deleteTopicPath(name), data: null, mode: 'persistent' });
   return errorCodes.NONE;
 }

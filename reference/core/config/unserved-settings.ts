@@ -37,14 +37,14 @@ const WITHOUT_EFFECT: readonly RegExp[] = [
   /^delegation\.token\.(expiry|max)\./,
   /^(security\.providers|config\.providers|client\.quota\.callback\.class)$/,
   /^alter\.config\.policy\.kraft\./,
-  // Tiered storage, share groups, streams groups, quotas and metrics.
-  /^(remote|log\.local|follower\.fetch\.last\.tiered|share|group\.share|group\.streams|quota|controller\.quota)\./,
+  // Tiered storage, share groups, streams groups and metrics.
+  /^(remote|log\.local|follower\.fetch\.last\.tiered|share|group\.share|group\.streams)\./,
   /^(metrics?|kafka\.metrics|telemetry|controller\.performance|auto\.include\.jmx)\./,
   // Threads, buffers and batching.
   /\.(threads|fetchers|threads\.per\.data\.dir)$(?<!^(num\.io|log\.cleaner)\.threads)/,
   /\.(purge\.interval\.requests|append\.linger\.ms|load\.buffer\.size|cached\.buffer\.max\.bytes)$/,
   /^(socket\.(send|receive|connection)|replica\.socket\.receive|internal\.metadata|unstable)\./,
-  /^(queued\.max\.request\.bytes|max\.connection\.creation\.rate|controller\.quorum\.fetch\.max\.bytes)$/,
+  /^(queued\.max\.request\.bytes|controller\.quorum\.fetch\.max\.bytes)$/,
   /^zookeeper\.(clientCnxnSocket|max\.in\.flight\.requests|metadata\.migration\.min\.batch\.size)$/,
   // Options of the command take their place.
   /^(zookeeper\.connect|controller\.quorum\.voters|control\.plane\.listener\.name|early\.start\.listeners)$/,

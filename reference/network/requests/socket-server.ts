@@ -198,8 +198,8 @@ export class SocketServer implements NetworkListener, Actor {
       return;
     }
     // PIPE-008: until it has left, only this connection waits.
-    connection.move('answer');
     connection.throttleMs = throttleMs;
+    connection.move('answer');
     this.#options.network.send(connection.id, parts);
   }
 

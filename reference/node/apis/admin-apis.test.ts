@@ -4,6 +4,7 @@
  * Method  handlers over an image and a controller that is asked by hand; every answer is encoded in its
  *         version and decoded again.
  */
+
 import { expect, test } from 'vitest';
 import type { CreateTopicsCommand, ProducerIdBlock } from '../../cluster/metadata/admin.ts';
 import { MetadataLoader } from '../../cluster/metadata/loader.ts';
@@ -11,6 +12,7 @@ import type { MetadataRecord } from '../../cluster/metadata/records.ts';
 import type { GroupCoordinator } from '../../coordinators/groups/group-coordinator.ts';
 import { TransactionCoordinator } from '../../coordinators/transactions/transaction-coordinator.ts';
 import { ZERO_UUID } from '../../core/base/ids.ts';
+import { ANONYMOUS } from '../../core/base/principal.ts';
 import { messageCodec } from '../../core/protocol/codec.ts';
 import { nodeCompression } from '../../hosts/node/ports/compression.ts';
 import { nodeDigest } from '../../hosts/node/ports/digest.ts';
@@ -101,6 +103,8 @@ function broker(settings: Record<string, string> = {}) {
     const response = messageCodec(`${name}Response`, apiVersion);
     const request = {
       apiVersion,
+      principal: ANONYMOUS,
+      clientId: '',
       body: decoded?.decode(decoded.encode(body as never)).value,
     } as Request<never>;
     const box: { answer?: Record<string, unknown> } = {};

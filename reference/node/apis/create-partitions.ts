@@ -9,19 +9,22 @@
 
 import type { ApiHandler } from '../../network/requests/define-api.ts';
 import { accessOf } from '../../security/authorization/access.ts';
+import { FIRST_STRICT_VERSION, type MutationQuotas } from '../../security/quotas/mutation-quotas.ts';
 import type { AdministrativeContext } from './broker-context.ts';
 import { sortByPermission } from './topic-permissions.ts';
 
 /** @requirement TOP-013 TOP-036 */
-export function createPartitionsHandler({
-  controller,
-}: AdministrativeContext): ApiHandler<'CreatePartitions'> {
-  return (request, respond) => {
+export function createPartitionsHandler(
+  { controller }: AdministrativeContext,
+  quotas: MutationQuotas,
+): ApiHandler<'CreatePartitions'> {
+  return (request, respond, now) => {
+    const quota = quotas.of(request, FIRST_STRICT_VERSION.CreatePartitions, now);
     const { timeoutMs, validateOnly } = request.body;
     const mayAlter = (name: string): boolean => accessOf(request).allows('Alter', 'Topic', name);
     const { allowed: topics, refused } = sortByPermission(request.body.topics, mayAlter);
-    controller.createPartitions({ topics, timeoutMs, validateOnly }, (results) =>
-      respond.answer({ results: [...results, ...refused] }),
+    controller.createPartitions({ topics, timeoutMs, validateOnly, quota }, (results) =>
+      respond.answer({ throttleTimeMs: quota.throttleTimeMs, results: [...results, ...refused] }),
     );
   };
 }

@@ -6,26 +6,35 @@
  * Errors  per topic, the controller's.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleCreateTopicsRequest, KIP-590
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { CreatedTopic } from '../../cluster/metadata/admin.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
 import { type Access, accessOf } from '../../security/authorization/access.ts';
+import { FIRST_STRICT_VERSION, type MutationQuotas } from '../../security/quotas/mutation-quotas.ts';
 import type { AdministrativeContext } from './broker-context.ts';
 import { mayCreate, sortByPermission } from './topic-permissions.ts';
 
 type Answer = Draft<Messages['CreateTopicsResponse']>;
 
 /** @requirement TOP-020 TOP-021 */
-export function createTopicsHandler({ controller }: AdministrativeContext): ApiHandler<'CreateTopics'> {
-  return (request, respond) => {
+export function createTopicsHandler(
+  { controller }: AdministrativeContext,
+  quotas: MutationQuotas,
+): ApiHandler<'CreateTopics'> {
+  return (request, respond, now) => {
+    const quota = quotas.of(request, FIRST_STRICT_VERSION.CreateTopics, now);
     const { validateOnly, timeoutMs } = request.body;
     const access = accessOf(request);
     const { allowed: topics, refused } = sortByPermission(request.body.topics, (name) =>
       mayCreate(access, name),
     );
-    controller.createTopics({ topics, validateOnly, timeoutMs }, (created) =>
-      respond.answer({ topics: [...created.map((topic) => shownTo(access, topic)), ...refused] }),
+    controller.createTopics({ topics, validateOnly, timeoutMs, quota }, (created) =>
+      respond.answer({
+        throttleTimeMs: quota.throttleTimeMs,
+        topics: [...created.map((topic) => shownTo(access, topic)), ...refused],
+      }),
     );
   };
 }

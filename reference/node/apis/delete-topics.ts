@@ -14,6 +14,7 @@ import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
 import { accessOf, UNRESTRICTED } from '../../security/authorization/access.ts';
 import { CLUSTER } from '../../security/authorization/operations.ts';
+import { FIRST_STRICT_VERSION, type MutationQuotas } from '../../security/quotas/mutation-quotas.ts';
 import type { AdministrativeContext } from './broker-context.ts';
 import { sortDeletions } from './topic-permissions.ts';
 
@@ -24,13 +25,12 @@ const FIRST_VERSION_WITH_IDS = 6;
 const FIRST_VERSION_WITH_DELETION_DISABLED = 3;
 
 /** @requirement TOP-010 TOP-021 TOP-022 */
-export function deleteTopicsHandler({
-  controller,
-  config,
-  image,
-  isZooKeeperMode,
-}: AdministrativeContext): ApiHandler<'DeleteTopics'> {
-  return (request, respond) => {
+export function deleteTopicsHandler(
+  { controller, config, image, isZooKeeperMode }: AdministrativeContext,
+  quotas: MutationQuotas,
+): ApiHandler<'DeleteTopics'> {
+  return (request, respond, now) => {
+    const quota = quotas.of(request, FIRST_STRICT_VERSION.DeleteTopics, now);
     const { apiVersion, body } = request;
     const topics = requested(body, apiVersion);
     if (!config().boolean('delete.topic.enable')) {
@@ -44,8 +44,11 @@ export function deleteTopicsHandler({
     const { allowed, refused } = deletesAll
       ? { allowed: topics, refused: [] }
       : sortDeletions(topics, access, image());
-    controller.deleteTopics({ topics: allowed, timeoutMs: body.timeoutMs }, (deleted) =>
-      respond.answer({ responses: [...deleted, ...refused].map(topicAnswer) }),
+    controller.deleteTopics({ topics: allowed, timeoutMs: body.timeoutMs, quota }, (deleted) =>
+      respond.answer({
+        throttleTimeMs: quota.throttleTimeMs,
+        responses: [...deleted, ...refused].map(topicAnswer),
+      }),
     );
   };
 }

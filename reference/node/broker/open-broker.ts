@@ -6,6 +6,7 @@
  * Errors  none.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/BrokerServer.scala#startup
  */
+
 import type { BrokerToController } from '../../cluster/metadata/admin.ts';
 import { liveBrokers } from '../../cluster/metadata/image.ts';
 import { GroupCoordinator } from '../../coordinators/groups/group-coordinator.ts';
@@ -20,9 +21,11 @@ import type { ApiRegistry } from '../../network/requests/api-registry.ts';
 import type { ApiDefinition } from '../../network/requests/define-api.ts';
 import { requestPipeline } from '../../network/requests/pipeline.ts';
 import type { SocketServer } from '../../network/requests/socket-server.ts';
+import { throttling } from '../../network/requests/throttling.ts';
 import { Fetchers } from '../../partitions/followers/fetchers.ts';
 import type { IsrPort } from '../../partitions/isr/isr-port.ts';
 import { ReplicaManager } from '../../partitions/replication/replica-manager.ts';
+import { ClientQuotas } from '../../security/quotas/client-quotas.ts';
 import { LogCleaner } from '../../storage/compaction/log-cleaner.ts';
 import type { LogManager } from '../../storage/directories/log-manager.ts';
 import { inOrder, type MetadataPublisher } from '../apis/broker-metadata.ts';
@@ -30,6 +33,7 @@ import { creatableTopic } from '../apis/creatable-topic.ts';
 import { buildRegistry, type NodeContext } from '../apis/registry.ts';
 import { authenticationOf } from './authentication.ts';
 import { BrokerLinks } from './broker-links.ts';
+import { connectionRatesOf } from './connection-rates.ts';
 import type { CurrentConfig } from './current-config.ts';
 import { LogMaintenance } from './log-maintenance.ts';
 import type { NodeOptions } from './node.ts';
@@ -106,6 +110,7 @@ export function openBroker(
   const groups = new GroupCoordinator({ ...shared, ports }, now);
   const transactions = new TransactionCoordinator({ ...shared, ports, link }, now);
 
+  const quotas = new ClientQuotas(() => image().quotas, config());
   const context: NodeContext = {
     ...shared,
     ...metadata,
@@ -113,6 +118,7 @@ export function openBroker(
     groups,
     transactions,
     admission: transactions.gate,
+    quotas,
     internalTopic: (name) => creatableTopic(name, config(), [...liveBrokers(image())].length),
     compression: ports.compression,
     expressions: ports.expressions,
@@ -121,9 +127,11 @@ export function openBroker(
     security: options.security,
   };
   const apis: ApiRegistry = buildRegistry(context, controllerApis({ replicas, fetchers }));
+  const counted = apis.withHandlers(throttling(quotas));
   const { server, actors } = requestPipeline({
     network: ports.network,
-    apis: intercept === undefined ? apis : apis.withHandlers(intercept),
+    apis: intercept === undefined ? counted : counted.withHandlers(intercept),
+    connectionRates: connectionRatesOf(options, image, config),
     config: pipelineConfig(current),
     authentication: authenticationOf(options, options.security.listeners, image),
     explain,

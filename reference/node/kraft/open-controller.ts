@@ -25,6 +25,7 @@ import { onCluster } from '../../security/authorization/access-rule.ts';
 import { authorizerOf } from '../../security/authorization/authorizer.ts';
 import { supportedFeatures, supportedLevels } from '../apis/broker-context.ts';
 import { authenticationOf } from '../broker/authentication.ts';
+import { connectionRatesOf } from '../broker/connection-rates.ts';
 import { CurrentConfig } from '../broker/current-config.ts';
 import { directoryIdOf } from '../broker/identity.ts';
 import type { KRaftNodeOptions } from '../broker/node.ts';
@@ -149,6 +150,7 @@ export function openController(
     network,
     apis,
     config: pipelineConfig(current),
+    connectionRates: connectionRatesOf(options, () => controller.image, opened.config),
     explain,
   });
   const clientId = `controller-${nodeId}`;

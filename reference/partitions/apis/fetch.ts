@@ -28,6 +28,7 @@ import {
   paramsOf,
   TOPIC_IDS_SINCE_VERSION,
 } from '../fetch/fetch-params.ts';
+import { limitedTo, responseBytes } from '../fetch/fetch-quota.ts';
 import { noteFollower } from '../fetch/note-follower.ts';
 import type { PartitionResult } from '../fetch/read-partition.ts';
 import { heldBack, recordSent } from '../fetch/throttled-followers.ts';
@@ -52,6 +53,7 @@ export function fetchHandler({
   config,
   compression,
   random,
+  quotas,
 }: PartitionContext): ApiHandler<'Fetch'> {
   // Release 4.3 serves no consumer that needs older formats.
   const convert = config().layers.release === '3.9.2' ? downConversion(replicas, compression) : undefined;
@@ -61,11 +63,13 @@ export function fetchHandler({
   const throttle = new ReplicationThrottle('leader', replicas.nodeId, config);
   return (request, respond, now) => {
     const { body, apiVersion, listenerName } = request;
-    const params = paramsOf(body, apiVersion, settingsOf(config()));
-    if (params === undefined) {
+    const wanted = paramsOf(body, apiVersion, settingsOf(config()));
+    if (wanted === undefined) {
       respond.answer(wholeError(errorCodes.UNKNOWN_SERVER_ERROR, body, apiVersion));
       return;
     }
+    const isCounted = !quotas.isEmpty && !isFollower(wanted); // QTA-035
+    const params = isCounted ? limitedTo(wanted, quotas.mostFetchedBytes(request)) : wanted;
     const session = sessions.begin(body, params, now.monotonicMs);
     if (typeof session === 'number') {
       respond.answer(wholeError(session));
@@ -86,6 +90,12 @@ export function fetchHandler({
     const outcome = readAll(replicas, params, known, note);
     const answer = (done: FetchOutcome, then: Now) => {
       if (isFollower(params)) recordSent(replicas, throttle, done.results, then);
+      const throttleTimeMs = isCounted ? quotas.fetched(request, responseBytes(done), then) : 0;
+      if (throttleTimeMs > 0) {
+        releaseAll(done);
+        respond.answer({ ...answerOf(session.throttled(), params.isolation, undefined), throttleTimeMs });
+        return;
+      }
       const fitted = convert?.(done, apiVersion) ?? done; // OLD-012
       const hints =
         apiVersion >= LEADER_SINCE_VERSION ? new LeaderHints(replicas, image(), listenerName) : undefined;

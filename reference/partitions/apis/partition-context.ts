@@ -1,8 +1,10 @@
 /** What the APIs of partitions need from their node. */
+
 import type { MetadataImage } from '../../cluster/metadata/image.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import type { Compression } from '../../core/ports/codecs.ts';
 import type { Random } from '../../core/ports/random.ts';
+import type { ClientQuotas } from '../../security/quotas/client-quotas.ts';
 import type { TransactionGate } from '../produce/transactional.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 
@@ -15,4 +17,5 @@ export interface PartitionContext {
   readonly compression: Compression;
   readonly random: Random;
   readonly admission: TransactionGate;
+  readonly quotas: ClientQuotas;
 }

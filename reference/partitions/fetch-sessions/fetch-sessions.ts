@@ -37,6 +37,8 @@ export interface SessionFetch {
   readonly asked: readonly AskedPartition[];
   /** Called once, with the results of all partitions. */
   answer(results: readonly PartitionResult[]): SessionAnswer;
+  /** Called instead: no session is opened, and one that is open notes nothing as told. @requirement QTA-009 QTA-010 */
+  throttled(): SessionAnswer;
 }
 
 type TopicName = (topicId: string) => string | undefined;
@@ -67,7 +69,7 @@ export class FetchSessions {
       const session = this.#cache.open({ privileged: isFollower(params), usesTopicIds, createdMs }, results);
       return { errorCode: errorCodes.NONE, sessionId: session?.origin.id ?? NO_SESSION, results }; // FET-025
     };
-    return { asked, answer };
+    return { asked, answer, throttled: withoutResults };
   }
 
   #continue(
@@ -91,13 +93,21 @@ export class FetchSessions {
       return withoutSession(listed);
     }
     session.epoch = nextEpoch(session.epoch);
-    return { asked: session.asked(this.#topicName), answer: incremental(session) };
+    const answer = incremental(session);
+    return { asked: session.asked(this.#topicName), answer, throttled: () => answer([]) };
   }
 }
+
+const withoutResults = (): SessionAnswer => ({
+  errorCode: errorCodes.NONE,
+  sessionId: NO_SESSION,
+  results: [],
+});
 
 const withoutSession = (asked: readonly AskedPartition[]): SessionFetch => ({
   asked,
   answer: (results) => ({ errorCode: errorCodes.NONE, sessionId: NO_SESSION, results }),
+  throttled: withoutResults,
 });
 
 /** Answers with the partitions that changed, unless another request continued the session meanwhile. */
