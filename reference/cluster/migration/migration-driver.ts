@@ -5,7 +5,7 @@
  * Shape   an actor beside the controller. `driver-states.ts` has its states; each has one method here that works until an event happens.
  * Units   offsets are those of metadata records.
  * Errors  work that fails is begun again after a while: the session has expired, or another controller owns the cluster. A cluster with
- *         quotas, credentials, ACLs or delegation tokens is a `MetadataFault`.
+ *         ACLs is a `MetadataFault`.
  * Source  kafka@3.9:metadata/src/main/java/org/apache/kafka/metadata/migration/KRaftMigrationDriver.java; KIP-866. OURS: the copy is one
  *         decision of the controller, and a controller that ends between the copy and its mark in ZooKeeper is continued by the next one.
  */
@@ -30,6 +30,7 @@ import { BrokerRequests } from './broker-requests.ts';
 import { claimCluster } from './claim-cluster.ts';
 import { type DriverEvent, type DriverState, nextDriverState } from './driver-states.ts';
 import { type Guard, readProgress, takeOverProgress, writeProgress } from './guarded-writes.ts';
+import { changesCredentials } from './migrate-credentials.ts';
 import { readBrokers, readCluster } from './read-cluster.ts';
 import { findOversizedSetting, findUncopied } from './uncopied.ts';
 import { writeChanges, writeEverything } from './write-cluster.ts';
@@ -58,6 +59,7 @@ export class MigrationDriver implements Actor {
   #state: DriverState = 'UNINITIALIZED';
   /** While this controller is active. */
   #quorumEpoch: number | undefined;
+  #hasNewCredentials = false;
   #isElected = false;
   #isBusy = false;
   #retryAt: MonotonicMs | undefined;
@@ -85,6 +87,7 @@ export class MigrationDriver implements Actor {
 
   committed(batch: MetadataBatch): void {
     this.#loader.apply(batch, this.#delta);
+    this.#hasNewCredentials ||= batch.records.some(changesCredentials);
   }
 
   /** Only a controller that is not active loads a snapshot. */
@@ -187,7 +190,7 @@ export class MigrationDriver implements Actor {
     const uncopied = yield* findUncopied();
     if (uncopied !== undefined)
       throw new MetadataFault(
-        `ZooKeeper has ${uncopied}. Credentials, ACLs and delegation tokens cannot be migrated: delete them, or stay in ZooKeeper mode`,
+        `ZooKeeper has ${uncopied}. ACLs cannot be migrated: delete them, or stay in ZooKeeper mode`,
       );
     const brokers = [...(yield* readBrokers())];
     const isReady = brokers.every((id) => this.#image.brokers.get(id)?.isMigrating === true);
@@ -255,10 +258,13 @@ export class MigrationDriver implements Actor {
     }
     const image = this.#image;
     const hasChanged = (): boolean =>
-      this.#delta?.isEmpty === false || image.nextProducerId !== this.#nextProducerId;
+      this.#delta?.isEmpty === false ||
+      this.#hasNewCredentials ||
+      image.nextProducerId !== this.#nextProducerId;
     yield* awaitCondition(hasChanged, IDLE_MS);
     if (!hasChanged()) return undefined;
     const delta = this.#delta!;
+    const credentials = this.#hasNewCredentials;
     const { nextOffset } = image;
     this.#follow();
     const names = [...delta.changedPartitions.keys()].flatMap((id) => image.topicsById.get(id)?.name ?? []);
@@ -269,6 +275,7 @@ export class MigrationDriver implements Actor {
         topicConfigs: delta.changedTopicConfigs,
         brokerConfigs: delta.changedBrokerConfigs,
         quotas: delta.changedQuotas,
+        credentials,
       },
     );
     yield* this.#note(nextOffset - 1);
@@ -286,6 +293,7 @@ export class MigrationDriver implements Actor {
 
   #follow(): void {
     this.#delta = new MetadataDelta();
+    this.#hasNewCredentials = false;
     this.#nextProducerId = this.#image.nextProducerId;
   }
 

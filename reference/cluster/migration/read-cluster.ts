@@ -1,7 +1,7 @@
 /**
  * The cluster as ZooKeeper has it, as records of the metadata log.
  *
- * Shape   steps that read: topics with their partitions and settings, settings of brokers, quotas, and the next producer id.
+ * Shape   steps that read: topics with their partitions and settings, settings of brokers, quotas, credentials, and the next producer id.
  * Units   the partition epoch is the version of the state znode.
  * Errors  a malformed topic is left out, as by the controller of ZooKeeper mode.
  * Source  kafka@3.9:core/src/main/scala/kafka/zk/ZkMigrationClient.scala#readAllMetadata, migration/ZkTopicMigrationClient.scala
@@ -33,6 +33,7 @@ import { partitionRecordVersion } from '../metadata/metadata-version.ts';
 import { fitted } from '../metadata/record-versions.ts';
 import { BROKER_RESOURCE, type MetadataRecord, TOPIC_RESOURCE } from '../metadata/records.ts';
 import { ask, askAll, type Steps } from '../zk-controller/steps.ts';
+import { readCredentialRecords } from './migrate-credentials.ts';
 import { readQuotaRecords } from './migrate-quotas.ts';
 
 /** Names below a path; none if it does not exist. */
@@ -102,7 +103,12 @@ export function* readCluster(image: MetadataImage): Steps<MetadataRecord[]> {
   }
   records.push(...(yield* readSettings('topics', [...topics.keys()])));
   records.push(...(yield* readSettings('brokers', yield* namesIn('/config/brokers'))));
-  return [...records, ...(yield* readQuotaRecords()), ...(yield* readProducerIds())];
+  return [
+    ...records,
+    ...(yield* readQuotaRecords()),
+    ...(yield* readCredentialRecords()),
+    ...(yield* readProducerIds()),
+  ];
 }
 
 interface FoundPartition {

@@ -1,5 +1,5 @@
 /**
- * What the migration would lose: credentials, ACLs and delegation tokens, which the reference does not have, and
+ * What the migration would lose: ACLs, which the reference does not have, and
  * settings that no metadata record can hold.
  *
  * Source  OURS: Apache Kafka copies them. The paths are those of kafka@3.9:core/src/main/scala/kafka/zk/ZkData.scala
@@ -10,7 +10,6 @@ import { settingsFault } from '../controller/record-bounds.ts';
 import { askAll, type Steps } from '../zk-controller/steps.ts';
 import { namesIn } from './read-cluster.ts';
 
-const PLACES = ['/delegation_token/tokens'] as const;
 /** Each has a znode for each type of resource. */
 const ACL_PLACES = ['/kafka-acl', '/kafka-acl-extended/prefixed'] as const;
 
@@ -29,19 +28,9 @@ export function* findAcl(): Steps<string | undefined> {
   return yield* firstIn(places);
 }
 
-/** A user may have only quotas, which are copied. */
-function* findCredential(): Steps<string | undefined> {
-  const paths = (yield* namesIn('/config/users')).map((user) => `/config/users/${user}`);
-  const answers = yield* askAll(paths.map((path) => ({ op: 'getData', path }) as const));
-  const names = answers.map((answer) =>
-    isZkFailure(answer) ? [] : [...(decodeConfig(answer.data)?.keys() ?? [])],
-  );
-  return paths.find((_, at) => names[at]!.some((name) => name.startsWith('SCRAM-')));
-}
-
 /** The first znode of them that is found. */
 export function* findUncopied(): Steps<string | undefined> {
-  return (yield* findCredential()) ?? (yield* firstIn(PLACES)) ?? (yield* findAcl());
+  return yield* findAcl();
 }
 
 /** Why the settings of a topic or broker cannot be copied. */

@@ -30,6 +30,7 @@ import { BROKER_RESOURCE, TOPIC_RESOURCE } from '../metadata/records.ts';
 import { isSameList } from '../state-machines/assignment.ts';
 import { ask, askAll, type Steps } from '../zk-controller/steps.ts';
 import { type Guard, writeGuarded } from './guarded-writes.ts';
+import { writeAllCredentials } from './migrate-credentials.ts';
 import { allQuotaEntities, writeQuotas } from './migrate-quotas.ts';
 import { namesIn, type ReadState, readStates, readTopicsNamed } from './read-cluster.ts';
 
@@ -45,6 +46,8 @@ export interface ChangedNames {
   /** The name of all brokers together is empty. */
   readonly brokerConfigs: Iterable<string>;
   readonly quotas: Iterable<QuotaEntity>;
+  /** Any SCRAM credential or delegation token. */
+  readonly credentials?: boolean;
 }
 
 const create = (path: string, data: ZkData = null): ZkWrite => ({
@@ -66,6 +69,7 @@ export function* writeChanges(target: Target, changed: ChangedNames): Steps<void
   yield* writeSettings(target, 'topics', [...changed.topicConfigs]);
   yield* writeSettings(target, 'brokers', [...changed.brokerConfigs]);
   yield* writeQuotas(target.guard, target.image, changed.quotas);
+  if (changed.credentials) yield* writeAllCredentials(target.guard, target.image);
   yield* writeProducerIds(target);
 }
 
@@ -81,6 +85,7 @@ export function* writeEverything(target: Target): Steps<void> {
     topicConfigs: image.topics.keys(),
     brokerConfigs: new Set([...named(BROKER_RESOURCE), ...brokers]),
     quotas: yield* allQuotaEntities(image),
+    credentials: true,
   });
   yield* writeGuarded(
     guard,

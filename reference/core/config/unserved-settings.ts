@@ -34,7 +34,6 @@ const WITHOUT_EFFECT: readonly RegExp[] = [
   /^ssl\.(allow\.|keymanager\.|trustmanager\.|secure\.random\.|provider$|protocol$)/,
   /^sasl\.login\.(connect|read|refresh|retry)\./,
   /^sasl\.oauthbearer\.(assertion|client|scope|token|header|jwt\.retriever|jwks\.endpoint\.retry)\b/,
-  /^delegation\.token\.(expiry|max)\./,
   /^(security\.providers|config\.providers|client\.quota\.callback\.class)$/,
   /^alter\.config\.policy\.kraft\./,
   // Tiered storage, share groups, streams groups and metrics.

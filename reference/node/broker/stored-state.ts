@@ -6,10 +6,11 @@
  * Source  OURS
  */
 import type { MetadataImage } from '../../cluster/metadata/image.ts';
-import { type MetadataRecordName, TOPIC_RESOURCE } from '../../cluster/metadata/records.ts';
+import { BROKER_RESOURCE, type MetadataRecordName, TOPIC_RESOURCE } from '../../cluster/metadata/records.ts';
 import { readBootstrapFile } from '../../cluster/quorum/bootstrap-file.ts';
 import { metadataLogIn, previewLog } from '../../cluster/quorum/preview-log.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
+import { securesListener } from '../../core/config/listener-settings.ts';
 import { storedValue } from '../../core/config/topic-config.ts';
 import type { Disk } from '../../core/ports/disk.ts';
 import { readMetaProperties } from '../../storage/directories/meta-properties.ts';
@@ -19,14 +20,14 @@ import type { NodePorts, Refused } from './node.ts';
 export interface StoredPlace {
   readonly ports: Pick<NodePorts, 'disk' | 'digest' | 'compression'>;
   readonly config: BrokerConfig;
+  /** −1 where the log directories or ZooKeeper give the id. */
+  readonly nodeId: number;
   /** All of the node, that of the metadata log among them. */
   readonly directories: readonly string[];
 }
 
 const ACCESS_RULES: Partial<Record<MetadataRecordName, string>> = {
   AccessControlEntryRecord: 'ACLs',
-  UserScramCredentialRecord: 'SCRAM credentials',
-  DelegationTokenRecord: 'delegation tokens',
 };
 
 /** Apache Kafka has one of them as soon as it runs with tiered storage. */
@@ -63,7 +64,7 @@ function bootstrapFault({ ports }: StoredPlace, directory: string): Refused | un
 
 /** Why no node may serve a cluster with these metadata. */
 export const metadataFault = (image: MetadataImage, place: StoredPlace): Refused | undefined =>
-  accessFaultOf(image.kept.values()) ?? tieredFault(image, place);
+  accessFaultOf(image.kept.values()) ?? listenerFault(image, place) ?? tieredFault(image, place);
 
 function accessFaultOf(records: Iterable<{ readonly type: MetadataRecordName }>): Refused | undefined {
   for (const { type } of records) {
@@ -76,6 +77,16 @@ function accessFaultOf(records: Iterable<{ readonly type: MetadataRecordName }>)
 export const accessFault = (rules: string): Refused => ({
   refused: `the cluster has ${rules}. The reference checks none, and would serve everybody: use Apache Kafka, or delete them with its tools first`,
 });
+
+/** Apache Kafka takes these settings before those of its file, for example to ask for certificates. */
+function listenerFault(image: MetadataImage, { config, nodeId }: StoredPlace): Refused | undefined {
+  const names = ['', String(nodeId)].flatMap((broker) => [...image.configOf(BROKER_RESOURCE, broker).keys()]);
+  const name = names.find((one) => securesListener(one, config));
+  if (name === undefined) return undefined;
+  return {
+    refused: `the cluster has stored the setting ${name}, which the reference takes only from its file. Delete it with Apache Kafka, and write it into the file`,
+  };
+}
 
 /** The reference would take the local start of a log for its start, and remove the leader epochs before it. */
 function tieredFault(image: MetadataImage, { ports, config, directories }: StoredPlace): Refused | undefined {

@@ -9,9 +9,12 @@
  * Errors  malformed settings count as none, a malformed notification is skipped.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/ZkConfigManager.scala, kafka/common/ZkNodeChangeNotificationListener.scala
  */
+import { scramRecord } from '../../cluster/metadata/credentials.ts';
 import { MetadataDelta } from '../../cluster/metadata/delta.ts';
 import type { MutableImage } from '../../cluster/metadata/image.ts';
+import { keepRecord, removeRecord } from '../../cluster/metadata/kept-records.ts';
 import { BROKER_RESOURCE, TOPIC_RESOURCE } from '../../cluster/metadata/records.ts';
+import { credentialsOf } from '../../cluster/zk-controller/credential-znodes.ts';
 import { listQuotaZnodes } from '../../cluster/zk-controller/quota-znodes.ts';
 import { ask, askAll, StepRunner, type Steps } from '../../cluster/zk-controller/steps.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';
@@ -25,6 +28,7 @@ import {
   type ZkSessionListener,
 } from '../../zookeeper/api/zookeeper.ts';
 import { decodeConfig, decodeConfigChange } from '../../zookeeper/znodes/config.ts';
+import { desanitize } from '../../zookeeper/znodes/entity-names.ts';
 import {
   CONFIG_CHANGES_PATH,
   type ConfigEntityType,
@@ -56,10 +60,22 @@ const resourceOf = ({ type, name }: Entity): string =>
 function put(image: MutableImage, entity: ReadEntity): void {
   const { type, name, settings } = entity;
   if (type !== 'topics' && type !== 'brokers') {
+    if (type === 'users') putCredentials(image, name, settings);
     const quotas = decodeQuotas({ type, name }, settings);
     if (quotas !== undefined) putQuotas(image.quotas, quotas);
   } else if (entity.settings.size === 0) image.configs.delete(resourceOf(entity));
   else image.configs.set(resourceOf(entity), new Map(entity.settings));
+}
+
+/** Neither the default user nor a client id of a user has credentials. */
+function putCredentials({ kept }: MutableImage, name: string, settings: Settings): void {
+  const user = name.includes('/') ? undefined : desanitize(name);
+  if (typeof user !== 'string') return;
+  for (const stored of credentialsOf(settings)) {
+    const record = scramRecord(user, stored); // AUN-021
+    if (record.type === 'UserScramCredentialRecord') keepRecord(kept, record);
+    else removeRecord(kept, record);
+  }
 }
 
 function* readSettings(entities: readonly Entity[]): Steps<readonly ReadEntity[]> {

@@ -26,7 +26,6 @@ beforeEach(() => {
 afterEach(() => fs.rmSync(root, { recursive: true }));
 
 const ID = 'ab'.repeat(16);
-const bytes = new Uint8Array(4);
 
 const files = () =>
   fs
@@ -71,25 +70,12 @@ const acl = {
   operation: 2,
   permissionType: 3,
 };
-const credential = {
-  name: 'a',
-  mechanism: 1,
-  salt: bytes,
-  storedKey: bytes,
-  serverKey: bytes,
-  iterations: 4_096,
-};
 
 test.each([
   [
     'ACLs',
     { type: 'AccessControlEntryRecord', value: acl },
     { type: 'RemoveAccessControlEntryRecord', value: { id: ID } },
-  ],
-  [
-    'SCRAM',
-    { type: 'UserScramCredentialRecord', value: credential },
-    { type: 'RemoveUserScramCredentialRecord', value: { name: 'a', mechanism: 1 } },
   ],
 ])('a metadata log with %s is refused until they are removed', async (what, added, removed) => {
   await startAndStop();
@@ -140,7 +126,7 @@ test('the directory of a KRaft cluster is refused in ZooKeeper mode, and with ot
 
 test.each([
   ['/kafka-acl/Topic/t', {}, /ACLs in/],
-  ['/config/users/a', { 'SCRAM-SHA-256': 'salt=a' }, /SCRAM credentials/],
+  ['/config/users/a', { 'SCRAM-SHA-256': 'salt=a' }, undefined],
   ['/config/users/a', { producer_byte_rate: '1' }, undefined],
 ])('a broker in ZooKeeper mode looks at %s with %o', (path, settings, refusal) => {
   const { cluster, znodes } = new MigrationRig({ seed: 1 });

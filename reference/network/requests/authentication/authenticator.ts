@@ -14,7 +14,10 @@ import { later, type MonotonicMs } from '../../../core/base/ids.ts';
 import { userPrincipal } from '../../../core/base/principal.ts';
 import type { Network, OutgoingPart } from '../../../core/ports/network.ts';
 import { subjectOf } from '../../../security/authentication/distinguished-name.ts';
-import type { Credentials } from '../../../security/authentication/mechanisms/mechanism.ts';
+import {
+  type Credentials,
+  LONGEST_USER_NAME,
+} from '../../../security/authentication/mechanisms/mechanism.ts';
 import type { ListenerSecurity } from '../../../security/authentication/settings/node-security.ts';
 import type { ApiRegistry } from '../api-registry.ts';
 import type { Connection, Login } from '../connection.ts';
@@ -82,9 +85,11 @@ export class Authenticator implements Actor {
     }
     if (sasl !== undefined) return true;
     const user = tls!.userOf(subjectOf(certificate));
-    if (user === undefined) server().drop(connection, 'no rule of ssl.principal.mapping.rules matches');
-    else connection.principal = userPrincipal(user); // AUN-031
-    return user !== undefined;
+    const isUser = user !== undefined && user.length <= LONGEST_USER_NAME;
+    if (isUser)
+      connection.principal = userPrincipal(user); // AUN-031
+    else server().drop(connection, 'ssl.principal.mapping.rules give no name for the certificate');
+    return isUser;
   }
 
   #receive(connection: Connection, session: SaslSession, frame: Uint8Array, now: Now): boolean {
@@ -92,7 +97,7 @@ export class Authenticator implements Actor {
     const outcome = session.receive(frame, now);
     if (outcome === 'serve') return true;
     if ('failed' in outcome) {
-      // AUN-011: the connection stays muted, so that nothing behind this frame is read.
+      // The connection stays muted, so that nothing behind this frame is read.
       const dueAt = later(now.monotonicMs, session.isLoggedIn ? 0 : failureDelayMs);
       const failed = { connection, reason: outcome.failed, reply: outcome.reply, dueAt };
       if (dueAt <= now.monotonicMs) this.#end(failed);
@@ -101,7 +106,7 @@ export class Authenticator implements Actor {
     }
     connection.reader.maxBytes = session.isLoggedIn ? maxRequestBytes : session.maxReceiveBytes;
     connection.principal = session.principal ?? connection.principal;
-    server().reply(connection, outcome.reply);
+    server().reply(connection, outcome.reply); // AUN-011
     return false;
   }
 

@@ -14,11 +14,12 @@ import { later, type MonotonicMs } from '../../../core/base/ids.ts';
 import { type Principal, principalText } from '../../../core/base/principal.ts';
 import type { OutgoingPart } from '../../../core/ports/network.ts';
 import type { Messages } from '../../../core/protocol/codec.ts';
-import type {
-  Credentials,
-  Exchange,
-  LoggedIn,
-  Step,
+import {
+  type Credentials,
+  type Exchange,
+  LONGEST_USER_NAME,
+  type LoggedIn,
+  type Step,
 } from '../../../security/authentication/mechanisms/mechanism.ts';
 import type { SaslSettings } from '../../../security/authentication/settings/sasl-settings.ts';
 import type { ApiRegistry } from '../api-registry.ts';
@@ -152,6 +153,10 @@ export class SaslSession {
 
   #step(token: Uint8Array, now: Now): Step {
     const step = this.#exchange!(token, now.wallMs);
+    if ('principal' in step && step.principal.name.length > LONGEST_USER_NAME)
+      return {
+        failed: `Authentication failed: the name of a user has at most ${LONGEST_USER_NAME} characters`,
+      };
     const before = this.principal;
     if (
       before !== undefined &&

@@ -1,10 +1,27 @@
-/** The APIs about SCRAM credentials and delegation tokens. */
+/** The APIs about logins, SCRAM credentials and delegation tokens. */
 import type { ApiGroup } from '../api-group.ts';
+import { describeTokensApi } from './describe-tokens.ts';
 import { SASL_APIS } from './sasl-apis.ts';
+import { alterScramInZooKeeper, alterScramOnController, describeScramApi } from './scram-apis.ts';
+import { inMetadataLog, inZooKeeper, tokenApis } from './token-apis.ts';
 
 export const authenticationApis: ApiGroup = {
-  onBroker: () => SASL_APIS,
-  onController: () => SASL_APIS,
-  forwarded: [],
-  withZooKeeper: () => [],
+  onBroker: (context) => [...SASL_APIS, describeScramApi(context.image), describeTokensApi(context)],
+  onController: (context) => [
+    ...SASL_APIS,
+    describeScramApi(context.image),
+    describeTokensApi(context),
+    alterScramOnController(context.controller, context.security.cryptography),
+    ...tokenApis(context, inMetadataLog(context.controller)),
+  ],
+  forwarded: [
+    'AlterUserScramCredentials',
+    'CreateDelegationToken',
+    'RenewDelegationToken',
+    'ExpireDelegationToken',
+  ],
+  withZooKeeper: (context) => [
+    alterScramInZooKeeper(context.administrator, context.security.cryptography),
+    ...tokenApis(context, inZooKeeper(context.administrator)),
+  ],
 };

@@ -53,6 +53,9 @@ export type Mechanism = (credentials: Credentials) => Exchange;
 /** Yields its tokens and gets the replies. Returns a failure if it does not accept the other node. */
 export type ClientExchange = Generator<Uint8Array, Failure | undefined, Uint8Array>;
 
+/** OURS: the name of a principal must fit into an Envelope and into the records of its tokens. */
+export const LONGEST_USER_NAME = 8192;
+
 export const NO_BYTES = new Uint8Array(0);
 
 export const invalidCredentials = (mechanism: string): Failure => ({

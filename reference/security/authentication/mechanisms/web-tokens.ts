@@ -58,7 +58,8 @@ function accepted(claims: Claims, userClaim: string, earliestWallMs: number): Ac
   const user = claims[userClaim];
   const expiresAtWallMs = millisecondsOf(claims.exp);
   const isCurrent = expiresAtWallMs > earliestWallMs; // AUN-023
-  return typeof user === 'string' && user.trim() !== '' && isCurrent ? { user, expiresAtWallMs } : INVALID;
+  const isName = typeof user === 'string' && user.trim() !== '' && !/\p{Surrogate}/u.test(user);
+  return isName && isCurrent ? { user, expiresAtWallMs } : INVALID;
 }
 
 export interface UnsignedOptions {

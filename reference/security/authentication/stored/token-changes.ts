@@ -1,0 +1,180 @@
+/**
+ * Creating, renewing and expiring delegation tokens.
+ *
+ * Shape   pure decisions for both modes: the answer, the token to store, and the ids of those to remove. OURS: Kafka removes expired
+ *         tokens every `delegation.token.expiry.check.interval.ms`. Here a token counts as removed that long after its expiry, and
+ *         leaves the store when the next one is created.
+ * Units   milliseconds since 1970.
+ * Errors  64, 65, 67, 61, 62, 63 and 66.
+ * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/DelegationTokenControlManager.java,
+ *         core/src/main/scala/kafka/server/KafkaApis.scala#handleCreateTokenRequest; KIP-48, KIP-373
+ */
+import { errorCodes } from '../../../../spec/protocol/errors.ts';
+import { ANONYMOUS, type Principal, principalText, USER } from '../../../core/base/principal.ts';
+import type { BrokerConfig } from '../../../core/config/broker-config.ts';
+import type { Draft, Messages } from '../../../core/protocol/codec.ts';
+import { bytesOf } from '../encodings.ts';
+import type { DelegationToken } from '../mechanisms/mechanism.ts';
+import type { TokenSecrets } from './token-secrets.ts';
+
+export interface TokenStore {
+  readonly config: BrokerConfig;
+  /** `undefined` without `delegation.token.secret.key`. */
+  readonly secrets: TokenSecrets | undefined;
+  readonly tokens: readonly DelegationToken[];
+  readonly wallMs: number;
+}
+
+export interface TokenDecision<Answer> {
+  readonly answer: Answer;
+  readonly stored?: DelegationToken;
+  readonly removed?: readonly string[];
+}
+
+export interface Creation {
+  readonly body: Messages['CreateDelegationTokenRequest'];
+  readonly requester: Principal;
+  /** Whether the requester has the permission CreateTokens on this user. */
+  readonly mayCreateFor: (owner: string) => boolean;
+  readonly tokenId: string;
+}
+
+type Created = Draft<Messages['CreateDelegationTokenResponse']>;
+type Changed = TokenDecision<{ readonly errorCode: number; readonly expiryTimestampMs: number }>;
+
+/** OURS: of all principals of a token together, so that it fits a record and a znode. */
+const LONGEST_PRINCIPALS_BYTES = 32_000;
+/** With one new token. */
+const MOST_REMOVALS = 1_000;
+
+const after = (wallMs: number, ms: number): number => Math.min(wallMs + ms, Number.MAX_SAFE_INTEGER);
+const endOf = (token: DelegationToken): number =>
+  Math.min(Number(token.expirationTimestamp), Number(token.maxTimestamp));
+
+export const isRemoved = (
+  token: DelegationToken,
+  { config, wallMs }: Pick<TokenStore, 'config' | 'wallMs'>,
+): boolean => endOf(token) + config.number('delegation.token.expiry.check.interval.ms') < wallMs;
+
+/** A token stands for a real login, so neither an anonymous client nor the holder of a token may manage one. @requirement AUN-032 */
+export const mayManageTokens = (principal: Principal): boolean =>
+  !principal.tokenAuthenticated && principalText(principal) !== principalText(ANONYMOUS);
+
+/** @requirement AUN-033 */
+export function createToken(creation: Creation, store: TokenStore): TokenDecision<Created> {
+  const { body, requester, tokenId } = creation;
+  const { config, secrets, tokens, wallMs } = store;
+  const owner = body.ownerPrincipalName
+    ? { type: body.ownerPrincipalType ?? '', name: body.ownerPrincipalName }
+    : requester;
+  const principals = {
+    principalType: owner.type,
+    principalName: owner.name,
+    tokenRequesterPrincipalType: requester.type,
+    tokenRequesterPrincipalName: requester.name,
+  };
+  const renewers = body.renewers.map(
+    ({ principalType, principalName }) => `${principalType}:${principalName}`,
+  );
+  const holders = { owner: principalText(owner), requester: principalText(requester), renewers };
+  const errorCode = creationFault(creation, holders, store);
+  if (errorCode !== errorCodes.NONE)
+    return {
+      answer: { ...principals, errorCode, issueTimestampMs: -1, expiryTimestampMs: -1, maxTimestampMs: -1 },
+    };
+  const maxTimestamp = after(
+    wallMs,
+    atMost(body.maxLifetimeMs, config.number('delegation.token.max.lifetime.ms')),
+  );
+  const expirationTimestamp = Math.min(
+    maxTimestamp,
+    after(wallMs, config.number('delegation.token.expiry.time.ms')),
+  );
+  const times = {
+    issueTimestampMs: wallMs,
+    expiryTimestampMs: expirationTimestamp,
+    maxTimestampMs: maxTimestamp,
+  };
+  return {
+    answer: { ...principals, ...times, errorCode, tokenId, hmac: secrets!.hmacOf(tokenId) },
+    stored: { ...holders, tokenId, issueTimestamp: wallMs, maxTimestamp, expirationTimestamp },
+    removed: tokens
+      .filter((token) => isRemoved(token, store))
+      .slice(0, MOST_REMOVALS)
+      .map((token) => token.tokenId),
+  };
+}
+
+/** A client that asks for 0 or less gets the limit. */
+const atMost = (askedMs: number | bigint, limitMs: number): number =>
+  askedMs > 0 ? Math.min(Number(askedMs), limitMs) : limitMs;
+
+function creationFault(
+  { body, requester, mayCreateFor }: Creation,
+  { owner, renewers }: Pick<DelegationToken, 'owner' | 'renewers'>,
+  { secrets }: TokenStore,
+): number {
+  if (!mayManageTokens(requester)) return errorCodes.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
+  if (owner !== principalText(requester) && !mayCreateFor(owner))
+    return errorCodes.DELEGATION_TOKEN_AUTHORIZATION_FAILED; // AUN-040
+  if (body.renewers.some(({ principalType }) => principalType !== USER))
+    return errorCodes.INVALID_PRINCIPAL_TYPE;
+  if (secrets === undefined) return errorCodes.DELEGATION_TOKEN_AUTH_DISABLED;
+  // A login with the token gives the user of the owner's name, whatever its type is.
+  if (!owner.startsWith(`${USER}:`) || body.ownerPrincipalType?.includes(':'))
+    return errorCodes.INVALID_PRINCIPAL_TYPE;
+  const isTooLong = bytesOf([owner, ...renewers].join()).length > LONGEST_PRINCIPALS_BYTES;
+  return isTooLong ? errorCodes.INVALID_REQUEST : errorCodes.NONE;
+}
+
+const refused = (errorCode: number): Changed => ({ answer: { errorCode, expiryTimestampMs: -1 } });
+
+/** The token with this secret if the principal may change it, or else the error code. */
+function ownToken(hmac: Uint8Array, principal: Principal, store: TokenStore): DelegationToken | number {
+  const { secrets, tokens } = store;
+  if (!mayManageTokens(principal)) return errorCodes.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
+  if (secrets === undefined) return errorCodes.DELEGATION_TOKEN_AUTH_DISABLED;
+  const token = tokens.find(({ tokenId }) => secrets.isHmacOf(tokenId, hmac));
+  if (token === undefined || isRemoved(token, store)) return errorCodes.DELEGATION_TOKEN_NOT_FOUND;
+  const mayChange = [token.owner, ...token.renewers].includes(principalText(principal)); // AUN-041
+  return mayChange ? token : errorCodes.DELEGATION_TOKEN_OWNER_MISMATCH;
+}
+
+function expiringIn(token: DelegationToken, ms: number, { wallMs }: TokenStore): Changed {
+  if (endOf(token) < wallMs) return refused(errorCodes.DELEGATION_TOKEN_EXPIRED); // AUN-038
+  const expiryTimestampMs = Math.min(Number(token.maxTimestamp), after(wallMs, ms));
+  return {
+    answer: { errorCode: errorCodes.NONE, expiryTimestampMs },
+    stored: { ...token, expirationTimestamp: expiryTimestampMs },
+  };
+}
+
+/** @requirement AUN-035 */
+export function renewToken(
+  { hmac, renewPeriodMs }: Messages['RenewDelegationTokenRequest'],
+  principal: Principal,
+  store: TokenStore,
+): Changed {
+  const token = ownToken(hmac, principal, store);
+  if (typeof token === 'number') return refused(token);
+  return expiringIn(
+    token,
+    atMost(renewPeriodMs, store.config.number('delegation.token.expiry.time.ms')),
+    store,
+  );
+}
+
+/** @requirement AUN-036 */
+export function expireToken(
+  { hmac, expiryTimePeriodMs }: Messages['ExpireDelegationTokenRequest'],
+  principal: Principal,
+  store: TokenStore,
+): Changed {
+  const token = ownToken(hmac, principal, store);
+  if (typeof token === 'number') return refused(token);
+  if (expiryTimePeriodMs >= 0) return expiringIn(token, Number(expiryTimePeriodMs), store);
+  return {
+    answer: { errorCode: errorCodes.NONE, expiryTimestampMs: store.wallMs },
+    removed: [token.tokenId],
+  };
+}

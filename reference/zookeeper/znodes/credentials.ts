@@ -1,0 +1,69 @@
+/**
+ * SCRAM credentials as settings in `/config/users/USER`, and delegation tokens in `/delegation_token/tokens/ID`.
+ *
+ *     SCRAM-SHA-256: "salt=…,stored_key=…,server_key=…,iterations=4096"
+ *
+ * Errors  `undefined` for malformed data, with which nobody can log in.
+ * Source  kafka@3.9:clients/src/main/java/org/apache/kafka/common/security/scram/internals/ScramCredentialUtils.java,
+ *         core/src/main/scala/kafka/server/DelegationTokenManagerZk.scala#toJsonCompatibleMap
+ */
+import { fromBase64, toBase64 } from '../../security/authentication/encodings.ts';
+import type { DelegationToken, ScramCredential } from '../../security/authentication/mechanisms/mechanism.ts';
+import { desanitize, sanitize } from './entity-names.ts';
+import { asDigits, asInt, asList, asText, readJson, writeJson } from './json.ts';
+
+export const TOKENS_PATH = '/delegation_token/tokens';
+/** The data of a notification is the id of the token. */
+export const TOKEN_CHANGES_PATH = '/delegation_token/token_changes';
+export const NEXT_TOKEN_CHANGE_PATH = `${TOKEN_CHANGES_PATH}/token_change_`;
+export const tokenPath = (tokenId: string): string => `${TOKENS_PATH}/${tokenId}`;
+
+export const encodeCredential = ({ salt, storedKey, serverKey, iterations }: ScramCredential): string =>
+  `salt=${toBase64(salt)},stored_key=${toBase64(storedKey)},server_key=${toBase64(serverKey)},iterations=${iterations}`;
+
+export function decodeCredential(text: string | undefined): ScramCredential | undefined {
+  const field = (name: string): string | undefined =>
+    text
+      ?.split(',')
+      .find((part) => part.startsWith(`${name}=`))
+      ?.slice(name.length + 1);
+  const [salt, storedKey, serverKey] = ['salt', 'stored_key', 'server_key'].map((name) =>
+    fromBase64(field(name) ?? '?'),
+  );
+  const iterations = asInt(asDigits(field('iterations')));
+  if (salt === undefined || storedKey === undefined || serverKey === undefined || iterations === undefined)
+    return undefined;
+  return { salt, storedKey, serverKey, iterations };
+}
+
+export const encodeToken = (token: DelegationToken): Uint8Array =>
+  writeJson({
+    version: 3,
+    owner: sanitize(token.owner),
+    tokenRequester: sanitize(token.requester),
+    renewers: token.renewers.map(sanitize),
+    issueTimestamp: Number(token.issueTimestamp),
+    maxTimestamp: Number(token.maxTimestamp),
+    expiryTimestamp: Number(token.expirationTimestamp),
+    tokenId: token.tokenId,
+  });
+
+const asPrincipal = (value: unknown): string | undefined =>
+  typeof value === 'string' ? (desanitize(value) ?? undefined) : undefined;
+const asTime = (value: unknown): number | undefined =>
+  Number.isInteger(value) ? Math.max(0, Math.min(value as number, Number.MAX_SAFE_INTEGER)) : undefined;
+
+/** Before version 3 the owner is the requester. */
+export function decodeToken(data: Uint8Array | null): DelegationToken | undefined {
+  const json = (data && readJson(data)) ?? {};
+  const token = {
+    tokenId: asText(json.tokenId),
+    owner: asPrincipal(json.owner),
+    requester: asPrincipal(json.tokenRequester ?? json.owner),
+    renewers: asList(json.renewers, asPrincipal),
+    issueTimestamp: asTime(json.issueTimestamp),
+    maxTimestamp: asTime(json.maxTimestamp),
+    expirationTimestamp: asTime(json.expiryTimestamp),
+  };
+  return Object.values(token).includes(undefined) ? undefined : (token as DelegationToken);
+}
