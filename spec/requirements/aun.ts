@@ -501,7 +501,7 @@ export const aun = area('AUN', {
     why: `Clients must be able to log in at brokers of both modes, and after a way back.`,
     profile: 'internal',
     harm: 'client',
-    applies: { modes: ['zk'], since: '3.7', until: '4.0' },
+    applies: { modes: ['zk'], since: '3.7' },
     seenBy: ["wire", "lifecycle"],
     source: ['kafka@3.9:core/src/main/scala/kafka/zk/migration/ZkConfigMigrationClient.scala', 'KIP-866'],
   }),

@@ -20,7 +20,7 @@ import { StepRunner, type Steps } from '../zk-controller/steps.ts';
 import { type Claim, claimCluster } from './claim-cluster.ts';
 import { type Guard, readProgress, takeOverProgress, writeGuarded, writeProgress } from './guarded-writes.ts';
 import { readCluster } from './read-cluster.ts';
-import { findUncopied } from './uncopied.ts';
+import { findAcl } from './uncopied.ts';
 import { writeEverything } from './write-cluster.ts';
 
 const NOW: Now = { monotonicMs: monotonicMs(0), wallMs: wallMs(1_700_000_000_000) };
@@ -152,12 +152,12 @@ test('topics that are being deleted are not copied, and producer ids continue be
 });
 
 test.each(['/kafka-acl/Topic/orders', '/kafka-acl-extended/prefixed/Group/readers'])(
-  '%s is found, which cannot be copied',
+  'the ACLs in %s are found',
   (path) => {
     put('/kafka-acl/Cluster');
-    expect(carryOut(findUncopied())).toBeUndefined();
+    expect(carryOut(findAcl())).toBeUndefined();
     put(path);
-    expect(path.startsWith(`${carryOut(findUncopied())}`)).toBe(true);
+    expect(path.startsWith(`${carryOut(findAcl())}`)).toBe(true);
   },
 );
 

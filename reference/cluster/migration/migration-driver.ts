@@ -5,13 +5,16 @@
  * Shape   an actor beside the controller. `driver-states.ts` has its states; each has one method here that works until an event happens.
  * Units   offsets are those of metadata records.
  * Errors  work that fails is begun again after a while: the session has expired, or another controller owns the cluster. A cluster with
- *         ACLs is a `MetadataFault`.
+ *         ACLs and no authorizer is a `MetadataFault`.
  * Source  kafka@3.9:metadata/src/main/java/org/apache/kafka/metadata/migration/KRaftMigrationDriver.java; KIP-866. OURS: the copy is one
  *         decision of the controller, and a controller that ends between the copy and its mark in ZooKeeper is continued by the next one.
  */
+
 import type { Actor, Now } from '../../core/base/actor.ts';
 import { later, type MonotonicMs } from '../../core/base/ids.ts';
+import { AUTHORIZER_CLASSES, authorizerSettings } from '../../core/config/authorizer-settings.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
+import type { Random } from '../../core/ports/random.ts';
 import type { ZooKeeper } from '../../zookeeper/api/zookeeper.ts';
 import { type MigrationProgress, NO_PROGRESS } from '../../zookeeper/znodes/migration.ts';
 import type { ControlChannels } from '../control-requests/control-channel.ts';
@@ -31,8 +34,9 @@ import { claimCluster } from './claim-cluster.ts';
 import { type DriverEvent, type DriverState, nextDriverState } from './driver-states.ts';
 import { type Guard, readProgress, takeOverProgress, writeProgress } from './guarded-writes.ts';
 import { changesCredentials } from './migrate-credentials.ts';
+import { readAclRecords } from './migrate-acls.ts';
 import { readBrokers, readCluster } from './read-cluster.ts';
-import { findOversizedSetting, findUncopied } from './uncopied.ts';
+import { findAcl, findOversizedSetting } from './uncopied.ts';
 import { writeChanges, writeEverything } from './write-cluster.ts';
 
 export interface MigrationDriverOptions {
@@ -40,6 +44,7 @@ export interface MigrationDriverOptions {
   readonly zookeeper: ZooKeeper;
   readonly channels: ControlChannels;
   readonly config: () => BrokerConfig;
+  readonly random: Random;
   readonly controller: Pick<Controller, 'submit'>;
   /** The ids of all controllers. */
   readonly voters: () => readonly number[];
@@ -187,10 +192,10 @@ export class MigrationDriver implements Actor {
 
   /** @requirement MIG-003 */
   *#awaitBrokers(): Steps<DriverEvent | undefined> {
-    const uncopied = yield* findUncopied();
-    if (uncopied !== undefined)
+    const acl = authorizerSettings(this.#options.config()) === undefined ? yield* findAcl() : undefined;
+    if (acl !== undefined)
       throw new MetadataFault(
-        `ZooKeeper has ${uncopied}. ACLs cannot be migrated: delete them, or stay in ZooKeeper mode`,
+        `ZooKeeper has ${acl}, and this controller would serve everybody. Start it with authorizer.class.name=${AUTHORIZER_CLASSES.kraft}`,
       );
     const brokers = [...(yield* readBrokers())];
     const isReady = brokers.every((id) => this.#image.brokers.get(id)?.isMigrating === true);
@@ -222,6 +227,7 @@ export class MigrationDriver implements Actor {
     const records: MetadataRecord[] = [
       { type: 'BeginTransactionRecord', version: 0, value: { name: 'ZK Migration' } },
       ...(yield* readCluster(this.#image)),
+      ...(yield* readAclRecords(this.#options.random)),
       migrationStateRecord(migrationStates.migration),
       { type: 'EndTransactionRecord', version: 0, value: {} },
     ];
@@ -276,6 +282,7 @@ export class MigrationDriver implements Actor {
         brokerConfigs: delta.changedBrokerConfigs,
         quotas: delta.changedQuotas,
         credentials,
+        acls: delta.changedAcls,
       },
     );
     yield* this.#note(nextOffset - 1);

@@ -1,5 +1,5 @@
 /**
- * What the migration would lose: ACLs, which the reference does not have, and
+ * What stops a migration: ACLs that the controller would not enforce, and
  * settings that no metadata record can hold.
  *
  * Source  OURS: Apache Kafka copies them. The paths are those of kafka@3.9:core/src/main/scala/kafka/zk/ZkData.scala
@@ -26,11 +26,6 @@ export function* findAcl(): Steps<string | undefined> {
   const places: string[] = [];
   for (const place of ACL_PLACES) places.push(...(yield* namesIn(place)).map((type) => `${place}/${type}`));
   return yield* firstIn(places);
-}
-
-/** The first znode of them that is found. */
-export function* findUncopied(): Steps<string | undefined> {
-  return yield* findAcl();
 }
 
 /** Why the settings of a topic or broker cannot be copied. */

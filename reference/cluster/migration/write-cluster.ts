@@ -7,6 +7,7 @@
  * Source  kafka@3.9:metadata/src/main/java/org/apache/kafka/metadata/migration/KRaftMigrationZkWriter.java,
  *         core/src/main/scala/kafka/zk/migration/ZkTopicMigrationClient.scala, ZkConfigMigrationClient.scala
  */
+import type { ResourcePattern } from '../../security/authorization/acl.ts';
 import type { QuotaEntity } from '../../security/quotas/quota-table.ts';
 import { ANY_VERSION, isZkFailure, type ZkData, type ZkWrite } from '../../zookeeper/api/zookeeper.ts';
 import { decodeConfig, encodeConfig, encodeConfigChange } from '../../zookeeper/znodes/config.ts';
@@ -31,6 +32,7 @@ import { isSameList } from '../state-machines/assignment.ts';
 import { ask, askAll, type Steps } from '../zk-controller/steps.ts';
 import { type Guard, writeGuarded } from './guarded-writes.ts';
 import { writeAllCredentials } from './migrate-credentials.ts';
+import { allAclPatterns, writeAcls } from './migrate-acls.ts';
 import { allQuotaEntities, writeQuotas } from './migrate-quotas.ts';
 import { namesIn, type ReadState, readStates, readTopicsNamed } from './read-cluster.ts';
 
@@ -48,6 +50,7 @@ export interface ChangedNames {
   readonly quotas: Iterable<QuotaEntity>;
   /** Any SCRAM credential or delegation token. */
   readonly credentials?: boolean;
+  readonly acls: Iterable<ResourcePattern>;
 }
 
 const create = (path: string, data: ZkData = null): ZkWrite => ({
@@ -70,6 +73,7 @@ export function* writeChanges(target: Target, changed: ChangedNames): Steps<void
   yield* writeSettings(target, 'brokers', [...changed.brokerConfigs]);
   yield* writeQuotas(target.guard, target.image, changed.quotas);
   if (changed.credentials) yield* writeAllCredentials(target.guard, target.image);
+  yield* writeAcls(target.guard, target.image, changed.acls);
   yield* writeProducerIds(target);
 }
 
@@ -86,6 +90,7 @@ export function* writeEverything(target: Target): Steps<void> {
     brokerConfigs: new Set([...named(BROKER_RESOURCE), ...brokers]),
     quotas: yield* allQuotaEntities(image),
     credentials: true,
+    acls: yield* allAclPatterns(image),
   });
   yield* writeGuarded(
     guard,

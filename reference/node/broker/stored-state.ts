@@ -5,10 +5,12 @@
  * Errors  a refusal to start is a value.
  * Source  OURS
  */
+
 import type { MetadataImage } from '../../cluster/metadata/image.ts';
-import { BROKER_RESOURCE, type MetadataRecordName, TOPIC_RESOURCE } from '../../cluster/metadata/records.ts';
-import { readBootstrapFile } from '../../cluster/quorum/bootstrap-file.ts';
+import { keptOfType } from '../../cluster/metadata/kept-records.ts';
+import { BROKER_RESOURCE, TOPIC_RESOURCE } from '../../cluster/metadata/records.ts';
 import { metadataLogIn, previewLog } from '../../cluster/quorum/preview-log.ts';
+import { AUTHORIZER_CLASSES, authorizerSettings } from '../../core/config/authorizer-settings.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import { securesListener } from '../../core/config/listener-settings.ts';
 import { storedValue } from '../../core/config/topic-config.ts';
@@ -26,10 +28,6 @@ export interface StoredPlace {
   readonly directories: readonly string[];
 }
 
-const ACCESS_RULES: Partial<Record<MetadataRecordName, string>> = {
-  AccessControlEntryRecord: 'ACLs',
-};
-
 /** Apache Kafka has one of them as soon as it runs with tiered storage. */
 const REMOTE_METADATA_TOPIC = '__remote_log_metadata';
 const REMOTE_FOLDER = /^(remote-log-index-cache|__remote_log_metadata-\d+)$/;
@@ -39,43 +37,28 @@ export function storedStateFault(place: StoredPlace, metadataDirectory: string):
   const { ports, directories } = place;
   const { disk } = ports;
   if (peek(() => disk.exists(metadataLogIn(metadataDirectory))) !== false)
-    return (
-      metadataFault(previewLog(ports, metadataDirectory).image, place) ??
-      bootstrapFault(place, metadataDirectory)
-    );
+    return metadataFault(previewLog(ports, metadataDirectory).image, place);
   // A broker that migrates has a metadata log before it changes its mode.
   const ofZooKeeper = directories.find((path) => peek(() => readMetaProperties(disk, path))?.version === 0);
-  if (ofZooKeeper === undefined) return bootstrapFault(place, metadataDirectory);
+  if (ofZooKeeper === undefined) return undefined;
   return {
     refused: `${ofZooKeeper} belongs to a broker in ZooKeeper mode, and KRaft mode would know none of its topics. Start it with --mode zk, or migrate the cluster`,
   };
 }
 
-/** The records of a formatted directory count until the log has its first segment. */
-function bootstrapFault({ ports }: StoredPlace, directory: string): Refused | undefined {
-  const path = metadataLogIn(directory);
-  const records = peek(() => {
-    if (ports.disk.exists(path) && ports.disk.list(path).some(({ name }) => name.endsWith('.log'))) return [];
-    const bootstrap = readBootstrapFile(ports.disk, directory, ports);
-    return 'refused' in bootstrap ? [] : bootstrap.records;
-  });
-  return accessFaultOf(records ?? []);
-}
-
 /** Why no node may serve a cluster with these metadata. */
 export const metadataFault = (image: MetadataImage, place: StoredPlace): Refused | undefined =>
-  accessFaultOf(image.kept.values()) ?? listenerFault(image, place) ?? tieredFault(image, place);
+  aclFault(image, place) ?? listenerFault(image, place) ?? tieredFault(image, place);
 
-function accessFaultOf(records: Iterable<{ readonly type: MetadataRecordName }>): Refused | undefined {
-  for (const { type } of records) {
-    const rules = ACCESS_RULES[type];
-    if (rules !== undefined) return accessFault(rules);
-  }
-  return undefined;
+function aclFault({ kept }: MetadataImage, { config }: StoredPlace): Refused | undefined {
+  if (authorizerSettings(config) !== undefined) return undefined;
+  const [acl] = keptOfType(kept, 'AccessControlEntryRecord');
+  return acl && unenforcedAcls('the metadata log', AUTHORIZER_CLASSES.kraft);
 }
 
-export const accessFault = (rules: string): Refused => ({
-  refused: `the cluster has ${rules}. The reference checks none, and would serve everybody: use Apache Kafka, or delete them with its tools first`,
+/** Apache Kafka would start, and serve everybody. */
+export const unenforcedAcls = (place: string, authorizer: string): Refused => ({
+  refused: `the cluster has ACLs in ${place}, and this node would serve everybody. Start it with authorizer.class.name=${authorizer} and the super.users of the cluster`,
 });
 
 /** Apache Kafka takes these settings before those of its file, for example to ask for certificates. */

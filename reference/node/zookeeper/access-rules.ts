@@ -1,16 +1,18 @@
 /**
- * ACLs in ZooKeeper, with which a broker of the reference does not start.
+ * ACLs in ZooKeeper, with which a broker that has no authorizer does not start.
  *
  * Shape   steps that only read.
  * Errors  a refusal to start is a value.
- * Source  OURS. The paths are those of kafka@3.9:core/src/main/scala/kafka/zk/ZkData.scala
+ * Source  OURS
  */
 import { findAcl } from '../../cluster/migration/uncopied.ts';
 import type { Steps } from '../../cluster/zk-controller/steps.ts';
+import { AUTHORIZER_CLASSES, authorizerSettings } from '../../core/config/authorizer-settings.ts';
+import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import type { Refused } from '../broker/node.ts';
-import { accessFault } from '../broker/stored-state.ts';
+import { unenforcedAcls } from '../broker/stored-state.ts';
 
-export function* accessRulesFault(): Steps<Refused | undefined> {
-  const acl = yield* findAcl();
-  return acl === undefined ? undefined : accessFault(`ACLs in ${acl}`);
+export function* accessRulesFault(config: BrokerConfig): Steps<Refused | undefined> {
+  const acl = authorizerSettings(config) === undefined ? yield* findAcl() : undefined;
+  return acl === undefined ? undefined : unenforcedAcls(acl, AUTHORIZER_CLASSES.zk);
 }
