@@ -26,7 +26,7 @@ const tokens = { modes: ['zk', 'kraft'], since: '3.6' } as const;
 /** Append only: a number is never given twice. */
 export const aun = area('AUN', {
   'AUN-001': must({
-    title: "A SASL listener carries out no request before the login",
+    title: 'A SASL listener carries out no request before the login',
     text: `Before a connection to a SASL listener has logged in, the broker MUST NOT carry out any request but
       ApiVersions, SaslHandshake and SaslAuthenticate. It MUST answer ApiVersions.`,
     why: `Otherwise the login protects nothing. Clients ask for the versions first, to choose that of the
@@ -34,44 +34,44 @@ export const aun = area('AUN', {
     profile: 'protocol',
     harm: 'data',
     applies: bothModes,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [SERVER, 'KIP-43'],
   }),
   'AUN-002': must({
-    title: "SaslHandshake lists the enabled mechanisms and refuses any other",
+    title: 'SaslHandshake lists the enabled mechanisms and refuses any other',
     text: `The broker MUST answer a SaslHandshake for an enabled mechanism without an error, and one for any other
       with UNSUPPORTED_SASL_MECHANISM (33). Both responses MUST list the enabled mechanisms.`,
     why: `A client with the wrong mechanism shows the list to its user and does not try again.`,
     profile: 'protocol',
     harm: 'client',
     applies: bothModes,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [SERVER, 'KIP-43'],
   }),
   'AUN-003': must({
-    title: "Another request in the middle of a login gets ILLEGAL_SASL_STATE",
+    title: 'Another request in the middle of a login gets ILLEGAL_SASL_STATE',
     text: `When a request other than SaslAuthenticate follows a SaslHandshake of version 1, an Apache broker MUST
       answer it with ILLEGAL_SASL_STATE (34) and close the connection.`,
     why: `The handshake alone proves nothing about the client.`,
     profile: 'apache',
     harm: 'other',
     applies: bothModes,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [SERVER, 'KIP-152'],
   }),
   'AUN-004': must({
-    title: "PLAIN with the right password logs in",
+    title: 'PLAIN with the right password logs in',
     text: `When the PLAIN token of a SaslAuthenticate has the name and the password of a user, the broker MUST
       answer without an error, and MUST serve the requests that follow.`,
     why: `Most hosted services use PLAIN over TLS.`,
     profile: 'protocol',
     harm: 'client',
     applies: bothModes,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [PLAIN, 'RFC 4616'],
   }),
   'AUN-005': must({
-    title: "A wrong password or an unknown user gets SASL_AUTHENTICATION_FAILED",
+    title: 'A wrong password or an unknown user gets SASL_AUTHENTICATION_FAILED',
     text: `The broker MUST answer a PLAIN token with a wrong password or an unknown user with
       SASL_AUTHENTICATION_FAILED (58), and MUST NOT serve the requests that follow.`,
     why: `A client takes a closed connection for a network failure and tries again for ever. Error 58 makes it
@@ -79,22 +79,22 @@ export const aun = area('AUN', {
     profile: 'protocol',
     harm: 'data',
     applies: bothModes,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [PLAIN, 'KIP-152'],
   }),
   'AUN-006': must({
-    title: "A malformed PLAIN token is refused",
+    title: 'A malformed PLAIN token is refused',
     text: `The broker MUST NOT accept a PLAIN token that has not exactly three parts, or whose user or password is
       empty.`,
     why: `A parser that stops early or skips an empty part compares something else than the password.`,
     profile: 'protocol',
     harm: 'data',
     applies: bothModes,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [PLAIN, 'RFC 4616'],
   }),
   'AUN-007': must({
-    title: "The authorization id must be absent or the name of the user",
+    title: 'The authorization id must be absent or the name of the user',
     text: `In every mechanism the broker MUST accept an authorization id that is the name of the user, and MUST NOT
       accept that of another user.`,
     why: `SASL lets a client ask to act as somebody else. Kafka has no permission for that. Some clients send
@@ -102,11 +102,11 @@ export const aun = area('AUN', {
     profile: 'protocol',
     harm: 'data',
     applies: bothModes,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [PLAIN, SCRAM, OAUTH],
   }),
   'AUN-008': must({
-    title: "After SaslHandshake version 0 the tokens are frames without a header",
+    title: 'After SaslHandshake version 0 the tokens are frames without a header',
     text: `After a SaslHandshake of version 0 the broker MUST read each token as a frame without a request header,
       and MUST reply in the same form: to PLAIN with an empty frame. If the login fails, it MUST close
       the connection.`,
@@ -114,11 +114,11 @@ export const aun = area('AUN', {
     profile: 'protocol',
     harm: 'client',
     applies: bothModes,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [SERVER, 'KIP-43'],
   }),
   'AUN-009': must({
-    title: "SASL requests outside a login get ILLEGAL_SASL_STATE",
+    title: 'SASL requests outside a login get ILLEGAL_SASL_STATE',
     text: `On a listener without SASL, and after a login whose session has no end, an Apache broker MUST answer
       SaslHandshake and SaslAuthenticate with ILLEGAL_SASL_STATE (34), and MUST go on serving the
       connection.`,
@@ -127,11 +127,11 @@ export const aun = area('AUN', {
     profile: 'apache',
     harm: 'other',
     applies: bothModes,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [`${APIS}#handleSaslHandshakeRequest`],
   }),
   'AUN-010': must({
-    title: "Before the login a frame has at most sasl.server.max.receive.size bytes",
+    title: 'Before the login a frame has at most sasl.server.max.receive.size bytes',
     text: `Before the login an Apache broker MUST close a connection that announces a frame above
       \`sasl.server.max.receive.size\`, by default 524,288 bytes. After the login it MUST accept larger
       frames.`,
@@ -139,22 +139,22 @@ export const aun = area('AUN', {
     profile: 'apache',
     harm: 'crash',
     applies: since3,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [SERVER, 'CVE-2022-34917'],
   }),
   'AUN-011': must({
-    title: "A client may send its login and its first request without waiting",
+    title: 'A client may send its login and its first request without waiting',
     text: `An Apache broker MUST answer SaslHandshake, SaslAuthenticate and the request after them in order, also
       if they arrive together.`,
     why: `The bytes behind the last token are the first request; they must not be lost when the login ends.`,
     profile: 'apache',
     harm: 'client',
     applies: bothModes,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [SERVER],
   }),
   'AUN-012': must({
-    title: "SCRAM with the right password logs in, and the broker proves that it has the credential",
+    title: 'SCRAM with the right password logs in, and the broker proves that it has the credential',
     text: `For SCRAM-SHA-256 and SCRAM-SHA-512 the broker MUST answer the first message with the nonce of the
       client followed by its own, the salt and the iterations. It MUST answer a right proof with its
       signature of the exchange, and MUST serve the requests that follow.`,
@@ -162,66 +162,66 @@ export const aun = area('AUN', {
     profile: 'protocol',
     harm: 'client',
     applies: bothModes,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [SCRAM, 'RFC 5802', 'KIP-84'],
   }),
   'AUN-013': must({
-    title: "SCRAM with a wrong password or an unknown user gets SASL_AUTHENTICATION_FAILED",
+    title: 'SCRAM with a wrong password or an unknown user gets SASL_AUTHENTICATION_FAILED',
     text: `The broker MUST end a SCRAM login with SASL_AUTHENTICATION_FAILED (58) if the user has no credential or
       the proof is wrong, and MUST NOT serve the requests that follow.`,
     why: `The proof is the only evidence that the client has the password.`,
     profile: 'protocol',
     harm: 'data',
     applies: bothModes,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [SCRAM, 'RFC 5802'],
   }),
   'AUN-014': must({
-    title: "A recorded SCRAM login cannot be replayed",
+    title: 'A recorded SCRAM login cannot be replayed',
     text: `The broker MUST choose a new nonce for each SCRAM login, and MUST NOT accept a final message with the
       nonce of another login.`,
     why: `Without TLS anybody on the network can record both messages of the client.`,
     profile: 'protocol',
     harm: 'data',
     applies: bothModes,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [SCRAM, 'RFC 5802'],
   }),
   'AUN-015': must({
-    title: "A malformed SCRAM message is refused",
+    title: 'A malformed SCRAM message is refused',
     text: `The broker MUST NOT continue a SCRAM login after a first message without header, user or nonce, or after
       a final message without a proof.`,
     why: `Both messages come from a client that has not logged in.`,
     profile: 'protocol',
     harm: 'data',
     applies: bothModes,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [SCRAM, 'RFC 5802'],
   }),
   'AUN-016': must({
-    title: "A comma or an equals sign in the name of a SCRAM user is escaped",
+    title: 'A comma or an equals sign in the name of a SCRAM user is escaped',
     text: `The broker MUST read \`=2C\` in the user name of a SCRAM message as a comma, and \`=3D\` as an equals
       sign.`,
     why: `Names that come from directories, such as \`cn=ann,ou=dev\`, have both.`,
     profile: 'protocol',
     harm: 'client',
     applies: bothModes,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [SCRAM, 'RFC 5802'],
   }),
   'AUN-017': must({
-    title: "AlterUserScramCredentials creates, replaces and deletes a credential",
+    title: 'AlterUserScramCredentials creates, replaces and deletes a credential',
     text: `After AlterUserScramCredentials has succeeded for a user, every broker MUST come to accept the password
       of an upsertion and no earlier one, and MUST come to refuse the user after a deletion.`,
     why: `Passwords are changed and revoked without a restart.`,
     profile: 'protocol',
     harm: 'data',
     applies: scramApis,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [CHANGES, 'KIP-554'],
   }),
   'AUN-018': must({
-    title: "An invalid change of a SCRAM credential gets an error for its user",
+    title: 'An invalid change of a SCRAM credential gets an error for its user',
     text: `AlterUserScramCredentials MUST have one result for each user: UNACCEPTABLE_CREDENTIAL (93) for an empty
       name or fewer than 4,096 iterations, UNSUPPORTED_SASL_MECHANISM (33) for an unknown mechanism,
       DUPLICATE_RESOURCE (92) for a credential that is named twice, and RESOURCE_NOT_FOUND (91) for the
@@ -230,77 +230,77 @@ export const aun = area('AUN', {
     profile: 'protocol',
     harm: 'other',
     applies: scramApis,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [CHANGES, 'KIP-554'],
   }),
   'AUN-019': must({
-    title: "DescribeUserScramCredentials lists mechanisms and iterations",
+    title: 'DescribeUserScramCredentials lists mechanisms and iterations',
     text: `DescribeUserScramCredentials MUST return the mechanism and the iterations of each credential of the
       named users, and of all users if the list is null or empty.`,
     why: `Tools that manage users compare this with what they want.`,
     profile: 'protocol',
     harm: 'other',
     applies: scramApis,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [DESCRIBE, 'KIP-554'],
   }),
   'AUN-020': must({
-    title: "Describing an unknown or repeated SCRAM user gets an error for this user",
+    title: 'Describing an unknown or repeated SCRAM user gets an error for this user',
     text: `DescribeUserScramCredentials MUST return RESOURCE_NOT_FOUND (91) for a named user without credentials,
       and DUPLICATE_RESOURCE (92), once, for a user that is named twice.`,
     why: `The Admin client completes one future for each user from these codes.`,
     profile: 'protocol',
     harm: 'other',
     applies: scramApis,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [DESCRIBE, 'KIP-554'],
   }),
   'AUN-021': must({
-    title: "SCRAM credentials survive a restart",
+    title: 'SCRAM credentials survive a restart',
     text: `After a restart a broker MUST accept the SCRAM credentials that it had, and MUST NOT accept those that
       were deleted.`,
     why: `A restart must neither lock users out nor let revoked ones in.`,
     profile: 'protocol',
     harm: 'data',
     applies: scramApis,
-    seenBy: ["wire", "lifecycle"],
+    seenBy: ['wire', 'lifecycle'],
     source: [CHANGES, 'KIP-900'],
   }),
   'AUN-022': must({
-    title: "OAUTHBEARER with a valid token logs in",
+    title: 'OAUTHBEARER with a valid token logs in',
     text: `The broker MUST answer an OAUTHBEARER message with a valid token without an error and without bytes,
       whatever extensions it has, and MUST serve the requests that follow.`,
     why: `A client takes any bytes in this answer for a refusal.`,
     profile: 'protocol',
     harm: 'client',
     applies: bothModes,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [OAUTH, 'RFC 7628', 'KIP-255', 'KIP-342'],
   }),
   'AUN-023': must({
-    title: "An expired token or one without a subject is refused",
+    title: 'An expired token or one without a subject is refused',
     text: `The broker MUST end an OAUTHBEARER login with SASL_AUTHENTICATION_FAILED (58) if the token has expired
       or names no subject.`,
     why: `A token cannot be revoked. Its expiry is the only limit for one that was stolen.`,
     profile: 'protocol',
     harm: 'data',
     applies: bothModes,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [OAUTH, 'RFC 7628', 'KIP-255'],
   }),
   'AUN-024': must({
-    title: "A signed token needs the key, issuer and audience that the broker expects",
+    title: 'A signed token needs the key, issuer and audience that the broker expects',
     text: `With \`OAuthBearerValidatorCallbackHandler\` the broker MUST NOT accept a token unless a key at
       \`sasl.oauthbearer.jwks.endpoint.url\` has signed it, and it has the expected issuer and audience.`,
     why: `Anybody can write an unsigned token, and an issuer also signs tokens for other services.`,
     profile: 'apache',
     harm: 'data',
     applies: since3,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [`${SECURITY}/oauthbearer/internals/secured/ValidatorAccessTokenValidator.java`, 'KIP-768'],
   }),
   'AUN-025': must({
-    title: "The last answer of a login states the lifetime of the session",
+    title: 'The last answer of a login states the lifetime of the session',
     text: `With \`connections.max.reauth.ms\` above 0, the last SaslAuthenticate response of a login MUST have a
       \`session_lifetime_ms\` above 0. It MUST NOT be above this setting, or above the time that the
       token of the client has left.`,
@@ -308,22 +308,22 @@ export const aun = area('AUN', {
     profile: 'protocol',
     harm: 'client',
     applies: bothModes,
-    seenBy: ["wire", "time"],
+    seenBy: ['wire', 'time'],
     source: [SERVER, 'KIP-368'],
   }),
   'AUN-026': must({
-    title: "After the end of a session the next request closes the connection",
+    title: 'After the end of a session the next request closes the connection',
     text: `When the lifetime of a session has passed without a new login, the broker MUST close the connection at
       the next request other than SaslHandshake, without answering it.`,
     why: `Otherwise a connection outlives the revocation of its credential for ever.`,
     profile: 'protocol',
     harm: 'data',
     applies: bothModes,
-    seenBy: ["wire", "time"],
+    seenBy: ['wire', 'time'],
     source: [`${SOCKETS}#processCompletedReceives`, 'KIP-368'],
   }),
   'AUN-027': must({
-    title: "A new login on the same connection begins a new session",
+    title: 'A new login on the same connection begins a new session',
     text: `On a connection whose session has a lifetime, the broker MUST accept a new login of the same user with
       the same mechanism, also after the end of the session, and MUST then serve requests for the new
       lifetime.`,
@@ -331,22 +331,22 @@ export const aun = area('AUN', {
     profile: 'protocol',
     harm: 'client',
     applies: bothModes,
-    seenBy: ["wire", "time"],
+    seenBy: ['wire', 'time'],
     source: [SERVER, 'KIP-368'],
   }),
   'AUN-028': must({
-    title: "A new login on the same connection cannot change user or mechanism",
+    title: 'A new login on the same connection cannot change user or mechanism',
     text: `An Apache broker MUST NOT accept a second login on a connection with another user or another mechanism
       than the first.`,
     why: `Quotas, fetch sessions and requests that are on their way belong to the first principal.`,
     profile: 'apache',
     harm: 'other',
     applies: bothModes,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [SERVER, 'KIP-368'],
   }),
   'AUN-029': must({
-    title: "A TLS listener serves requests over TLS and only so",
+    title: 'A TLS listener serves requests over TLS and only so',
     text: `A listener with TLS MUST serve requests after a handshake of TLS 1.2, and MUST NOT answer a request that
       is sent without TLS.`,
     why: `Every current client has TLS 1.2. A port that also took plain text would hide a client that sends its
@@ -354,44 +354,44 @@ export const aun = area('AUN', {
     profile: 'protocol',
     harm: 'data',
     applies: bothModes,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [ENGINE],
   }),
   'AUN-030': must({
-    title: "With ssl.client.auth=required a client needs a valid certificate",
+    title: 'With ssl.client.auth=required a client needs a valid certificate',
     text: `On a listener that requires client certificates, the broker MUST NOT serve a client whose certificate is
       missing, expired, or not issued by a trusted authority.`,
     why: `The certificate is the login of such a client.`,
     profile: 'protocol',
     harm: 'data',
     applies: bothModes,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [ENGINE],
   }),
   'AUN-031': must({
-    title: "The principal of a client with a certificate is its subject",
+    title: 'The principal of a client with a certificate is its subject',
     text: `On an SSL listener the name of the principal MUST be the subject of the certificate in the form of RFC
       2253, unless \`ssl.principal.mapping.rules\` change it.`,
     why: `ACLs name this text. With another order or other escapes they match nobody.`,
     profile: 'protocol',
     harm: 'client',
     applies: bothModes,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [`${SECURITY}/authenticator/DefaultKafkaPrincipalBuilder.java`, 'KIP-371'],
   }),
   'AUN-032': must({
-    title: "A client that has logged in with a delegation token cannot manage tokens",
+    title: 'A client that has logged in with a delegation token cannot manage tokens',
     text: `The broker MUST answer the four APIs of delegation tokens with DELEGATION_TOKEN_REQUEST_NOT_ALLOWED (64)
       on a connection that has logged in with a delegation token.`,
     why: `Otherwise the holder of a token could extend its access without end.`,
     profile: 'protocol',
     harm: 'data',
     applies: tokens,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [`${APIS}#allowTokenRequests`, 'KIP-48'],
   }),
   'AUN-033': must({
-    title: "CreateDelegationToken returns a token of the client with a limited life",
+    title: 'CreateDelegationToken returns a token of the client with a limited life',
     text: `CreateDelegationToken MUST return an id and a secret that no other token has, with the client as the
       owner. The maximum time MUST NOT be later than \`max_lifetime_ms\` after the issue time, and the
       expiry MUST lie between the two.`,
@@ -399,11 +399,11 @@ export const aun = area('AUN', {
     profile: 'protocol',
     harm: 'client',
     applies: tokens,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [TOKENS, 'KIP-48'],
   }),
   'AUN-034': must({
-    title: "A delegation token logs in as its owner",
+    title: 'A delegation token logs in as its owner',
     text: `Every broker MUST come to accept a SCRAM login with the extension \`tokenauth=true\`, the id of a token
       as the user, and its secret in base64 as the password. The principal MUST be the owner of the
       token. The broker MUST NOT accept another password.`,
@@ -411,55 +411,55 @@ export const aun = area('AUN', {
     profile: 'protocol',
     harm: 'data',
     applies: tokens,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [SCRAM, 'KIP-48'],
   }),
   'AUN-035': must({
-    title: "RenewDelegationToken moves the expiry, at most to the maximum time",
+    title: 'RenewDelegationToken moves the expiry, at most to the maximum time',
     text: `RenewDelegationToken MUST set the expiry of a token to \`renew_period_ms\` from now, and MUST NOT set it
       beyond the maximum time of the token.`,
     why: `A job that runs for days renews its token. The maximum time limits a renewer that is never stopped.`,
     profile: 'protocol',
     harm: 'data',
     applies: tokens,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [TOKENS, 'KIP-48'],
   }),
   'AUN-036': must({
-    title: "ExpireDelegationToken with a negative period revokes the token",
+    title: 'ExpireDelegationToken with a negative period revokes the token',
     text: `After ExpireDelegationToken with a negative period every broker MUST come to refuse logins with the
       token, and its renewal MUST get DELEGATION_TOKEN_NOT_FOUND (62).`,
     why: `A token is revoked when its job ends, or when it was stolen.`,
     profile: 'protocol',
     harm: 'data',
     applies: tokens,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [TOKENS, 'KIP-48'],
   }),
   'AUN-037': must({
-    title: "DescribeDelegationToken shows a token to its owner and renewers, and not to others",
+    title: 'DescribeDelegationToken shows a token to its owner and renewers, and not to others',
     text: `DescribeDelegationToken MUST come to list a token with its secret for its owner and its renewers, and
       MUST NOT list it for another user without a permission.`,
     why: `The response has the secret, with which anybody can log in as the owner.`,
     profile: 'protocol',
     harm: 'data',
     applies: tokens,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [`${APIS}#handleDescribeTokensRequest`, 'KIP-48'],
   }),
   'AUN-038': must({
-    title: "An expired delegation token gives no access and cannot be renewed",
+    title: 'An expired delegation token gives no access and cannot be renewed',
     text: `After the expiry of a token the broker MUST NOT serve a request of a new login with it, and MUST NOT
       renew it.`,
     why: `Apache Kafka accepts such a login until it has removed the token, but the session has already ended.`,
     profile: 'protocol',
     harm: 'data',
     applies: tokens,
-    seenBy: ["wire", "time"],
+    seenBy: ['wire', 'time'],
     source: [TOKENS, SERVER, 'KIP-48'],
   }),
   'AUN-039': must({
-    title: "Nodes authenticate to each other as clients do",
+    title: 'Nodes authenticate to each other as clients do',
     text: `On a listener between brokers or of controllers that has TLS or SASL, a node MUST connect with its own
       key store and login module for this listener, and with the mechanism of
       \`sasl.mechanism.inter.broker.protocol\` or \`sasl.mechanism.controller.protocol\`.`,
@@ -467,11 +467,13 @@ export const aun = area('AUN', {
     profile: 'internal',
     harm: 'data',
     applies: bothModes,
-    seenBy: ["wire"],
-    source: ['kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/network/ChannelBuilders.java#clientChannelBuilder'],
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/network/ChannelBuilders.java#clientChannelBuilder',
+    ],
   }),
   'AUN-040': must({
-    title: "A token for another owner needs the permission CreateTokens",
+    title: 'A token for another owner needs the permission CreateTokens',
     text: `The broker MUST answer a CreateDelegationToken that names another owner with
       DELEGATION_TOKEN_AUTHORIZATION_FAILED (65), unless the client has CreateTokens on this user. With
       the permission the token MUST belong to the named owner.`,
@@ -479,11 +481,11 @@ export const aun = area('AUN', {
     profile: 'protocol',
     harm: 'data',
     applies: tokens,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [`${APIS}#handleCreateTokenRequest`, 'KIP-373'],
   }),
   'AUN-041': must({
-    title: "Only the owner and the renewers may renew or expire a token",
+    title: 'Only the owner and the renewers may renew or expire a token',
     text: `The broker MUST accept RenewDelegationToken from the owner and the renewers of a token. It MUST answer
       RenewDelegationToken and ExpireDelegationToken of any other user with
       DELEGATION_TOKEN_OWNER_MISMATCH (63).`,
@@ -491,18 +493,18 @@ export const aun = area('AUN', {
     profile: 'protocol',
     harm: 'data',
     applies: tokens,
-    seenBy: ["wire"],
+    seenBy: ['wire'],
     source: [TOKENS, 'KIP-48'],
   }),
   'AUN-042': must({
-    title: "The migration to KRaft keeps credentials and tokens in both stores",
+    title: 'The migration to KRaft keeps credentials and tokens in both stores',
     text: `The controller MUST copy SCRAM credentials and delegation tokens from ZooKeeper to the metadata log.
       Until the migration is finalised it MUST write later changes of them to ZooKeeper too.`,
     why: `Clients must be able to log in at brokers of both modes, and after a way back.`,
     profile: 'internal',
     harm: 'client',
     applies: { modes: ['zk'], since: '3.7' },
-    seenBy: ["wire", "lifecycle"],
+    seenBy: ['wire', 'lifecycle'],
     source: ['kafka@3.9:core/src/main/scala/kafka/zk/migration/ZkConfigMigrationClient.scala', 'KIP-866'],
   }),
 });

@@ -31,8 +31,8 @@ import { BROKER_RESOURCE, TOPIC_RESOURCE } from '../metadata/records.ts';
 import { isSameList } from '../state-machines/assignment.ts';
 import { ask, askAll, type Steps } from '../zk-controller/steps.ts';
 import { type Guard, writeGuarded } from './guarded-writes.ts';
-import { writeAllCredentials } from './migrate-credentials.ts';
 import { allAclPatterns, writeAcls } from './migrate-acls.ts';
+import { writeAllCredentials } from './migrate-credentials.ts';
 import { allQuotaEntities, writeQuotas } from './migrate-quotas.ts';
 import { namesIn, type ReadState, readStates, readTopicsNamed } from './read-cluster.ts';
 

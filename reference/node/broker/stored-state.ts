@@ -22,8 +22,8 @@ import type { NodePorts, Refused } from './node.ts';
 export interface StoredPlace {
   readonly ports: Pick<NodePorts, 'disk' | 'digest' | 'compression'>;
   readonly config: BrokerConfig;
-  /** −1 where the log directories or ZooKeeper give the id. */
-  readonly nodeId: number;
+  /** With it the stored settings of this broker are checked, too. */
+  readonly nodeId?: number;
   /** All of the node, that of the metadata log among them. */
   readonly directories: readonly string[];
 }
