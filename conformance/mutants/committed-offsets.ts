@@ -147,4 +147,20 @@ export const committedOffsetMutants: readonly Mutant[] = [
     to: 'value === null && group.offsets.size === 0',
     killedBy: 'committed-offsets/transaction-and-kill',
   },
+  {
+    id: 'GOF-016-a',
+    requirement: 'GOF-016',
+    file: 'reference/coordinators/apis/offset-fetch.ts',
+    from: 'noOffset(index, errorCodes.UNKNOWN_TOPIC_ID)',
+    to: 'noOffset(index)',
+    killedBy: 'committed-offsets/unknown-topic-id',
+  },
+  {
+    id: 'GOF-017-a',
+    requirement: 'GOF-017',
+    file: 'reference/coordinators/apis/offset-delete.ts',
+    from: "group.state !== 'Empty' && group.protocolType !== 'consumer'",
+    to: "group.state !== 'Empty' && group.protocolType === null",
+    killedBy: 'committed-offsets/partly-deleted',
+  },
 ];

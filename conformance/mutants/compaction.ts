@@ -284,4 +284,12 @@ export const compactionMutants: readonly Mutant[] = [
     to: 'if (key !== null && offset < map.get(key, 0, key.length)) return false;',
     killedBy: 'compaction/old-last-goes',
   },
+  {
+    id: 'CMP-006-c',
+    requirement: 'CMP-006',
+    file: 'reference/storage/compaction/cleaned-transactions.ts',
+    from: 'this.#aborting.delete(producerId);',
+    to: '',
+    killedBy: 'compaction/several-transactions',
+  },
 ];

@@ -390,4 +390,20 @@ export const controllerMutants: readonly Mutant[] = [
     to: '() => 0',
     killedBy: 'controller/leaders-in-turn',
   },
+  {
+    id: 'TOP-046-a',
+    requirement: 'TOP-046',
+    file: 'reference/cluster/controller/create-topics.ts',
+    from: 'if (name === CLUSTER_METADATA_TOPIC) {',
+    to: 'if (name === CLUSTER_METADATA_TOPIC && image.topics.has(name)) {',
+    killedBy: 'controller/metadata-topic',
+  },
+  {
+    id: 'TOP-045-a',
+    requirement: 'TOP-045',
+    file: 'reference/cluster/controller/cluster-view.ts',
+    from: 'this.#names.delete(collisionKey(name));',
+    to: 'this.#names.delete(name);',
+    killedBy: 'controller/name-of-a-deleted-topic',
+  },
 ];

@@ -310,4 +310,12 @@ export const fetchMutants: readonly Mutant[] = [
     to: 'return null;',
     killedBy: 'fetch/aborted-of-unknown-partition',
   },
+  {
+    id: 'FET-021-b',
+    requirement: 'FET-021',
+    file: 'reference/partitions/fetch/delayed-fetch.ts',
+    from: 'bytes += Math.min(available, target.maxBytes);',
+    to: 'bytes = Math.min(available, target.maxBytes);',
+    killedBy: 'purgatory/bytes-of-several-partitions',
+  },
 ];

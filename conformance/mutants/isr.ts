@@ -101,4 +101,28 @@ export const isrMutants: readonly Mutant[] = [
     to: 'return errorCodes.UNKNOWN_TOPIC_OR_PARTITION;',
     killedBy: 'isr/not-a-replica',
   },
+  {
+    id: 'ISR-024-a',
+    requirement: 'ISR-024',
+    file: 'reference/partitions/produce/delayed-produce.ts',
+    from: "if (typeof current === 'number') return current;",
+    to: "if (typeof current === 'number') return errorCodes.NONE;",
+    killedBy: 'isr/waiting-requests',
+  },
+  {
+    id: 'ISR-025-a',
+    requirement: 'ISR-025',
+    file: 'reference/partitions/produce/delayed-produce.ts',
+    from: 'this.#resultOf(waiting) ?? errorCodes.REQUEST_TIMED_OUT',
+    to: 'this.#resultOf(this.#waiting[0]!) ?? errorCodes.REQUEST_TIMED_OUT',
+    killedBy: 'isr/one-of-two-partitions',
+  },
+  {
+    id: 'ISR-002-a',
+    requirement: 'ISR-002',
+    file: 'reference/partitions/isr/follower-progress.ts',
+    from: 'else if (fetchOffset >= this.#leaderEndOffset)',
+    to: 'else if (fetchOffset > this.#leaderEndOffset)',
+    killedBy: 'isr/busy-partition',
+  },
 ];

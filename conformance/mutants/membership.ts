@@ -242,4 +242,20 @@ export const membershipMutants: readonly Mutant[] = [
     to: 'errorCode: errorCodes.NONE',
     killedBy: 'membership/unregistration',
   },
+  {
+    id: 'REG-042-a',
+    requirement: 'REG-042',
+    file: 'reference/cluster/controller/producer-ids.ts',
+    from: 'const nextProducerId = firstId + BLOCK_LENGTH;',
+    to: 'const nextProducerId = firstId + BLOCK_LENGTH - 1;',
+    killedBy: 'membership/producer-id-blocks',
+  },
+  {
+    id: 'REG-013-a',
+    requirement: 'REG-013',
+    file: 'reference/node/broker/registration-body.ts',
+    from: 'new Set(epochs).size === 1 ?',
+    to: 'new Set(epochs).size > 1 ?',
+    killedBy: 'membership/previous-epoch',
+  },
 ];

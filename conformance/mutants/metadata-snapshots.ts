@@ -110,4 +110,28 @@ export const metadataSnapshotMutants: readonly Mutant[] = [
     to: 'name === METADATA_VERSION && level < 0',
     killedBy: 'log/images-damaged-metadata-snapshot',
   },
+  {
+    id: 'SNP-010-a',
+    requirement: 'SNP-010',
+    file: 'reference/cluster/metadata/image-records.ts',
+    from: 'if (image.nextProducerId > 0) {',
+    to: 'if (image.nextProducerId < 0) {',
+    killedBy: 'metadata-snapshots/restored-state',
+  },
+  {
+    id: 'SNP-009-a',
+    requirement: 'SNP-009',
+    file: 'reference/cluster/metadata/image-records.ts',
+    from: 'rack: broker.rack,',
+    to: 'rack: null,',
+    killedBy: 'metadata-snapshots/restored-state',
+  },
+  {
+    id: 'SNP-007-a',
+    requirement: 'SNP-007',
+    file: 'reference/cluster/quorum/snapshot-cleaner.ts',
+    from: 'retentionBytes() < 0 ||',
+    to: 'retentionBytes() > 0 ||',
+    killedBy: 'metadata-snapshots/old-snapshots',
+  },
 ];

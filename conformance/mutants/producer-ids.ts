@@ -64,4 +64,12 @@ export const producerIdMutants: readonly Mutant[] = [
     to: 'refused(errorCodes.COORDINATOR_NOT_AVAILABLE, MALFORMED)',
     killedBy: 'controller/coordinators',
   },
+  {
+    id: 'TOP-024-c',
+    requirement: 'TOP-024',
+    file: 'reference/coordinators/transactions/producer-id-manager.ts',
+    from: 'this.#left = block.length;',
+    to: 'this.#left = block.length + 1;',
+    killedBy: 'controller/producer-ids-at-once',
+  },
 ];

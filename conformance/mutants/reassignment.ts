@@ -104,4 +104,28 @@ export const reassignmentMutants: readonly Mutant[] = [
         return partitionChange(view, moved, { replicas: [...moved.partition.replicas, broker] });`,
     killedBy: 'reassignment/joining-broker',
   },
+  {
+    id: 'RAS-013-a',
+    requirement: 'RAS-013',
+    file: 'reference/cluster/controller/reassignments.ts',
+    from: '!mayChangeFactor && factor !== replicas.length',
+    to: '!mayChangeFactor && factor > replicas.length',
+    killedBy: 'reassignment/each-partition',
+  },
+  {
+    id: 'RAS-014-a',
+    requirement: 'RAS-014',
+    file: 'reference/cluster/controller/reassignments.ts',
+    from: ' && numbers?.has(partition.partition) !== false',
+    to: '',
+    killedBy: 'reassignment/in-progress',
+  },
+  {
+    id: 'RAS-015-a',
+    requirement: 'RAS-015',
+    file: 'reference/cluster/controller/reassignments.ts',
+    from: 'inSync.length === 0 && !view.allowsUncleanElection',
+    to: 'inSync.length === 0 && view.allowsUncleanElection',
+    killedBy: 'reassignment/in-progress',
+  },
 ];

@@ -198,4 +198,12 @@ export const replicationMutants: readonly Mutant[] = [
     to: 'this.#epoch = this.#id !== NO_SESSION',
     killedBy: 'replication/session-of-a-follower',
   },
+  {
+    id: 'REP-018-a',
+    requirement: 'REP-018',
+    file: 'reference/storage/log/truncate.ts',
+    from: 'state.transactions = loaded.transactions;',
+    to: '',
+    killedBy: 'replication/producers-after-truncation',
+  },
 ];

@@ -145,4 +145,14 @@ export const retentionMutants: readonly Mutant[] = [
     to: 'leaderEpoch: known?.epoch ?? NO_LEADER_EPOCH,',
     killedBy: 'retention/epoch-lost',
   },
+  {
+    id: 'RET-012-a',
+    requirement: 'RET-012',
+    file: 'reference/core/config/topic-config.ts',
+    from: `    if (text === undefined) continue;
+    const finest`,
+    to: `    if (text === undefined || broker.layers.cluster.has('message.max.bytes')) continue;
+    const finest`,
+    killedBy: 'retention/after-another-change',
+  },
 ];

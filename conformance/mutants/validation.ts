@@ -158,4 +158,13 @@ export const validationMutants: readonly Mutant[] = [
     to: 'const hasEpoch = true;',
     killedBy: 'validation/codec-change-refused',
   },
+  {
+    id: 'VAL-021-a',
+    requirement: 'VAL-021',
+    file: 'reference/storage/validation/walk-records.ts',
+    from: 'if (rules.checkCreateTime && timestamp !== NO_TIMESTAMP) {',
+    to: `if (timestamp === 0) return 'no timestamp';
+  if (rules.checkCreateTime && timestamp !== NO_TIMESTAMP) {`,
+    killedBy: 'validation/timestamp-zero',
+  },
 ];

@@ -160,6 +160,15 @@ const mutants: readonly Omit<Mutant, 'mode' | 'release'>[] = [
     to: "if (config.boolean('controlled.shutdown.enable') || this.#attemptsLeft <= 0) done(now);",
     killedBy: 'broker-failure/stopping-broker',
   },
+  {
+    id: 'CTL-011-b',
+    requirement: 'CTL-011',
+    file: 'reference/partitions/leader-and-isr/leader-and-isr.ts',
+    from: 'if (errorCode === errorCodes.NONE) {',
+    to: 'if (errorCode === errorCodes.NONE || errorCode === errorCodes.STALE_CONTROLLER_EPOCH) {',
+    killedBy: 'leader-and-isr/stale-epochs',
+    mode: 'zk',
+  },
 ];
 
 /** All of them run in ZooKeeper mode, which ended with this release line. */

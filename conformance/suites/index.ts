@@ -26,9 +26,11 @@ import committedOffsetsDeletedInATransaction from './committed-offsets/deleted-i
 import committedOffsetsDeleted from './committed-offsets/deleted.case.ts';
 import committedOffsetsExpiry from './committed-offsets/expiry.case.ts';
 import committedOffsetsLastCommit from './committed-offsets/last-commit.case.ts';
+import committedOffsetsPartlyDeleted from './committed-offsets/partly-deleted.case.ts';
 import committedOffsetsRefusedCommits from './committed-offsets/refused-commits.case.ts';
 import committedOffsetsStoredRecords from './committed-offsets/stored-records.case.ts';
 import committedOffsetsTransactionAndKill from './committed-offsets/transaction-and-kill.case.ts';
+import committedOffsetsUnknownTopicId from './committed-offsets/unknown-topic-id.case.ts';
 import committedOffsetsWhatIsFetched from './committed-offsets/what-is-fetched.case.ts';
 import compactionCheckpointMoves from './compaction/checkpoint-moves.case.ts';
 import compactionCheckpoint from './compaction/checkpoint.case.ts';
@@ -52,6 +54,7 @@ import compactionOneBadLog from './compaction/one-bad-log.case.ts';
 import compactionPolicyChanges from './compaction/policy-changes.case.ts';
 import compactionProducersGoOn from './compaction/producers-go-on.case.ts';
 import compactionPutTogether from './compaction/put-together.case.ts';
+import compactionSeveralTransactions from './compaction/several-transactions.case.ts';
 import compactionTombstones from './compaction/tombstones.case.ts';
 import compactionTooNew from './compaction/too-new.case.ts';
 import compactionTransactions from './compaction/transactions.case.ts';
@@ -91,6 +94,7 @@ import consumerGroupsAssignment from './consumer-groups/assignment.case.ts';
 import consumerGroupsAssignors from './consumer-groups/assignors.case.ts';
 import consumerGroupsBackToClassic from './consumer-groups/back-to-classic.case.ts';
 import consumerGroupsBothProtocols from './consumer-groups/both-protocols.case.ts';
+import consumerGroupsClassicMember from './consumer-groups/classic-member.case.ts';
 import consumerGroupsEmptyGroup from './consumer-groups/empty-group.case.ts';
 import consumerGroupsEpochs from './consumer-groups/epochs.case.ts';
 import consumerGroupsExpressions from './consumer-groups/expressions.case.ts';
@@ -100,16 +104,21 @@ import consumerGroupsGroupVersion from './consumer-groups/group-version.case.ts'
 import consumerGroupsInvalidHeartbeats from './consumer-groups/invalid-heartbeats.case.ts';
 import consumerGroupsKeptPartitions from './consumer-groups/kept-partitions.case.ts';
 import consumerGroupsLeaving from './consumer-groups/leaving.case.ts';
+import consumerGroupsLostResponse from './consumer-groups/lost-response.case.ts';
 import consumerGroupsNewPartitions from './consumer-groups/new-partitions.case.ts';
 import consumerGroupsOffsets from './consumer-groups/offsets.case.ts';
 import consumerGroupsOtherProtocolType from './consumer-groups/other-protocol-type.case.ts';
+import consumerGroupsRevokedInTime from './consumer-groups/revoked-in-time.case.ts';
 import consumerGroupsSharedExpression from './consumer-groups/shared-expression.case.ts';
 import consumerGroupsShortHeartbeats from './consumer-groups/short-heartbeats.case.ts';
 import consumerGroupsSilentMember from './consumer-groups/silent-member.case.ts';
+import consumerGroupsSlowClassicMembers from './consumer-groups/slow-classic-members.case.ts';
+import consumerGroupsStateAfterAKill from './consumer-groups/state-after-a-kill.case.ts';
 import consumerGroupsStaticMembers from './consumer-groups/static-members.case.ts';
 import consumerGroupsStoredRecords from './consumer-groups/stored-records.case.ts';
 import consumerGroupsSubscriptions from './consumer-groups/subscriptions.case.ts';
 import consumerGroupsTransactionalOffsets from './consumer-groups/transactional-offsets.case.ts';
+import consumerGroupsUnconfirmedRevocation from './consumer-groups/unconfirmed-revocation.case.ts';
 import controllerElectionDeletedController from './controller-election/deleted-controller.case.ts';
 import controllerElectionMalformedController from './controller-election/malformed-controller.case.ts';
 import controllerElectionPausedController from './controller-election/paused-controller.case.ts';
@@ -128,8 +137,10 @@ import controllerInternalTopics from './controller/internal-topics.case.ts';
 import controllerLeadersInTurn from './controller/leaders-in-turn.case.ts';
 import controllerMadeAgain from './controller/made-again.case.ts';
 import controllerManualAssignments from './controller/manual-assignments.case.ts';
+import controllerMetadataTopic from './controller/metadata-topic.case.ts';
 import controllerMetadataVersion from './controller/metadata-version.case.ts';
 import controllerMorePartitions from './controller/more-partitions.case.ts';
+import controllerNameOfADeletedTopic from './controller/name-of-a-deleted-topic.case.ts';
 import controllerNameTwice from './controller/name-twice.case.ts';
 import controllerNamedOnce from './controller/named-once.case.ts';
 import controllerNoDefaultReplicas from './controller/no-default-replicas.case.ts';
@@ -138,6 +149,7 @@ import controllerPartitionsAssigned from './controller/partitions-assigned.case.
 import controllerPartitionsRefused from './controller/partitions-refused.case.ts';
 import controllerPartitionsRehearsed from './controller/partitions-rehearsed.case.ts';
 import controllerProducerIdsAfterRestart from './controller/producer-ids-after-restart.case.ts';
+import controllerProducerIdsAtOnce from './controller/producer-ids-at-once.case.ts';
 import controllerProducerIds from './controller/producer-ids.case.ts';
 import controllerRacks from './controller/racks.case.ts';
 import controllerTimedOut from './controller/timed-out.case.ts';
@@ -161,9 +173,11 @@ import directoriesTwoOfOne from './directories/two-of-one.case.ts';
 import directoriesUnreadableName from './directories/unreadable-name.case.ts';
 import directoriesWishedDirectory from './directories/wished-directory.case.ts';
 import electionAlterPartition from './election/alter-partition.case.ts';
+import electionAlteredPartitions from './election/altered-partitions.case.ts';
 import electionEligibleLeaders from './election/eligible-leaders.case.ts';
 import electionImpossibleIsr from './election/impossible-isr.case.ts';
 import electionKilledLeader from './election/killed-leader.case.ts';
+import electionLastInSyncReplica from './election/last-in-sync-replica.case.ts';
 import electionLostPreferredLeader from './election/lost-preferred-leader.case.ts';
 import electionLowerMinimum from './election/lower-minimum.case.ts';
 import electionNoReplicaLeft from './election/no-replica-left.case.ts';
@@ -171,8 +185,10 @@ import electionOneMinimum from './election/one-minimum.case.ts';
 import electionPreferredLeader from './election/preferred-leader.case.ts';
 import electionRegularPreferred from './election/regular-preferred.case.ts';
 import electionReplacedLeader from './election/replaced-leader.case.ts';
+import electionSeveralPartitions from './election/several-partitions.case.ts';
 import electionStoppingReplica from './election/stopping-replica.case.ts';
 import electionUncleanAllowedLater from './election/unclean-allowed-later.case.ts';
+import electionUncleanByRequest from './election/unclean-by-request.case.ts';
 import electionUncleanInCapitals from './election/unclean-in-capitals.case.ts';
 import fetchSessionsBusyPartitionLast from './fetch-sessions/busy-partition-last.case.ts';
 import fetchSessionsChangesOnly from './fetch-sessions/changes-only.case.ts';
@@ -215,6 +231,7 @@ import fetchTopicIds from './fetch/topic-ids.case.ts';
 import fetchUncommittedRecords from './fetch/uncommitted-records.case.ts';
 import fetchUnknownIsolation from './fetch/unknown-isolation.case.ts';
 import fetchUnknownPartitionWaits from './fetch/unknown-partition-waits.case.ts';
+import groupsAbsentStaticMember from './groups/absent-static-member.case.ts';
 import groupsAdministration from './groups/administration.case.ts';
 import groupsBadJoins from './groups/bad-joins.case.ts';
 import groupsFirstDelay from './groups/first-delay.case.ts';
@@ -225,12 +242,19 @@ import groupsHeartbeats from './groups/heartbeats.case.ts';
 import groupsIdOfAnotherKind from './groups/id-of-another-kind.case.ts';
 import groupsJoinAgain from './groups/join-again.case.ts';
 import groupsLeaving from './groups/leaving.case.ts';
+import groupsMovedCoordinator from './groups/moved-coordinator.case.ts';
 import groupsProtocols from './groups/protocols.case.ts';
+import groupsRefusalsChangeNothing from './groups/refusals-change-nothing.case.ts';
+import groupsRemovedStaticMembers from './groups/removed-static-members.case.ts';
+import groupsRestartedLeader from './groups/restarted-leader.case.ts';
 import groupsSilentMember from './groups/silent-member.case.ts';
 import groupsSlowFollowers from './groups/slow-followers.case.ts';
 import groupsSlowMembers from './groups/slow-members.case.ts';
+import groupsStateAfterAKill from './groups/state-after-a-kill.case.ts';
 import groupsStaticMembers from './groups/static-members.case.ts';
+import groupsUndisturbed from './groups/undisturbed.case.ts';
 import groupsUnusedId from './groups/unused-id.case.ts';
+import groupsWaitingMembers from './groups/waiting-members.case.ts';
 import guaranteesAgreement from './guarantees/agreement.case.ts';
 import guaranteesConsumerGroup from './guarantees/consumer-group.case.ts';
 import guaranteesEmptyDisk from './guarantees/empty-disk.case.ts';
@@ -267,15 +291,18 @@ import indexEveryOffsetAndTime from './index/every-offset-and-time.case.ts';
 import indexGarbage from './index/garbage.case.ts';
 import indexLost from './index/lost.case.ts';
 import isrBelowMinimum from './isr/below-minimum.case.ts';
+import isrBusyPartition from './isr/busy-partition.case.ts';
 import isrDeletedRecords from './isr/deleted-records.case.ts';
 import isrEnteringReplica from './isr/entering-replica.case.ts';
 import isrJoiningFollower from './isr/joining-follower.case.ts';
 import isrNotAReplica from './isr/not-a-replica.case.ts';
 import isrNotTheLeader from './isr/not-the-leader.case.ts';
+import isrOneOfTwoPartitions from './isr/one-of-two-partitions.case.ts';
 import isrReadFromFollower from './isr/read-from-follower.case.ts';
 import isrReadWhileAppending from './isr/read-while-appending.case.ts';
 import isrSlowFollower from './isr/slow-follower.case.ts';
 import isrUnansweredChange from './isr/unanswered-change.case.ts';
+import isrWaitingRequests from './isr/waiting-requests.case.ts';
 import leaderAndIsrFailedDirectory from './leader-and-isr/failed-directory.case.ts';
 import leaderAndIsrFollowsTheLeader from './leader-and-isr/follows-the-leader.case.ts';
 import leaderAndIsrLeaderEpochs from './leader-and-isr/leader-epochs.case.ts';
@@ -388,6 +415,8 @@ import membershipControlledStop from './membership/controlled-stop.case.ts';
 import membershipControllers from './membership/controllers.case.ts';
 import membershipForwardedRequests from './membership/forwarded-requests.case.ts';
 import membershipMetadataLog from './membership/metadata-log.case.ts';
+import membershipPreviousEpoch from './membership/previous-epoch.case.ts';
+import membershipProducerIdBlocks from './membership/producer-id-blocks.case.ts';
 import membershipRefusedRegistrations from './membership/refused-registrations.case.ts';
 import membershipRegistration from './membership/registration.case.ts';
 import membershipSessionsAfterFailover from './membership/sessions-after-failover.case.ts';
@@ -396,6 +425,8 @@ import membershipWishesOfABroker from './membership/wishes-of-a-broker.case.ts';
 import metadataSnapshotsAtRest from './metadata-snapshots/at-rest.case.ts';
 import metadataSnapshotsFeatures from './metadata-snapshots/features.case.ts';
 import metadataSnapshotsNoLostMetadata from './metadata-snapshots/no-lost-metadata.case.ts';
+import metadataSnapshotsOldSnapshots from './metadata-snapshots/old-snapshots.case.ts';
+import metadataSnapshotsRestoredState from './metadata-snapshots/restored-state.case.ts';
 import metadataAcrossARestart from './metadata/across-a-restart.case.ts';
 import metadataAdvertisedIsServed from './metadata/advertised-is-served.case.ts';
 import metadataAgreesWithItself from './metadata/agrees-with-itself.case.ts';
@@ -418,6 +449,7 @@ import metadataNotCreated from './metadata/not-created.case.ts';
 import metadataPages from './metadata/pages.case.ts';
 import metadataSoftwareName from './metadata/software-name.case.ts';
 import metadataUnsupportedApiversions from './metadata/unsupported-apiversions.case.ts';
+import metadataVersionsOfCommonClients from './metadata/versions-of-common-clients.case.ts';
 import migrationDeletedWhileFenced from './migration/deleted-while-fenced.case.ts';
 import migrationKraftMode from './migration/kraft-mode.case.ts';
 import migrationNextController from './migration/next-controller.case.ts';
@@ -494,12 +526,14 @@ import protocolUnknownTags from './protocol/unknown-tags.case.ts';
 import protocolVarintsTooLong from './protocol/varints-too-long.case.ts';
 import purgatoryAnsweredOnce from './purgatory/answered-once.case.ts';
 import purgatoryAnyOfSeveralPartitions from './purgatory/any-of-several-partitions.case.ts';
+import purgatoryBytesOfSeveralPartitions from './purgatory/bytes-of-several-partitions.case.ts';
 import purgatoryDeletedPartition from './purgatory/deleted-partition.case.ts';
 import purgatoryEventIsNotAnAnswer from './purgatory/event-is-not-an-answer.case.ts';
 import purgatoryNoLostWakeUp from './purgatory/no-lost-wake-up.case.ts';
 import purgatoryNotEarly from './purgatory/not-early.case.ts';
 import purgatoryNotLate from './purgatory/not-late.case.ts';
 import purgatoryReadyDoesNotWait from './purgatory/ready-does-not-wait.case.ts';
+import quorumAddedVoter from './quorum/added-voter.case.ts';
 import quorumChangedVoters from './quorum/changed-voters.case.ts';
 import quorumDescribedByBrokers from './quorum/described-by-brokers.case.ts';
 import quorumFetchOfAVoter from './quorum/fetch-of-a-voter.case.ts';
@@ -508,7 +542,9 @@ import quorumKilledLeader from './quorum/killed-leader.case.ts';
 import quorumLaterEpoch from './quorum/later-epoch.case.ts';
 import quorumListedControllers from './quorum/listed-controllers.case.ts';
 import quorumLostMajority from './quorum/lost-majority.case.ts';
+import quorumObservers from './quorum/observers.case.ts';
 import quorumOneVote from './quorum/one-vote.case.ts';
+import quorumRefusedCandidate from './quorum/refused-candidate.case.ts';
 import quorumRefusedRequests from './quorum/refused-requests.case.ts';
 import quorumRefusedVotes from './quorum/refused-votes.case.ts';
 import quorumSecondLeader from './quorum/second-leader.case.ts';
@@ -516,6 +552,8 @@ import quorumSlowController from './quorum/slow-controller.case.ts';
 import quorumSnapshot from './quorum/snapshot.case.ts';
 import quorumStandbyControllers from './quorum/standby-controllers.case.ts';
 import quorumStaticVoters from './quorum/static-voters.case.ts';
+import quorumStoppedLeader from './quorum/stopped-leader.case.ts';
+import quorumUncommittedRecords from './quorum/uncommitted-records.case.ts';
 import quotasAddressRate from './quotas/address-rate.case.ts';
 import quotasAlter from './quotas/alter.case.ts';
 import quotasConnectionRate from './quotas/connection-rate.case.ts';
@@ -540,7 +578,9 @@ import quotasUsers from './quotas/users.case.ts';
 import quotasWaited from './quotas/waited.case.ts';
 import quotasZnodes from './quotas/znodes.case.ts';
 import reassignmentAddAndRemove from './reassignment/add-and-remove.case.ts';
+import reassignmentEachPartition from './reassignment/each-partition.case.ts';
 import reassignmentImpossibleReplicas from './reassignment/impossible-replicas.case.ts';
+import reassignmentInProgress from './reassignment/in-progress.case.ts';
 import reassignmentJoiningBroker from './reassignment/joining-broker.case.ts';
 import reassignmentRepeated from './reassignment/repeated.case.ts';
 import reassignmentReplicaThatIsDown from './reassignment/replica-that-is-down.case.ts';
@@ -567,6 +607,7 @@ import replicationLateAnswer from './replication/late-answer.case.ts';
 import replicationLaterEpoch from './replication/later-epoch.case.ts';
 import replicationMovedReplica from './replication/moved-replica.case.ts';
 import replicationOffsetsOfFollowers from './replication/offsets-of-followers.case.ts';
+import replicationProducersAfterTruncation from './replication/producers-after-truncation.case.ts';
 import replicationRecordsOfALostLeader from './replication/records-of-a-lost-leader.case.ts';
 import replicationRequestsOfAFollower from './replication/requests-of-a-follower.case.ts';
 import replicationRestartedLog from './replication/restarted-log.case.ts';
@@ -583,6 +624,7 @@ import requestsLeavesWhileWaiting from './requests/leaves-while-waiting.case.ts'
 import requestsOneAtATime from './requests/one-at-a-time.case.ts';
 import requestsPipelinedSequences from './requests/pipelined-sequences.case.ts';
 import requestsWaitingHoldsNoHandler from './requests/waiting-holds-no-handler.case.ts';
+import retentionAfterAnotherChange from './retention/after-another-change.case.ts';
 import retentionBelowLogStart from './retention/below-log-start.case.ts';
 import retentionByAge from './retention/by-age.case.ts';
 import retentionBySize from './retention/by-size.case.ts';
@@ -616,14 +658,23 @@ import transactionsAfterATimeout from './transactions/after-a-timeout.case.ts';
 import transactionsAllOrNone from './transactions/all-or-none.case.ts';
 import transactionsAtomic from './transactions/atomic.case.ts';
 import transactionsCoordinator from './transactions/coordinator.case.ts';
+import transactionsDeletedTopic from './transactions/deleted-topic.case.ts';
 import transactionsEarlyBatch from './transactions/early-batch.case.ts';
 import transactionsEpochs from './transactions/epochs.case.ts';
 import transactionsExpiry from './transactions/expiry.case.ts';
+import transactionsListFilters from './transactions/list-filters.case.ts';
 import transactionsLostLeader from './transactions/lost-leader.case.ts';
+import transactionsOffsetsOfTwoProducers from './transactions/offsets-of-two-producers.case.ts';
+import transactionsOffsetsWithoutATransaction from './transactions/offsets-without-a-transaction.case.ts';
 import transactionsOffsets from './transactions/offsets.case.ts';
 import transactionsRaisedEpochs from './transactions/raised-epochs.case.ts';
 import transactionsRecovery from './transactions/recovery.case.ts';
+import transactionsRefusalsChangeNothing from './transactions/refusals-change-nothing.case.ts';
+import transactionsRightAfterTheEnd from './transactions/right-after-the-end.case.ts';
+import transactionsStateAfterAKill from './transactions/state-after-a-kill.case.ts';
 import transactionsStoredRecords from './transactions/stored-records.case.ts';
+import transactionsTimeOfATransaction from './transactions/time-of-a-transaction.case.ts';
+import transactionsTimeoutLimits from './transactions/timeout-limits.case.ts';
 import transactionsTimeout from './transactions/timeout.case.ts';
 import transactionsUnaddedPartition from './transactions/unadded-partition.case.ts';
 import validationAppendTimeBit from './validation/append-time-bit.case.ts';
@@ -641,6 +692,7 @@ import validationMaxTimestamp from './validation/max-timestamp.case.ts';
 import validationRecordErrors from './validation/record-errors.case.ts';
 import validationSequenceMissing from './validation/sequence-missing.case.ts';
 import validationTimestampBounds from './validation/timestamp-bounds.case.ts';
+import validationTimestampZero from './validation/timestamp-zero.case.ts';
 import validationTopicCodec from './validation/topic-codec.case.ts';
 import validationUndecompressable from './validation/undecompressable.case.ts';
 import validationWrongDeltas from './validation/wrong-deltas.case.ts';
@@ -679,9 +731,11 @@ export const cases: readonly CaseDefinition[] = [
   committedOffsetsDeleted,
   committedOffsetsExpiry,
   committedOffsetsLastCommit,
+  committedOffsetsPartlyDeleted,
   committedOffsetsRefusedCommits,
   committedOffsetsStoredRecords,
   committedOffsetsTransactionAndKill,
+  committedOffsetsUnknownTopicId,
   committedOffsetsWhatIsFetched,
   compactionCheckpointMoves,
   compactionCheckpoint,
@@ -705,6 +759,7 @@ export const cases: readonly CaseDefinition[] = [
   compactionPolicyChanges,
   compactionProducersGoOn,
   compactionPutTogether,
+  compactionSeveralTransactions,
   compactionTombstones,
   compactionTooNew,
   compactionTransactions,
@@ -744,6 +799,7 @@ export const cases: readonly CaseDefinition[] = [
   consumerGroupsAssignors,
   consumerGroupsBackToClassic,
   consumerGroupsBothProtocols,
+  consumerGroupsClassicMember,
   consumerGroupsEmptyGroup,
   consumerGroupsEpochs,
   consumerGroupsExpressions,
@@ -753,16 +809,21 @@ export const cases: readonly CaseDefinition[] = [
   consumerGroupsInvalidHeartbeats,
   consumerGroupsKeptPartitions,
   consumerGroupsLeaving,
+  consumerGroupsLostResponse,
   consumerGroupsNewPartitions,
   consumerGroupsOffsets,
   consumerGroupsOtherProtocolType,
+  consumerGroupsRevokedInTime,
   consumerGroupsSharedExpression,
   consumerGroupsShortHeartbeats,
   consumerGroupsSilentMember,
+  consumerGroupsSlowClassicMembers,
+  consumerGroupsStateAfterAKill,
   consumerGroupsStaticMembers,
   consumerGroupsStoredRecords,
   consumerGroupsSubscriptions,
   consumerGroupsTransactionalOffsets,
+  consumerGroupsUnconfirmedRevocation,
   controllerElectionDeletedController,
   controllerElectionMalformedController,
   controllerElectionPausedController,
@@ -781,8 +842,10 @@ export const cases: readonly CaseDefinition[] = [
   controllerLeadersInTurn,
   controllerMadeAgain,
   controllerManualAssignments,
+  controllerMetadataTopic,
   controllerMetadataVersion,
   controllerMorePartitions,
+  controllerNameOfADeletedTopic,
   controllerNameTwice,
   controllerNamedOnce,
   controllerNoDefaultReplicas,
@@ -791,6 +854,7 @@ export const cases: readonly CaseDefinition[] = [
   controllerPartitionsRefused,
   controllerPartitionsRehearsed,
   controllerProducerIdsAfterRestart,
+  controllerProducerIdsAtOnce,
   controllerProducerIds,
   controllerRacks,
   controllerTimedOut,
@@ -814,9 +878,11 @@ export const cases: readonly CaseDefinition[] = [
   directoriesUnreadableName,
   directoriesWishedDirectory,
   electionAlterPartition,
+  electionAlteredPartitions,
   electionEligibleLeaders,
   electionImpossibleIsr,
   electionKilledLeader,
+  electionLastInSyncReplica,
   electionLostPreferredLeader,
   electionLowerMinimum,
   electionNoReplicaLeft,
@@ -824,8 +890,10 @@ export const cases: readonly CaseDefinition[] = [
   electionPreferredLeader,
   electionRegularPreferred,
   electionReplacedLeader,
+  electionSeveralPartitions,
   electionStoppingReplica,
   electionUncleanAllowedLater,
+  electionUncleanByRequest,
   electionUncleanInCapitals,
   fetchSessionsBusyPartitionLast,
   fetchSessionsChangesOnly,
@@ -868,6 +936,7 @@ export const cases: readonly CaseDefinition[] = [
   fetchUncommittedRecords,
   fetchUnknownIsolation,
   fetchUnknownPartitionWaits,
+  groupsAbsentStaticMember,
   groupsAdministration,
   groupsBadJoins,
   groupsFirstDelay,
@@ -878,12 +947,19 @@ export const cases: readonly CaseDefinition[] = [
   groupsIdOfAnotherKind,
   groupsJoinAgain,
   groupsLeaving,
+  groupsMovedCoordinator,
   groupsProtocols,
+  groupsRefusalsChangeNothing,
+  groupsRemovedStaticMembers,
+  groupsRestartedLeader,
   groupsSilentMember,
   groupsSlowFollowers,
   groupsSlowMembers,
+  groupsStateAfterAKill,
   groupsStaticMembers,
+  groupsUndisturbed,
   groupsUnusedId,
+  groupsWaitingMembers,
   guaranteesAgreement,
   guaranteesConsumerGroup,
   guaranteesEmptyDisk,
@@ -920,15 +996,18 @@ export const cases: readonly CaseDefinition[] = [
   indexGarbage,
   indexLost,
   isrBelowMinimum,
+  isrBusyPartition,
   isrDeletedRecords,
   isrEnteringReplica,
   isrJoiningFollower,
   isrNotAReplica,
   isrNotTheLeader,
+  isrOneOfTwoPartitions,
   isrReadFromFollower,
   isrReadWhileAppending,
   isrSlowFollower,
   isrUnansweredChange,
+  isrWaitingRequests,
   leaderAndIsrFailedDirectory,
   leaderAndIsrFollowsTheLeader,
   leaderAndIsrLeaderEpochs,
@@ -1041,6 +1120,8 @@ export const cases: readonly CaseDefinition[] = [
   membershipControllers,
   membershipForwardedRequests,
   membershipMetadataLog,
+  membershipPreviousEpoch,
+  membershipProducerIdBlocks,
   membershipRefusedRegistrations,
   membershipRegistration,
   membershipSessionsAfterFailover,
@@ -1049,6 +1130,8 @@ export const cases: readonly CaseDefinition[] = [
   metadataSnapshotsAtRest,
   metadataSnapshotsFeatures,
   metadataSnapshotsNoLostMetadata,
+  metadataSnapshotsOldSnapshots,
+  metadataSnapshotsRestoredState,
   metadataAcrossARestart,
   metadataAdvertisedIsServed,
   metadataAgreesWithItself,
@@ -1071,6 +1154,7 @@ export const cases: readonly CaseDefinition[] = [
   metadataPages,
   metadataSoftwareName,
   metadataUnsupportedApiversions,
+  metadataVersionsOfCommonClients,
   migrationDeletedWhileFenced,
   migrationKraftMode,
   migrationNextController,
@@ -1147,12 +1231,14 @@ export const cases: readonly CaseDefinition[] = [
   protocolVarintsTooLong,
   purgatoryAnsweredOnce,
   purgatoryAnyOfSeveralPartitions,
+  purgatoryBytesOfSeveralPartitions,
   purgatoryDeletedPartition,
   purgatoryEventIsNotAnAnswer,
   purgatoryNoLostWakeUp,
   purgatoryNotEarly,
   purgatoryNotLate,
   purgatoryReadyDoesNotWait,
+  quorumAddedVoter,
   quorumChangedVoters,
   quorumDescribedByBrokers,
   quorumFetchOfAVoter,
@@ -1161,7 +1247,9 @@ export const cases: readonly CaseDefinition[] = [
   quorumLaterEpoch,
   quorumListedControllers,
   quorumLostMajority,
+  quorumObservers,
   quorumOneVote,
+  quorumRefusedCandidate,
   quorumRefusedRequests,
   quorumRefusedVotes,
   quorumSecondLeader,
@@ -1169,6 +1257,8 @@ export const cases: readonly CaseDefinition[] = [
   quorumSnapshot,
   quorumStandbyControllers,
   quorumStaticVoters,
+  quorumStoppedLeader,
+  quorumUncommittedRecords,
   quotasAddressRate,
   quotasAlter,
   quotasConnectionRate,
@@ -1193,7 +1283,9 @@ export const cases: readonly CaseDefinition[] = [
   quotasWaited,
   quotasZnodes,
   reassignmentAddAndRemove,
+  reassignmentEachPartition,
   reassignmentImpossibleReplicas,
+  reassignmentInProgress,
   reassignmentJoiningBroker,
   reassignmentRepeated,
   reassignmentReplicaThatIsDown,
@@ -1220,6 +1312,7 @@ export const cases: readonly CaseDefinition[] = [
   replicationLaterEpoch,
   replicationMovedReplica,
   replicationOffsetsOfFollowers,
+  replicationProducersAfterTruncation,
   replicationRecordsOfALostLeader,
   replicationRequestsOfAFollower,
   replicationRestartedLog,
@@ -1236,6 +1329,7 @@ export const cases: readonly CaseDefinition[] = [
   requestsOneAtATime,
   requestsPipelinedSequences,
   requestsWaitingHoldsNoHandler,
+  retentionAfterAnotherChange,
   retentionBelowLogStart,
   retentionByAge,
   retentionBySize,
@@ -1269,14 +1363,23 @@ export const cases: readonly CaseDefinition[] = [
   transactionsAllOrNone,
   transactionsAtomic,
   transactionsCoordinator,
+  transactionsDeletedTopic,
   transactionsEarlyBatch,
   transactionsEpochs,
   transactionsExpiry,
+  transactionsListFilters,
   transactionsLostLeader,
+  transactionsOffsetsOfTwoProducers,
+  transactionsOffsetsWithoutATransaction,
   transactionsOffsets,
   transactionsRaisedEpochs,
   transactionsRecovery,
+  transactionsRefusalsChangeNothing,
+  transactionsRightAfterTheEnd,
+  transactionsStateAfterAKill,
   transactionsStoredRecords,
+  transactionsTimeOfATransaction,
+  transactionsTimeoutLimits,
   transactionsTimeout,
   transactionsUnaddedPartition,
   validationAppendTimeBit,
@@ -1294,6 +1397,7 @@ export const cases: readonly CaseDefinition[] = [
   validationRecordErrors,
   validationSequenceMissing,
   validationTimestampBounds,
+  validationTimestampZero,
   validationTopicCodec,
   validationUndecompressable,
   validationWrongDeltas,

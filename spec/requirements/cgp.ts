@@ -271,4 +271,62 @@ export const cgp = area('CGP', {
     seenBy: ['wire'],
     source: [`${MANAGER}#convertToClassicGroup`],
   }),
+  'CGP-024': must({
+    title: 'A member that has given up its partitions in time stays',
+    text: `A member that has confirmed a revocation within its rebalance timeout MUST NOT be removed when this timeout passes.`,
+    why: 'It would lose all of its partitions, minutes after each rebalance.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: applies,
+    seenBy: ['wire', 'time'],
+    source: [MANAGER, 'KIP-848'],
+  }),
+  'CGP-025': must({
+    title: 'A member that has lost one response goes on',
+    text: `A heartbeat with the previous epoch of the member MUST be accepted if it lists only partitions that are assigned to the member.
+      With other partitions, with null as partitions, and with an earlier epoch it MUST get FENCED_MEMBER_EPOCH (110). An unknown
+      member that leaves MUST get UNKNOWN_MEMBER_ID (25). A refused heartbeat MUST NOT change the group.`,
+    why: 'The response with the new epoch can be lost. A member that has missed more may read partitions of others.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: applies,
+    seenBy: ['wire'],
+    source: [MANAGER, 'KIP-848'],
+  }),
+  'CGP-026': must({
+    title: 'A rebalance goes on after a crash of the coordinator',
+    text: `After the coordinator was killed and started again during a rebalance, the group MUST have its epochs, and each member its
+      instance id, rack, subscription, assignor, partitions and target. Partitions that a member has not given up MUST still be its
+      own.`,
+    why: 'A coordinator that forgets a revocation gives the partition to a second member.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: applies,
+    seenBy: ['wire', 'lifecycle'],
+    source: [MANAGER, 'KIP-848'],
+  }),
+  'CGP-027': must({
+    title: 'Members with the classic protocol get the errors of that protocol',
+    text: `In a group with both protocols, JoinGroup, SyncGroup, Heartbeat and LeaveGroup MUST be refused as in GRP-006, GRP-008, GRP-012,
+      GRP-014 and GRP-016, without a change of the group. A static member MUST be able to restart in its generation, and LeaveGroup
+      MUST remove the member.`,
+    why: 'These clients do not know that the group has changed its protocol.',
+    profile: 'apache',
+    harm: 'client',
+    applies: applies,
+    seenBy: ['wire'],
+    source: [MANAGER, 'KIP-848'],
+  }),
+  'CGP-028': must({
+    title: 'Members with the classic protocol keep their own timeouts',
+    text: `In a group with both protocols, a member with the classic protocol MUST be removed when it is silent for the session timeout of
+      its JoinGroup, and when it lets its rebalance timeout pass without the JoinGroup or SyncGroup that is due. Otherwise it MUST
+      stay.`,
+    why: 'Its partitions are not read while it hangs.',
+    profile: 'apache',
+    harm: 'client',
+    applies: applies,
+    seenBy: ['wire', 'time'],
+    source: [MANAGER, 'KIP-848'],
+  }),
 });

@@ -254,4 +254,40 @@ export const ele = area('ELE', {
     seenBy: ['wire', 'lifecycle'],
     source: ['kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/config/ConfigDef.java#parseType'],
   }),
+  'ELE-025': must({
+    title: 'AlterPartition returns the new state of each partition',
+    text: `For each change that it accepts, AlterPartition MUST return the leader, leader epoch and ISR of the partition, and a partition
+      epoch that is higher by 1. It MUST return UNKNOWN_TOPIC_ID (100) for an unknown topic and UNKNOWN_TOPIC_OR_PARTITION (3) for an
+      unknown partition, and MUST change the others.`,
+    why: 'The leader makes its next proposal with this epoch.',
+    profile: 'internal',
+    harm: 'client',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [`${REPLICATION}#alterPartition`],
+  }),
+  'ELE-026': must({
+    title: 'An unclean election on request takes any replica that is there',
+    text: `An unclean election by ElectLeaders for a partition without a leader MUST elect a replica whose broker is not fenced, and MUST
+      make it the whole ISR. The partition MUST be recovering until this leader says otherwise. Without such a replica it MUST return
+      ELIGIBLE_LEADERS_NOT_AVAILABLE (83).`,
+    why: 'The replicas that had all records may never return.',
+    profile: 'internal',
+    harm: 'client',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [`${REPLICATION}#electLeaders`, 'KIP-460', 'KIP-704'],
+  }),
+  'ELE-027': must({
+    title: 'ElectLeaders decides each partition by itself',
+    text: `ElectLeaders MUST return UNKNOWN_TOPIC_OR_PARTITION (3) for a partition that does not exist, and MUST hold the elections of the
+      other partitions that it names, and no others. With null as partitions it MUST hold all that are needed, and MUST NOT list a
+      partition that needed none.`,
+    why: 'Tools report each listed partition to the operator.',
+    profile: 'protocol',
+    harm: 'other',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [`${REPLICATION}#electLeaders`, 'KIP-183'],
+  }),
 });

@@ -122,8 +122,8 @@ export const gof = area('GOF', {
   }),
   'GOF-009': must({
     title: 'The offsets of a deleted topic are deleted',
-    text: `After a topic was deleted and created again under the same name, OffsetFetch MUST return offset −1 for its
-      partitions.`,
+    text: `After a topic was deleted and created again under the same name, OffsetFetch MUST return offset −1 for its partitions. The
+      offsets of other topics MUST stay.`,
     why: 'The new topic begins at offset 0: an old offset would point behind its end.',
     profile: 'protocol',
     harm: 'data',
@@ -202,5 +202,27 @@ export const gof = area('GOF', {
     applies: { modes: ['kraft'], since: '4.0' },
     seenBy: ['wire', 'lifecycle'],
     source: [`${OFFSETS}#replay`, `${OFFSETS}#replayEndTransactionMarker`],
+  }),
+  'GOF-016': must({
+    title: 'OffsetFetch refuses an unknown topic id',
+    text: `From version 10 on, OffsetFetch MUST return UNKNOWN_TOPIC_ID (100) and offset −1 for the partitions of an unknown topic id, and
+      MUST answer the other topics.`,
+    why: 'The consumer then asks for new metadata, and does not reset its position.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.2' },
+    seenBy: ['wire'],
+    source: ['KIP-848'],
+  }),
+  'GOF-017': must({
+    title: 'OffsetDelete deletes only the offsets that it names',
+    text: `OffsetDelete MUST return NON_EMPTY_GROUP (68) for a group with members that are no consumers, and UNKNOWN_TOPIC_OR_PARTITION (3)
+      for a partition that does not exist. It MUST NOT delete the offsets of such a group, of other partitions, or of other groups.`,
+    why: 'A consumer without an offset skips records, or reads them again.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: always,
+    seenBy: ['wire'],
+    source: [`${OFFSETS}#deleteOffsets`, 'KIP-496'],
   }),
 });

@@ -350,4 +350,97 @@ export const grp = area('GRP', {
     source: [`${MANAGER}#classicGroupJoinToClassicGroup`, 'KIP-389'],
     observed,
   }),
+  'GRP-028': must({
+    title: 'A member that waits for a response keeps its session',
+    text: `A member whose JoinGroup or SyncGroup waits for other members MUST NOT be removed because its session timeout passes meanwhile.`,
+    why: 'A client cannot send heartbeats on a connection on which a request waits.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: always,
+    seenBy: ['wire', 'time'],
+    source: [`${MANAGER}#expireClassicGroupMemberHeartbeat`],
+  }),
+  'GRP-029': must({
+    title: 'A stable group stays in its generation',
+    text: `While the members of a stable group send heartbeats and nobody joins or leaves, Heartbeat MUST return error 0. The timeouts of
+      former members, of unused member ids and of earlier rebalances MUST NOT start a rebalance.`,
+    why: 'Each rebalance stops all consumers of the group.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: always,
+    seenBy: ['wire', 'time'],
+    source: [`${MANAGER}#classicGroupHeartbeat`],
+  }),
+  'GRP-030': must({
+    title: 'A refused request leaves the group as it is',
+    text: `JoinGroup with an unknown member id MUST return UNKNOWN_MEMBER_ID (25), and so MUST SyncGroup, Heartbeat and LeaveGroup for an
+      unknown group. A request that is refused in this way, or for its protocol, session timeout or generation, MUST NOT create a
+      group or change its state, members or assignments.`,
+    why: 'One misconfigured consumer would otherwise stop all others, each time that it tries.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: always,
+    seenBy: ['wire'],
+    source: [`${MANAGER}#classicGroupJoin`],
+  }),
+  'GRP-031': must({
+    title: 'A static member can be removed by its instance id',
+    text: `From version 3 on, LeaveGroup with an instance id and without member id MUST remove the member with this instance id. It MUST
+      return UNKNOWN_MEMBER_ID (25) for an unknown instance id and FENCED_INSTANCE_ID (82) for the member id of another member, and
+      then MUST NOT remove anybody.`,
+    why: 'The partitions of a static member that will not come back are not read until its session ends.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: always,
+    seenBy: ['wire'],
+    source: [`${MANAGER}#classicGroupLeave`, 'KIP-345'],
+  }),
+  'GRP-032': must({
+    title: 'A static member that misses a rebalance stays a member',
+    text: `A member with an instance id that has not joined again within the rebalance timeout MUST be in the next generation, and a member
+      that has joined MUST lead it. If a static member is replaced between JoinGroup and the SyncGroup of the leader, another
+      rebalance MUST start.`,
+    why: 'The member gets its partitions when it is back. The leader assigns by member ids, so it has to know the current ones.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: always,
+    seenBy: ['wire', 'time'],
+    source: [`${MANAGER}#completeClassicGroupJoin`, 'KIP-345'],
+  }),
+  'GRP-033': must({
+    title: 'A static leader that has restarted does not assign',
+    text: `When the leader of a stable group is replaced as in GRP-013, JoinGroup MUST name it as the leader, with all members and
+      skip_assignment, from version 9 on, and MUST NOT name it as the leader in earlier versions. If the protocols of the new client
+      change the protocol of the group, a rebalance MUST start.`,
+    why: 'A stable group takes no new assignment. Only a leader that knows the members notices when their topics grow.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: { modes: ['zk', 'kraft'], since: '3.2' },
+    seenBy: ['wire'],
+    source: [`${MANAGER}#updateStaticMemberThenRebalanceOrCompleteJoin`, 'KIP-814'],
+  }),
+  'GRP-034': must({
+    title: 'The whole state of a group survives a crash of its coordinator',
+    text: `After the coordinator was killed and started again, a stable or empty group MUST have its generation, protocol and leader, and
+      each member its instance id, client id, host, metadata and session timeout. A member that was replaced MUST stay fenced, and one
+      that stays silent MUST be removed.`,
+    why: 'A field that is not stored or not loaded shows only in the first request that needs it.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: always,
+    seenBy: ['wire', 'lifecycle', 'time'],
+    source: [`${MANAGER}#replay`],
+  }),
+  'GRP-035': must({
+    title: 'A running broker gives up a group when its partition moves',
+    text: `When another broker becomes the coordinator of a group, the former one MUST answer a waiting JoinGroup, and later requests, with
+      NOT_COORDINATOR (16) or COORDINATOR_NOT_AVAILABLE (15). Each later coordinator MUST have the members, and the last offsets as in
+      GUA-030.`,
+    why: 'Reassignments and preferred elections move coordinators while all brokers run.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: always,
+    seenBy: ['wire'],
+    source: [`${MANAGER}#onUnloaded`],
+  }),
 });

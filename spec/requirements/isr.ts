@@ -139,4 +139,27 @@ export const isr = area('ISR', {
     seenBy: ['wire'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#getPartitionOrError'],
   }),
+  'ISR-024': must({
+    title: 'A waiting Produce fails when its records can no longer be replicated',
+    text: `If the broker ceases to lead a partition while a Produce with acks=−1 waits for its followers, it MUST answer with
+      NOT_LEADER_OR_FOLLOWER (6), or with UNKNOWN_TOPIC_OR_PARTITION (3) if it no longer has the partition. If the ISR falls below
+      min.insync.replicas meanwhile, it MUST answer with NOT_ENOUGH_REPLICAS_AFTER_APPEND (20) or REQUEST_TIMED_OUT (7).`,
+    why: 'The next leader may not have the records, so the producer has to send them again.',
+    profile: 'apache',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${partition}#checkEnoughReplicasReachOffset`],
+  }),
+  'ISR-025': must({
+    title: 'Each partition of a waiting Produce has its own result',
+    text: `If only some partitions of a Produce with acks=−1 are replicated within its timeout, these MUST get error 0 and the others
+      REQUEST_TIMED_OUT (7).`,
+    why: 'The producer repeats the batches that have failed, and only those.',
+    profile: 'apache',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DelayedProduce.scala#tryComplete'],
+  }),
 });

@@ -424,4 +424,83 @@ export const quo = area('QUO', {
       'KIP-590',
     ],
   }),
+  'QUO-072': must({
+    title: 'A candidate leads only with the votes of a majority',
+    text: `A voter MUST NOT lead an epoch unless a majority of the voters, itself included, has granted its Vote. A refusal and a missing
+      response MUST NOT count.`,
+    why: 'A leader that a majority has refused may lack committed records, and would remove them from the others.',
+    profile: 'internal',
+    harm: 'data',
+    applies: kraft,
+    seenBy: ['wire', 'lifecycle'],
+    source: [`${RAFT}#handleVoteResponse`, 'KIP-595'],
+  }),
+  'QUO-073': must({
+    title: 'A node removes the records that its leader does not have',
+    text: `A node whose log has records that were never committed and that the leader lacks MUST remove them and copy the log of the
+      leader. It MUST NOT apply them.`,
+    why: 'A former leader would never follow again, or would know a topic that no other node knows.',
+    profile: 'internal',
+    harm: 'data',
+    applies: kraft,
+    seenBy: ['wire', 'lifecycle'],
+    source: [`${RAFT}#handleFetchResponse`, 'KIP-595'],
+  }),
+  'QUO-074': must({
+    title: 'A leader that stops has another one elected',
+    text: `When the leader is stopped in good order, it MUST send EndQuorumEpoch to the other voters, and these MUST elect another leader
+      without waiting for controller.quorum.fetch.timeout.ms.`,
+    why: 'No broker that fails in this time is replaced.',
+    profile: 'internal',
+    harm: 'client',
+    applies: kraft,
+    seenBy: ['wire', 'lifecycle'],
+    source: [`${RAFT}#handleEndQuorumEpochRequest`, 'KIP-595'],
+  }),
+  'QUO-075': must({
+    title: 'The leader describes how far each observer is',
+    text: `DescribeQuorum MUST list each node that fetches and is no voter as an observer, with the offset and the time of its last Fetch.
+      The time at which it was caught up MUST be −1 until it has all that the leader had at this Fetch or at the one before.`,
+    why: 'A node is added as a voter when it has caught up.',
+    profile: 'internal',
+    harm: 'other',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [`${RAFT}#handleDescribeQuorumRequest`, 'KIP-836'],
+  }),
+  'QUO-076': must({
+    title: 'A malformed Fetch of the metadata log is refused',
+    text: `To a Fetch for any partition but that of the metadata log, or with a negative offset, last epoch or wait, or a last epoch above
+      its leader epoch, a controller MUST answer INVALID_REQUEST (42), and MUST NOT note its offset.`,
+    why: 'The offsets of Fetch requests decide what is committed.',
+    profile: 'internal',
+    harm: 'data',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [`${RAFT}#tryCompleteFetchRequest`],
+  }),
+  'QUO-077': must({
+    title: 'An observer that has caught up can become a voter',
+    text: `The leader MUST answer AddRaftVoter for an observer that has caught up with error 0, and the node MUST count for majorities from
+      then on.`,
+    why: 'A failed controller is replaced in this way.',
+    profile: 'internal',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '3.9' },
+    seenBy: ['wire', 'lifecycle'],
+    source: [`${ADD_VOTER}#handleAddVoterRequest`, 'KIP-853'],
+  }),
+  'QUO-078': must({
+    title: 'A misdirected or incomplete change of the voters changes nothing',
+    text: `AddRaftVoter, RemoveRaftVoter and UpdateRaftVoter MUST get INCONSISTENT_CLUSTER_ID (104) for another cluster and
+      NOT_LEADER_OR_FOLLOWER (6) from a follower. AddRaftVoter MUST get INVALID_REQUEST (42) without directory id or listener, and
+      REQUEST_TIMED_OUT (7) for a node that has never caught up. UpdateRaftVoter MUST get 74 or 75 for another epoch, 42 without
+      listener, and VOTER_NOT_FOUND (127) for a node that is no voter. The voters and their listeners MUST stay as they are.`,
+    why: 'A voter that cannot follow makes the majority harder to reach.',
+    profile: 'internal',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: [`${ADD_VOTER}#handleAddVoterRequest`, 'KIP-853'],
+  }),
 });

@@ -165,4 +165,38 @@ export const ras = area('RAS', {
     seenBy: ['wire', 'lifecycle'],
     source: [`${REPLICATION}#handleBrokerUnfenced`],
   }),
+  'RAS-013': must({
+    title: 'AlterPartitionReassignments decides each partition by itself',
+    text: `AlterPartitionReassignments MUST return UNKNOWN_TOPIC_OR_PARTITION (3) for a partition that does not exist, and without
+      allow_replication_factor_change INVALID_REPLICATION_FACTOR (38) for another number of replicas. It MUST reassign the other
+      partitions that it names, and no others.`,
+    why: 'One mistake in a plan must neither stop the rest nor go unnoticed.',
+    profile: 'protocol',
+    harm: 'other',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [`${REPLICATION}#alterPartitionReassignments`, 'KIP-860'],
+  }),
+  'RAS-014': must({
+    title: 'ListPartitionReassignments names the replicas that come and go',
+    text: `For each partition, ListPartitionReassignments MUST return the replicas that are being added and those that are being removed.
+      With a list of partitions it MUST NOT return others.`,
+    why: 'Tools derive the replicas before and after the reassignment from them.',
+    profile: 'protocol',
+    harm: 'other',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [`${REPLICATION}#listPartitionReassignments`],
+  }),
+  'RAS-015': must({
+    title: 'A cancellation keeps the only replicas that are in sync',
+    text: `If only added replicas are in the ISR and unclean elections are not allowed, a cancellation MUST get INVALID_REPLICA_ASSIGNMENT
+      (39), and the reassignment MUST go on.`,
+    why: 'The former replicas may lack acknowledged records.',
+    profile: 'apache',
+    harm: 'data',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [`${REPLICATION}#cancelPartitionReassignment`],
+  }),
 });

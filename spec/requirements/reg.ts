@@ -344,4 +344,15 @@ export const reg = area('REG', {
     source: [`${REPLICATION}#unregisterBroker`],
     observed: ['4.3.1: as stated'],
   }),
+  'REG-042': must({
+    title: 'A registered broker gets blocks of producer ids',
+    text: `AllocateProducerIds MUST return STALE_BROKER_EPOCH (77) unless the broker is registered with this epoch. Otherwise it MUST
+      return a block of at least one id that begins behind all earlier blocks.`,
+    why: 'Two producers with one id would have their batches taken for duplicates.',
+    profile: 'internal',
+    harm: 'data',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: ['KIP-730'],
+  }),
 });

@@ -221,4 +221,15 @@ export const rep = area('REP', {
     ],
     observed: ['4.3.1, 3.9.2: as stated'],
   }),
+  'REP-018': must({
+    title: 'A replica forgets the batches that it has removed',
+    text: `A replica that has removed batches of an idempotent producer and leads later MUST append a retry of such a batch, and MUST still
+      recognise a retry of a batch that it has kept.`,
+    why: 'A retry that is taken for a duplicate is acknowledged, and its records are in no log.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire', 'lifecycle'],
+    source: [`${unifiedLog}#truncateTo`],
+  }),
 });

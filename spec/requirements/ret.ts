@@ -129,4 +129,15 @@ export const ret = area('RET', {
     seenBy: ['wire'],
     source: [`${log}#deleteOldSegments`],
   }),
+  'RET-012': must({
+    title: 'A change of another broker setting keeps the retention time',
+    text: `After a change of another setting for all brokers, a topic without its own retention.ms MUST keep its records for the time that
+      the configuration of the broker gives in log.retention.hours.`,
+    why: 'A broker that falls back to the default of seven days deletes records, while DescribeConfigs shows the longer time.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire', 'time'],
+    source: ['KAFKA-17584'],
+  }),
 });

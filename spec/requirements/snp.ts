@@ -123,4 +123,15 @@ export const snp = area('SNP', {
       'KIP-630',
     ],
   }),
+  'SNP-010': must({
+    title: 'A controller that starts from a snapshot goes on as before',
+    text: `A controller that starts from a snapshot MUST have the broker epochs, incarnation ids, partition epochs and reassignments from
+      before, and MUST NOT give out a producer id again.`,
+    why: 'These fields are in no Metadata response, so a loss shows only in the next change.',
+    profile: 'internal',
+    harm: 'data',
+    applies: kraft,
+    seenBy: ['wire', 'lifecycle'],
+    source: ['KIP-630'],
+  }),
 });

@@ -482,4 +482,25 @@ export const top = area('TOP', {
       'kafka 3.9: server-common/src/main/java/org/apache/kafka/admin/AdminUtils.java',
     ],
   }),
+  'TOP-045': must({
+    title: 'The name of a deleted topic is free again',
+    text: `After a topic was deleted, CreateTopics MUST come to accept its name, and a name that differs from it only in "." and "_".`,
+    why: 'Tests and deployments delete and create topics under the same few names.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [`${REPLICATION}#replay`, 'KAFKA-14337'],
+  }),
+  'TOP-046': must({
+    title: 'No topic has the name of the metadata log',
+    text: `An Apache broker in KRaft mode MUST refuse CreateTopics for \`__cluster_metadata\` with INVALID_REQUEST (42) or
+      TOPIC_AUTHORIZATION_FAILED (29), also with validate_only.`,
+    why: 'Partition 0 of this topic would have the directory of the metadata log.',
+    profile: 'apache',
+    harm: 'data',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [`${CONTROLLER_APIS}#createTopics`, 'KAFKA-14358'],
+  }),
 });

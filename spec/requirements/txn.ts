@@ -147,9 +147,10 @@ export const txn = area('TXN', {
   }),
   'TXN-012': must({
     title: 'Offsets of a transaction count when it is committed',
-    text: `Offsets of TxnOffsetCommit MUST NOT be returned by OffsetFetch before the transaction is committed, and MUST be returned after that.
-      If it is aborted, the offsets from before MUST stay. Between TxnOffsetCommit and the end of the transaction an OffsetFetch with
-      require_stable MUST return UNSTABLE_OFFSET_COMMIT (88) for these partitions.`,
+    text: `Offsets of TxnOffsetCommit MUST NOT be returned by OffsetFetch before the transaction is committed, and MUST be returned after
+      that, unless a later OffsetCommit has replaced them. If it is aborted, the offsets from before MUST stay. Between
+      TxnOffsetCommit and the end of the transaction an OffsetFetch with require_stable MUST return UNSTABLE_OFFSET_COMMIT (88) for
+      these partitions.`,
     why: 'The offset says up to where the output of the transaction covers the input.',
     profile: 'protocol',
     harm: 'data',
@@ -274,5 +275,121 @@ export const txn = area('TXN', {
     applies: { modes: ['zk', 'kraft'], since: '3.6' },
     seenBy: ['wire'],
     source: ['KIP-890', 'KAFKA-14920'],
+  }),
+  'TXN-023': must({
+    title: 'The next transaction begins after the markers of the last one',
+    text: `After EndTxn was answered with error 0, AddPartitionsToTxn, AddOffsetsToTxn and InitProducerId MUST either be answered with
+      CONCURRENT_TRANSACTIONS (51) or take effect after the transaction is completed. They MUST NOT change its result or its
+      partitions.`,
+    why: 'Otherwise two transactions become one, and the result of the second decides about the records of the first.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: always,
+    seenBy: ['wire'],
+    source: [`${COORDINATOR}#handleAddPartitionsToTransaction`],
+  }),
+  'TXN-024': must({
+    title: 'InitProducerId refuses a timeout outside the limits',
+    text: `InitProducerId with a transactional id MUST return INVALID_TRANSACTION_TIMEOUT (50) for a timeout of 0 or less and for one above
+      transaction.max.timeout.ms, and for no other. It then MUST NOT fence the current producer.`,
+    why: 'An open transaction holds back all READ_COMMITTED consumers of its partitions until its timeout.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: always,
+    seenBy: ['wire'],
+    source: [`${STATE}#validateTransactionTimeoutMs`],
+  }),
+  'TXN-025': must({
+    title: 'A transaction ends although one of its topics was deleted',
+    text: `If a topic of an open transaction was deleted, EndTxn MUST end the transaction in its other partitions, and the producer MUST be
+      able to begin the next one.`,
+    why: 'No marker can be written to the deleted partitions, and the producer would wait for ever.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: always,
+    seenBy: ['wire'],
+    source: [`${KAFKA}/coordinator/transaction/TransactionMarkerChannelManager.scala`],
+  }),
+  'TXN-026': must({
+    title: 'The timeout counts from the beginning of each transaction',
+    text: `The coordinator MUST NOT abort a transaction before its timeout has passed since its first partition was added, however long ago
+      InitProducerId and earlier transactions were.`,
+    why: 'A producer calls InitProducerId once, and may be idle between its transactions.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: always,
+    seenBy: ['wire', 'time'],
+    source: [`${STATE}#timedOutTransactions`],
+  }),
+  'TXN-027': must({
+    title: 'The state of a transactional id survives a crash of its coordinator',
+    text: `After the coordinator was killed and started again, each transactional id MUST have the producer id, epoch, timeout, state,
+      start time and partitions from before, and its requests MUST be answered accordingly. Offsets of an open transaction MUST count
+      when it is committed, and not before.`,
+    why: 'A coordinator that forgets an epoch accepts a fenced producer, and one that forgets a result contradicts its answer.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '3.0' },
+    seenBy: ['wire', 'lifecycle'],
+    source: [`${STATE}#loadTransactionMetadata`],
+  }),
+  'TXN-028': must({
+    title: 'A request of another producer leaves the open transaction as it is',
+    text: `AddPartitionsToTxn, AddOffsetsToTxn and EndTxn up to version 4 with an older or a later epoch MUST be refused as in TXN-003, and
+      so MUST InitProducerId with another producer id. These requests, and those that TXN-008 refuses, MUST NOT change the open
+      transaction.`,
+    why: 'A producer that was taken for dead could commit half of the transaction of its successor.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '3.0' },
+    seenBy: ['wire'],
+    source: [`${COORDINATOR}#endTransaction`],
+  }),
+  'TXN-029': must({
+    title: 'TxnOffsetCommit refuses single partitions as OffsetCommit does',
+    text: `TxnOffsetCommit MUST return UNKNOWN_TOPIC_OR_PARTITION (3) for a partition that does not exist and OFFSET_METADATA_TOO_LARGE
+      (12) for one whose metadata is longer than offset.metadata.max.bytes, and MUST accept the others. The former offset of a refused
+      partition MUST stay, and MUST be stable.`,
+    why: 'A consumer that gets the partition waits until its offset is stable.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: always,
+    seenBy: ['wire'],
+    source: [`${APIS}#handleTxnOffsetCommitRequest`, 'KAFKA-16371'],
+  }),
+  'TXN-030': must({
+    title: 'TxnOffsetCommit needs a transaction that contains the group',
+    text: `TxnOffsetCommit up to version 4 without AddOffsetsToTxn MUST be refused with INVALID_TXN_STATE (48), in version 4 also with
+      TRANSACTION_ABORTABLE (120). With an older producer epoch it MUST get INVALID_PRODUCER_EPOCH (47), and with the instance id of
+      another member FENCED_INSTANCE_ID (82). The offsets MUST NOT be stored.`,
+    why: 'No marker would follow these offsets, and they would never be stable.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['zk', 'kraft'], since: '3.7' },
+    seenBy: ['wire'],
+    source: [`${APIS}#handleTxnOffsetCommitRequest`, 'KIP-890'],
+  }),
+  'TXN-031': must({
+    title: 'ListTransactions filters by duration and by id',
+    text: `ListTransactions MUST name the states of its filter that do not exist. With a duration of 0 or more it MUST list an open
+      transaction only if that began longer ago. From version 2 on it MUST list only ids that match its regular expression as a whole,
+      and MUST return INVALID_REGULAR_EXPRESSION (128) for an invalid one.`,
+    why: 'Operators look for hanging transactions among thousands of ids.',
+    profile: 'protocol',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.8' },
+    seenBy: ['wire'],
+    source: [`${STATE}#listTransactionStates`, 'KIP-994', 'KIP-1152'],
+  }),
+  'TXN-032': must({
+    title: 'A running broker gives up a transactional id when its partition moves',
+    text: `When another broker becomes the coordinator of a transactional id, the former one MUST come to answer with NOT_COORDINATOR (16)
+      or COORDINATOR_NOT_AVAILABLE (15), and the producer MUST be able to end its open transaction at the new one.`,
+    why: 'Two coordinators could commit and abort the same transaction.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: always,
+    seenBy: ['wire'],
+    source: [`${COORDINATOR}#onResignation`],
   }),
 });

@@ -262,4 +262,15 @@ export const val = area('VAL', {
     observed: ['3.9.2, 4.3.1: −1 on topics of CreateTime and LogAppendTime'],
     ambiguity: 'AMB-VAL-3',
   }),
+  'VAL-021': must({
+    title: 'The timestamp 0 is a time like any other',
+    text: `On a topic with CreateTime and without a limit for old timestamps, a record with the timestamp 0 MUST be accepted, and MUST keep
+      this timestamp.`,
+    why: 'Some producers send 0 where the application has set no time.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: both,
+    seenBy: ['wire'],
+    source: [validator],
+  }),
 });

@@ -1,47 +1,10 @@
-import { type CaseContext, defineCase } from '../../case.ts';
+import { defineCase } from '../../case.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
-import { TxnWriter } from '../markers/writers.ts';
 import type { Content } from '../support/batches.ts';
 import { committedIn } from '../support/committed.ts';
-import { wallClock } from '../support/refusal.ts';
 import { transactionApis } from '../transactions/producers.ts';
 import { dataOf, rowsOf, Table } from './table.ts';
-
-/** A transactional producer that writes rows of a table. */
-class Writer {
-  readonly #context: CaseContext;
-  readonly #table: Table;
-  readonly #txn: TxnWriter;
-  readonly #offsets: bigint[] = [];
-
-  private constructor(context: CaseContext, table: Table, txn: TxnWriter) {
-    this.#context = context;
-    this.#table = table;
-    this.#txn = txn;
-  }
-
-  static async open(context: CaseContext, table: Table, name: string): Promise<Writer> {
-    return new Writer(context, table, await TxnWriter.open(context, table.topic, name));
-  }
-
-  get id(): bigint {
-    return this.#txn.id;
-  }
-
-  /** One batch of one row, large enough that a few of them fill a small segment. */
-  async put(key: string, value: string): Promise<bigint> {
-    const record = { key, value: value.padEnd(900, '.'), timestamp: await wallClock(this.#context.client) };
-    const offset = await this.#txn.addRecords([record]);
-    this.#table.noteSent([record], offset);
-    this.#offsets.push(offset);
-    return offset;
-  }
-
-  async end(committed: boolean): Promise<void> {
-    await this.#txn.end(committed);
-    if (!committed) for (const offset of this.#offsets) this.#table.aborted.add(offset);
-  }
-}
+import { Writer } from './writer.ts';
 
 const byKey = (found: readonly Content[]) => Object.fromEntries(found.map(({ key, value }) => [key, value]));
 

@@ -14,7 +14,7 @@ const veryPatient = {
 export default defineCase({
   id: 'quorum/changed-voters',
   why: 'Controllers are replaced one after the other while the cluster works.',
-  checks: ['QUO-010', 'QUO-012', 'QUO-013', 'QUO-069'],
+  checks: ['QUO-010', 'QUO-011', 'QUO-012', 'QUO-013', 'QUO-069'],
   since: '4.1',
   controllers: 3,
   config: veryPatient,
@@ -52,11 +52,12 @@ export default defineCase({
     for (const follower of [first, second]) await cluster.pause(follower);
     const waiting = await client.connect(before.leader);
     await waiting.send('RemoveRaftVoter', 0, removalOf(firstKey!));
-    await eventually(
+    const uncommitted = await eventually(
       client,
       async () => await administrator.voters(),
       (voters) => voters.length === 2,
     );
+    expect('QUO-011', uncommitted.length, 'voters while the removal is not committed').equals(2).orStop();
     const removed = await administrator.remove(secondKey!);
     expect('QUO-010', removed, 'error code of RemoveRaftVoter during a change').isError('REQUEST_TIMED_OUT');
     const added = await administrator.add({ id: 70, directoryId: administrator.anotherDirectory });

@@ -23,6 +23,12 @@ export async function voterAt(context: CaseContext, quorum: Quorum, isLeader: bo
   return await PuppetVoter.open(context, { id: second, node: isLeader ? quorum.leader : first });
 }
 
+/** The epoch of a controller in any role: it names it when it refuses a Fetch of epoch 0. */
+export async function epochAt(context: CaseContext, node: number): Promise<unknown> {
+  const observer = await PuppetVoter.open(context, { id: 99, node });
+  return ((await observer.fetch({})).partition.currentLeader as Tree | undefined)?.leaderEpoch;
+}
+
 /** The quorum when its log grows no more: all controllers have registered, and have all records. */
 export async function quorumAtRest(context: CaseContext): Promise<Quorum> {
   const { client, cluster } = context;

@@ -62,7 +62,9 @@ export default defineCase({
       await writeAll(value);
       await untilDone(client, 'EndTxn', async () => await producer.tryEnd(committed));
       await crash();
-      await untilDone(client, 'the repeated EndTxn', async () => await producer.tryEnd(committed));
+      expect('TXN-011', await producer.endedWith(committed), 'error code of the repeated EndTxn')
+        .equals(0)
+        .orStop();
     }
     await producer.add(topic, ...partitions);
     await writeAll('c');

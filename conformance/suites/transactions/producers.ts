@@ -17,6 +17,7 @@ import { CaseEnded } from '../../driver/endings.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { batch, records } from '../support/batches.ts';
 import { wallClock } from '../support/refusal.ts';
+import { eventually } from '../support/replicas.ts';
 
 export const transactionApis = { FindCoordinator: 1, InitProducerId: 0, AddPartitionsToTxn: 0, EndTxn: 0 };
 
@@ -158,6 +159,21 @@ export class Producer implements Identity {
     }));
   }
 
+  /** The error code of one AddOffsetsToTxn. */
+  async tryAddOffsets(groupId: string): Promise<number> {
+    const { transactionalId, producerId, producerEpoch } = this;
+    const body = { transactionalId, producerId, producerEpoch, groupId };
+    const version = this.#client.version('AddOffsetsToTxn', 3);
+    return (await this.connection.request('AddOffsetsToTxn', version, body)).errorCode as number;
+  }
+
+  /** A producer with this transactional id and connection that has another producer id or epoch. */
+  claiming(identity: Partial<Identity>): Producer {
+    const other = new Producer(this.#client, this.connection, this.transactionalId, this.#timeoutMs);
+    other.take({ producerId: this.producerId, producerEpoch: this.producerEpoch, ...identity });
+    return other;
+  }
+
   /** One Produce with one record. */
   async tryWrite(topic: string, value: string, sent: Sent = {}): Promise<ProduceResult> {
     const { partition = 0, version = this.#client.version('Produce', classic.Produce) } = sent;
@@ -193,6 +209,12 @@ export class Producer implements Identity {
       producerId: (answer.producerId ?? -1n) as bigint,
       producerEpoch: (answer.producerEpoch ?? -1) as number,
     };
+  }
+
+  /** The error code of EndTxn once it is none that passes, for cases in which a transaction that never ends is the violation. */
+  async endedWith(committed: boolean): Promise<number> {
+    const ask = async (): Promise<number> => (await this.tryEnd(committed)).errorCode;
+    return await eventually(this.#client, ask, (errorCode) => !passing.has(errorCode));
   }
 
   /** Ends the transaction, and repeats that until it is completed. */

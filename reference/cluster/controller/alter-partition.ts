@@ -89,7 +89,7 @@ function decideOne(
     leaderEpoch: partition.leaderEpoch + (isElected ? 1 : 0),
     isr: change?.isr ?? partition.isr,
     leaderRecoveryState: change?.leaderRecoveryState ?? partition.recoveryState ?? 0,
-    partitionEpoch: partition.partitionEpoch + records.length,
+    partitionEpoch: partition.partitionEpoch + records.length, // ELE-025
   };
   return { result, records };
 }

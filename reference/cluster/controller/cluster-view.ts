@@ -82,7 +82,7 @@ export class ClusterView {
   }
 
   #removeName(name: string): void {
-    if (this.collidingTopic(name) === name) this.#names.delete(collisionKey(name));
+    if (this.collidingTopic(name) === name) this.#names.delete(collisionKey(name)); // TOP-045
   }
 
   #addName(name: string): void {

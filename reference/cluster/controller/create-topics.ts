@@ -136,7 +136,7 @@ function createOne(topic: NewTopic, context: CreateTopicsContext): NewlyMade | T
 /** Topics of one request are not compared with each other. */
 function nameFault(name: string, { image, collidingTopic }: ClusterView): TopicFault | undefined {
   if (name === CLUSTER_METADATA_TOPIC) {
-    return topicFault(42, `Creation of internal topic ${CLUSTER_METADATA_TOPIC} is prohibited.`);
+    return topicFault(42, `Creation of internal topic ${CLUSTER_METADATA_TOPIC} is prohibited.`); // TOP-046
   }
   const fault = topicNameFault(name);
   if (fault !== undefined) return topicFault(17, `Topic name is invalid: ${fault}`); // TOP-001

@@ -34,7 +34,7 @@ export function decideElectLeaders(
       const elected = electOne(topic, partitionId, electionType === PREFERRED, view);
       if (!('errorCode' in elected)) records.push(...elected);
       // Who asks for all partitions wants to hear of those that needed it.
-      if (topicPartitions === null && elected === NOT_NEEDED) return [];
+      if (topicPartitions === null && elected === NOT_NEEDED) return []; // ELE-027
       const { errorCode, errorMessage } = 'errorCode' in elected ? elected : topicFault(0, null);
       return [{ partitionId, errorCode, errorMessage }];
     }),
@@ -60,7 +60,7 @@ function electOne(
   if (partition === undefined) return topicFault(3, `No such partition as ${name}-${partitionId}`);
   const { leader, replicas } = partition;
   if (isPreferred ? leader === replicas[0] : leader >= 0) return NOT_NEEDED; // ELE-020
-  const kind = isPreferred ? 'preferred' : 'unclean';
+  const kind = isPreferred ? 'preferred' : 'unclean'; // ELE-026
   const records = partitionChange(view, { topic, partition }, {}, { kind });
   if (records.length > 0) return records;
   return isPreferred ? NO_PREFERRED : NO_ELIGIBLE; // ELE-021

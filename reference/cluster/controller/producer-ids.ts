@@ -21,7 +21,7 @@ export interface ProducerIdsDecision {
 /** The next block, and the record after whose commit it may be used. @requirement TOP-024 */
 export function decideProducerIds(image: MetadataImage, brokerId: number): ProducerIdsDecision {
   const firstId = image.nextProducerId; // GUA-011
-  const nextProducerId = firstId + BLOCK_LENGTH;
+  const nextProducerId = firstId + BLOCK_LENGTH; // REG-042
   assert(Number.isSafeInteger(nextProducerId), 'producer ids are safe integers');
   const brokerEpoch = image.brokers.get(brokerId)?.epoch ?? -1;
   return {

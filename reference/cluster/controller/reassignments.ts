@@ -62,7 +62,7 @@ function reassigned(
   if (fault !== undefined) return topicFault(39, fault); // RAS-001
   const factor = partition.replicas.length - (partition.addingReplicas?.length ?? 0);
   if (!mayChangeFactor && factor !== replicas.length)
-    return topicFault(38, `The replication factor is changed from ${factor} to ${replicas.length}`); // RAS-001
+    return topicFault(38, `The replication factor is changed from ${factor} to ${replicas.length}`); // RAS-001, RAS-013
   const removingReplicas = sorted(partition.replicas.filter((id) => !replicas.includes(id)));
   const added = sorted(replicas.filter((id) => !partition.replicas.includes(id)));
   // A request that adds nothing new, a repeated one above all, does not turn the replicas that are being added into old ones.
@@ -80,7 +80,7 @@ function cancelled(found: PartitionOfTopic, view: ClusterView): readonly Metadat
   const inSync = partition.isr.filter(stays);
   if (inSync.length === 0 && !view.allowsUncleanElection(topic.name)) {
     const what = `Unable to revert partition assignment for ${topic.name}:${partition.partition}`;
-    return topicFault(39, `${what} because it would require an unclean leader election.`);
+    return topicFault(39, `${what} because it would require an unclean leader election.`); // RAS-015
   }
   const isr = inSync.length > 0 ? inSync : replicas.slice(0, 1);
   const wanted = { replicas, isr, addingReplicas: [], removingReplicas: [] };
@@ -103,7 +103,7 @@ export function listReassignments(
   const found = asked.flatMap(({ name, numbers }) => {
     const all = [...(image.topics.get(name)?.partitions.values() ?? [])];
     const partitions = all
-      .filter((partition) => isReassigned(partition) && numbers?.has(partition.partition) !== false)
+      .filter((partition) => isReassigned(partition) && numbers?.has(partition.partition) !== false) // RAS-014
       .map(({ partition, replicas, addingReplicas = [], removingReplicas = [] }) => ({
         partitionIndex: partition,
         replicas,

@@ -30,7 +30,7 @@ export function* imageRecords(image: MetadataImage): Generator<MetadataRecord> {
     yield { type: 'ClientQuotaRecord', version: 0, value }; // QTA-031
   if (image.nextProducerId > 0) {
     const value = { brokerId: -1, brokerEpoch: -1, nextProducerId: image.nextProducerId };
-    yield { type: 'ProducerIdsRecord', version: 0, value };
+    yield { type: 'ProducerIdsRecord', version: 0, value }; // SNP-010
   }
   yield* image.kept.values();
 }

@@ -131,7 +131,7 @@ export class Election {
 
   /** A voter has answered to a request that this role has sent. */
   recordVote(voter: number, isGranted: boolean, now: Now): void {
-    (isGranted ? this.#granted : this.#refused).add(voter);
+    (isGranted ? this.#granted : this.#refused).add(voter); // QUO-072
     this.#count(now);
   }
 

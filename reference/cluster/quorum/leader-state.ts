@@ -80,7 +80,7 @@ export class LeaderState {
   /** A replica asks for what follows `endOffset`. */
   fetched(key: ReplicaKey, endOffset: Offset, leaderEndOffset: Offset, now: Now): void {
     const before = this.progressOf(key);
-    const hasCaughtUp = endOffset >= leaderEndOffset;
+    const hasCaughtUp = endOffset >= leaderEndOffset; // QUO-075
     const hadCaughtUp = before !== undefined && endOffset >= before.leaderEndOffset;
     const lastCaughtUpMs = hasCaughtUp ? now.wallMs : hadCaughtUp ? before.lastFetchMs : -1;
     this.#replicas.set(this.#nameOf(key), {

@@ -190,7 +190,7 @@ function faultOf(maxWaitMs: number, partition: PartitionRequest, epoch: number):
   const { currentLeaderEpoch, lastFetchedEpoch, fetchOffset } = partition;
   const isSound =
     maxWaitMs >= 0 && fetchOffset >= 0 && lastFetchedEpoch >= 0 && lastFetchedEpoch <= currentLeaderEpoch;
-  if (!isSound) return errorCodes.INVALID_REQUEST;
+  if (!isSound) return errorCodes.INVALID_REQUEST; // QUO-076
   if (currentLeaderEpoch === epoch) return errorCodes.NONE;
   return currentLeaderEpoch < epoch ? errorCodes.FENCED_LEADER_EPOCH : errorCodes.UNKNOWN_LEADER_EPOCH; // REG-010
 }

@@ -235,7 +235,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
   changeVoters(voters: VoterSet, done: (isCommitted: boolean) => void, now: Now): void {
     assert(this.isLeader, 'only the leader changes the voters');
     this.#appendControl([{ type: 'KRAFT_VOTERS', value: voters.toRecord() }], now);
-    this.#waits.add(this.log.logEndOffset, done);
+    this.#waits.add(this.log.logEndOffset, done); // QUO-077
     this.flush(now);
   }
 
@@ -364,7 +364,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
 
   /** The log was changed from the offset on by its leader. */
   #readVoters(from: Offset, now: Now): void {
-    this.#history.truncated(from);
+    this.#history.truncated(from); // QUO-073
     this.log.replayControl(({ baseOffset, control }) => this.#history.appended(baseOffset, control), from);
     this.election.votersChanged(now);
   }

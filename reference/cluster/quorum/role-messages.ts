@@ -53,7 +53,7 @@ export class RoleMessages {
     this.#votes = asks ? new VoteCollection(requests, role, this.#others, log, now) : undefined;
     this.#announcements =
       role.name === 'Leader' ? new EpochAnnouncements(requests, role, silenceMs, now) : undefined;
-    if (role.name === 'Resigned') this.resigned(role, successors);
+    if (role.name === 'Resigned') this.resigned(role, successors); // QUO-074
   }
 
   resigned(role: Role, successors: readonly ReplicaKey[]): void {

@@ -42,5 +42,5 @@ function faultOf(body: Messages['InitProducerIdRequest'], maxTimeoutMs: number):
   if (half || transactionalId === '') return errorCodes.INVALID_REQUEST;
   if (transactionalId === null) return errorCodes.NONE;
   const fits = transactionTimeoutMs > 0 && transactionTimeoutMs <= maxTimeoutMs;
-  return fits ? errorCodes.NONE : errorCodes.INVALID_TRANSACTION_TIMEOUT;
+  return fits ? errorCodes.NONE : errorCodes.INVALID_TRANSACTION_TIMEOUT; // TXN-024
 }

@@ -6,10 +6,12 @@
  * Errors  14 while some are still to come; 128 for an expression that is invalid or too costly. States that do not exist are named in the answer.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionStateManager.scala#listTransactionStates; KIP-664, KIP-994, KIP-1152
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Expressions } from '../../core/ports/expressions.ts';
 import type { Messages } from '../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
+import { accessOf } from '../../security/authorization/access.ts';
 import { TRANSACTION_STATES, type Transaction } from '../transactions/transaction.ts';
 import type { CoordinatorContext } from './coordinator-context.ts';
 
@@ -20,16 +22,18 @@ const knownStates: ReadonlySet<string> = new Set([...TRANSACTION_STATES, 'Dead',
 /** @requirement TXN-017 */
 export const listTransactionsHandler =
   ({ transactions, expressions }: CoordinatorContext): ApiHandler<'ListTransactions'> =>
-  ({ body }, respond, now) => {
+  (request, respond, now) => {
+    const { body } = request;
     const all = transactions.all();
     const found = typeof all === 'number' ? all : selected(all, body, expressions, now.wallMs);
     if (typeof found === 'number') {
       respond.answer({ errorCode: found });
       return;
     }
+    const visible = found.filter(([id]) => accessOf(request).allows('Describe', 'TransactionalId', id)); // ACL-012
     respond.answer({
       unknownStateFilters: body.stateFilters.filter((name) => !knownStates.has(name)),
-      transactionStates: found.map(([transactionalId, { producerId, state }]) => ({
+      transactionStates: visible.map(([transactionalId, { producerId, state }]) => ({
         transactionalId,
         producerId,
         transactionState: state,
@@ -49,7 +53,7 @@ function selected(
     ([, { state, producerId, startedAtMs }]) =>
       (states.size === 0 || states.has(state)) &&
       (producerIds.size === 0 || producerIds.has(producerId)) &&
-      (durationFilter < 0 || nowMs - startedAtMs > durationFilter),
+      (durationFilter < 0 || nowMs - startedAtMs > durationFilter), // TXN-031
   );
   if (!transactionalIdPattern) return found;
   const ids = expressions.matching(

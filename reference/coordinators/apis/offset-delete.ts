@@ -4,14 +4,17 @@
  * Errors  24 for an empty group id, 69 for an unknown group, 68 for members that are no consumers, 86 for a topic that is read, 3 for an unknown partition.
  * Source  KIP-496; kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleOffsetDeleteRequest
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
+import { accessOf } from '../../security/authorization/access.ts';
 import { ByPartition } from '../committed-offsets/committed-offsets.ts';
 import type { CoordinatorContext } from './coordinator-context.ts';
 
 export const offsetDeleteHandler =
   ({ groups, image }: CoordinatorContext): ApiHandler<'OffsetDelete'> =>
-  ({ body }, respond, now) => {
+  (request, respond, now) => {
+    const { body } = request;
     const found = body.groupId === '' ? errorCodes.INVALID_GROUP_ID : groups.existing(body.groupId);
     if (typeof found === 'number') {
       respond.answer({ errorCode: found });
@@ -19,7 +22,7 @@ export const offsetDeleteHandler =
     }
     const { shard, group } = found;
     if (group.state !== 'Empty' && group.protocolType !== 'consumer') {
-      respond.answer({ errorCode: errorCodes.NON_EMPTY_GROUP });
+      respond.answer({ errorCode: errorCodes.NON_EMPTY_GROUP }); // GOF-017
       return;
     }
     const isSubscribed = group.subscriptions();
@@ -27,6 +30,8 @@ export const offsetDeleteHandler =
     const topics = body.topics.map(({ name, partitions }) => ({
       name,
       partitions: partitions.map(({ partitionIndex }) => {
+        if (!accessOf(request).allows('Read', 'Topic', name))
+          return { partitionIndex, errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED };
         const exists = image().topics.get(name)?.partitions.has(partitionIndex) === true;
         if (!exists) return { partitionIndex, errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION };
         if (isSubscribed(name)) return { partitionIndex, errorCode: errorCodes.GROUP_SUBSCRIBED_TO_TOPIC }; // GOF-012

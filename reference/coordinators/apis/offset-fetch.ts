@@ -6,11 +6,13 @@
  * Errors  14 and 16 for the group; 88 for a partition with an open transaction, if the client asks for stable offsets; 100 for an unknown id.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleOffsetFetchRequest; KIP-447, KIP-709, KIP-848
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { MetadataImage } from '../../cluster/metadata/image.ts';
 import type { Now } from '../../core/base/actor.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
+import { type Access, accessOf } from '../../security/authorization/access.ts';
 import type {
   ByPartition,
   CommittedOffset,
@@ -41,15 +43,20 @@ interface Asked {
   readonly apiVersion: number;
   readonly requireStable: boolean;
   readonly image: MetadataImage;
+  readonly access: Access;
 }
 
 export const offsetFetchHandler =
   (context: CoordinatorContext): ApiHandler<'OffsetFetch'> =>
-  ({ apiVersion, body }, respond, now) => {
-    const asked = { apiVersion, requireStable: body.requireStable, image: context.image() };
+  (request, respond, now) => {
+    const { apiVersion, body } = request;
+    const access = accessOf(request);
+    const mayDescribe = (groupId: string): boolean => access.allows('Describe', 'Group', groupId);
+    const asked = { apiVersion, requireStable: body.requireStable, image: context.image(), access };
     if (apiVersion >= MANY_GROUPS_SINCE) {
       const groups = body.groups.map((group) => {
         const { groupId, memberId, memberEpoch, topics } = group;
+        if (!mayDescribe(groupId)) return forbidden(groupId);
         const refused = refusal(context, groupId, memberId, memberEpoch);
         return refused === errorCodes.NONE
           ? ofGroup(context, groupId, topics, asked) // GOF-002
@@ -58,12 +65,20 @@ export const offsetFetchHandler =
       whenReplicated(context, groups, asked, now, (answers) => respond.answer({ groups: answers }));
       return;
     }
-    whenReplicated(context, [ofGroup(context, body.groupId, body.topics, asked)], asked, now, ([answer]) => {
+    const only = mayDescribe(body.groupId)
+      ? ofGroup(context, body.groupId, body.topics, asked)
+      : forbidden(body.groupId);
+    whenReplicated(context, [only], asked, now, ([answer]) => {
       const { topics = [], errorCode = 0 } = answer!;
       const isPerPartition = errorCode !== 0 && apiVersion < GROUP_ERROR_SINCE;
       respond.answer({ errorCode, topics: isPerPartition ? failed(body.topics ?? [], errorCode) : topics });
     });
   };
+
+const forbidden = (groupId: string): GroupAnswer => ({
+  groupId,
+  errorCode: errorCodes.GROUP_AUTHORIZATION_FAILED,
+});
 
 /** Stable offsets are the latest ones, so their answer waits for the replicas. Clients of all versions try again after 16. */
 function whenReplicated(
@@ -73,7 +88,11 @@ function whenReplicated(
   now: Now,
   reply: (answers: readonly GroupAnswer[]) => void,
 ): void {
-  const shards = requireStable ? answers.map(({ groupId = '' }) => groups.shard(groupId)) : [];
+  const shards = requireStable
+    ? answers.map(({ groupId = '', errorCode }) =>
+        errorCode === errorCodes.GROUP_AUTHORIZATION_FAILED ? errorCode : groups.shard(groupId),
+      )
+    : [];
   const awaited = new Set(shards.filter((shard) => typeof shard !== 'number'));
   const checked = [...answers];
   let left = awaited.size;
@@ -111,13 +130,14 @@ function ofGroup(
   if (typeof shard === 'number') return { groupId, topics: [], errorCode: shard };
   const stable = asked.requireStable ? shard.groups.get(groupId)?.offsets : undefined;
   const offsets = asked.requireStable ? stable : shard.replicatedOffsets(groupId);
-  const wanted = topics ?? committedTopics(offsets, asked.image); // GOF-002
+  const wanted = topics ?? committedTopics(offsets, asked); // GOF-002
   return { groupId, errorCode: 0, topics: wanted.map((topic) => topicAnswer(topic, offsets, stable, asked)) };
 }
 
 /** Every partition for which the group has an offset. */
-function committedTopics(offsets: Offsets, image: MetadataImage): AskedTopic[] {
+function committedTopics(offsets: Offsets, { image, access }: Asked): AskedTopic[] {
   return [...(offsets?.topics() ?? [])].flatMap(([name, partitions]) => {
+    if (!access.allows('Describe', 'Topic', name)) return []; // ACL-012
     const topicId = image.topics.get(name)?.id;
     return topicId === undefined ? [] : [{ name, topicId, partitionIndexes: [...partitions.keys()] }];
   });
@@ -133,10 +153,12 @@ function topicAnswer(
   const { topicId = '', partitionIndexes } = topic;
   const name = asked.apiVersion >= TOPIC_IDS_SINCE ? asked.image.topicsById.get(topicId)?.name : topic.name;
   if (name === undefined) {
-    const partitions = partitionIndexes.map((index) => noOffset(index, errorCodes.UNKNOWN_TOPIC_ID));
+    const partitions = partitionIndexes.map((index) => noOffset(index, errorCodes.UNKNOWN_TOPIC_ID)); // GOF-016
     return { topicId, partitions };
   }
   const partitions = partitionIndexes.map((partitionIndex): PartitionAnswer => {
+    if (!asked.access.allows('Describe', 'Topic', name))
+      return noOffset(partitionIndex, errorCodes.TOPIC_AUTHORIZATION_FAILED);
     if (stable?.isPending(name, partitionIndex))
       return noOffset(partitionIndex, errorCodes.UNSTABLE_OFFSET_COMMIT);
     const committed = offsets?.get(name, partitionIndex);

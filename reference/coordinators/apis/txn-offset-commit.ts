@@ -6,11 +6,13 @@
  * Errors  those of `offset-entries.ts` for partitions; a refusal by the group or the coordinator of the transaction is the answer for all.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleTxnOffsetCommitRequest; KIP-447, KIP-890
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
 import type { Messages } from '../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
 import { admissionOf } from '../../partitions/produce/transactional.ts';
+import { accessOf } from '../../security/authorization/access.ts';
 import { mayCommitInTransaction } from '../committed-offsets/commit-rule.ts';
 import { ConsumerGroup } from '../consumer-groups/consumer-group.ts';
 import { mayCommitAsConsumer } from '../consumer-groups/offset-rules.ts';
@@ -30,8 +32,9 @@ const ADDED_BY_BROKER_SINCE = 5;
 
 export const txnOffsetCommitHandler =
   (context: CoordinatorContext): ApiHandler<'TxnOffsetCommit'> =>
-  ({ apiVersion, body }, respond, now) => {
-    const { topics, known } = entriesOf(body.topics, context.image());
+  (request, respond, now) => {
+    const { apiVersion, body } = request;
+    const { topics, known } = entriesOf(body.topics, context.image(), accessOf(request));
     const answer: Answer = (errorCode, entries = known) => {
       const isUnexpected =
         errorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS && apiVersion < LOADING_SINCE;
@@ -73,7 +76,8 @@ function admitted(
     now,
     (refusals, then) => {
       const [refused] = refusals.values();
-      if (refused === undefined) goOn(then);
+      if (refused === undefined)
+        goOn(then); // TXN-030
       else answer(codeFor(refused, apiVersion));
     },
   );
@@ -103,7 +107,7 @@ function commit(
     return;
   }
   const { layers } = config();
-  const fitting = fittingIn(known, config().number('offset.metadata.max.bytes'));
+  const fitting = fittingIn(known, config().number('offset.metadata.max.bytes')); // TXN-029
   if (fitting.length === 0) {
     answer(errorCodes.NONE, fitting);
     return;

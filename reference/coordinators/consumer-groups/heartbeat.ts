@@ -6,9 +6,11 @@
  * Errors  25, 82, 110 and 111 for the member, 81 for a full group, as values.
  * Source  Apache Kafka 4.3.1, org.apache.kafka.coordinator.group.GroupMetadataManager#consumerGroupHeartbeat; KIP-848
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
+import type { Access } from '../../security/authorization/access.ts';
 import { isSame, isWithin, listOf, NOTHING, sinceEpoch, type TopicPartitions } from './assignment.ts';
 import type { Changes } from './changes.ts';
 import { tombstonesOf } from './consumer-group.ts';
@@ -31,6 +33,7 @@ export type HeartbeatAnswer = Draft<Messages['ConsumerGroupHeartbeatResponse']>;
 export interface HeartbeatCommand extends Request {
   readonly clientId: string;
   readonly clientHost: string;
+  readonly access?: Access;
 }
 
 /** The member epochs that ask for something else. */
@@ -52,7 +55,12 @@ export function heartbeat(
   const former = memberEpoch === JOINS ? joining(changes, command) : present(changes, command);
   if (typeof former === 'number') return former;
   const owned = command.topicPartitions ?? undefined;
-  updateMember(changes, { memberId, subscription: subscriptionOf(former, command), owned }, tools, now);
+  updateMember(
+    changes,
+    { memberId, subscription: subscriptionOf(former, command), owned, access: command.access },
+    tools,
+    now,
+  );
   const member = group.members.get(memberId)!;
   const saysAll =
     command.rebalanceTimeoutMs !== -1 &&
@@ -127,7 +135,7 @@ const isCurrent = (
   owned: readonly TopicPartitions[] | undefined,
 ): boolean =>
   memberEpoch === epoch ||
-  (memberEpoch < epoch && memberEpoch === previousEpoch && owned !== undefined && isWithin(owned, assigned));
+  (memberEpoch < epoch && memberEpoch === previousEpoch && owned !== undefined && isWithin(owned, assigned)); // CGP-025
 
 /** @requirement CGP-005 */
 function leave(

@@ -36,7 +36,8 @@ export function limitRevocation(
   tools: ConsumerGroupTools,
   now: Now,
 ): void {
-  if (progress !== 'UNREVOKED_PARTITIONS') group.timers.cancel(id, 'revocation', tools.timers);
+  if (progress !== 'UNREVOKED_PARTITIONS')
+    group.timers.cancel(id, 'revocation', tools.timers); // CGP-024
   else if (classic === null) limitTime(group, id, 'revocation', rebalanceTimeoutMs, tools, now);
 }
 

@@ -91,7 +91,7 @@ function awaitSync(group: ConsumerGroup, memberId: string, tools: ConsumerGroupT
   group.timers.cancel(memberId, 'join', tools.timers);
   if (member === undefined) return;
   keepSession(group, member, tools, now);
-  limitTime(group, memberId, 'sync', member.rebalanceTimeoutMs, tools, now);
+  limitTime(group, memberId, 'sync', member.rebalanceTimeoutMs, tools, now); // CGP-028
 }
 
 function refusalOf(group: ConsumerGroup, command: JoinCommand, { config }: ConsumerGroupTools): number {
@@ -207,7 +207,7 @@ function classicMember(
   if (typeof member === 'number') return member;
   const { classic } = member;
   if (classic === null) return errorCodes.UNKNOWN_MEMBER_ID;
-  return generation === member.epoch ? { ...member, classic } : errorCodes.ILLEGAL_GENERATION;
+  return generation === member.epoch ? { ...member, classic } : errorCodes.ILLEGAL_GENERATION; // CGP-027
 }
 
 /** A member that was told to join again has its rebalance timeout for it. */

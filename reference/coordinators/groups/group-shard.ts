@@ -92,7 +92,8 @@ export class GroupShard implements CoordinatorState, GroupPartition {
     if (known instanceof ConsumerGroup && known.state !== 'Empty')
       joinConsumerGroup(known, command, newMemberId(instanceId ?? clientId, this), this.consumer, now, reply);
     else if (known instanceof Group) joinGroup(known, command, this, now, reply);
-    else if (memberId !== '') reply(joinError(errorCodes.UNKNOWN_MEMBER_ID, memberId));
+    else if (memberId !== '')
+      reply(joinError(errorCodes.UNKNOWN_MEMBER_ID, memberId)); // GRP-030
     else this.createByJoin(command, now, reply, known);
   }
 
@@ -152,7 +153,7 @@ export class GroupShard implements CoordinatorState, GroupPartition {
     else {
       // Keys of later versions belong to consumer groups, or to groups that this broker does not coordinate.
       const stored = decodeRecord(key, value);
-      if (stored !== undefined) this.consumer.replay(stored); // GUA-033
+      if (stored !== undefined) this.consumer.replay(stored); // GUA-033, CGP-026
     }
   }
 
@@ -195,7 +196,7 @@ export class GroupShard implements CoordinatorState, GroupPartition {
     const known = this.groups.get(id);
     if (value === null && known instanceof ConsumerGroup) return;
     const group = new Group(id, known?.offsets);
-    if (value !== null) restoreGroup(group, value); // GUA-032
+    if (value !== null) restoreGroup(group, value); // GUA-032, GRP-034
     if (value === null && group.offsets.isEmpty) this.groups.delete(id);
     else this.groups.set(id, group);
   }

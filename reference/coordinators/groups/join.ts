@@ -244,7 +244,7 @@ function storeReplacement(
     const leads = group.leaderId === member.id;
     // A leader of an old version would assign anew, so it is told that its former self leads.
     const answer = canSkipAssignment
-      ? { skipAssignment: leads }
+      ? { skipAssignment: leads } // GRP-033
       : { leader: formerLeader, withMembers: false };
     answerJoin(group, member, answer);
   });

@@ -51,7 +51,7 @@ function leave(group: Group, { memberId, groupInstanceId }: MemberName, tools: G
   // Administrators remove a static member by its instance id alone.
   const member =
     memberId === ''
-      ? (group.memberOfInstance(groupInstanceId) ?? errorCodes.UNKNOWN_MEMBER_ID)
+      ? (group.memberOfInstance(groupInstanceId) ?? errorCodes.UNKNOWN_MEMBER_ID) // GRP-031
       : group.named(memberId, groupInstanceId);
   if (typeof member === 'number') return member;
   forgetMember(group, member, tools);

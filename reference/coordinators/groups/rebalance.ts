@@ -75,7 +75,7 @@ function waitForJoins(group: Group, tools: GroupTools, now: Now): void {
 export function completeJoin(group: Group, tools: GroupTools, now: Now): void {
   tools.timers.cancel(group.joinTimer);
   for (const member of [...group.members.values()]) {
-    if (member.join !== undefined || member.instanceId !== null) continue; // GRP-010
+    if (member.join !== undefined || member.instanceId !== null) continue; // GRP-010, GRP-032
     tools.timers.cancel(member.session);
     group.remove(member);
   }
@@ -136,7 +136,7 @@ export function answerJoin(
 
 /** Members that joined and never asked for their assignment hold up the others no longer. @requirement GRP-011 */
 function removeUnsynced(group: Group, tools: GroupTools, now: Now): void {
-  if (group.pendingSync.size === 0) return;
+  if (group.pendingSync.size === 0) return; // GRP-029
   for (const id of [...group.pendingSync]) {
     const member = group.members.get(id);
     if (member === undefined) continue;
@@ -169,7 +169,7 @@ export function keepAlive(
   tools.timers.cancel(member.session);
   member.session = tools.timers.start(now, timeoutMs, (then) => {
     // Who waits for an answer cannot send heartbeats.
-    if (!member.isNew && (member.join !== undefined || member.sync !== undefined)) return;
+    if (!member.isNew && (member.join !== undefined || member.sync !== undefined)) return; // GRP-028
     dropMember(group, member, tools, then); // GRP-007
   });
 }

@@ -151,6 +151,6 @@ export class CoordinatorLog<State extends CoordinatorState> {
     this.#led.delete(number);
     led.partition.markerAppended = undefined;
     this.#loading = this.#loading.filter((each) => each !== led);
-    if (led.phase === 'active') led.state.unloaded(now);
+    if (led.phase === 'active') led.state.unloaded(now); // GRP-035, TXN-032
   }
 }

@@ -33,7 +33,7 @@ export function endRule(
     return errorCodes.CONCURRENT_TRANSACTIONS;
   const repeats = raisesEpoch && namesEndedEpoch(before, command);
   if (before.producerId !== command.producerId && !repeats) return errorCodes.INVALID_PRODUCER_ID_MAPPING; // TXN-008
-  if (before.producerEpoch !== command.producerEpoch && !repeats) return errorCodes.PRODUCER_FENCED; // TXN-003
+  if (before.producerEpoch !== command.producerEpoch && !repeats) return errorCodes.PRODUCER_FENCED; // TXN-003, TXN-028
   if (isChanging) return errorCodes.CONCURRENT_TRANSACTIONS;
   if (before.state === 'Ongoing') return 'end';
   const isSame = before.state === (committed ? 'CompleteCommit' : 'CompleteAbort');

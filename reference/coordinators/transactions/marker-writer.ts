@@ -85,7 +85,8 @@ function dividedByLeader(
   const byLeader = new Map<number, PartitionName[]>();
   for (const [name, one] of left) {
     const partition = image.topics.get(one.topic)?.partitions.get(one.partition);
-    if (partition === undefined) left.delete(name);
+    if (partition === undefined)
+      left.delete(name); // TXN-025
     else if (partition.leader >= 0)
       byLeader.set(partition.leader, [...(byLeader.get(partition.leader) ?? []), one]);
   }

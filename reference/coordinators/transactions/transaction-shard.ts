@@ -101,7 +101,7 @@ export class TransactionShard implements CoordinatorState {
     if (transactionalId === undefined) return;
     const transaction = value === null ? undefined : readTransactionValue(value);
     if (value === null) this.entries.delete(transactionalId);
-    else if (transaction !== undefined) this.entryOrNew(transactionalId).transaction = transaction; // GUA-035, GUA-036
+    else if (transaction !== undefined) this.entryOrNew(transactionalId).transaction = transaction; // GUA-035, GUA-036, TXN-027
   }
 
   transactionEnded(): void {

@@ -126,7 +126,7 @@ export const added = (before: Transaction, partitions: Partitions, nowMs: number
   state: 'Ongoing',
   previousProducerId: before.producerId,
   partitions: new Map([...before.partitions, ...partitions]),
-  startedAtMs: before.state === 'Ongoing' ? before.startedAtMs : nowMs,
+  startedAtMs: before.state === 'Ongoing' ? before.startedAtMs : nowMs, // TXN-026
   updatedAtMs: nowMs,
   isRaised: false,
 });

@@ -223,7 +223,7 @@ export function inForce(
     const text = broker.texts.get(coarser);
     if (text === undefined) continue;
     const finest = String(BigInt(text.trim()) * BigInt(factor));
-    return { text: withoutLimit(server, finest), source: layerOf(coarser, broker) };
+    return { text: withoutLimit(server, finest), source: layerOf(coarser, broker) }; // RET-012
   }
   return { text: definition.default ?? null, source: 'default' };
 }

@@ -40,14 +40,14 @@ export class DelayedProduce implements DelayedOperation {
   complete(_now: Now): void {
     for (const waiting of this.#waiting) {
       // PRD-019: replicated records are a success even if the timeout was 0. PRD-031: the offset stays.
-      waiting.verdict.errorCode = this.#resultOf(waiting) ?? errorCodes.REQUEST_TIMED_OUT;
+      waiting.verdict.errorCode = this.#resultOf(waiting) ?? errorCodes.REQUEST_TIMED_OUT; // ISR-025
     }
     this.#answer();
   }
 
   #resultOf({ partition, requiredOffset }: Waiting): number | undefined {
     const current = this.#replicas.find(partition.topic, partition.partition);
-    if (typeof current === 'number') return current;
+    if (typeof current === 'number') return current; // ISR-024
     return current === partition
       ? partition.replicated(requiredOffset)
       : errorCodes.UNKNOWN_TOPIC_OR_PARTITION;

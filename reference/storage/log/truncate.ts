@@ -86,6 +86,6 @@ function endAt(state: LogState, end: Offset, changed: readonly LogSegment[], now
     nowMs: now.wallMs,
     producerIdExpirationMs: Number.POSITIVE_INFINITY, // The next tick removes them.
   });
-  state.transactions = loaded.transactions;
+  state.transactions = loaded.transactions; // REP-018
   state.lastSnapshotOffset = loaded.lastSnapshotOffset;
 }

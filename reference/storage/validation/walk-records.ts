@@ -79,6 +79,7 @@ function exactTimestamp(cursor: RecordCursor, { baseTimestamp, sentByLogAppendTi
 
 /** What is wrong with a timestamp, in words. */
 export function timestampViolation(timestamp: Int64, index: number, rules: RecordRules): string | undefined {
+  // VAL-021: only −1 means that there is no timestamp.
   if (rules.checkCreateTime && timestamp !== NO_TIMESTAMP) {
     const ageMs =
       typeof timestamp === 'number' ? rules.wallMs - timestamp : int64Minus(rules.wallMs, timestamp);

@@ -1,0 +1,67 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { findGroup, groupApis } from '../groups/members.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { expectNoEffect } from '../support/no-effect.ts';
+import { eventually } from '../support/replicas.ts';
+import { offsetApis, storeOffsets } from './offsets.ts';
+
+export default defineCase({
+  id: 'committed-offsets/partly-deleted',
+  why: 'An operator deletes one offset, and the group must keep all others.',
+  checks: ['GOF-017', 'GOF-009'],
+  apis: { ...groupApis, ...offsetApis, OffsetFetch: 2, OffsetDelete: 0, DeleteTopics: 0 },
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const [topic, other] = [topicName('a'), topicName('b')];
+    for (const name of [topic, other]) await client.createTopic(name, { partitions: 2 });
+    const [group, beside] = [await findGroup(context), await findGroup(context, 'beside')];
+    const offsets = [topic, other].flatMap((name) =>
+      [0, 1].map((partition) => ({ topic: name, partition, offset: 4n })),
+    );
+    for (const { id } of [group, beside]) await storeOffsets(client, id, offsets);
+    const stored = async (groupId = group.id): Promise<string[]> => {
+      const { topics } = await client.request('OffsetFetch', client.version('OffsetFetch', 7), {
+        groupId,
+        topics: null,
+      });
+      return rowsOf(topics)
+        .flatMap(({ name, partitions }) =>
+          rowsOf(partitions).map(({ partitionIndex }) => `${name}-${partitionIndex}`),
+        )
+        .sort();
+    };
+    const remove = async (...numbers: readonly number[]): Promise<Tree> => {
+      const topics = [{ name: topic, partitions: numbers.map((partitionIndex) => ({ partitionIndex })) }];
+      return await client.request('OffsetDelete', 0, { groupId: group.id, topics });
+    };
+
+    const [member] = await group.stable({ protocolType: 'connect' });
+    await expectNoEffect(context, stored, [
+      {
+        id: 'GOF-017',
+        what: 'OffsetDelete while a member is no consumer',
+        error: 'NON_EMPTY_GROUP',
+        send: async () => (await remove(0)).errorCode,
+      },
+    ]);
+    await member!.leave();
+
+    const rows = rowsOf(rowsOf((await remove(1, 7)).topics)[0]?.partitions);
+    const codes = Object.fromEntries(
+      rows.map(({ partitionIndex, errorCode }) => [partitionIndex, errorCode]),
+    );
+    expect('GOF-017', codes, 'error codes by partition').equals({ 1: 0, 7: 3 });
+    expect('GOF-017', await stored(), 'partitions with an offset').equals(
+      [`${topic}-0`, `${other}-0`, `${other}-1`].sort(),
+    );
+    expect('GOF-017', (await stored(beside.id)).length, 'offsets of another group').equals(offsets.length);
+
+    await client.deleteTopic(other);
+    const left = await eventually(client, stored, ({ length }) => length < 2);
+    expect('GOF-009', left, 'partitions with an offset after the other topic was deleted').equals([
+      `${topic}-0`,
+    ]);
+  },
+});

@@ -1,0 +1,48 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { findGroup } from '../groups/members.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { uuidOf } from '../support/puppet-broker.ts';
+import { offsetApis } from './offsets.ts';
+
+export default defineCase({
+  id: 'committed-offsets/unknown-topic-id',
+  why: 'A consumer whose topic was deleted must not get or store an offset for the next topic of that name.',
+  checks: ['GOF-007', 'GOF-016'],
+  apis: { ...offsetApis, OffsetCommit: 10, OffsetFetch: 10 },
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const topic = topicName();
+    const { topicId } = await client.createTopic(topic);
+    const ids = [uuidOf('no topic'), topicId];
+    const { id: groupId } = await findGroup(context);
+    const inOrder = (topics: unknown): Tree[] =>
+      ids.map((id) => rowsOf(rowsOf(topics).find((row) => row.topicId === id)?.partitions)[0] ?? {});
+
+    const partitions = [{ partitionIndex: 0, committedOffset: 4n, committedMetadata: '' }];
+    const topics = ids.map((id) => ({ topicId: id, partitions }));
+    const committed = await client.request('OffsetCommit', 10, {
+      groupId,
+      generationIdOrMemberEpoch: -1,
+      memberId: '',
+      topics,
+    });
+    expect(
+      'GOF-007',
+      inOrder(committed.topics).map(({ errorCode }) => errorCode),
+      'error codes for an unknown and a known id',
+    ).equals([100, 0]);
+
+    const groups = [{ groupId, topics: ids.map((id) => ({ topicId: id, partitionIndexes: [0] })) }];
+    const fetched = inOrder(rowsOf((await client.request('OffsetFetch', 10, { groups })).groups)[0]?.topics);
+    expect(
+      'GOF-016',
+      fetched.map(({ errorCode, committedOffset }) => [errorCode, committedOffset]),
+      'error codes and offsets',
+    ).equals([
+      [100, -1n],
+      [0, 4n],
+    ]);
+  },
+});

@@ -1,0 +1,40 @@
+import { defineCase } from '../../case.ts';
+import { transactionApis } from '../guarantees/transactional-producer.ts';
+import { committedIn } from '../support/committed.ts';
+import { rowsOf, Table } from './table.ts';
+import { Writer } from './writer.ts';
+
+export default defineCase({
+  id: 'compaction/several-transactions',
+  why: 'One producer aborts and commits in turn, and the cleaner must not take one transaction for the next.',
+  checks: ['CMP-006', 'CMP-001', 'CMP-002'],
+  apis: transactionApis,
+  waitsFor: ['compaction'],
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const table = await Table.create(context, topicName(), { 'delete.retention.ms': '0' });
+    const [one, other] = [
+      await Writer.open(context, table, 'one'),
+      await Writer.open(context, table, 'other'),
+    ];
+    // The transactions of the two producers overlap, and have opposite results.
+    for (const [turn, committed] of [false, true, false, false, true].entries()) {
+      await one.put(`own${turn}`, 'one');
+      await other.put(`other${turn}`, 'other');
+      await one.put('shared', `one${turn}`);
+      await one.end(committed);
+      await other.end(!committed);
+    }
+
+    for (const name of ['after the first cleaning', 'after the second cleaning']) {
+      await table.send(rowsOf(12, 1, name, 'b'));
+      await table.close();
+      table.expectWhole(await table.cleaned('CMP-006', `remaining offsets ${name}`), name);
+      const found = (await committedIn(client, table.topic)).map(({ offset }) => offset);
+      expect('CMP-006', found, `offsets for a read_committed consumer ${name}`).equals(
+        table.survivors.map(({ offset }) => offset),
+      );
+    }
+  },
+});

@@ -1,0 +1,41 @@
+import type { CaseContext } from '../../case.ts';
+import { TxnWriter } from '../markers/writers.ts';
+import { wallClock } from '../support/refusal.ts';
+import type { Table } from './table.ts';
+
+/** A transactional producer that writes rows of a table. */
+export class Writer {
+  readonly #context: CaseContext;
+  readonly #table: Table;
+  readonly #txn: TxnWriter;
+  readonly #offsets: bigint[] = [];
+
+  private constructor(context: CaseContext, table: Table, txn: TxnWriter) {
+    this.#context = context;
+    this.#table = table;
+    this.#txn = txn;
+  }
+
+  static async open(context: CaseContext, table: Table, name: string): Promise<Writer> {
+    return new Writer(context, table, await TxnWriter.open(context, table.topic, name));
+  }
+
+  get id(): bigint {
+    return this.#txn.id;
+  }
+
+  /** One batch of one row, large enough that a few of them fill a small segment. */
+  async put(key: string, value: string): Promise<bigint> {
+    const record = { key, value: value.padEnd(900, '.'), timestamp: await wallClock(this.#context.client) };
+    const offset = await this.#txn.addRecords([record]);
+    this.#table.noteSent([record], offset);
+    this.#offsets.push(offset);
+    return offset;
+  }
+
+  async end(committed: boolean): Promise<void> {
+    await this.#txn.end(committed);
+    if (!committed) for (const offset of this.#offsets) this.#table.aborted.add(offset);
+    this.#offsets.length = 0;
+  }
+}

@@ -1,0 +1,130 @@
+import { defineCase } from '../../case.ts';
+import { findGroup, groupApis, type Member, type MemberOptions, subscription } from '../groups/members.ts';
+import { expectNoEffect, type Refusal } from '../support/no-effect.ts';
+import { eventually } from '../support/replicas.ts';
+import {
+  type Consumer,
+  consumerApis,
+  consumersSince,
+  openOnTopic,
+  partitionsOf,
+  settle,
+  untilAssigned,
+} from './consumers.ts';
+import { describeConsumers } from './described.ts';
+
+const nobody = 'ktck-nobody';
+
+export default defineCase({
+  id: 'consumer-groups/classic-member',
+  why: 'During an upgrade, consumers with the classic protocol depend on the errors that they have always got.',
+  checks: ['CGP-027'],
+  apis: {
+    ...groupApis,
+    ...consumerApis,
+    JoinGroup: 5,
+    SyncGroup: 5,
+    LeaveGroup: 3,
+    ConsumerGroupDescribe: 0,
+  },
+  since: consumersSince,
+
+  async run(context) {
+    const { client, expect } = context;
+    const [topic, modern] = (await openOnTopic(context, 1, 2)) as [string, Consumer];
+    await untilAssigned(context, [modern], 2);
+    const group = await findGroup(context);
+    const options = { instanceId: 'old', protocols: [{ name: 'range', metadata: subscription(topic) }] };
+    const old = await group.member(options);
+    const follow = async (member: Member): Promise<unknown> => {
+      await modern.beat();
+      if (member.id !== '' && (await member.heartbeat()) === 0)
+        return (await describeConsumers(client, group.id)).groupState;
+      await member.join();
+      await member.sync();
+      return undefined;
+    };
+    const state = await eventually(
+      client,
+      async () => await follow(old),
+      (found) => found === 'Stable',
+    );
+    expect('CGP-027', state, 'state of the group with both members').equals('Stable').orStop();
+
+    const joinWith = async (other: MemberOptions, memberId = ''): Promise<unknown> =>
+      (await Object.assign(await group.member(other), { id: memberId }).join()).errorCode;
+    const refusal = (what: string, error: string, send: Refusal['send']): Refusal => ({
+      id: 'CGP-027',
+      what,
+      error,
+      send,
+    });
+    const dynamic = { groupInstanceId: null };
+    const inconsistent = 'INCONSISTENT_GROUP_PROTOCOL';
+    const otherProtocol = [{ name: 'other', metadata: subscription(topic) }];
+    await expectNoEffect(context, async () => await describeConsumers(client, group.id), [
+      refusal(
+        'JoinGroup with another protocol type',
+        inconsistent,
+        async () => await joinWith({ protocolType: 'connect', instanceId: 'new' }),
+      ),
+      refusal(
+        'JoinGroup with another protocol',
+        inconsistent,
+        async () => await joinWith({ protocols: otherProtocol, instanceId: 'new' }),
+      ),
+      refusal(
+        'JoinGroup with the instance id of another member',
+        'FENCED_INSTANCE_ID',
+        async () => await joinWith(options, nobody),
+      ),
+      refusal(
+        'Heartbeat of an unknown member',
+        'UNKNOWN_MEMBER_ID',
+        async () => await old.heartbeat({ ...dynamic, memberId: nobody }),
+      ),
+      refusal(
+        'Heartbeat of the member with the consumer protocol',
+        'UNKNOWN_MEMBER_ID',
+        async () => await old.heartbeat({ ...dynamic, memberId: modern.id }),
+      ),
+      refusal(
+        'Heartbeat for the next generation',
+        'ILLEGAL_GENERATION',
+        async () => await old.heartbeat({ generationId: old.generation + 1 }),
+      ),
+      refusal(
+        'SyncGroup for the next generation',
+        'ILLEGAL_GENERATION',
+        async () => (await old.sync({}, { generationId: old.generation + 1 })).errorCode,
+      ),
+      refusal(
+        'SyncGroup with another protocol',
+        inconsistent,
+        async () => (await old.sync({}, { protocolName: 'other' })).errorCode,
+      ),
+      refusal(
+        'SyncGroup with another protocol type',
+        inconsistent,
+        async () => (await old.sync({}, { protocolType: 'connect' })).errorCode,
+      ),
+      refusal(
+        'LeaveGroup of an unknown member',
+        'UNKNOWN_MEMBER_ID',
+        async () => await Object.assign(await group.member(), { id: nobody }).leave(),
+      ),
+    ]);
+
+    const again = await group.member(options);
+    const { errorCode, generationId } = await again.join();
+    expect(
+      'CGP-027',
+      [errorCode, generationId],
+      'error code and generation after a restart of the static member',
+    ).equals([0, old.generation]);
+    expect('CGP-027', await old.heartbeat(), 'Heartbeat of its former process').isError('FENCED_INSTANCE_ID');
+    expect('CGP-027', await again.leave(), 'error code of LeaveGroup').equals(0);
+    await settle(context, [modern], 2);
+    expect('CGP-027', modern.has(), 'partitions of the other member after it').equals(partitionsOf(topic, 2));
+  },
+});

@@ -1,0 +1,27 @@
+/** Groups as ConsumerGroupDescribe shows them, with their lists in order. */
+import type { Client } from '../../driver/client.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { byMemberId } from '../groups/described.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { sorted } from '../support/replicas.ts';
+
+/** Partitions as sorted texts such as `orders-0`. */
+const namesIn = (assignment: unknown): string[] =>
+  rowsOf((assignment as Tree | null | undefined)?.topicPartitions)
+    .flatMap(({ topicName, partitions }) =>
+      sorted(partitions ?? []).map((number) => `${topicName}-${number}`),
+    )
+    .sort();
+
+export async function describeConsumers(client: Client, groupId: string): Promise<Tree> {
+  const answer = await client.request('ConsumerGroupDescribe', client.version('ConsumerGroupDescribe'), {
+    groupIds: [groupId],
+  });
+  const { members, ...group } = rowsOf(answer.groups)[0] ?? {};
+  const shown = byMemberId(members).map((member) => ({
+    ...member,
+    assignment: namesIn(member.assignment),
+    targetAssignment: namesIn(member.targetAssignment),
+  }));
+  return { ...group, members: shown };
+}

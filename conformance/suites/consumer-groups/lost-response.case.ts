@@ -1,0 +1,72 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { expectNoEffect, type Refusal } from '../support/no-effect.ts';
+import {
+  type Consumer,
+  consumerApis,
+  consumersSince,
+  memberId,
+  openOnTopic,
+  settle,
+  untilAssigned,
+} from './consumers.ts';
+import { describeConsumers } from './described.ts';
+
+export default defineCase({
+  id: 'consumer-groups/lost-response',
+  why: 'A consumer that has lost the response with its new epoch goes on. One that has missed more may read partitions of others.',
+  checks: ['CGP-025', 'CGP-004'],
+  apis: { ...consumerApis, ConsumerGroupDescribe: 0 },
+  since: consumersSince,
+
+  async run(context) {
+    const { client, expect, untestable } = context;
+    const [topic, a, b] = (await openOnTopic(context, 2, 2)) as [string, Consumer, Consumer];
+    await untilAssigned(context, [a], 2);
+    const all = [{ topicId: await client.topicId(topic), partitions: [0, 1] }];
+    const epochs = new Set([a.epoch]);
+    await settle(context, [a, b], 2, () => epochs.add(a.epoch));
+    const [previous, current] = [...epochs].slice(-2);
+    if (previous === undefined || current === undefined || a.has().length !== 1)
+      return untestable('the first member gets no new epoch with fewer partitions');
+
+    const refusal = (id: Refusal['id'], what: string, error: string, changes: Tree): Refusal => ({
+      id,
+      what,
+      error,
+      // Without a subscription the member would lose its partition, if the request had an effect.
+      send: async () => (await a.beat({ subscribedTopicNames: [], ...changes })).errorCode,
+    });
+    const fenced = 'FENCED_MEMBER_EPOCH';
+    await expectNoEffect(context, async () => await describeConsumers(client, a.groupId), [
+      refusal('CGP-025', 'the previous epoch with a partition of another member', fenced, {
+        memberEpoch: previous,
+        topicPartitions: all,
+      }),
+      refusal('CGP-025', 'the previous epoch without partitions', fenced, {
+        memberEpoch: previous,
+        topicPartitions: null,
+      }),
+      refusal('CGP-004', 'a later epoch', fenced, { memberEpoch: current + 1 }),
+      refusal('CGP-004', 'an unknown member', 'UNKNOWN_MEMBER_ID', { memberId: memberId(context, 2) }),
+      refusal('CGP-025', 'an unknown member that leaves', 'UNKNOWN_MEMBER_ID', {
+        memberId: memberId(context, 2),
+        memberEpoch: -1,
+      }),
+    ]);
+    const { errorCode, memberEpoch } = await a.beat({ memberEpoch: previous });
+    expect(
+      'CGP-025',
+      [errorCode, memberEpoch],
+      'error code and epoch for the previous epoch with its own partition',
+    ).equals([0, current]);
+
+    await b.leave();
+    await untilAssigned(context, [a], 2);
+    expect(
+      'CGP-025',
+      (await a.beat({ memberEpoch: previous })).errorCode,
+      'error code for an epoch before the previous one',
+    ).isError(fenced);
+  },
+});

@@ -1,0 +1,31 @@
+import { defineCase } from '../../case.ts';
+import { type Consumer, consumerApis, consumersSince, openOnTopic } from './consumers.ts';
+import { untilToldToRevoke } from './revoking.ts';
+
+const rebalanceTimeoutMs = 4_000;
+const beatMs = 1_000;
+
+export default defineCase({
+  id: 'consumer-groups/revoked-in-time',
+  why: 'A member that has done what it was told must not be removed one rebalance timeout later.',
+  checks: ['CGP-024'],
+  apis: consumerApis,
+  since: consumersSince,
+
+  async run(context) {
+    const { client, expect } = context;
+    const [, a, b] = (await openOnTopic(context, 2, 2, { rebalanceTimeoutMs })) as [
+      string,
+      Consumer,
+      Consumer,
+    ];
+    await untilToldToRevoke(context, [a, b], 2);
+    if ((await a.beat()).errorCode !== 0) context.untestable('the confirmation came too late');
+
+    for (let passedMs = 0; passedMs <= rebalanceTimeoutMs; passedMs += beatMs) {
+      await client.sleep(beatMs);
+      const codes = [(await a.beat()).errorCode, (await b.beat()).errorCode];
+      expect('CGP-024', codes, 'error codes of the heartbeats of both members').equals([0, 0]).orStop();
+    }
+  },
+});

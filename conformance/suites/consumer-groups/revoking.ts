@@ -1,0 +1,22 @@
+/** Brings a group into the middle of a rebalance. */
+import type { CaseContext } from '../../case.ts';
+import { type Consumer, untilAssigned } from './consumers.ts';
+
+const mostBeats = 160;
+const beatMs = 250;
+
+/** Sends heartbeats that confirm nothing until the owner is told to give up partitions to the newcomer. */
+export async function untilToldToRevoke(
+  context: CaseContext,
+  [owner, newcomer]: readonly [Consumer, Consumer],
+  partitions: number,
+): Promise<void> {
+  await untilAssigned(context, [owner], partitions);
+  for (let beat = 0; beat < mostBeats; beat++) {
+    await newcomer.beat();
+    await owner.beat({ topicPartitions: null });
+    if (owner.has().length < partitions) return;
+    await context.client.sleep(beatMs);
+  }
+  context.untestable('the first member is not told to give up partitions (CGP-003)');
+}

@@ -1,0 +1,60 @@
+import { defineCase } from '../../case.ts';
+import { shortSessionMs } from '../groups/heartbeating.ts';
+import { findGroup, groupApis, type Member, type MemberOptions, subscription } from '../groups/members.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { type Consumer, consumerApis, consumersSince, openOnTopic, untilAssigned } from './consumers.ts';
+import { describeConsumers } from './described.ts';
+
+const beatMs = 1_000;
+const mostBeats = 25;
+const rebalanceTimeoutMs = 4_000;
+
+export default defineCase({
+  id: 'consumer-groups/slow-classic-members',
+  why: 'A consumer with the classic protocol that hangs must lose its partitions also in a group with both protocols.',
+  checks: ['CGP-028'],
+  apis: { ...groupApis, ...consumerApis, JoinGroup: 1, ConsumerGroupDescribe: 0 },
+  since: consumersSince,
+
+  async run(context) {
+    const { client, expect } = context;
+    const [topic, modern] = (await openOnTopic(context, 1, 4)) as [string, Consumer];
+    await untilAssigned(context, [modern], 4);
+    const group = await findGroup(context);
+    const protocols = [{ name: 'range', metadata: subscription(topic) }];
+    const join = async (options: MemberOptions, syncs: boolean): Promise<Member> => {
+      const member = await group.member({ protocols, ...options });
+      await member.join();
+      if (syncs) await member.sync();
+      return member;
+    };
+    const members = {
+      'does not join again': await join({ rebalanceTimeoutMs }, true),
+      'is silent': await join({ sessionTimeoutMs: shortSessionMs }, true),
+      'sends no SyncGroup': await join({ rebalanceTimeoutMs }, false),
+      'does as it is told': await join({ rebalanceTimeoutMs: 2 * rebalanceTimeoutMs }, true),
+    };
+    const left = async (): Promise<string[]> => {
+      const ids = rowsOf((await describeConsumers(client, group.id)).members).map(({ memberId }) => memberId);
+      return Object.entries(members).flatMap(([what, { id }]) => (ids.includes(id) ? [what] : []));
+    };
+
+    const obedient = members['does as it is told'];
+    for (
+      let beat = 0;
+      beat < mostBeats && (beat * beatMs <= 2 * rebalanceTimeoutMs || (await left()).length > 1);
+      beat++
+    ) {
+      await modern.beat();
+      await members['does not join again'].heartbeat();
+      if ((await obedient.heartbeat()) === 27) {
+        await obedient.join();
+        await obedient.sync();
+      }
+      await client.sleep(beatMs);
+    }
+    expect('CGP-028', await left(), 'members with the classic protocol that are left').equals([
+      'does as it is told',
+    ]);
+  },
+});

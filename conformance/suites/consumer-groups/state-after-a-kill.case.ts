@@ -1,0 +1,67 @@
+import { defineCase } from '../../case.ts';
+import { findGroup } from '../groups/members.ts';
+import { type Consumer, consumerApis, consumersSince, openOnTopic, settle } from './consumers.ts';
+import { describeConsumers } from './described.ts';
+import { untilToldToRevoke } from './revoking.ts';
+
+export default defineCase({
+  id: 'consumer-groups/state-after-a-kill',
+  why: 'A coordinator that restarts in the middle of a rebalance must still know who has which partition.',
+  checks: ['CGP-026'],
+  apis: { ...consumerApis, ConsumerGroupHeartbeat: 1, ConsumerGroupDescribe: 0 },
+  since: consumersSince,
+  needs: ['lifecycle', 'crash'],
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect } = context;
+    const rebalanceTimeoutMs = 600_000;
+    const [topic, a, b, gone] = (await openOnTopic(context, 3, 4, { rebalanceTimeoutMs })) as [
+      string,
+      Consumer,
+      Consumer,
+      Consumer,
+    ];
+    a.options = { topics: [topic], instanceId: 'one', assignor: 'range', rebalanceTimeoutMs };
+    b.options = { expression: topic.replaceAll('.', '[.]'), rebalanceTimeoutMs };
+    await gone.beat();
+    await gone.leave();
+    await untilToldToRevoke(context, [a, b], 4);
+    await b.beat({ rackId: 'west' });
+    const { groupId } = a;
+    const before = await describeConsumers(client, groupId);
+
+    await cluster.restart(await client.coordinatorOf('group', groupId), 'kill');
+    await findGroup(context); // Waits until the coordinator has loaded the group.
+    const connection = await client.connect(await client.coordinatorOf('group', groupId));
+    for (const member of [a, b, gone]) member.connection = connection;
+    expect(
+      'CGP-026',
+      await describeConsumers(client, groupId),
+      'ConsumerGroupDescribe after the kill',
+    ).equals(before);
+
+    const short = {
+      rebalanceTimeoutMs: -1,
+      subscribedTopicNames: null,
+      subscribedTopicRegex: null,
+      topicPartitions: null,
+    };
+    for (const member of [a, b, a, b])
+      expect('CGP-026', (await member.beat(short)).errorCode, 'error code of a short heartbeat')
+        .equals(0)
+        .orStop();
+    expect('CGP-026', b.has(), 'partitions of the newcomer before the first member has confirmed').equals([]);
+    expect(
+      'CGP-026',
+      (await gone.beat({ instanceId: 'one' })).errorCode,
+      'join with the instance id of the first member',
+    ).isError('UNRELEASED_INSTANCE_ID');
+    await settle(context, [a, b], 4);
+    expect(
+      'CGP-026',
+      [a.has().length, b.has().length],
+      'numbers of partitions after the confirmation',
+    ).equals([2, 2]);
+  },
+});

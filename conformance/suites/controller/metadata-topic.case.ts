@@ -1,0 +1,22 @@
+import { defineCase } from '../../case.ts';
+import { metadataTopic } from '../support/controllers.ts';
+import { aTopic, create, needsKRaft } from './topics.ts';
+
+export default defineCase({
+  id: 'controller/metadata-topic',
+  why: 'A topic of this name would share the directory of the metadata log.',
+  checks: ['TOP-046'],
+  apis: { CreateTopics: 1 },
+
+  async run({ client, expect }) {
+    needsKRaft(client);
+    // A broker with this fault is not asked to create the topic, which would damage its metadata log.
+    const results = await create(client, client.version('CreateTopics'), [aTopic(metadataTopic)], {
+      validateOnly: true,
+    });
+    expect('TOP-046', results.get(metadataTopic)?.errorCode, 'error code with validate_only').isOneOfErrors([
+      'INVALID_REQUEST',
+      'TOPIC_AUTHORIZATION_FAILED',
+    ]);
+  },
+});

@@ -1,0 +1,28 @@
+import { defineCase } from '../../case.ts';
+import { eventually } from '../support/replicas.ts';
+import { aTopic, create, existing } from './topics.ts';
+
+export default defineCase({
+  id: 'controller/name-of-a-deleted-topic',
+  why: 'A deleted topic must not stand in the way of the next one.',
+  checks: ['TOP-045'],
+  apis: { CreateTopics: 0, DeleteTopics: 0 },
+  axes: { next: ['a.b', 'a_b'] },
+
+  async run({ client, expect, axis, topicName }) {
+    const [deleted, next] = [topicName('a.b'), topicName(String(axis.next))];
+    await client.createTopic(deleted);
+    await client.deleteTopic(deleted);
+    await existing(client, [deleted], 0);
+
+    // In ZooKeeper mode the name is taken until all replicas are deleted.
+    const errorCode = await eventually(
+      client,
+      async () => (await create(client, client.version('CreateTopics'), [aTopic(next)])).get(next)?.errorCode,
+      (code) => code !== 36 && code !== 17,
+    );
+    expect('TOP-045', errorCode, `error code of CreateTopics for ${axis.next} after a.b was deleted`).equals(
+      0,
+    );
+  },
+});

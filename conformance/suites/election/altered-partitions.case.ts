@@ -1,0 +1,81 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { createOn, PuppetBroker, puppetConfig, unusedId, uuidOf } from '../support/puppet-broker.ts';
+import { sorted, untilInSync } from '../support/replicas.ts';
+
+export default defineCase({
+  id: 'election/altered-partitions',
+  why: 'A leader takes the response for the state of its partition, and makes its next proposal with it.',
+  checks: ['ELE-025', 'ELE-006'],
+  controllers: 1,
+  config: puppetConfig,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const [leader, follower] = [
+      await PuppetBroker.join(context, unusedId(context)),
+      await PuppetBroker.join(context, unusedId(context)),
+    ];
+    const [topic, other] = [topicName('a'), topicName('b')];
+    const both = [leader.id, follower.id];
+    for (const name of [topic, other]) await createOn(context, name, both);
+    const [topicId, otherId] = [await client.topicId(topic), await client.topicId(other)];
+    const proposal = (isr: readonly number[], partitionEpoch: number, partitionIndex = 0): Tree => ({
+      partitionIndex,
+      leaderEpoch: 0,
+      partitionEpoch,
+      leaderRecoveryState: 0,
+      newIsrWithEpochs: isr.map((brokerId) => ({ brokerId, brokerEpoch: -1n })),
+    });
+    /** The rows in the order of the topics. */
+    const alter = async (...asked: readonly (readonly [string, Tree])[]): Promise<Tree[]> => {
+      const topics = asked.map(([id, partition]) => ({ topicId: id, partitions: [partition] }));
+      const answer = await leader.request('AlterPartition', {
+        brokerId: leader.id,
+        brokerEpoch: leader.epoch,
+        topics,
+      });
+      return asked.map(
+        ([id]) => rowsOf(rowsOf(answer.topics).find((row) => row.topicId === id)?.partitions)[0] ?? {},
+      );
+    };
+    const state = (isr: readonly number[], partitionEpoch: number): Tree => ({
+      partitionIndex: 0,
+      errorCode: 0,
+      leaderId: leader.id,
+      leaderEpoch: 0,
+      isr,
+      leaderRecoveryState: 0,
+      partitionEpoch,
+    });
+
+    const [unknown, missing, shrunk] = await alter(
+      [uuidOf('no topic'), proposal([leader.id], 0)],
+      [otherId, proposal([leader.id], 0, 1)],
+      [topicId, proposal([leader.id], 0)],
+    );
+    expect('ELE-025', unknown?.errorCode, 'error code for an unknown topic').isError('UNKNOWN_TOPIC_ID');
+    expect('ELE-025', missing?.errorCode, 'error code for an unknown partition').isError(
+      'UNKNOWN_TOPIC_OR_PARTITION',
+    );
+    expect('ELE-025', shrunk, 'response for the partition beside them')
+      .equals(state([leader.id], 1))
+      .orStop();
+    const [same] = await alter([topicId, proposal([leader.id], 1)]);
+    expect('ELE-006', same, 'response for the ISR that the partition has')
+      .equals(state([leader.id], 1))
+      .orStop();
+
+    const changed = await alter([topicId, proposal(both, 1)], [otherId, proposal([leader.id], 0)]);
+    expect('ELE-025', changed, 'responses for two partitions').equals([
+      state(both, 2),
+      state([leader.id], 1),
+    ]);
+    const shown = [
+      (await untilInSync(client, other, [leader.id])).isr,
+      (await untilInSync(client, topic, both)).isr,
+    ];
+    expect('ELE-025', shown, 'their ISRs in Metadata').equals([[leader.id], sorted(both)]);
+  },
+});

@@ -1,0 +1,39 @@
+import { defineCase } from '../../case.ts';
+import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
+import { untilPartition } from '../support/replicas.ts';
+
+export default defineCase({
+  id: 'election/last-in-sync-replica',
+  why: 'Without eligible leader replicas, only the ISR says which replica has all records.',
+  checks: ['ELE-004'],
+  controllers: 1,
+  apis: { UpdateFeatures: 1 },
+  config: puppetConfig,
+  // The feature stays switched off.
+  destructive: true,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    // A release without the feature refuses this, or has it switched off already.
+    const featureUpdates = [
+      { feature: 'eligible.leader.replicas.version', maxVersionLevel: 0, upgradeType: 2 },
+    ];
+    await client.request('UpdateFeatures', client.version('UpdateFeatures', 2), {
+      timeoutMs: 30_000,
+      featureUpdates,
+    });
+    const [last, other] = [
+      await PuppetBroker.join(context, unusedId(context)),
+      await PuppetBroker.join(context, unusedId(context)),
+    ];
+    const topic = topicName();
+    await createOn(context, topic, [other.id, last.id]);
+
+    for (const broker of [other, last]) await broker.heartbeat({ wantFence: true });
+    const { isr } = await untilPartition(client, topic, ({ leader }) => leader === -1);
+    expect('ELE-004', isr, 'ISR when all brokers are fenced').equals([last.id]);
+    for (const broker of [other, last]) await broker.heartbeat();
+    const { leader } = await untilPartition(client, topic, (state) => state.leader !== -1);
+    expect('ELE-004', leader, 'leader when both are back').equals(last.id);
+  },
+});

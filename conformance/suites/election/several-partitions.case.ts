@@ -1,0 +1,67 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { partitionState, untilInSync, untilPartition } from '../support/replicas.ts';
+import { reorder } from './electing.ts';
+
+export default defineCase({
+  id: 'election/several-partitions',
+  why: 'kafka-leader-election asks for all partitions after a restart, and reports those that have changed.',
+  checks: ['ELE-027'],
+  nodes: 2,
+  apis: { ElectLeaders: 1, AlterPartitionReassignments: 0 },
+  optionalConfig: { 'auto.leader.rebalance.enable': 'false' },
+  // An election for all partitions changes the topics of other cases.
+  destructive: true,
+
+  async run({ client, cluster, expect, topicName, untestable }) {
+    const [first, second] = cluster.nodes as [number, number];
+    const [named, unnamed, balanced] = [topicName('named'), topicName('unnamed'), topicName('balanced')];
+    for (const topic of [named, unnamed, balanced]) {
+      await client.createTopic(topic, { replicas: [first, second] });
+      await untilInSync(client, topic, [first, second]);
+      if (topic !== balanced) await reorder(client, topic, [second, first]);
+      if ((await partitionState(client, topic)).leader !== first)
+        untestable('the subject elects the preferred replica by itself');
+    }
+    const elect = async (topicPartitions: readonly Tree[] | null): Promise<Record<string, unknown>> => {
+      const answer = await client.request('ElectLeaders', client.version('ElectLeaders'), {
+        electionType: 0,
+        topicPartitions,
+        timeoutMs: 30_000,
+      });
+      const codes = rowsOf(answer.replicaElectionResults).flatMap(({ topic, partitionResult }) =>
+        rowsOf(partitionResult).map(({ partitionId, errorCode }) => [`${topic}-${partitionId}`, errorCode]),
+      );
+      return Object.fromEntries(codes);
+    };
+    const leaderOf = async (topic: string): Promise<number> =>
+      (await untilPartition(client, topic, ({ leader }) => leader === second)).leader;
+
+    const missing = topicName('missing');
+    const codes = await elect([
+      { topic: missing, partitions: [0] },
+      { topic: named, partitions: [1, 0] },
+    ]);
+    expect('ELE-027', codes, 'error codes beside a missing topic and partition').equals({
+      [`${missing}-0`]: 3,
+      [`${named}-1`]: 3,
+      [`${named}-0`]: 0,
+    });
+    expect('ELE-027', await leaderOf(named), 'leader of the named partition').equals(second);
+    expect(
+      'ELE-027',
+      (await partitionState(client, unnamed)).leader,
+      'leader of a partition that was not named',
+    ).equals(first);
+
+    const all = await elect(null);
+    const own = [named, unnamed, balanced].map((topic) => all[`${topic}-0`] ?? 'not listed');
+    expect('ELE-027', own, 'error codes of an election for all partitions').equals([
+      'not listed',
+      0,
+      'not listed',
+    ]);
+    expect('ELE-027', await leaderOf(unnamed), 'leader after it').equals(second);
+  },
+});

@@ -1,0 +1,70 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
+import { eventually, untilPartition } from '../support/replicas.ts';
+import { errorOfElection } from './electing.ts';
+
+export default defineCase({
+  id: 'election/unclean-by-request',
+  why: 'An operator can prefer a partition that works to its last records, when the broker that has them is gone.',
+  checks: ['ELE-026', 'ELE-014'],
+  controllers: 1,
+  apis: { ElectLeaders: 1 },
+  config: puppetConfig,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const [leader, behind] = [
+      await PuppetBroker.join(context, unusedId(context)),
+      await PuppetBroker.join(context, unusedId(context)),
+    ];
+    const topic = topicName();
+    await createOn(context, topic, [leader.id, behind.id], undefined, { 'min.insync.replicas': '1' });
+    const topicId = await client.topicId(topic);
+    for (const broker of [behind, leader]) await broker.heartbeat({ wantFence: true });
+    const { leaderEpoch } = await untilPartition(client, topic, (state) => state.leader === -1);
+    const unfence = async (broker: PuppetBroker): Promise<unknown> =>
+      await eventually(
+        client,
+        async () => await broker.heartbeat(),
+        ({ isFenced }) => !isFenced,
+      );
+    const elect = async (): Promise<unknown> => await errorOfElection(client, topic, 'unclean');
+
+    expect('ELE-026', await elect(), 'error code while all brokers are fenced').isError(
+      'ELIGIBLE_LEADERS_NOT_AVAILABLE',
+    );
+    await unfence(behind);
+    expect('ELE-026', await elect(), 'error code when a replica outside the ISR is there')
+      .equals(0)
+      .orStop();
+    const elected = await untilPartition(client, topic, (state) => state.leader !== -1);
+    expect(
+      'ELE-026',
+      [elected.leader, elected.leaderEpoch, elected.isr],
+      'leader, leader epoch and ISR',
+    ).equals([behind.id, leaderEpoch + 1, [behind.id]]);
+
+    await unfence(leader);
+    // Two brokers were fenced, and one leader was elected.
+    const alter = async (partitionEpoch: number, changes: Tree): Promise<number> =>
+      await behind.alterPartition(topicId, { leaderEpoch: elected.leaderEpoch, partitionEpoch, ...changes });
+    const newIsrWithEpochs = [behind, leader].map(({ id, epoch }) => ({ brokerId: id, brokerEpoch: epoch }));
+    expect(
+      'ELE-014',
+      await alter(3, { leaderRecoveryState: 1, newIsrWithEpochs }),
+      'error code for a recovery with two replicas',
+    ).isError('INVALID_REQUEST');
+    expect(
+      'ELE-026',
+      await alter(3, { leaderRecoveryState: 1 }),
+      'error code while the leader recovers',
+    ).equals(0);
+    expect('ELE-026', await alter(3, {}), 'error code when it has recovered').equals(0);
+    expect(
+      'ELE-014',
+      await alter(4, { leaderRecoveryState: 1 }),
+      'error code for a recovery after that',
+    ).isError('INVALID_REQUEST');
+  },
+});

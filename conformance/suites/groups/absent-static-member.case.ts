@@ -1,0 +1,51 @@
+import { defineCase } from '../../case.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { bytes, findGroup, groupApis } from './members.ts';
+
+const rebalanceTimeoutMs = 4_000;
+
+export default defineCase({
+  id: 'groups/absent-static-member',
+  why: 'A static member that restarts during a rebalance keeps its place until its session ends.',
+  checks: ['GRP-032'],
+  apis: { ...groupApis, JoinGroup: 5, SyncGroup: 3, Heartbeat: 3 },
+
+  async run(context) {
+    const { expect } = context;
+    const group = await findGroup(context);
+    // The first member leads, so the group needs another leader.
+    const [absent, present] = await group.stable(
+      { instanceId: 'absent', rebalanceTimeoutMs },
+      { instanceId: 'present', rebalanceTimeoutMs },
+    );
+    present!.options = { ...present!.options, protocols: [{ name: 'range', metadata: bytes('') }] };
+    const { errorCode, leader, members } = await present!.join();
+    expect('GRP-032', [errorCode, leader], 'error code and leader after the rebalance timeout')
+      .equals([0, present!.id])
+      .orStop();
+    const instances = rowsOf(members).map(({ groupInstanceId }) => groupInstanceId);
+    expect('GRP-032', instances.sort(), 'instance ids that the leader is told of').equals([
+      'absent',
+      'present',
+    ]);
+
+    // The leader has not sent the assignment, and would give it to the former member id.
+    const again = await group.member(absent!.options);
+    await again.sendJoin();
+    expect(
+      'GRP-032',
+      await present!.heartbeatUntilError(),
+      'Heartbeat after a restart of the other before SyncGroup',
+    )
+      .isError('REBALANCE_IN_PROGRESS')
+      .orStop();
+    await present!.join();
+    await again.receiveJoin();
+    const ids = [present!, again]
+      .flatMap(({ joined }) => rowsOf(joined.members))
+      .map(({ memberId }) => memberId);
+    expect('GRP-032', ids.sort(), 'member ids that the leader is told of').equals(
+      [again.id, present!.id].sort(),
+    );
+  },
+});

@@ -1,0 +1,102 @@
+import { type CaseContext, defineCase } from '../../case.ts';
+import { offsetApis } from '../committed-offsets/offsets.ts';
+import { onlyRow } from '../guarantees/brokers.ts';
+import { transactionApis } from '../guarantees/transactional-producer.ts';
+import { committedValues } from '../support/committed.ts';
+import { partitionOfKey, partitionsOf } from '../support/internal-topics.ts';
+import { eventually } from '../support/replicas.ts';
+import { stableOffset } from '../transactions/group-offsets.ts';
+import { newProducer, openProducer } from '../transactions/producers.ts';
+import { findGroup, groupApis } from './members.ts';
+
+/** Makes another running broker the leader of the partition that stores this id, by a reassignment. */
+async function moveCoordinator(
+  context: CaseContext,
+  keyType: 'group' | 'transaction',
+  id: string,
+): Promise<void> {
+  const { client, cluster, untestable } = context;
+  const name = keyType === 'group' ? '__consumer_offsets' : '__transaction_state';
+  const former = await client.coordinatorOf(keyType, id);
+  const { length } = await partitionsOf(client, name);
+  if (length === 0) untestable(`the subject has no topic ${name}`);
+  const replicas = cluster.nodes.filter((node) => node !== former);
+  const topics = [{ name, partitions: [{ partitionIndex: partitionOfKey(id, length), replicas }] }];
+  const answer = await client.request('AlterPartitionReassignments', 0, { timeoutMs: 30_000, topics });
+  if (onlyRow(answer.responses)?.errorCode !== 0) untestable(`the subject does not reassign ${name}`);
+  const next = await eventually(
+    client,
+    async () => await client.coordinatorOf(keyType, id),
+    (node) => node !== former,
+  );
+  if (next === former) untestable(`the reassignment of ${name} does not move the coordinator`);
+}
+
+export default defineCase({
+  id: 'groups/moved-coordinator',
+  why: 'A broker that keeps running gives up groups and transactions when leaders are balanced, and gets them back later.',
+  checks: ['GRP-035', 'TXN-032'],
+  apis: { ...groupApis, ...offsetApis, ...transactionApis, OffsetFetch: 7, AlterPartitionReassignments: 0 },
+  nodes: 3,
+  // The internal topics stay reassigned.
+  destructive: true,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const topic = topicName();
+    await client.createTopic(topic);
+    const group = await findGroup(context);
+    const long = { sessionTimeoutMs: 300_000, rebalanceTimeoutMs: 300_000 };
+    const [member] = await group.stable(long);
+    await member!.storeOffset(topic, 1n);
+    const waiting = await group.member(long);
+    await waiting.sendJoin();
+    await member!.heartbeatUntilError();
+
+    await moveCoordinator(context, 'group', group.id);
+    const retriable = ['NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE'];
+    expect(
+      'GRP-035',
+      (await waiting.receiveJoin()).errorCode,
+      'error code of the JoinGroup that waited',
+    ).isOneOfErrors(retriable);
+    expect(
+      'GRP-035',
+      await member!.commit(topic, 99n),
+      'error code of OffsetCommit at the former coordinator',
+    ).isOneOfErrors(retriable);
+    const moved = Object.assign(await (await findGroup(context)).member(long), {
+      id: member!.id,
+      generation: member!.generation,
+    });
+    await moved.storeOffset(topic, 2n);
+    await moveCoordinator(context, 'group', group.id);
+    expect('GRP-035', await stableOffset(client, group.id, topic), 'offset after the second move').equals(2n);
+
+    const timeoutMs = 600_000;
+    let producer = await openProducer(context, { timeoutMs });
+    for (const value of ['a', 'b']) {
+      await producer.add(topic);
+      await producer.write(topic, value);
+      await moveCoordinator(context, 'transaction', producer.transactionalId);
+      const former = producer;
+      // The former coordinator may learn of the change a moment later than the broker that FindCoordinator has asked.
+      const look = async (): Promise<unknown> => Object.values(await former.tryAdd([[topic, 0]]))[0];
+      expect(
+        'TXN-032',
+        await eventually(client, look, (code) => code !== 0),
+        'error code of AddPartitionsToTxn at the former coordinator',
+      ).isOneOfErrors(retriable);
+      producer = await newProducer(context, { timeoutMs });
+      producer.goOnAs(former);
+      expect(
+        'TXN-032',
+        await producer.endedWith(value === 'b'),
+        'error code of EndTxn at the next coordinator',
+      )
+        .equals(0)
+        .orStop();
+    }
+    expect('TXN-032', await committedValues(client, topic, 1), 'committed records').equals(['b0']);
+  },
+});

@@ -1,0 +1,56 @@
+import { defineCase } from '../../case.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { expectNoEffect } from '../support/no-effect.ts';
+import { describeSorted } from './described.ts';
+import { findGroup, groupApis } from './members.ts';
+
+export default defineCase({
+  id: 'groups/removed-static-members',
+  why: 'A static member does not leave when it stops. An administrator removes it when it will not come back.',
+  checks: ['GRP-031'],
+  apis: { ...groupApis, JoinGroup: 5, LeaveGroup: 3, DescribeGroups: 4 },
+
+  async run(context) {
+    const { client, expect } = context;
+    const group = await findGroup(context);
+    const [staying, removed] = await group.stable({ instanceId: 'staying' }, { instanceId: 'removed' });
+    const leave = async (memberId: string, groupInstanceId: string): Promise<unknown> => {
+      const body = { groupId: group.id, members: [{ memberId, groupInstanceId }] };
+      return rowsOf((await client.request('LeaveGroup', client.version('LeaveGroup'), body)).members)[0]
+        ?.errorCode;
+    };
+
+    await expectNoEffect(context, async () => await describeSorted(group), [
+      {
+        id: 'GRP-031',
+        what: 'LeaveGroup of an unknown instance id',
+        error: 'UNKNOWN_MEMBER_ID',
+        send: async () => await leave('', 'unknown'),
+      },
+      {
+        id: 'GRP-031',
+        what: 'LeaveGroup of a member with an unknown instance id',
+        error: 'UNKNOWN_MEMBER_ID',
+        send: async () => await leave(staying!.id, 'unknown'),
+      },
+      {
+        id: 'GRP-031',
+        what: 'LeaveGroup with the instance id of another member',
+        error: 'FENCED_INSTANCE_ID',
+        send: async () => await leave(staying!.id, 'removed'),
+      },
+    ]);
+
+    expect('GRP-031', await leave('', 'removed'), 'error code of LeaveGroup with the instance id alone')
+      .equals(0)
+      .orStop();
+    expect('GRP-031', await removed!.heartbeat(), 'Heartbeat of the removed member').isError(
+      'UNKNOWN_MEMBER_ID',
+    );
+    expect('GRP-031', await staying!.heartbeat(), 'Heartbeat of the other member').isError(
+      'REBALANCE_IN_PROGRESS',
+    );
+    const instances = rowsOf((await staying!.join()).members).map(({ groupInstanceId }) => groupInstanceId);
+    expect('GRP-031', instances, 'instance ids in the next generation').equals(['staying']);
+  },
+});

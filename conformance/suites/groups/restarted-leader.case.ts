@@ -1,0 +1,43 @@
+import { defineCase } from '../../case.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { findGroup, groupApis, subscription } from './members.ts';
+
+/** From this version on a leader can be told that there is nothing to assign. */
+const skipsSince = 9;
+
+export default defineCase({
+  id: 'groups/restarted-leader',
+  why: 'The assignment of a leader that has only restarted would be dropped, and it would not know.',
+  checks: ['GRP-033'],
+  apis: { ...groupApis, JoinGroup: 5, SyncGroup: 3, Heartbeat: 3 },
+  axes: { version: { api: 'JoinGroup', from: 8 } },
+
+  async run(context) {
+    const { expect, axis } = context;
+    const joinVersion = Number(axis.version);
+    const group = await findGroup(context);
+    const [range, other] = ['range', 'other'].map((name) => ({ name, metadata: subscription('ktck') }));
+    const options = { instanceId: 'leader', joinVersion, protocols: [range!, other!] };
+    const [former] = await group.stable(options);
+
+    const again = await group.member(options);
+    const { leader, skipAssignment, members } = await again.join();
+    const ids = rowsOf(members).map(({ memberId }) => memberId);
+    if (joinVersion >= skipsSince)
+      expect('GRP-033', [leader, skipAssignment, ids], 'leader, skip_assignment and members').equals([
+        again.id,
+        true,
+        [again.id],
+      ]);
+    else expect('GRP-033', leader, 'leader').notEquals(again.id);
+    await again.sync();
+
+    const changed = await group.member({ ...options, protocols: [other!] });
+    const { generationId, protocolName } = await changed.join();
+    expect(
+      'GRP-033',
+      [generationId, protocolName],
+      'generation and protocol after a restart with another protocol',
+    ).equals([former!.generation + 1, 'other']);
+  },
+});

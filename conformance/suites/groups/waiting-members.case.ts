@@ -1,0 +1,47 @@
+import { defineCase } from '../../case.ts';
+import { beyondSessionMs, heartbeatFor, shortSessionMs } from './heartbeating.ts';
+import { bytes, findGroup, groupApis, text } from './members.ts';
+
+export default defineCase({
+  id: 'groups/waiting-members',
+  why: 'A consumer sends no heartbeats while it waits for a slower one, which can take minutes.',
+  checks: ['GRP-028', 'GRP-007'],
+  apis: { ...groupApis, JoinGroup: 1 },
+
+  async run(context) {
+    const { expect } = context;
+    const group = await findGroup(context);
+    const [slow, quick] = await group.stable({}, { sessionTimeoutMs: shortSessionMs });
+    const newcomer = await group.member({ sessionTimeoutMs: shortSessionMs });
+    await newcomer.sendJoin();
+    await quick!.heartbeatUntilError();
+    await quick!.sendJoin();
+    await heartbeatFor(context, beyondSessionMs, [slow!]);
+    await slow!.sendJoin();
+    const members = [slow!, quick!, newcomer];
+    for (const member of members) {
+      const { errorCode } = await member.receiveJoin();
+      expect('GRP-028', errorCode, 'error code of a JoinGroup that waited beyond the session timeout')
+        .equals(0)
+        .orStop();
+    }
+
+    const leader = members.find(({ id, joined }) => joined.leader === id) ?? slow!;
+    const followers = members.filter((member) => member !== leader);
+    for (const follower of followers) await follower.sendSync();
+    await heartbeatFor(context, beyondSessionMs, [leader]);
+    await leader.sync(Object.fromEntries(members.map(({ id }) => [id, bytes('late')])));
+    for (const follower of followers) {
+      const { errorCode, assignment } = await follower.receiveSync();
+      expect('GRP-028', [errorCode, text(assignment)], 'a SyncGroup that waited beyond the session timeout')
+        .equals([0, 'late'])
+        .orStop();
+    }
+
+    const [codes] = await heartbeatFor(context, beyondSessionMs, [slow!]);
+    expect('GRP-007', codes, 'error codes of Heartbeat while the others stay silent after their wait').holds(
+      (found: readonly unknown[]) => found.includes(27),
+      'REBALANCE_IN_PROGRESS among them',
+    );
+  },
+});

@@ -1,0 +1,63 @@
+import { defineCase } from '../../case.ts';
+import { batch, records } from '../support/batches.ts';
+import { fetchAsFollower } from '../support/follower-fetch.ts';
+import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
+import { wallClock } from '../support/refusal.ts';
+import { partitionState, sorted, untilInSync } from '../support/replicas.ts';
+
+const lagMs = 4_000;
+const stepMs = 400;
+
+export default defineCase({
+  id: 'isr/busy-partition',
+  why: 'The follower of a partition that is written without a pause never reaches the end of the log.',
+  checks: ['ISR-002', 'ISR-001'],
+  controllers: 1,
+  apis: { Fetch: 15 },
+  config: { ...puppetConfig, 'replica.lag.time.max.ms': String(lagMs) },
+
+  async run(context) {
+    const { client, cluster, expect, topicName, untestable } = context;
+    const [node] = cluster.nodes as [number];
+    const follower = await PuppetBroker.join(context, unusedId(context));
+    const both = sorted([node, follower.id]);
+    const [idle, stuck, busy] = [topicName('idle'), topicName('stuck'), topicName('busy')];
+    const fetch = async (topic: string, offset: bigint): Promise<unknown> =>
+      await fetchAsFollower(context, follower, { node, topic, offset });
+    for (const topic of [idle, stuck, busy]) {
+      await createOn(context, topic, [node, follower.id]);
+      await fetch(topic, 0n);
+    }
+    await untilInSync(client, idle, both);
+
+    let beforeMs = (await client.now()).monotonicMs;
+    for (let step = 0; step * stepMs < 2 * lagMs; step++) {
+      const bytes = batch(records(1, await wallClock(client)));
+      for (const topic of [stuck, busy]) await client.store(topic, 0, bytes, { acks: 1 });
+      await fetch(busy, BigInt(step));
+      await fetch(stuck, 0n);
+      await client.sleep(stepMs);
+      const { monotonicMs } = await client.now();
+      if (monotonicMs - beforeMs > lagMs / 2)
+        untestable('the requests took so long that the follower may have been behind');
+      beforeMs = monotonicMs;
+      expect(
+        'ISR-002',
+        (await partitionState(client, busy)).isr,
+        'ISR with a follower that is always one record behind',
+      )
+        .equals(both)
+        .orStop();
+    }
+    expect(
+      'ISR-001',
+      (await partitionState(client, idle)).isr,
+      'ISR with a silent follower that has all records',
+    ).equals(both);
+    expect(
+      'ISR-001',
+      (await untilInSync(client, stuck, [node])).isr,
+      'ISR with a follower that fetches and does not advance',
+    ).equals([node]);
+  },
+});

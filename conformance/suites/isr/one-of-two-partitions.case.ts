@@ -1,0 +1,44 @@
+import { defineCase } from '../../case.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { batch, records } from '../support/batches.ts';
+import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
+import { wallClock } from '../support/refusal.ts';
+
+export default defineCase({
+  id: 'isr/one-of-two-partitions',
+  why: 'A producer sends the batches of all partitions of a broker in one request, and repeats only those that have failed.',
+  checks: ['ISR-025'],
+  controllers: 1,
+  config: puppetConfig,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const [node] = cluster.nodes as [number];
+    const silent = await PuppetBroker.join(context, unusedId(context));
+    const [alone, replicated] = [topicName('alone'), topicName('replicated')];
+    await createOn(context, alone, [node]);
+    await createOn(context, replicated, [node, silent.id]);
+    const partitionData = [{ index: 0, records: batch(records(1, await wallClock(client))) }];
+
+    for (const names of [
+      [alone, replicated],
+      [replicated, alone],
+    ]) {
+      const body = {
+        transactionalId: null,
+        acks: -1,
+        timeoutMs: 500,
+        topicData: names.map((name) => ({ name, partitionData })),
+      };
+      const { responses } = await client.request('Produce', client.version('Produce', 12), body);
+      const codes = rowsOf(responses).map(({ name, partitionResponses }) => [
+        name,
+        rowsOf(partitionResponses)[0]?.errorCode,
+      ]);
+      expect('ISR-025', Object.fromEntries(codes), 'error codes by topic').equals({
+        [alone]: 0,
+        [replicated]: 7,
+      });
+    }
+  },
+});

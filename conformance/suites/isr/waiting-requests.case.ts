@@ -1,0 +1,78 @@
+import { type CaseContext, defineCase } from '../../case.ts';
+import { produceBody, readProduce } from '../../driver/data-requests.ts';
+import { errorOfElection, reorder } from '../election/electing.ts';
+import { errorOfReassignment } from '../reassignment/reassigning.ts';
+import { batch, records } from '../support/batches.ts';
+import { fetchAsFollower } from '../support/follower-fetch.ts';
+import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
+import { wallClock } from '../support/refusal.ts';
+import { eventually } from '../support/replicas.ts';
+
+const waitMs = 60_000;
+const shortWaitMs = 3_000;
+
+type Event = (context: CaseContext, topic: string, follower: PuppetBroker) => Promise<unknown>;
+
+/** What happens while the request waits for the follower, and the errors that may follow. */
+const events: Readonly<Record<string, readonly [Event, readonly string[]]>> = {
+  elected: [
+    async ({ client, cluster }, topic, follower) => {
+      await reorder(client, topic, [follower.id, cluster.nodes[0]!]);
+      await errorOfElection(client, topic, 'preferred');
+    },
+    ['NOT_LEADER_OR_FOLLOWER'],
+  ],
+  reassigned: [
+    async ({ client }, topic, follower) => await errorOfReassignment(client, topic, [follower.id]),
+    ['NOT_LEADER_OR_FOLLOWER', 'UNKNOWN_TOPIC_OR_PARTITION'],
+  ],
+  deleted: [
+    async ({ client }, topic) => await client.deleteTopic(topic),
+    ['NOT_LEADER_OR_FOLLOWER', 'UNKNOWN_TOPIC_OR_PARTITION'],
+  ],
+  fenced: [
+    async (_context, _topic, follower) => await follower.heartbeat({ wantFence: true }),
+    ['REQUEST_TIMED_OUT', 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'],
+  ],
+};
+
+export default defineCase({
+  id: 'isr/waiting-requests',
+  why: 'A record that only the former leader has must not be acknowledged because nobody waits for it any more.',
+  checks: ['ISR-024'],
+  controllers: 1,
+  apis: { Fetch: 15, ElectLeaders: 1, AlterPartitionReassignments: 0, DeleteTopics: 0 },
+  config: puppetConfig,
+  axes: { event: Object.keys(events) },
+
+  async run(context) {
+    const { client, cluster, expect, axis, topicName } = context;
+    const [node] = cluster.nodes as [number];
+    const [happen, errors] = events[String(axis.event)]!;
+    const follower = await PuppetBroker.join(context, unusedId(context));
+    const topic = topicName();
+    await createOn(context, topic, [node, follower.id], undefined, { 'min.insync.replicas': '2' });
+
+    const connection = await client.connect(node);
+    const version = client.version('Produce', 12);
+    const timeoutMs = errors.includes('REQUEST_TIMED_OUT') ? shortWaitMs : waitMs;
+    const bytes = batch(records(1, await wallClock(client)));
+    await connection.send(
+      'Produce',
+      version,
+      produceBody(version, { topic, id: '', partition: 0, records: bytes, timeoutMs }),
+    );
+    // The follower sees the record, and never confirms it.
+    await eventually(
+      client,
+      async () => await fetchAsFollower(context, follower, { node, topic }),
+      ({ batches }) => batches.length > 0,
+    );
+    await happen(context, topic, follower);
+
+    const reply = await connection.receive(2 * waitMs);
+    expect('ISR-024', reply, 'reply to Produce').isAnswer().orStop();
+    if (reply.kind === 'answer')
+      expect('ISR-024', readProduce(reply.body).errorCode, 'error code of Produce').isOneOfErrors(errors);
+  },
+});

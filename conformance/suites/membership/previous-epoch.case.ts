@@ -1,0 +1,44 @@
+import { defineCase } from '../../case.ts';
+import { createOn, PuppetBroker, unusedId } from '../support/puppet-broker.ts';
+import {
+  eventually,
+  listedBrokers,
+  partitionState,
+  untilInSync,
+  untilPartition,
+} from '../support/replicas.ts';
+
+export default defineCase({
+  id: 'membership/previous-epoch',
+  why: 'A broker that has crashed may have lost records, and only it knows how it has ended.',
+  checks: ['REG-013'],
+  since: '4.1',
+  controllers: 1,
+  needs: ['lifecycle', 'crash'],
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, topicName, untestable } = context;
+    const [node] = cluster.nodes as [number];
+    const topic = topicName();
+    // The other replica stays an eligible leader, so that this one is elected only if it is one, too.
+    const other = await PuppetBroker.join(context, unusedId(context));
+    const { isr } = await createOn(context, topic, [node, other.id], undefined, {
+      'min.insync.replicas': '2',
+    });
+    if (isr.length < 2) untestable('the other broker was fenced before the topic was created');
+    await other.heartbeat({ wantFence: true });
+    await untilInSync(client, topic, [node]);
+
+    await cluster.restart(node, 'clean');
+    const { leader } = await untilPartition(client, topic, (state) => state.leader === node);
+    expect('REG-013', leader, 'leader after a clean stop').equals(node).orStop();
+    await cluster.restart(node, 'kill');
+    await eventually(
+      client,
+      async () => await listedBrokers(client),
+      (ids) => ids.includes(node),
+    );
+    expect('REG-013', (await partitionState(client, topic)).leader, 'leader after a kill').equals(-1);
+  },
+});

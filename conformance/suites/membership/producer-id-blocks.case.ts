@@ -1,0 +1,39 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
+
+export default defineCase({
+  id: 'membership/producer-id-blocks',
+  why: 'Brokers give out the ids of their blocks without asking again.',
+  checks: ['REG-042'],
+  controllers: 1,
+  config: puppetConfig,
+
+  async run(context) {
+    const { expect } = context;
+    const [one, other] = [
+      await PuppetBroker.join(context, unusedId(context)),
+      await PuppetBroker.join(context, unusedId(context)),
+    ];
+    const allocate = async (brokerId: number, brokerEpoch: bigint): Promise<Tree> =>
+      await one.request('AllocateProducerIds', { brokerId, brokerEpoch });
+
+    for (const [what, id, epoch] of [
+      ['an earlier broker epoch', one.id, one.epoch - 1n],
+      ['a later broker epoch', one.id, one.epoch + 1n],
+      ['an unknown broker', unusedId(context), one.epoch],
+    ] as const)
+      expect('REG-042', (await allocate(id, epoch)).errorCode, `error code for ${what}`).isError(
+        'STALE_BROKER_EPOCH',
+      );
+
+    let end = 0n;
+    for (const { id, epoch } of [one, other, one]) {
+      const { errorCode, producerIdStart, producerIdLen } = await allocate(id, epoch);
+      expect('REG-042', errorCode, 'error code').equals(0).orStop();
+      expect('REG-042', producerIdLen, 'length of the block').atLeast(1).orStop();
+      expect('REG-042', producerIdStart, 'first id of the block').atLeast(end).orStop();
+      end = (producerIdStart as bigint) + BigInt(producerIdLen as number);
+    }
+  },
+});

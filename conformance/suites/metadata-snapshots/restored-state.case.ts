@@ -1,0 +1,122 @@
+import { type CaseContext, defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { described, errorsOf, SET, TOPIC } from '../config/configs.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { errorOfReassignment } from '../reassignment/reassigning.ts';
+import { untilLed } from '../support/controllers.ts';
+import { absentBroker, nextLeaderEpoch } from '../support/leader-epochs.ts';
+import { brokersOf } from '../support/metadata.ts';
+import { createOn, PuppetBroker, unusedId } from '../support/puppet-broker.ts';
+import { PuppetVoter } from '../support/puppet-voter.ts';
+import { untilPartition } from '../support/replicas.ts';
+
+const mostChanges = 100;
+
+/** Changes the metadata until the latest snapshot of the controller contains all that was committed before. */
+async function untilInSnapshot(context: CaseContext, filler: string): Promise<void> {
+  const { client, untestable } = context;
+  const { leader, epoch, highWatermark } = await untilLed(context);
+  const observer = await PuppetVoter.open(context, { id: 99, node: leader });
+  for (let change = 0; change < mostChanges; change++) {
+    const { snapshotId } = (await observer.fetch({ currentLeaderEpoch: epoch })).partition;
+    if ((((snapshotId as Tree | undefined)?.endOffset ?? -1n) as bigint) >= highWatermark) return;
+    await errorsOf(client, [[TOPIC, filler, [['segment.ms', SET, String(1_000_000 + change)]]]]);
+  }
+  untestable('the controller wrote no snapshot (SNP-006)');
+}
+
+export default defineCase({
+  id: 'metadata-snapshots/restored-state',
+  why: 'After a start from a snapshot, a field that the snapshot lacks is lost for good.',
+  checks: ['SNP-010', 'SNP-009'],
+  controllers: 1,
+  apis: {
+    AlterPartitionReassignments: 0,
+    ListPartitionReassignments: 0,
+    IncrementalAlterConfigs: 0,
+    DescribeConfigs: 1,
+  },
+  needs: ['config', 'lifecycle', 'crash', 'wipe'],
+  config: {
+    'broker.session.timeout.ms': '600000',
+    'metadata.log.max.record.bytes.between.snapshots': '1000',
+  },
+  optionalConfig: { 'controller.quorum.fetch.snapshot.max.bytes': '500' },
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const [node] = cluster.nodes as [number];
+    const [topic, filler] = [topicName(), topicName('filler')];
+    const [leader, follower] = [
+      await PuppetBroker.join(context, unusedId(context)),
+      await PuppetBroker.join(context, unusedId(context)),
+    ];
+    await leader.register('first', { rack: 'west' });
+    const absent = await absentBroker(context);
+    await createOn(context, filler, [leader.id]);
+    await createOn(context, topic, [leader.id, follower.id], undefined, { 'retention.ms': '4711' });
+    const topicId = await client.topicId(topic);
+    const leaderEpoch = await nextLeaderEpoch(context, topic, absent);
+    await errorOfReassignment(client, topic, [leader.id, absent]);
+    const partitionEpoch = 3; // Two changes for the leader epoch, and the reassignment.
+    await leader.alterPartition(topicId, { leaderEpoch, partitionEpoch });
+    await untilPartition(client, topic, ({ isr }) => isr.length === 1);
+    const allocate = async (broker: PuppetBroker): Promise<Tree> =>
+      await broker.request('AllocateProducerIds', { brokerId: broker.id, brokerEpoch: broker.epoch });
+    const block = await allocate(leader);
+    await untilInSnapshot(context, filler);
+
+    const look = async (): Promise<unknown> => {
+      const { brokers, topics } = await client.request('Metadata', client.version('Metadata', 12), {
+        topics: [{ name: topic }],
+        allowAutoTopicCreation: false,
+      });
+      const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
+      const features = rowsOf((await client.request('ApiVersions', 3, software)).finalizedFeatures);
+      return {
+        brokers: brokersOf({ brokers: brokers! }).filter(({ nodeId }) => nodeId !== node),
+        topics,
+        features: features.map(({ name, maxVersionLevel }) => `${name} ${maxVersionLevel}`).sort(),
+        retention: (await described(client, TOPIC, topic, ['retention.ms'])).get('retention.ms')?.value,
+      };
+    };
+    const reassignments = async (): Promise<unknown> =>
+      (await client.request('ListPartitionReassignments', 0, { timeoutMs: 30_000, topics: null })).topics;
+    const [before, reassigned] = [await look(), await reassignments()];
+
+    await cluster.stop(node, 'clean');
+    await cluster.wipe(node);
+    await cluster.restart(cluster.controller!, 'kill');
+    await cluster.start(node);
+    expect('SNP-009', await look(), 'metadata at a broker that has started without any').equals(before);
+    expect('SNP-010', await reassignments(), 'reassignments').equals(reassigned);
+
+    const again = await PuppetBroker.open(context, leader.id);
+    again.epoch = leader.epoch;
+    const { errorCode, isFenced } = await again.heartbeat();
+    expect(
+      'SNP-010',
+      [errorCode, isFenced],
+      'error code and is_fenced for the broker epoch from before',
+    ).equals([0, false]);
+    expect(
+      'SNP-010',
+      (await again.register('first')).brokerEpoch,
+      'broker epoch for the incarnation id from before',
+    ).equals(leader.epoch);
+    const codes = [
+      await again.alterPartition(topicId, { leaderEpoch, partitionEpoch }),
+      await again.alterPartition(topicId, { leaderEpoch, partitionEpoch: partitionEpoch + 1 }),
+    ];
+    expect('SNP-010', codes, 'error codes of AlterPartition with the last two partition epochs').equals([
+      95, 0,
+    ]);
+    const given = (block.producerIdStart as bigint) + BigInt(Number(block.producerIdLen));
+    expect(
+      'SNP-010',
+      (await allocate(again)).producerIdStart,
+      'first id of the next block of producer ids',
+    ).atLeast(given);
+  },
+});

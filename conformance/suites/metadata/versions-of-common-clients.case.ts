@@ -1,0 +1,46 @@
+import { defineCase } from '../../case.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+
+/** The newest versions that clients of Apache Kafka 2.1 send, by API key. */
+const ofOldestClients: readonly (readonly [api: string, key: number, version: number])[] = [
+  ['Fetch', 1, 10],
+  ['ListOffsets', 2, 4],
+  ['Metadata', 3, 7],
+  ['OffsetCommit', 8, 6],
+  ['OffsetFetch', 9, 5],
+  ['FindCoordinator', 10, 2],
+  ['JoinGroup', 11, 3],
+  ['Heartbeat', 12, 2],
+  ['LeaveGroup', 13, 2],
+  ['SyncGroup', 14, 2],
+  ['DescribeGroups', 15, 2],
+  ['ListGroups', 16, 2],
+  ['CreateTopics', 19, 3],
+  ['DeleteTopics', 20, 3],
+  ['DeleteRecords', 21, 1],
+  ['InitProducerId', 22, 1],
+  ['OffsetForLeaderEpoch', 23, 2],
+  ['AddPartitionsToTxn', 24, 1],
+  ['AddOffsetsToTxn', 25, 1],
+  ['EndTxn', 26, 1],
+  ['TxnOffsetCommit', 28, 2],
+  ['DescribeConfigs', 32, 2],
+  ['AlterConfigs', 33, 1],
+  ['CreatePartitions', 37, 1],
+  ['DeleteGroups', 42, 1],
+];
+
+export default defineCase({
+  id: 'metadata/versions-of-common-clients',
+  why: 'A client that finds no common version of an API takes the API for missing.',
+  checks: ['META-027', 'META-028'],
+
+  async run({ client, expect }) {
+    const advertised = rowsOf((await client.request('ApiVersions', 0, {})).apiKeys);
+    const lowestOf = (key: number): number =>
+      Number(advertised.find(({ apiKey }) => apiKey === key)?.minVersion ?? 0);
+    expect('META-027', lowestOf(0), 'lowest version of Produce').equals(0);
+    for (const [api, key, version] of ofOldestClients)
+      expect('META-028', lowestOf(key), `lowest version of ${api}`).atMost(version);
+  },
+});

@@ -1,0 +1,73 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { onlyRow, rowsOf } from '../guarantees/brokers.ts';
+import { ControllerConnection, metadataTopic, untilLed } from '../support/controllers.ts';
+import { expectNoEffect, type Refusal } from '../support/no-effect.ts';
+import { puppetConfig, unusedId, uuidOf } from '../support/puppet-broker.ts';
+import { PuppetVoter } from '../support/puppet-voter.ts';
+import { wallClock } from '../support/refusal.ts';
+
+export default defineCase({
+  id: 'quorum/observers',
+  why: 'An operator adds a controller as a voter when DescribeQuorum shows that it has caught up.',
+  checks: ['QUO-075', 'QUO-076'],
+  controllers: 1,
+  config: puppetConfig,
+
+  async run(context) {
+    const { client, expect } = context;
+    const { leader, epoch, highWatermark } = await untilLed(context);
+    const observer = await PuppetVoter.open(context, { id: unusedId(context), node: leader });
+    const controller = await ControllerConnection.open(context, leader);
+    const describe = async (): Promise<Tree> => {
+      const topics = [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }];
+      return onlyRow((await controller.request('DescribeQuorum', { topics })).topics) ?? {};
+    };
+    const row = async (): Promise<Tree> =>
+      rowsOf((await describe()).observers).find(({ replicaId }) => replicaId === observer.id) ?? {};
+    const position = { currentLeaderEpoch: epoch, lastFetchedEpoch: epoch, fetchOffset: highWatermark };
+
+    const refusal = (what: string, partition: Tree, request: Tree = {}): Refusal => ({
+      id: 'QUO-076',
+      what: `a Fetch with ${what}`,
+      error: 'INVALID_REQUEST',
+      send: async () => (await observer.fetch({ ...position, ...partition }, request)).errorCode,
+    });
+    await expectNoEffect(context, row, [
+      refusal('a negative offset', { fetchOffset: -1n }),
+      refusal('a negative last epoch', { lastFetchedEpoch: -1 }),
+      refusal('a last epoch above that of the leader', { lastFetchedEpoch: epoch + 1 }),
+      refusal('a negative wait', {}, { maxWaitMs: -1 }),
+      refusal('another partition', { partition: 1 }),
+      refusal('another topic', {}, { topicId: uuidOf('another topic') }),
+    ]);
+
+    const beganMs = await wallClock(client);
+    await observer.fetch({ ...position, fetchOffset: highWatermark - 1n });
+    const behind = await row();
+    expect(
+      'QUO-075',
+      [behind.logEndOffset, behind.lastCaughtUpTimestamp],
+      'log end offset and time caught up of an observer that is behind',
+    ).equals([highWatermark - 1n, -1n]);
+    expect('QUO-075', behind.lastFetchTimestamp, 'time of its last Fetch').atLeast(beganMs);
+
+    const { currentVoters } = await describe();
+    const voters = rowsOf(currentVoters);
+    expect(
+      'QUO-075',
+      voters.map(({ replicaId }) => replicaId),
+      'voters',
+    ).equals([leader]);
+    const end = voters[0]?.logEndOffset ?? -1n;
+    await client.sleep(10);
+    await observer.fetch({ ...position, fetchOffset: end });
+    const { logEndOffset, lastCaughtUpTimestamp } = await row();
+    expect(
+      'QUO-075',
+      logEndOffset,
+      'log end offset when it has all that the leader had at its last Fetch',
+    ).equals(end);
+    expect('QUO-075', lastCaughtUpTimestamp, 'time caught up').atLeast(behind.lastFetchTimestamp as bigint);
+  },
+});

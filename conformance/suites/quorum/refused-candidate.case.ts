@@ -1,0 +1,59 @@
+import { defineCase } from '../../case.ts';
+import { ControllerConnection, describeQuorum, leaderAmong, untilLed } from '../support/controllers.ts';
+import { listedTopics } from './listed-topics.ts';
+import { epochAt, followersOf } from './voters.ts';
+
+const quick = { 'controller.quorum.fetch.timeout.ms': '2000' };
+/** A voter with these timeouts never asks for votes. */
+const passive = {
+  'controller.quorum.fetch.timeout.ms': '600000',
+  'controller.quorum.election.timeout.ms': '600000',
+};
+/** Several elections. */
+const looks = 16;
+const betweenLooksMs = 500;
+
+export default defineCase({
+  id: 'quorum/refused-candidate',
+  why: 'A voter that lacks committed records asks for votes like any other, and must accept that it gets none.',
+  checks: ['QUO-072', 'QUO-007'],
+  controllers: 3,
+  needs: ['crash', 'config'],
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const first = await untilLed(context);
+    const [behind] = followersOf(context, first);
+    await cluster.stop(behind, 'kill');
+    const topic = topicName();
+    await client.createTopic(topic);
+    const [refusing, away] = followersOf(context, { leader: behind });
+    for (const node of [refusing, away]) await cluster.stop(node, 'kill');
+    await cluster.start(refusing, passive);
+    await cluster.start(behind, quick);
+
+    const epochs = [Number(await epochAt(context, behind)), Number(await epochAt(context, refusing))];
+    const candidate = await ControllerConnection.open(context, behind);
+    for (let look = 0; look < looks; look++) {
+      await client.sleep(betweenLooksMs);
+      expect('QUO-072', await describeQuorum(candidate), 'answer of the candidate to DescribeQuorum')
+        .isError('NOT_LEADER_OR_FOLLOWER')
+        .orStop();
+    }
+    // A voter that has led before its restart begins one epoch without an election.
+    expect(
+      'QUO-007',
+      await epochAt(context, behind),
+      'epoch of the voter whose pre-votes are refused',
+    ).atMost(Math.max(...epochs) + 1);
+    expect('QUO-007', await epochAt(context, refusing), 'epoch of the voter that refuses them').atMost(
+      Math.max(...epochs) + 1,
+    );
+
+    await cluster.start(away);
+    const elected = await leaderAmong(context, cluster.controllers);
+    expect('QUO-072', elected?.leader, 'leader when the third voter is back').oneOf(cluster.controllers);
+    expect('QUO-072', await listedTopics(client, [topic]), 'topics afterwards').equals([topic]);
+  },
+});

@@ -1,0 +1,78 @@
+import { defineCase } from '../../case.ts';
+import { aTopic } from '../controller/topics.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { ControllerConnection, describeQuorum, type Quorum, untilLed } from '../support/controllers.ts';
+import { eventually } from '../support/replicas.ts';
+import { listedTopics } from './listed-topics.ts';
+import { followersOf, patient } from './voters.ts';
+
+const quick = { 'controller.quorum.fetch.timeout.ms': '3000' };
+
+export default defineCase({
+  id: 'quorum/uncommitted-records',
+  why: 'A leader that is lost with records of its own returns to a quorum that has other records at these offsets.',
+  checks: ['QUO-073', 'QUO-003'],
+  controllers: 3,
+  needs: ['crash', 'config'],
+  // The leader must not give up before it has appended the records.
+  config: patient,
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, topicName, untestable } = context;
+    const [kept, lost, next] = [topicName('kept'), topicName('lost'), topicName('next')];
+    await client.createTopic(kept);
+    const { leader } = await untilLed(context);
+    const followers = followersOf(context, { leader });
+    for (const follower of followers) await cluster.stop(follower, 'kill');
+    const atLeader = await ControllerConnection.open(context, leader);
+    const endOf = async (): Promise<bigint> => {
+      const quorum = await describeQuorum(atLeader);
+      return typeof quorum === 'number'
+        ? untestable('the leader gave up before it had appended the topic')
+        : (quorum.voters.get(leader) ?? -1n);
+    };
+    const partitions = 100;
+    const before = await endOf();
+    await (await client.connect(leader)).send('CreateTopics', 7, {
+      topics: [aTopic(lost, { numPartitions: partitions })],
+      timeoutMs: 60_000,
+    });
+    await eventually(client, endOf, (end) => end > before + BigInt(partitions));
+
+    await cluster.restart(leader, 'kill');
+    const alone = await describeQuorum(await ControllerConnection.open(context, leader));
+    expect('QUO-003', alone, 'answer of the restarted leader to DescribeQuorum').isError(
+      'NOT_LEADER_OR_FOLLOWER',
+    );
+    await cluster.stop(leader, 'kill');
+    await Promise.all(followers.map(async (follower) => await cluster.start(follower, quick)));
+    await untilLed(context, followers);
+    await client.createTopic(next);
+    const { highWatermark } = await untilLed(context, followers);
+    await cluster.start(leader, quick);
+
+    const hasCaughtUp = ({ voters }: Quorum): boolean => (voters.get(leader) ?? -1n) >= highWatermark;
+    const after = await eventually(client, async () => await untilLed(context), hasCaughtUp);
+    expect('QUO-073', after.voters.get(leader), 'log end offset of the former leader')
+      .atLeast(highWatermark)
+      .orStop();
+    const names = [kept, lost, next];
+    const former = await ControllerConnection.open(context, leader);
+    const knownToFormer = async (): Promise<unknown[]> => {
+      const resources = names.map((resourceName) => ({
+        resourceType: 2,
+        resourceName,
+        configurationKeys: [],
+      }));
+      const results = rowsOf((await former.request('DescribeConfigs', { resources })).results);
+      return names.filter((name) => results.some((row) => row.resourceName === name && row.errorCode === 0));
+    };
+    expect(
+      'QUO-073',
+      await eventually(client, knownToFormer, (found) => found.includes(next)),
+      'topics at the former leader',
+    ).equals([kept, next]);
+    expect('QUO-073', await listedTopics(client, names), 'topics at a broker').equals([kept, next]);
+  },
+});

@@ -1,0 +1,68 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { eventually, partitionState } from '../support/replicas.ts';
+
+export default defineCase({
+  id: 'reassignment/each-partition',
+  why: 'A plan for many partitions must be carried out as far as it can be, and say where it cannot.',
+  checks: ['RAS-013'],
+  nodes: 3,
+  apis: { AlterPartitionReassignments: 0 },
+
+  async run({ client, cluster, expect, topicName }) {
+    const [first, second, third] = cluster.nodes as [number, number, number];
+    const [topic, missing] = [topicName(), topicName('missing')];
+    await client.createTopic(topic, { partitions: 3, replicas: [first] });
+    const version = client.version('AlterPartitionReassignments');
+    const entry = (partitionIndex: number, ...replicas: readonly number[]): Tree => ({
+      partitionIndex,
+      replicas,
+    });
+    const reassign = async (topics: readonly Tree[], more: Tree = {}): Promise<unknown> => {
+      const { responses } = await client.request('AlterPartitionReassignments', version, {
+        timeoutMs: 30_000,
+        topics,
+        ...more,
+      });
+      const codes = rowsOf(responses).flatMap(({ name, partitions }) =>
+        rowsOf(partitions).map(({ partitionIndex, errorCode }) => [`${name}-${partitionIndex}`, errorCode]),
+      );
+      return Object.fromEntries(codes);
+    };
+    const replicasOf = async (partition: number): Promise<readonly number[]> =>
+      (await partitionState(client, topic, { partition })).replicas;
+    const untilOn = async (partition: number, broker: number): Promise<unknown> =>
+      await eventually(
+        client,
+        async () => await replicasOf(partition),
+        (replicas) => replicas.join() === String(broker),
+      );
+
+    const codes = await reassign([
+      { name: missing, partitions: [entry(0, second)] },
+      { name: topic, partitions: [entry(3, second), entry(0, second), entry(1, third)] },
+    ]);
+    expect('RAS-013', codes, 'error codes')
+      .equals({ [`${missing}-0`]: 3, [`${topic}-3`]: 3, [`${topic}-0`]: 0, [`${topic}-1`]: 0 })
+      .orStop();
+    expect(
+      'RAS-013',
+      [await untilOn(0, second), await untilOn(1, third), await replicasOf(2)],
+      'replicas of the three partitions',
+    ).equals([[second], [third], [first]]);
+    if (version < 1) return;
+
+    const kept = await reassign([{ name: topic, partitions: [entry(2, first, second), entry(0, third)] }], {
+      allowReplicationFactorChange: false,
+    });
+    expect('RAS-013', kept, 'error codes when the replication factor must stay').equals({
+      [`${topic}-2`]: 38,
+      [`${topic}-0`]: 0,
+    });
+    expect('RAS-013', [await untilOn(0, third), await replicasOf(2)], 'replicas after it').equals([
+      [third],
+      [first],
+    ]);
+  },
+});

@@ -1,0 +1,67 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { absentBroker } from '../support/leader-epochs.ts';
+import { expectNoEffect } from '../support/no-effect.ts';
+import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
+import { sorted, untilPartition } from '../support/replicas.ts';
+import { errorOfReassignment } from './reassigning.ts';
+
+export default defineCase({
+  id: 'reassignment/in-progress',
+  why: 'Tools show which replicas come and go, and a reassignment must never give up the only complete copy.',
+  checks: ['RAS-014', 'RAS-015'],
+  controllers: 1,
+  apis: { AlterPartitionReassignments: 0, ListPartitionReassignments: 0 },
+  config: puppetConfig,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const join = async (): Promise<PuppetBroker> => await PuppetBroker.join(context, unusedId(context));
+    const [old, added, absent] = [await join(), await join(), await absentBroker(context)];
+    const [topic, other] = [topicName('a'), topicName('b')];
+    const list = async (topics: readonly Tree[]): Promise<unknown> => {
+      const answer = await client.request('ListPartitionReassignments', 0, { timeoutMs: 30_000, topics });
+      return rowsOf(answer.topics).flatMap(({ name, partitions }) =>
+        rowsOf(partitions).map((row) => [
+          name,
+          row.partitionIndex,
+          sorted(row.addingReplicas),
+          row.removingReplicas,
+        ]),
+      );
+    };
+    const own = async (): Promise<unknown> => await list([{ name: topic, partitionIndexes: [0] }]);
+    for (const name of [topic, other]) {
+      await createOn(context, name, [old.id], undefined, { 'min.insync.replicas': '1' });
+      await errorOfReassignment(client, name, [added.id, absent]);
+    }
+
+    expect('RAS-014', await own(), 'topic, partition, adding and removing replicas').equals([
+      [topic, 0, sorted([added.id, absent]), [old.id]],
+    ]);
+    const others = [
+      { name: topic, partitionIndexes: [1] },
+      { name: topicName('missing'), partitionIndexes: [0] },
+    ];
+    expect('RAS-014', await list(others), 'rows for another partition and a missing topic').equals([]);
+
+    // One added replica gets in sync, and is then the only one that is.
+    const newIsrWithEpochs = [old, added].map(({ id, epoch }) => ({ brokerId: id, brokerEpoch: epoch }));
+    await old.alterPartition(await client.topicId(topic), {
+      leaderEpoch: 0,
+      partitionEpoch: 1,
+      newIsrWithEpochs,
+    });
+    await old.heartbeat({ wantFence: true });
+    await untilPartition(client, topic, ({ leader }) => leader === added.id);
+    await expectNoEffect(context, own, [
+      {
+        id: 'RAS-015',
+        what: 'a cancellation while no former replica is in sync',
+        error: 'INVALID_REPLICA_ASSIGNMENT',
+        send: async () => await errorOfReassignment(client, topic, null),
+      },
+    ]);
+  },
+});

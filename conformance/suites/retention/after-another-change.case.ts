@@ -1,0 +1,35 @@
+import { defineCase } from '../../case.ts';
+import { BROKER, errorsOf, SET, TOPIC, untilValue } from '../config/configs.ts';
+import { afterRetention, dayMs, earliest, produceAged } from './looks.ts';
+
+const limit = '2000000';
+
+export default defineCase({
+  id: 'retention/after-another-change',
+  why: 'An operator who changes one setting of all brokers must not lose records by the default of another one.',
+  checks: ['RET-012'],
+  apis: { IncrementalAlterConfigs: 0, DescribeConfigs: 1 },
+  needs: ['config'],
+  config: { 'log.retention.hours': '720' },
+  waitsFor: ['retention'],
+  // The default of all brokers affects the topics of other cases.
+  destructive: true,
+
+  async run(context) {
+    const { client, expect, topicName, untestable } = context;
+    const topic = topicName();
+    await client.createTopic(topic, { subjectDefaults: true });
+    await produceAged(context, topic, [10n * dayMs]);
+
+    const [errorCode] = await errorsOf(client, [[BROKER, '', [['message.max.bytes', SET, limit]]]]);
+    if (errorCode !== 0)
+      untestable('the subject does not change message.max.bytes for all brokers (CFG-022)');
+    await untilValue(client, [TOPIC, topic, 'max.message.bytes'], limit);
+    await afterRetention(context);
+    expect(
+      'RET-012',
+      await earliest(context, topic),
+      'earliest offset of a record of 10 days, with a retention of 30',
+    ).equals(0n);
+  },
+});

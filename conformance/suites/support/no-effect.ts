@@ -1,0 +1,35 @@
+/**
+ * Shows that requests are refused and have no effect.
+ *
+ *     await expectNoEffect(context, async () => await describeTransaction(client, id), [
+ *       { id: 'TXN-003', what: 'EndTxn with an older epoch', error: 'PRODUCER_FENCED', send: async () => (await old.tryEnd(true)).errorCode },
+ *     ]);
+ *
+ * Shape   each request must be one that would change the state if it were carried out.
+ */
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import type { CaseContext } from '../../case.ts';
+
+export interface Refusal {
+  readonly id: RequirementId;
+  readonly what: string;
+  /** The name of the error, or the names of all that the requirement permits. */
+  readonly error: string | readonly string[];
+  /** Sends the request and returns its error code. */
+  send(): Promise<unknown>;
+}
+
+/** Expects the error of each request, and that `look` returns after it what it returned before. */
+export async function expectNoEffect(
+  { expect }: Pick<CaseContext, 'expect'>,
+  look: () => Promise<unknown>,
+  refusals: readonly Refusal[],
+): Promise<void> {
+  const before = await look();
+  for (const { id, what, error, send } of refusals) {
+    expect(id, await send(), `error code of ${what}`).isOneOfErrors([error].flat());
+    expect(id, await look(), `state after ${what}`)
+      .equals(before)
+      .orStop();
+  }
+}

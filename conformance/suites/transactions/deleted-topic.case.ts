@@ -1,0 +1,40 @@
+import { defineCase } from '../../case.ts';
+import { existing } from '../controller/topics.ts';
+import { committedValues } from '../support/committed.ts';
+import { openProducer, transactionApis } from './producers.ts';
+
+export default defineCase({
+  id: 'transactions/deleted-topic',
+  why: 'A coordinator that waits for a deleted partition blocks the transactional id for ever.',
+  checks: ['TXN-025'],
+  apis: { ...transactionApis, DeleteTopics: 0 },
+  axes: { committed: [true, false] },
+
+  async run(context) {
+    const { client, expect, axis, topicName } = context;
+    const committed = axis.committed === true;
+    const [kept, deleted] = [topicName('kept'), topicName('deleted')];
+    const producer = await openProducer(context);
+    for (const topic of [deleted, kept]) {
+      await client.createTopic(topic);
+      await producer.add(topic);
+      await producer.write(topic, 'a');
+    }
+    await client.deleteTopic(deleted);
+    await existing(client, [deleted], 0);
+
+    for (const what of ['EndTxn', 'the repeated EndTxn'])
+      expect('TXN-025', await producer.endedWith(committed), `error code of ${what}`)
+        .equals(0)
+        .orStop();
+    await producer.add(kept);
+    await producer.write(kept, 'b');
+    await producer.finish(true);
+    const wanted = committed ? ['a0', 'b0'] : ['b0'];
+    expect(
+      'TXN-025',
+      await committedValues(client, kept, wanted.length),
+      'committed records of the other topic',
+    ).equals(wanted);
+  },
+});

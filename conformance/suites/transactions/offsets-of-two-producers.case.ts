@@ -1,0 +1,116 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { offsetApis, storeOffsets } from '../committed-offsets/offsets.ts';
+import { findGroup } from '../groups/members.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { eventually } from '../support/replicas.ts';
+import { groupOffsetApis } from './group-offsets.ts';
+import { classic, openProducer, type Producer, transactionApis, untilDone } from './producers.ts';
+
+const unstable = 'error 88';
+
+export default defineCase({
+  id: 'transactions/offsets-of-two-producers',
+  why: 'The instances of an application commit for one group, each for its own partitions and in its own transaction.',
+  checks: ['TXN-012', 'TXN-029'],
+  apis: { ...transactionApis, ...groupOffsetApis, ...offsetApis },
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const topic = topicName();
+    await client.createTopic(topic, { partitions: 4 });
+    const { id: groupId } = await findGroup(context);
+    const all = [0, 1, 2, 3];
+    await storeOffsets(
+      client,
+      groupId,
+      all.map((partition) => ({ topic, partition, offset: 1n })),
+    );
+    const [first, second] = [
+      await openProducer(context, { name: 'first' }),
+      await openProducer(context, { name: 'second' }),
+    ];
+    for (const producer of [first, second])
+      await untilDone(client, 'AddOffsetsToTxn', async () => ({
+        errorCode: await producer.tryAddOffsets(groupId),
+      }));
+
+    const send = async (
+      { transactionalId, producerId, producerEpoch }: Producer,
+      ...partitions: readonly Tree[]
+    ): Promise<unknown[]> => {
+      const body = {
+        transactionalId,
+        producerId,
+        producerEpoch,
+        groupId,
+        topics: [{ name: topic, partitions }],
+      };
+      const answer = await client.request(
+        'TxnOffsetCommit',
+        client.version('TxnOffsetCommit', classic.TxnOffsetCommit),
+        body,
+      );
+      const rows = rowsOf(rowsOf(answer.topics)[0]?.partitions);
+      return partitions.map(
+        (asked) => rows.find((row) => row.partitionIndex === asked.partitionIndex)?.errorCode,
+      );
+    };
+    const entry = (partitionIndex: number, committedOffset: bigint, committedMetadata = 'm'): Tree => ({
+      partitionIndex,
+      committedOffset,
+      committedMetadata,
+      committedLeaderEpoch: 0,
+    });
+    const fetch = async (): Promise<readonly Tree[]> => {
+      const body = { groupId, topics: [{ name: topic, partitionIndexes: all }], requireStable: true };
+      const rows = rowsOf(rowsOf((await client.request('OffsetFetch', 7, body)).topics)[0]?.partitions);
+      return all.map((partition) => rows.find(({ partitionIndex }) => partitionIndex === partition) ?? {});
+    };
+    const offsets = async (): Promise<unknown[]> =>
+      (await fetch()).map(({ errorCode, committedOffset }) =>
+        errorCode === 0 ? committedOffset : `error ${errorCode}`,
+      );
+    const untilStable = async (partition: number): Promise<unknown[]> =>
+      await eventually(client, offsets, (found) => found[partition] !== unstable);
+
+    const codes = await send(
+      first,
+      entry(0, 10n),
+      entry(2, 12n, 'x'.repeat(32_000)),
+      entry(3, 13n),
+      entry(9, 19n),
+    );
+    expect('TXN-029', codes, 'error codes beside long metadata and a missing partition').equals([
+      0, 12, 0, 3,
+    ]);
+    expect('TXN-012', await send(second, entry(1, 21n)), 'error codes of the second producer').equals([0]);
+    const [, , refused] = await offsets();
+    expect('TXN-029', refused, 'stable offset of the partition that was refused').equals(1n);
+    expect('TXN-012', await offsets(), 'stable offsets while both are open').equals([
+      unstable,
+      unstable,
+      refused,
+      unstable,
+    ]);
+
+    await storeOffsets(client, groupId, [{ topic, partition: 3, offset: 33n }]);
+    await first.finish(true);
+    expect(
+      'TXN-012',
+      (await untilStable(0)).slice(0, 2),
+      'stable offsets after the commit of the first',
+    ).equals([10n, unstable]);
+    const [{ metadata, committedLeaderEpoch } = {}] = await fetch();
+    expect('TXN-012', [metadata, committedLeaderEpoch], 'metadata and leader epoch').equals(['m', 0]);
+    await second.finish(false);
+    const [zero, one, two, three] = await untilStable(1);
+    expect('TXN-012', [zero, one], 'stable offsets after the abort of the second').equals([10n, 1n]);
+    expect('TXN-029', two, 'stable offset of the partition that was refused, in the end').equals(1n);
+    expect(
+      'TXN-012',
+      three,
+      'offset that OffsetCommit has sent after the transaction had sent its own',
+    ).equals(33n);
+  },
+});

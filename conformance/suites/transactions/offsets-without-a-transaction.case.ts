@@ -1,0 +1,92 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { findGroup, groupApis } from '../groups/members.ts';
+import { onlyRow } from '../guarantees/brokers.ts';
+import { expectNoEffect } from '../support/no-effect.ts';
+import { commitOffset, groupOffsetApis, stableOffset } from './group-offsets.ts';
+import { classic, openProducer, type Producer, transactionApis } from './producers.ts';
+
+export default defineCase({
+  id: 'transactions/offsets-without-a-transaction',
+  why: 'An offset that no marker follows would make the group wait for a stable offset for ever.',
+  checks: ['TXN-030', 'TXN-013'],
+  since: '3.7',
+  apis: { ...transactionApis, ...groupOffsetApis, ...groupApis, JoinGroup: 5 },
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const topic = topicName();
+    await client.createTopic(topic);
+    const group = await findGroup(context);
+    const groupId = group.id;
+    const [member] = await group.stable({ instanceId: 'one' });
+    const producer = await openProducer(context);
+    await producer.init();
+    const send = async (
+      { transactionalId, producerId, producerEpoch }: Producer,
+      changes: Tree = {},
+      atMost: number = classic.TxnOffsetCommit,
+    ): Promise<unknown> => {
+      const topics = [
+        { name: topic, partitions: [{ partitionIndex: 0, committedOffset: 9n, committedMetadata: '' }] },
+      ];
+      const body = { transactionalId, producerId, producerEpoch, groupId, topics, ...changes };
+      return onlyRow(
+        (await client.request('TxnOffsetCommit', client.version('TxnOffsetCommit', atMost), body)).topics,
+      )?.errorCode;
+    };
+    const look = async (): Promise<unknown> => {
+      const body = { groupId, topics: [{ name: topic, partitionIndexes: [0] }], requireStable: true };
+      return onlyRow((await client.request('OffsetFetch', 7, body)).topics);
+    };
+
+    await expectNoEffect(context, look, [
+      {
+        id: 'TXN-030',
+        what: 'TxnOffsetCommit without AddOffsetsToTxn',
+        error: ['INVALID_TXN_STATE', 'TRANSACTION_ABORTABLE'],
+        send: async () => await send(producer),
+      },
+      {
+        id: 'TXN-030',
+        what: 'the same in version 3',
+        error: 'INVALID_TXN_STATE',
+        send: async () => await send(producer, {}, 3),
+      },
+    ]);
+    await producer.tryAddOffsets(groupId);
+    const own = { memberId: member!.id, generationId: member!.generation, groupInstanceId: 'one' };
+    const old = producer.claiming({ producerEpoch: producer.producerEpoch - 1 });
+    await expectNoEffect(context, look, [
+      {
+        id: 'TXN-030',
+        what: 'TxnOffsetCommit with the epoch before',
+        error: 'INVALID_PRODUCER_EPOCH',
+        send: async () => await send(old),
+      },
+      {
+        id: 'TXN-013',
+        what: 'TxnOffsetCommit of an unknown member',
+        error: 'UNKNOWN_MEMBER_ID',
+        send: async () => await send(producer, { ...own, memberId: 'nobody', groupInstanceId: null }),
+      },
+      {
+        id: 'TXN-013',
+        what: 'TxnOffsetCommit of a later generation',
+        error: 'ILLEGAL_GENERATION',
+        send: async () => await send(producer, { ...own, generationId: own.generationId + 1 }),
+      },
+      {
+        id: 'TXN-030',
+        what: 'TxnOffsetCommit with the instance id of another member',
+        error: 'FENCED_INSTANCE_ID',
+        send: async () => await send(producer, { ...own, memberId: 'nobody' }),
+      },
+    ]);
+
+    // A producer that names no member is accepted, also for a group that has members.
+    await commitOffset(client, producer, { groupId, topic, offset: 5n });
+    await producer.finish(true);
+    expect('TXN-013', await stableOffset(client, groupId, topic), 'offset after the commit').equals(5n);
+  },
+});

@@ -1,0 +1,86 @@
+import { defineCase } from '../../case.ts';
+import { committedValues } from '../support/committed.ts';
+import { expectNoEffect, type Refusal } from '../support/no-effect.ts';
+import { describeTransaction, markersIn } from './described.ts';
+import { openProducer, type Producer, transactionApis } from './producers.ts';
+
+const fenced = ['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH'];
+
+export default defineCase({
+  id: 'transactions/refusals-change-nothing',
+  why: 'A request of a former producer must not end or extend the open transaction of its successor.',
+  checks: ['TXN-028', 'TXN-007'],
+  since: '3.0',
+  apis: { ...transactionApis, InitProducerId: 3, AddOffsetsToTxn: 0, DescribeTransactions: 0 },
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const topic = topicName();
+    await client.createTopic(topic, { partitions: 2 });
+    const producer = await openProducer(context);
+    await producer.init();
+    await producer.init();
+    await producer.add(topic, 0);
+    await producer.write(topic, 'a');
+    const { producerId, producerEpoch, transactionalId } = producer;
+
+    const id = 'TXN-028';
+    const requestsOf = (whose: string, other: Producer, error: Refusal['error']): Refusal[] => [
+      {
+        id,
+        what: `AddPartitionsToTxn with ${whose}`,
+        error,
+        send: async () => Object.values(await other.tryAdd([[topic, 1]]))[0],
+      },
+      {
+        id,
+        what: `AddOffsetsToTxn with ${whose}`,
+        error,
+        send: async () => await other.tryAddOffsets(topic),
+      },
+      { id, what: `a commit with ${whose}`, error, send: async () => (await other.tryEnd(true)).errorCode },
+      { id, what: `an abort with ${whose}`, error, send: async () => (await other.tryEnd(false)).errorCode },
+    ];
+    const stranger = producer.claiming({ producerId: producerId + 1_000_000n });
+    await expectNoEffect(context, async () => await describeTransaction(client, transactionalId), [
+      ...requestsOf('the epoch before', producer.claiming({ producerEpoch: producerEpoch - 1 }), fenced),
+      ...requestsOf('the next epoch', producer.claiming({ producerEpoch: producerEpoch + 1 }), fenced),
+      ...requestsOf('another producer id', stranger, 'INVALID_PRODUCER_ID_MAPPING'),
+      {
+        id,
+        what: 'InitProducerId with another producer id',
+        error: fenced,
+        send: async () => (await producer.tryInit(undefined, stranger)).errorCode,
+      },
+      {
+        id: 'TXN-007',
+        what: 'AddPartitionsToTxn beside a missing partition',
+        error: 'OPERATION_NOT_ATTEMPTED',
+        send: async () =>
+          (
+            await producer.tryAdd([
+              [topic, 1],
+              [topic, 2],
+            ])
+          )[`${topic}-1`],
+      },
+    ]);
+
+    // The first partition is named again, beside a new one.
+    await producer.add(topic, 0, 1);
+    await producer.write(topic, 'b', { partition: 1 });
+    expect(id, await producer.endedWith(true), 'error code of the commit')
+      .equals(0)
+      .orStop();
+    for (const [partition, value] of ['a0', 'b0'].entries()) {
+      expect(id, await markersIn(client, topic, partition, 1), `markers in partition ${partition}`).equals([
+        'COMMIT',
+      ]);
+      expect(
+        id,
+        await committedValues(client, topic, 1, partition),
+        `committed records of partition ${partition}`,
+      ).equals([value]);
+    }
+  },
+});

@@ -1,0 +1,87 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { onlyRow } from '../guarantees/brokers.ts';
+import { committedValues } from '../support/committed.ts';
+import { markersIn } from './described.ts';
+import { classic, openProducer, type Producer, transactionApis } from './producers.ts';
+
+const rounds = 4;
+
+/** What the producer sends behind its EndTxn, without waiting for the response. */
+function nextRequest(api: string, producer: Producer, topic: string): Tree {
+  const { transactionalId, producerId, producerEpoch } = producer;
+  if (api === 'InitProducerId') return { transactionalId, transactionTimeoutMs: 60_000 };
+  if (api === 'AddOffsetsToTxn') return { transactionalId, producerId, producerEpoch, groupId: topic };
+  return {
+    v3AndBelowTransactionalId: transactionalId,
+    v3AndBelowProducerId: producerId,
+    v3AndBelowProducerEpoch: producerEpoch,
+    v3AndBelowTopics: [{ name: topic, partitions: [1] }],
+  };
+}
+
+const errorOf = (answer: Tree): unknown =>
+  answer.errorCode ||
+  (onlyRow(answer.resultsByTopicV3AndBelow, 'resultsByPartition')?.partitionErrorCode ?? 0);
+
+export default defineCase({
+  id: 'transactions/right-after-the-end',
+  why: 'A producer begins its next transaction as soon as EndTxn is answered, which is before the markers are written.',
+  checks: ['TXN-023'],
+  apis: { ...transactionApis, AddOffsetsToTxn: 0 },
+  axes: { next: ['AddPartitionsToTxn', 'AddOffsetsToTxn', 'InitProducerId'] },
+
+  async run(context) {
+    const { client, expect, axis, topicName } = context;
+    const api = String(axis.next);
+    const topic = topicName();
+    await client.createTopic(topic, { partitions: 2 });
+    const producer = await openProducer(context);
+    const { connection, transactionalId } = producer;
+    const receive = async (): Promise<Tree> => {
+      const reply = await connection.receive();
+      expect('TXN-023', reply, 'reply to a request').isAnswer().orStop();
+      return reply.kind === 'answer' ? reply.body : {};
+    };
+
+    for (let round = 0; round < rounds; round++) {
+      await producer.add(topic, 0);
+      await producer.write(topic, 'kept');
+      const { producerId, producerEpoch } = producer;
+      const end = { transactionalId, producerId, producerEpoch, committed: true };
+      await Promise.all([
+        connection.send('EndTxn', client.version('EndTxn', classic.EndTxn), end),
+        connection.send(api, client.version(api, 3), nextRequest(api, producer, topic)),
+      ]);
+      expect('TXN-023', (await receive()).errorCode, 'error code of EndTxn')
+        .equals(0)
+        .orStop();
+      expect('TXN-023', errorOf(await receive()), `error code of ${api} behind it`).isOneOfErrors([
+        'NONE',
+        'CONCURRENT_TRANSACTIONS',
+      ]);
+
+      if (api === 'InitProducerId') await producer.init();
+      await producer.add(topic, 1);
+      await producer.write(topic, 'aborted', { partition: 1 });
+      expect('TXN-023', await producer.endedWith(false), 'error code of the abort')
+        .equals(0)
+        .orStop();
+    }
+
+    const each = (value: string): string[] => Array.from({ length: rounds }, () => value);
+    expect(
+      'TXN-023',
+      await markersIn(client, topic, 0, rounds),
+      'markers of the committed transactions',
+    ).equals(each('COMMIT'));
+    expect(
+      'TXN-023',
+      await markersIn(client, topic, 1, rounds),
+      'markers of the aborted transactions',
+    ).equals(each('ABORT'));
+    expect('TXN-023', await committedValues(client, topic, rounds), 'committed records').equals(
+      each('kept0'),
+    );
+  },
+});

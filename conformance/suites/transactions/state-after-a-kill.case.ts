@@ -1,0 +1,95 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { fetchOffset } from '../committed-offsets/offsets.ts';
+import { committedValues } from '../support/committed.ts';
+import { untilServed } from '../support/offsets.ts';
+import { eventually } from '../support/replicas.ts';
+import { describeTransaction } from './described.ts';
+import { commitOffset, groupOffsetApis, stableOffset } from './group-offsets.ts';
+import { newProducer, openProducer, type Producer, transactionApis } from './producers.ts';
+
+const timeoutMs = 590_000;
+const names = ['fenced', 'open', 'committed', 'aborted'] as const;
+
+export default defineCase({
+  id: 'transactions/state-after-a-kill',
+  why: 'Whatever a coordinator has told a producer, its successor must stand by.',
+  checks: ['TXN-027', 'TXN-010'],
+  since: '3.0',
+  apis: { ...transactionApis, ...groupOffsetApis, DescribeTransactions: 0 },
+  needs: ['lifecycle', 'crash'],
+  optionalConfig: { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500' },
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const [one, other, groupId] = [topicName('one'), topicName('other'), topicName('group')];
+    for (const topic of [one, other]) await client.createTopic(topic, { partitions: 2 });
+    const before: Producer[] = [];
+    for (const name of names) {
+      const producer = await openProducer(context, { name, timeoutMs });
+      await producer.init();
+      before.push(producer);
+      if (name === 'fenced') continue;
+      await producer.add(one, 0, 1);
+      await producer.add(other, 1);
+      await producer.write(other, name, { partition: 1 });
+      if (name === 'open') await commitOffset(client, producer, { groupId, topic: one, offset: 7n });
+      else await producer.finish(name === 'committed');
+    }
+    const describe = async (): Promise<Tree[]> => {
+      const rows: Tree[] = [];
+      for (const { transactionalId } of before) rows.push(await describeTransaction(client, transactionalId));
+      return rows;
+    };
+    const described = await describe();
+    const late = await openProducer(context, { name: 'late', timeoutMs: 3_000 });
+    await late.add(other, 0);
+
+    const coordinators = new Set([await client.coordinatorOf('group', groupId)]);
+    for (const { transactionalId } of [...before, late])
+      coordinators.add(await client.coordinatorOf('transaction', transactionalId));
+    for (const node of coordinators) await cluster.restart(node, 'kill');
+    for (const topic of [one, other])
+      for (const partition of [0, 1]) await untilServed(client, topic, partition);
+
+    expect('TXN-027', await describe(), 'DescribeTransactions after the kill').equals(described);
+    const after: Producer[] = [];
+    for (const [index, name] of names.entries()) {
+      after.push(await newProducer(context, { name, timeoutMs }));
+      after[index]!.goOnAs(before[index]!);
+    }
+    const [fenced, open, committed, aborted] = after as [Producer, Producer, Producer, Producer];
+    const old = fenced.claiming({ producerEpoch: fenced.producerEpoch - 1 });
+    expect('TXN-027', await old.endedWith(true), 'error code of EndTxn with the epoch before').isOneOfErrors([
+      'PRODUCER_FENCED',
+      'INVALID_PRODUCER_EPOCH',
+    ]);
+    for (const [producer, result] of [
+      [committed, true],
+      [aborted, false],
+    ] as const) {
+      expect('TXN-027', await producer.endedWith(result), 'error code of a repeated EndTxn').equals(0);
+      expect(
+        'TXN-027',
+        await producer.endedWith(!result),
+        'error code of EndTxn with the other result',
+      ).isError('INVALID_TXN_STATE');
+    }
+    const { committedOffset } = await fetchOffset(client, groupId, one);
+    expect('TXN-027', committedOffset, 'offset of the open transaction').equals(-1n);
+    expect('TXN-027', await open.endedWith(true), 'error code of the commit of the open transaction')
+      .equals(0)
+      .orStop();
+    expect('TXN-027', await committedValues(client, other, 2, 1), 'committed records').equals([
+      'open0',
+      'committed0',
+    ]);
+    expect('TXN-027', await stableOffset(client, groupId, one), 'offset after the commit').equals(7n);
+
+    const look = async (): Promise<unknown> =>
+      (await describeTransaction(client, late.transactionalId)).transactionState;
+    const state = await eventually(client, look, (found) => found !== 'Ongoing');
+    expect('TXN-010', state, 'state of a transaction beyond its timeout').notEquals('Ongoing');
+  },
+});

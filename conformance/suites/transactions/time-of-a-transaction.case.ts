@@ -1,0 +1,54 @@
+import { defineCase } from '../../case.ts';
+import { openProducer, type Producer, transactionApis } from './producers.ts';
+
+const timeoutMs = 6_000;
+/** Several checks for late transactions, where the broker takes the setting. */
+const openMs = 1_500;
+/** Beyond the timeout and Kafka's default interval of those checks. */
+const mostSeconds = 24;
+
+export default defineCase({
+  id: 'transactions/time-of-a-transaction',
+  why: 'A producer lives for months. Only the time of its open transaction counts.',
+  checks: ['TXN-026', 'TXN-010'],
+  apis: transactionApis,
+  optionalConfig: { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500' },
+
+  async run(context) {
+    const { client, expect, topicName, untestable } = context;
+    const topic = topicName();
+    await client.createTopic(topic, { partitions: 2 });
+    const open = async (name: string): Promise<Producer> => await openProducer(context, { name, timeoutMs });
+    const [idle, second, growing] = [await open('idle'), await open('second'), await open('growing')];
+    await second.add(topic);
+    await second.finish(true);
+
+    // This transaction gets another partition every second, which must not give it more time.
+    const many = topicName('many');
+
+    await client.createTopic(many, { partitions: mostSeconds });
+    await growing.add(topic, 1);
+    let errorCode: unknown = 0;
+    for (let partition = 0; partition < mostSeconds && (errorCode === 0 || errorCode === 51); partition++) {
+      await client.sleep(1_000);
+      [errorCode] = Object.values(await growing.tryAdd([[many, partition]]));
+    }
+    expect('TXN-010', errorCode, 'error code in a transaction that grows beyond its timeout').isOneOfErrors([
+      'PRODUCER_FENCED',
+      'INVALID_PRODUCER_EPOCH',
+    ]);
+
+    const beganMs = (await client.now()).monotonicMs;
+    for (const producer of [idle, second]) {
+      const codes = Object.values(await producer.tryAdd([[topic, 0]]));
+      expect('TXN-026', codes, 'error codes of AddPartitionsToTxn after a pause longer than the timeout')
+        .equals([0])
+        .orStop();
+    }
+    await client.sleep(openMs);
+    const ended = [(await idle.tryEnd(true)).errorCode, (await second.tryEnd(true)).errorCode];
+    if ((await client.now()).monotonicMs - beganMs >= timeoutMs)
+      untestable('the requests took longer than the timeout');
+    expect('TXN-026', ended, 'error codes of EndTxn for a first and a second transaction').equals([0, 0]);
+  },
+});

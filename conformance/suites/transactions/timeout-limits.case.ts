@@ -1,0 +1,43 @@
+import { defineCase } from '../../case.ts';
+import { brokerSetting } from '../support/broker-settings.ts';
+import { committedValues } from '../support/committed.ts';
+import { openProducer, transactionApis } from './producers.ts';
+
+export default defineCase({
+  id: 'transactions/timeout-limits',
+  why: 'The timeout limits how long one producer can hold back all READ_COMMITTED consumers.',
+  checks: ['TXN-024'],
+  apis: transactionApis,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const topic = topicName();
+    await client.createTopic(topic);
+    const producer = await openProducer(context);
+    await producer.add(topic);
+    await producer.write(topic, 'a');
+    const errorWith = async (transactionTimeoutMs: number): Promise<unknown> => {
+      const body = { transactionalId: producer.transactionalId, transactionTimeoutMs };
+      return (await client.request('InitProducerId', client.version('InitProducerId', 5), body)).errorCode;
+    };
+
+    const limitMs = Number(await brokerSetting(context, 'transaction.max.timeout.ms'));
+    const hasLimit = limitMs > 0 && limitMs < 2 ** 31 - 1;
+    for (const timeoutMs of [0, -1, ...(hasLimit ? [limitMs + 1] : [])])
+      expect('TXN-024', await errorWith(timeoutMs), `error code for a timeout of ${timeoutMs} ms`).isError(
+        'INVALID_TRANSACTION_TIMEOUT',
+      );
+
+    expect('TXN-024', await producer.endedWith(true), 'error code of the commit after the refused requests')
+      .equals(0)
+      .orStop();
+    expect('TXN-024', await committedValues(client, topic, 1), 'committed records').equals(['a0']);
+    await producer.endedWith(true);
+    for (const timeoutMs of [1, ...(hasLimit ? [limitMs] : [])])
+      expect(
+        'TXN-024',
+        await errorWith(timeoutMs),
+        `error code for a timeout of ${timeoutMs} ms`,
+      ).isOneOfErrors(['NONE', 'CONCURRENT_TRANSACTIONS']);
+  },
+});

@@ -1,0 +1,17 @@
+import { defineCase } from '../../case.ts';
+import { batch, contents } from '../support/batches.ts';
+
+export default defineCase({
+  id: 'validation/timestamp-zero',
+  why: 'Some producers send the timestamp 0 where the application has set none.',
+  checks: ['VAL-021'],
+
+  async run({ client, expect, topicName }) {
+    const topic = topicName();
+    await client.createTopic(topic, { configs: { 'retention.ms': '-1' } });
+    const { errorCode } = await client.produce(topic, 0, batch([{ key: 'k', value: 'v', timestamp: 0n }]));
+    expect('VAL-021', errorCode, 'error code for the timestamp 0').equals(0).orStop();
+    const timestamps = contents(await client.fetchAll(topic, 0)).map(({ timestamp }) => timestamp);
+    expect('VAL-021', timestamps, 'timestamps of the stored records').equals([0n]);
+  },
+});
