@@ -65,16 +65,9 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
   'QUO-002': hidden(
     'Responses do not name the role. A unit test compares the table of the reference with that of the chapter.',
   ),
-  'QUO-003': notSetUp(
-    'It takes a lost write and a leader that is elected again at once. The simulator covers both.',
-  ),
   'QUO-004': notSetUp('The runner starts no cluster that cannot work. A unit test covers it.'),
   'QUO-005': notSetUp('It takes two lost leaders between two fetches. The simulator covers them.'),
   'QUO-006': notSetUp('It takes a quorum that has lost a majority of its disks. A unit test covers it.'),
-  'QUO-007': notSetUp('No case watches when the file is written. A unit test covers it.'),
-  'QUO-011': hidden(
-    'Responses do not say which set of voters a node uses. The simulator adds and removes voters.',
-  ),
   'FSN-020': {
     missing: ['case', 'mutant'],
     reason: 'environment',
@@ -103,9 +96,6 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
     reason: 'environment',
     why: 'No adapter operation makes a single disk call fail. The crash-point tests do so at every call of the reference.',
   },
-  'ISR-002': notSetUp(
-    'A case would have to write without a pause for longer than the lag. A unit test plays the followers of a leader.',
-  ),
   'ISR-006': notSetUp('Only the controller sees what a leader proposes. A unit test plays the controller.'),
   'ISR-007': {
     missing: ['mutant'],
@@ -120,15 +110,12 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
   'REG-012': notSetUp(
     'It takes a start on the directory of a node with another role. A unit test covers it.',
   ),
-  'REG-013': notSetUp('The controller uses it for eligible leader replicas only. A unit test covers it.'),
   'REG-016': notSetUp('It takes a case that plays the controller of a real broker. Unit tests cover it.'),
   'REG-039': {
     missing: ['case', 'mutant'],
     reason: 'environment',
     why: 'The clusters that adapters start have a later metadata.version. A unit test covers it.',
   },
-  'ELE-004': notSetUp('It depends on a feature level that no case changes. A unit test covers it.'),
-  'ELE-006': notSetUp('No case reads the metadata log for it. A unit test covers it.'),
   'MEM-002': {
     missing: ['case', 'mutant'],
     reason: 'environment',
@@ -137,10 +124,6 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
   'STM-001': hidden('Only the controller knows these states. A unit test covers the table.'),
   'STM-002': hidden('Only the controller knows these states. A unit test covers the table.'),
   'SNP-003': notSetUp('Only a power failure shows it. A unit test cuts the power at every disk operation.'),
-  'SNP-007': notSetUp(
-    'Apache Kafka looks once a minute, longer than a case may wait. A unit test covers it.',
-  ),
-  'SNP-009': notSetUp('A case cannot wait until a controller deletes its log. The simulator covers it.'),
   'MIG-001': hidden(
     'Responses do not name the state. A unit test compares the table of the reference with that of the chapter.',
   ),
