@@ -11,6 +11,7 @@ import type { Client } from './driver/client.ts';
 import type { Cluster } from './driver/cluster.ts';
 import type { Expect } from './driver/expect.ts';
 import type { Capability } from './driver/operations.ts';
+import type { Security } from './driver/security.ts';
 
 /** A list of values, or all common versions of an API. */
 export type Axis =
@@ -39,7 +40,7 @@ export interface CaseFacts<Id = RequirementId> {
 }
 
 export interface CaseDefinition<Id = RequirementId> extends CaseFacts<Id> {
-  /** Required capabilities. `wire` is always required. */
+  /** Required capabilities. `wire` is always required. With `accounts`, `acls`, `sasl` or `tls` the case runs on a secured cluster. */
   readonly needs?: readonly Exclude<Capability, 'wire'>[];
   /** The lowest version of each API that the subject must support. */
   readonly apis?: Readonly<Record<string, number>>;
@@ -66,6 +67,7 @@ export interface CaseDefinition<Id = RequirementId> extends CaseFacts<Id> {
 export interface CaseContext<Id = RequirementId> {
   readonly client: Client;
   readonly cluster: Cluster;
+  readonly security: Security;
   readonly expect: Expect<Id>;
   /** The broker configurations that the runner has set; it shows which of `optionalConfig` are in effect. */
   readonly config: Readonly<Record<string, string>>;

@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { Command, Option } from 'commander';
 import { type Compared, compare, type Finding } from '../../conformance/compare/compare.ts';
+import { prefixOf } from '../../conformance/driver/operations.ts';
 import type { Session } from '../../conformance/driver/session.ts';
 import { stepText } from '../../conformance/properties/scenarios/model.ts';
 import { models } from '../../conformance/properties/scenarios/models.ts';
@@ -26,6 +27,8 @@ interface CompareFlags {
   readonly seed?: number;
   readonly accepted?: string;
   readonly out: string;
+  readonly commandConfig?: string;
+  readonly secondCommandConfig?: string;
   readonly allowRemote: string[];
 }
 
@@ -61,6 +64,8 @@ export const compareCommand = (): Command =>
     .option('--seed <n>', 'random seed (default: a new one)', positiveInteger)
     .option('--accepted <file>', 'fields whose differences do not count')
     .option('--out <dir>', 'folder for the steps of each difference', '.ktck/compare')
+    .option('--command-config <file>', 'TLS and SASL settings for the first subject (client.properties)')
+    .option('--second-command-config <file>', 'the same for the second subject')
     .option(
       '--allow-remote <host>',
       'allow a host other than this machine (repeatable)',
@@ -80,8 +85,12 @@ async function compareAction(first: string, second: string, flags: CompareFlags)
   prepare(out);
   const screen = standardScreen();
   const progress = (line: string): void => screen.write(harmlessLines(`${line}\n`));
-  const withSession = async (named: string, work: (session: Session) => Promise<void>): Promise<void> => {
-    const choice = choiceOf(named, {});
+  const withSession = async (
+    named: string,
+    commandConfig: string | undefined,
+    work: (session: Session) => Promise<void>,
+  ): Promise<void> => {
+    const choice = choiceOf(named, commandConfig === undefined ? {} : { commandConfig });
     const { address, adapter } = await chosenAdapter(choice);
     const { release } = claimsOf({ address, ...choice.described?.file.claims });
     const wanted = {
@@ -97,14 +106,14 @@ async function compareAction(first: string, second: string, flags: CompareFlags)
       async (subject) => await work(await startCluster(subject, { config: {}, brokers: 1, release })),
     );
   };
-  await withSession(first, async (one) => {
-    await withSession(second, async (other) => {
+  await withSession(first, flags.commandConfig, async (one) => {
+    await withSession(second, flags.secondCommandConfig, async (other) => {
       const compared = await compare({
         sessions: [one, other],
         models: comparable.filter(({ name }) => name === (flags.model ?? name)),
         sequences,
         seed,
-        prefix: `ktck-${digest(`${Date.now()}-${process.pid}`).slice(0, 8)}-`,
+        prefix: `${prefixOf(one.limits?.prefix === undefined ? other.limits : one.limits)}${digest(`${Date.now()}-${process.pid}`).slice(0, 8)}-`,
         isAccepted: (cause) => accepted.has(cause),
         progress,
       });

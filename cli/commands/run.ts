@@ -22,6 +22,7 @@ import {
   prepareTargets,
   writeTargets,
 } from '../io/write-formats.ts';
+import { commandConfigOption } from '../login/with-access.ts';
 import { continuedRun } from '../run/continued-run.ts';
 import { endingText } from '../run/run-ending.ts';
 import { type RunRequest, runSubject } from '../run/run-subject.ts';
@@ -50,6 +51,7 @@ interface RunFlags {
   failFast?: boolean;
   subject?: string;
   adapter?: string;
+  commandConfig?: string;
   format: FormatTarget[];
   baseline?: string;
   shard?: Shard;
@@ -74,6 +76,7 @@ Examples:
   ktck run 'stdio:python3 adapter.py'
   ktck run 'client:python3 client_adapter.py'
   ktck run --adapter ./my-adapter.ts
+  ktck run tcp:127.0.0.1:9093 --command-config client.properties
   ktck run tcp:127.0.0.1:9092 --subject ktck.subject.yaml
   ktck run tcp:127.0.0.1:9092 --skip @known-slow.txt --level must
   ktck run apache-kafka@4.3.1 --select 'produce/*' --jobs 2
@@ -126,6 +129,7 @@ export function runCommand(): Command {
     .option('--out <dir>', 'folder for the report (default: .ktck/<subject>)')
     .option('--strict', 'exit with 2 if a MUST could not be checked')
     .option('--timeout-scale <x>', 'factor for all timeouts', positiveNumber)
+    .addOption(commandConfigOption())
     .option('--allow-remote <host>', 'allow a host other than this machine (repeatable)', collect, [])
     .option('--allow-crash', 'also send requests that may crash a broker that ktck started')
     .option('--shard <i/n>', 'only one of n parts that take about the same time (see ktck merge)', shard)
@@ -196,9 +200,16 @@ function selectionIn(report: string): Pick<Selection, 'select' | 'skip'> {
 
 /** Some flags are only for brokers, and one is only for clients. */
 function refuseUnused(flags: RunFlags, isClient: boolean): void {
-  const { subject, adapter, topic, cases, allowCrash, cluster } = flags;
+  const { subject, adapter, commandConfig, topic, cases, allowCrash, cluster } = flags;
   const given = isClient
-    ? { subject, adapter, topic: topic[0], cases: cases[0], 'allow-crash': allowCrash }
+    ? {
+        subject,
+        adapter,
+        topic: topic[0],
+        cases: cases[0],
+        'allow-crash': allowCrash,
+        'command-config': commandConfig,
+      }
     : { cluster };
   const [name] = Object.entries(given).find(([, value]) => value !== undefined) ?? [];
   if (name !== undefined)
@@ -224,13 +235,18 @@ async function runAction(named: string | undefined, flags: RunFlags): Promise<vo
     rerunFailed,
     continue: continued,
     adapter: file,
+    commandConfig,
     ...rest
   } = flags;
   const isClient = isClientAddress(named);
   refuseUnused(flags, isClient);
   const choice: Choice = isClient
     ? { address: named }
-    : choiceOf(named, { ...(file && { adapter: file }), ...(subject && { subject }) });
+    : choiceOf(named, {
+        ...(file && { adapter: file }),
+        ...(subject && { subject }),
+        ...(commandConfig !== undefined && { commandConfig }),
+      });
   const described = choice.described?.file;
   const claims = described?.claims;
   const known = baseline === undefined ? undefined : { path: baseline, baseline: readBaseline(baseline) };
