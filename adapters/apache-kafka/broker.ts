@@ -13,7 +13,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type NodeAddress, SubjectUnavailable } from '../../conformance/driver/operations.ts';
 import { directoryNames } from '../common/files.ts';
 import { freePorts } from '../common/processes.ts';
-import { type ListenerPorts, protocolsIn, withListeners } from '../common/secured-cluster.ts';
+import { type ListenerPorts, portsFor, withListeners } from '../common/secured-cluster.ts';
 import { Refused } from '../common/subject.ts';
 import { ask } from './asking.ts';
 import { writeBootstrapCheckpoint } from './bootstrap-checkpoint.ts';
@@ -134,7 +134,8 @@ export class ApacheBroker {
   /** Starts the broker and waits until it answers ApiVersions. */
   async start(config: Readonly<Record<string, string>>): Promise<void> {
     const properties = join(this.home, 'server.properties');
-    await this.#chooseSecuredPorts(config);
+    if (this.role()['process.roles'] !== 'controller')
+      this.#securedPorts = { ...(await portsFor(config)), ...this.#securedPorts };
     writeFileSync(properties, this.#properties(config));
     await this.#jvms.starts.use(async () => {
       this.#run = this.#jvms.start(properties);
@@ -183,13 +184,6 @@ export class ApacheBroker {
   /** Settings that a case may override. */
   protected settings(wasKilled: boolean): Record<string, string> {
     return wasKilled ? afterKill : {};
-  }
-
-  async #chooseSecuredPorts(config: Readonly<Record<string, string>>): Promise<void> {
-    const protocols = protocolsIn(config).filter((protocol) => !(protocol in this.#securedPorts));
-    if (protocols.length === 0 || this.role()['process.roles'] === 'controller') return;
-    const ports = await freePorts(protocols.length);
-    for (const [at, protocol] of protocols.entries()) this.#securedPorts[protocol] = ports[at]!;
   }
 
   #properties(config: Readonly<Record<string, string>>): string {

@@ -1,9 +1,9 @@
 /**
- * A certificate authority for tests, with P-256 keys that exist only in this process.
+ * A certificate authority for tests, which issues certificates with new P-256 keys.
  *
  * Shape   keys and certificates are PEM. Subjects are written as in RFC 2253, so as Kafka's principals: `CN=carol,O=Acme`.
  */
-import { KeyObject, webcrypto } from 'node:crypto';
+import { createPrivateKey, KeyObject, webcrypto } from 'node:crypto';
 import type * as X509 from '@peculiar/x509';
 
 export interface KeyAndCertificate {
@@ -30,9 +30,18 @@ const daysFromNow = (days: number): Date => new Date(Date.now() + days * dayMs);
 const newKeys = async (): Promise<CryptoKeyPair> =>
   (await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify'])) as CryptoKeyPair;
 
-export async function makeAuthority(name = 'CN=ktck test authority'): Promise<Authority> {
-  await import('reflect-metadata');
-  const x509: typeof X509 = await import('@peculiar/x509');
+const curves: Readonly<Record<string, string>> = {
+  prime256v1: 'P-256',
+  secp384r1: 'P-384',
+  secp521r1: 'P-521',
+};
+
+interface Signer {
+  readonly own: X509.X509Certificate;
+  readonly signingKey: CryptoKey;
+}
+
+async function newSigner(x509: typeof X509, name: string): Promise<Signer> {
   const keys = await newKeys();
   const own = await x509.X509CertificateGenerator.createSelfSigned({
     name,
@@ -42,6 +51,27 @@ export async function makeAuthority(name = 'CN=ktck test authority'): Promise<Au
     signingAlgorithm: algorithm,
     extensions: [new x509.BasicConstraintsExtension(true, undefined, true)],
   });
+  return { own, signingKey: keys.privateKey };
+}
+
+async function signerOf(x509: typeof X509, { key, cert }: KeyAndCertificate): Promise<Signer> {
+  const parsed = createPrivateKey(key);
+  const namedCurve = curves[parsed.asymmetricKeyDetails?.namedCurve ?? ''];
+  const kind = namedCurve
+    ? { name: 'ECDSA', namedCurve }
+    : { name: parsed.asymmetricKeyType === 'rsa' ? 'RSASSA-PKCS1-v1_5' : 'Ed25519', hash: 'SHA-256' };
+  const der = parsed.export({ type: 'pkcs8', format: 'der' });
+  const signingKey = (await webcrypto.subtle.importKey('pkcs8', der, kind, false, ['sign'])) as CryptoKey;
+  return { own: new x509.X509Certificate(cert), signingKey };
+}
+
+/** A new authority with this name, or one that exists. */
+export async function makeAuthority(
+  from: string | KeyAndCertificate = 'CN=ktck test authority',
+): Promise<Authority> {
+  await import('reflect-metadata');
+  const x509: typeof X509 = await import('@peculiar/x509');
+  const { own, signingKey } = await (typeof from === 'string' ? newSigner(x509, from) : signerOf(x509, from));
   const issue: Authority['issue'] = async (subject, { hosts = [], isExpired = false } = {}) => {
     const { publicKey, privateKey } = await newKeys();
     const names = hosts.map((value) => ({
@@ -54,9 +84,9 @@ export async function makeAuthority(name = 'CN=ktck test authority'): Promise<Au
       issuer: own.subjectName,
       notBefore: daysFromNow(-2),
       notAfter: daysFromNow(isExpired ? -1 : 30),
-      signingAlgorithm: algorithm,
+      signingAlgorithm: { hash: 'SHA-256', ...signingKey.algorithm },
       publicKey,
-      signingKey: keys.privateKey,
+      signingKey,
       extensions: names.length > 0 ? [new x509.SubjectAlternativeNameExtension(names)] : [],
     });
     const key = KeyObject.from(privateKey).export({ type: 'pkcs8', format: 'pem' }) as string;

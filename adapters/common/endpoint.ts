@@ -1,14 +1,9 @@
+import type { Login } from '../../conformance/driver/access.ts';
+
 /** Where a connection goes, and how it is secured. */
-import type { ConnectionOptions } from 'node:tls';
-import type { Mechanism } from '../../conformance/driver/sasl/mechanism.ts';
-
-export interface ClientSecurity {
-  readonly tls?: ConnectionOptions;
-  /** Makes the mechanism for one login; it may have to fetch a token. */
-  readonly sasl?: () => Promise<Mechanism>;
-}
-
-export interface Endpoint extends ClientSecurity {
+export interface Endpoint extends Login {
   readonly host: string;
   readonly port: number;
+  /** The node accepts the connection, and answers TLS and the login only later. What is sent meanwhile waits. */
+  readonly isPaused?: boolean;
 }

@@ -1,67 +1,123 @@
 /**
  * Keeps requests within the limits that a subject states: one that would exceed them is not sent, and its case is untestable.
  *
- * Shape   topics count from the CreateTopics that names them to the DeleteTopics that does, so cases delete theirs.
+ * Shape   topics count from the CreateTopics that names them until the broker refuses them or a DeleteTopics names them, so cases delete theirs.
  */
-import type { Subject } from '../../conformance/driver/operations.ts';
-import { decodeRequest } from '../../conformance/wire/request.ts';
+import { rowsOf } from '../../conformance/driver/destinations.ts';
+import { type Limits, type Subject, tooManyTopics } from '../../conformance/driver/operations.ts';
+import { decodeRequest, decodeResponse } from '../../conformance/wire/request.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { WireError } from '../../conformance/wire/wire-error.ts';
 
-export interface Limits {
-  /** The most bytes of records for one partition in one Produce request. */
-  readonly maxRecordBytes?: number;
-  readonly maxTopics?: number;
-}
-
-const lengthBytes = 4;
-
-export function withLimits(
-  subject: Subject,
-  { maxRecordBytes = Infinity, maxTopics = Infinity }: Limits,
-): Subject {
-  let topics = new Set<unknown>();
-  const excessOf = ({ api, body }: Request): string | undefined => {
-    if (api === 'Produce' && largestRecordBytes(body) > maxRecordBytes)
-      return `the case writes more than ${maxRecordBytes} bytes at once (limits.maxRecordBytes)`;
-    if (api === 'DeleteTopics') for (const name of namesIn(body)) topics.delete(name);
-    if (api !== 'CreateTopics') return undefined;
-    const after = new Set([...topics, ...namesIn(body)]);
-    if (after.size > maxTopics)
-      return `the running cases would have more than ${maxTopics} topics (limits.maxTopics); --jobs 1 needs fewest`;
-    topics = after;
-    return undefined;
-  };
-  const call: Subject['call'] = async (operation, args) => {
-    if (operation === 'cluster.start') topics.clear();
-    const request = operation === 'wire.send' ? requestIn((args as { bytes: string }).bytes) : undefined;
-    const reason = request && excessOf(request);
-    return reason ? { unsupported: { feature: 'limits', reason } } : await subject.call(operation, args);
-  };
-  return { ...subject, call, ...(maxTopics < Infinity && { keepsTopics: true }) };
-}
-
 type Request = ReturnType<typeof decodeRequest>;
 
+const lengthBytes = 4;
+/** NONE, REQUEST_TIMED_OUT and TOPIC_ALREADY_EXISTS. */
+const mayExist: readonly unknown[] = [0, 7, 36];
+
+export function withLimits(subject: Subject, limits: Limits): Subject {
+  const { maxTopics = Infinity, maxConnectionsPerSecond } = limits;
+  const topics = new TopicCount(maxTopics);
+  let nextOpenMs = 0;
+  const awaitTurn = async (perSecond: number): Promise<void> => {
+    const nowMs = performance.now();
+    const ms = Math.ceil(nextOpenMs - nowMs);
+    nextOpenMs = Math.max(nextOpenMs, nowMs) + 1000 / perSecond;
+    if (ms > 0) await subject.call('time.advance', { ms });
+  };
+  const call: Subject['call'] = async (operation, args) => {
+    const { connection, bytes } = args as { connection: number; bytes: string };
+    if (operation === 'cluster.start') topics.clear();
+    if (operation === 'wire.open' && maxConnectionsPerSecond) await awaitTurn(maxConnectionsPerSecond);
+    const request =
+      operation === 'wire.send'
+        ? readable(() => decodeRequest(bytesOf(bytes).subarray(lengthBytes)))
+        : undefined;
+    const reason = request && (excessOf(request, limits) ?? topics.sent(connection, request));
+    if (reason) return { unsupported: { feature: 'limits', reason } };
+    const answer = await subject.call(operation, args);
+    if ('ok' in answer && 'frame' in answer.ok) topics.received(connection, answer.ok.frame);
+    return answer;
+  };
+  return { ...subject, call, limits, ...(maxTopics < Infinity && { keepsTopics: true }) };
+}
+
+function excessOf(
+  { api, body }: Request,
+  { maxRecordBytes = Infinity, replicationFactor }: Limits,
+): string | undefined {
+  if (api === 'Produce' && largestRecordBytes(body) > maxRecordBytes)
+    return `the case writes more than ${maxRecordBytes} bytes at once (limits.maxRecordBytes)`;
+  if (api !== 'CreateTopics' || replicationFactor === undefined) return undefined;
+  const other = rowsOf(body.topics)
+    .map(replicasOf)
+    .find((count) => count > 0 && count !== replicationFactor);
+  return other === undefined
+    ? undefined
+    : `the case needs a replication factor of ${other} (limits.replicationFactor)`;
+}
+
+const replicasOf = ({ assignments, replicationFactor }: Tree): number =>
+  rowsOf(rowsOf(assignments)[0]?.brokerIds).length || Number(replicationFactor);
+
+class TopicCount {
+  readonly #most: number;
+  #names = new Set<unknown>();
+  /** The last CreateTopics of each connection that has no response yet, and the names that it has added. */
+  readonly #open = new Map<number, { readonly request: Request; readonly added: readonly unknown[] }>();
+
+  constructor(most: number) {
+    this.#most = most;
+  }
+
+  clear(): void {
+    this.#names.clear();
+    this.#open.clear();
+  }
+
+  /** Returns why the request must not be sent. */
+  sent(connection: number, request: Request): string | undefined {
+    const { api, body } = request;
+    if (api === 'DeleteTopics') for (const name of namesIn(body)) this.#names.delete(name);
+    if (api !== 'CreateTopics' || body.validateOnly === true || this.#most === Infinity) return undefined;
+    const after = new Set([...this.#names, ...namesIn(body)]);
+    if (after.size > this.#most)
+      return `${tooManyTopics}: at most ${this.#most} are allowed at a time (limits.maxTopics)`;
+    this.#open.set(connection, { request, added: namesIn(body).filter((name) => !this.#names.has(name)) });
+    this.#names = after;
+    return undefined;
+  }
+
+  received(connection: number, frame: string): void {
+    const open = this.#open.get(connection);
+    if (!open) return;
+    const response = readable(() => decodeResponse('CreateTopics', open.request.version, bytesOf(frame)));
+    if (!response || response.header.correlationId !== open.request.header.correlationId) return;
+    this.#open.delete(connection);
+    for (const { name, errorCode } of rowsOf(response.body.topics))
+      if (!mayExist.includes(errorCode) && open.added.includes(name)) this.#names.delete(name);
+  }
+}
+
+const bytesOf = (base64: string): Uint8Array => new Uint8Array(Buffer.from(base64, 'base64'));
+
 /** Cases also send bytes that are no request. */
-function requestIn(frame: string): Request | undefined {
+function readable<Message>(decode: () => Message): Message | undefined {
   try {
-    return decodeRequest(new Uint8Array(Buffer.from(frame, 'base64').subarray(lengthBytes)));
+    return decode();
   } catch (error) {
     if (error instanceof WireError) return undefined;
     throw error;
   }
 }
 
-const listOf = (value: unknown): readonly Tree[] => (Array.isArray(value) ? value : []);
-
 const namesIn = (body: Tree): unknown[] => [
-  ...listOf(body.topics).map(({ name }) => name),
-  ...listOf(body.topicNames),
+  ...rowsOf(body.topics).map(({ name }) => name),
+  ...rowsOf(body.topicNames),
 ];
 
 function largestRecordBytes(produce: Tree): number {
-  const partitions = listOf(produce.topicData).flatMap((topic) => listOf(topic.partitionData));
+  const partitions = rowsOf(produce.topicData).flatMap((topic) => rowsOf(topic.partitionData));
   const sizes = partitions.map(({ records }) => (records instanceof Uint8Array ? records.byteLength : 0));
   return sizes.reduce((largest, size) => Math.max(largest, size), 0);
 }

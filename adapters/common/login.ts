@@ -1,13 +1,18 @@
 /**
  * Logs in on a new connection before the runner gets it. No frame of this login reaches a case or a report.
  *
- * Errors  `Refused` with the code `LOGIN_REFUSED`; a broker that closes or does not answer before the login begins is `CONNECTION_REFUSED`
- *         or `CONNECTION_SLOW`.
+ * Errors  `Refused` with the code `LOGIN_REFUSED`, `CONNECTION_CLOSED` or `CONNECTION_SLOW`.
  */
 import type { Reply } from '../../conformance/driver/client.ts';
 import type { Operations } from '../../conformance/driver/operations.ts';
-import { type LoginConnection, type LoginFailure, logIn } from '../../conformance/driver/sasl/log-in.ts';
+import {
+  type LoginConnection,
+  type LoginFailure,
+  type LoginVersions,
+  logIn,
+} from '../../conformance/driver/sasl/log-in.ts';
 import type { Mechanism } from '../../conformance/driver/sasl/mechanism.ts';
+import { withoutSecrets } from '../../conformance/driver/secrets.ts';
 import { framed } from '../../conformance/driver/session.ts';
 import { decodeResponse, encodeRequest } from '../../conformance/wire/request.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
@@ -21,32 +26,57 @@ export interface Frames {
   receive(timeoutMs: number): Promise<Operations['wire.receive']['ok']>;
 }
 
-const answerTimeoutMs = 30_000;
+export interface LoginOptions {
+  readonly where: string;
+  readonly timeoutMs: number;
+  /** Those of the last login on this connection. */
+  readonly versions?: LoginVersions | undefined;
+}
+
+export interface LoginSession {
+  readonly versions: LoginVersions;
+  /** 0 if it does not end. */
+  readonly lifetimeMs: number;
+}
+
 const [saslHandshake, saslAuthenticate] = [17, 36];
 
-/** Returns the lifetime of the session in milliseconds, or 0 if it does not end. */
-export async function logInOn(frames: Frames, mechanism: Mechanism, where: string): Promise<number> {
-  const connection = requesterOn(frames);
+export async function logInOn(
+  frames: Frames,
+  mechanism: Mechanism,
+  { where, timeoutMs, ...known }: LoginOptions,
+): Promise<LoginSession> {
+  const connection = requesterOn(frames, timeoutMs);
   try {
-    const versions = await connection.tryRequest('ApiVersions', 0, {});
-    if (versions.kind === 'timeout')
-      throw new Refused('CONNECTION_SLOW', `${where} did not answer ApiVersions v0`);
-    if (versions.kind === 'closed')
-      throw new Refused('CONNECTION_REFUSED', `${where} closed the connection on ApiVersions v0`);
-    const newest = (apiKey: number): number => {
-      const row = (versions.body.apiKeys as readonly Tree[]).find((each) => each.apiKey === apiKey);
-      return Math.max(Number(row?.minVersion ?? 0), Math.min(Number(row?.maxVersion ?? 0), 1));
-    };
-    const outcome = await logIn(connection, mechanism, {
-      handshakeVersion: newest(saslHandshake),
-      authenticateVersion: newest(saslAuthenticate),
-    });
-    if (outcome.kind === 'accepted') return outcome.sessionLifetimeMs;
-    throw new Refused('LOGIN_REFUSED', `${where} ${explained(outcome, mechanism.name)}`);
+    const versions = known.versions ?? (await versionsOf(connection, where));
+    const outcome = await logIn(connection, mechanism, versions);
+    if (outcome.kind === 'accepted') return { versions, lifetimeMs: outcome.sessionLifetimeMs };
+    throw new Refused(codes[outcome.kind], withoutSecrets(`${where} ${explained(outcome, mechanism.name)}`));
   } catch (error) {
     if (!(error instanceof WireError)) throw error;
     throw new Refused('LOGIN_REFUSED', `${where} answered the login with bytes that cannot be read`);
   }
+}
+
+const codes = {
+  refused: 'LOGIN_REFUSED',
+  invalid: 'LOGIN_REFUSED',
+  closed: 'CONNECTION_CLOSED',
+  timeout: 'CONNECTION_SLOW',
+};
+
+async function versionsOf(connection: LoginConnection, where: string): Promise<LoginVersions> {
+  const reply = await connection.tryRequest('ApiVersions', 0, {});
+  if (reply.kind !== 'answer')
+    throw new Refused(
+      codes[reply.kind],
+      `${where} ${reply.kind === 'closed' ? 'closed the connection on' : 'did not answer'} ApiVersions v0`,
+    );
+  const newest = (apiKey: number): number => {
+    const row = (reply.body.apiKeys as readonly Tree[]).find((each) => each.apiKey === apiKey);
+    return Math.max(Number(row?.minVersion ?? 0), Math.min(Number(row?.maxVersion ?? 0), 1));
+  };
+  return { handshakeVersion: newest(saslHandshake), authenticateVersion: newest(saslAuthenticate) };
 }
 
 function explained(failure: LoginFailure, mechanism: string): string {
@@ -61,10 +91,10 @@ function explained(failure: LoginFailure, mechanism: string): string {
   return `refused the login with ${mechanism}: ${error}${failure.message ? ` (${failure.message})` : ''}`;
 }
 
-function requesterOn(frames: Frames): LoginConnection {
+function requesterOn(frames: Frames, timeoutMs: number): LoginConnection {
   const sendFrame: LoginConnection['sendFrame'] = async (payload) => frames.send(framed(payload));
   const receiveFrame: LoginConnection['receiveFrame'] = async () => {
-    const answer = await frames.receive(answerTimeoutMs);
+    const answer = await frames.receive(timeoutMs);
     if ('frame' in answer)
       return { kind: 'frame', frame: new Uint8Array(Buffer.from(answer.frame, 'base64')) };
     return { kind: 'closed' in answer ? 'closed' : 'timeout' };

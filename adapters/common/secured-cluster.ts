@@ -6,11 +6,14 @@
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ListenerChoice, NodeAddress, SecuredProtocol } from '../../conformance/driver/operations.ts';
+import type { ConnectionOptions } from 'node:tls';
+import type { SecuredProtocol } from '../../conformance/driver/access.ts';
+import type { ListenerChoice, NodeAddress } from '../../conformance/driver/operations.ts';
 import { type Mechanism, mechanismNames } from '../../conformance/driver/sasl/mechanism.ts';
 import { plain } from '../../conformance/driver/sasl/plain.ts';
-import { type Authority, type KeyAndCertificate, makeAuthority } from './certificates.ts';
+import { type Authority, makeAuthority } from './certificates.ts';
 import type { Endpoint } from './endpoint.ts';
+import { freePorts } from './processes.ts';
 import type { Handlers } from './subject.ts';
 
 type Config = Readonly<Record<string, string>>;
@@ -23,11 +26,17 @@ const users = Array.from({ length: 100 }, (_, at) => `user${at + 1}`);
 const passwordOf = (name: string): string => `password-of-${name}`;
 const loginModules = 'org.apache.kafka.common.security';
 
-/** The listeners that a broker with these settings opens beside the usual one. */
 export const protocolsIn = (config: Config): SecuredProtocol[] =>
   (['SASL_PLAINTEXT', 'SSL', 'SASL_SSL'] as const).filter((protocol) =>
     Object.keys(config).some((name) => name.startsWith(`listener.name.${protocol.toLowerCase()}.`)),
   );
+
+/** Free ports for the listeners that a broker with these settings opens beside the usual one. */
+export async function portsFor(config: Config): Promise<ListenerPorts> {
+  const protocols = protocolsIn(config);
+  const ports = await freePorts(protocols.length);
+  return Object.fromEntries(protocols.map((protocol, at) => [protocol, ports[at]]));
+}
 
 /** Adds the listeners to the settings of a broker. */
 export function withListeners(settings: Config, ports: ListenerPorts): Config {
@@ -120,19 +129,29 @@ export class SecuredSockets {
     const at = (protocol: SecuredProtocol): Omit<NodeAddress, 'id'> => ({ host, port: ports[protocol] ?? 0 });
     if (account !== undefined) return { ...at('SASL_PLAINTEXT'), sasl: async () => mechanismOf(account) };
     if (listener === undefined) return undefined;
-    const { protocol, certificate, tlsVersion, withoutTls } = listener;
+    const { protocol, withoutTls } = listener;
     if (protocol === 'SASL' || protocol === 'SASL_PLAINTEXT') return at('SASL_PLAINTEXT');
     if (withoutTls) return at(protocol);
-    const tls = {
-      ca: (await this.authority).cert,
-      ...(certificate && (await this.#issue(certificate))),
-      ...(tlsVersion && { minVersion: tlsVersion, maxVersion: tlsVersion }),
+    const authority = await this.authority;
+    return {
+      ...at(protocol),
+      tls: { ca: authority.cert, ...(await tlsFor(listener, async () => authority)) },
     };
-    return { ...at(protocol), tls };
   }
+}
 
-  async #issue({ subject, flaw }: NonNullable<ListenerChoice['certificate']>): Promise<KeyAndCertificate> {
-    const authority = await (flaw === 'foreign' ? makeAuthority('CN=another authority') : this.authority);
-    return await authority.issue(subject, { isExpired: flaw === 'expired' });
-  }
+/** The certificate and the version that a case has chosen. */
+export async function tlsFor(
+  { certificate, tlsVersion }: ListenerChoice,
+  trusted: () => Promise<Authority>,
+): Promise<ConnectionOptions> {
+  const versions = tlsVersion ? { minVersion: tlsVersion, maxVersion: tlsVersion } : {};
+  if (!certificate) return versions;
+  const authority = await (certificate.flaw === 'foreign'
+    ? makeAuthority('CN=another authority')
+    : trusted());
+  return {
+    ...versions,
+    ...(await authority.issue(certificate.subject, { isExpired: certificate.flaw === 'expired' })),
+  };
 }

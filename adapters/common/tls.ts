@@ -4,10 +4,11 @@
  * Errors  `TLS_REFUSED`, with the setting that helps; `CONNECTION_SLOW` if the server does not answer.
  */
 import { isIP, type Socket } from 'node:net';
+import { connect, createSecureContext, type SecureContext } from 'node:tls';
 import type { Endpoint } from './endpoint.ts';
 import { Refused } from './subject.ts';
 
-const handshakeTimeoutMs = 30_000;
+const contexts = new WeakMap<object, SecureContext>();
 
 const untrusted =
   'its certificate is not signed by a trusted authority: name the authority in ssl.truststore.location';
@@ -25,24 +26,37 @@ const reasons: readonly (readonly [RegExp, string])[] = [
   [/ECONNRESET|WRONG_VERSION_NUMBER|PACKET_LENGTH/, 'the listener may have no TLS: check security.protocol'],
 ];
 
-export async function withTls(socket: Socket, { host, port, tls }: Endpoint): Promise<Socket> {
-  const { connect } = await import('node:tls');
+export async function withTls(
+  socket: Socket,
+  { host, port, tls = {} }: Endpoint,
+  handshakeTimeoutMs: number,
+): Promise<Socket> {
+  // Reading the certificates costs more than a handshake.
+  const secureContext = contexts.get(tls) ?? createSecureContext(tls);
+  contexts.set(tls, secureContext);
   return await new Promise((resolve, reject) => {
-    const secured = connect({ ...(isIP(host) === 0 && { servername: host }), ...tls, host, socket });
+    const secured = connect({
+      ...(isIP(host) === 0 && { servername: host }),
+      ...tls,
+      secureContext,
+      host,
+      socket,
+    });
     const fail = (code: string, why: string): void => {
       clearTimeout(timer);
       secured.destroy();
-      reject(new Refused(code, `no TLS connection to ${host}:${port}: ${why}`));
+      reject(new Refused(code, `${host}:${port} gave no TLS connection: ${why}`));
     };
     const timer = setTimeout(
       () => fail('CONNECTION_SLOW', `nothing happened for ${handshakeTimeoutMs / 1000} s`),
       handshakeTimeoutMs,
     );
-    const failed = ({ code = 'an unknown error' }: NodeJS.ErrnoException): void => {
+    const failed = ({ code = 'an unknown error' }: Partial<NodeJS.ErrnoException>): void => {
       const reason = reasons.find(([form]) => form.test(code))?.[1];
       fail('TLS_REFUSED', reason ? `${reason} (${code})` : code);
     };
     secured.on('error', failed);
+    secured.once('close', () => failed({ code: 'ECONNRESET' }));
     secured.once('secureConnect', () => {
       clearTimeout(timer);
       resolve(secured);

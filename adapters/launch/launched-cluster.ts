@@ -6,6 +6,7 @@
  * Errors  `START_REFUSED` for a node that ends before it answers, `SubjectUnavailable` for one that is not ready in time.
  */
 import { rmSync } from 'node:fs';
+import type { Login } from '../../conformance/driver/access.ts';
 import { type NodeAddress, SubjectUnavailable } from '../../conformance/driver/operations.ts';
 import { Links } from '../common/links.ts';
 import { Refused } from '../common/subject.ts';
@@ -33,6 +34,7 @@ export interface ClusterRequest {
   readonly directory: string;
   readonly runId: string;
   readonly allowRemote: readonly string[];
+  readonly login: Login;
   readonly timeoutScale: number;
 }
 
@@ -132,7 +134,7 @@ export class LaunchedCluster {
     });
     const outcomes = await Promise.allSettled(healed);
     const areBack = outcomes.every((outcome) => outcome.status === 'fulfilled' && outcome.value);
-    return areBack && (await becomesHealthy(this.#brokers, 2 * this.#startMs));
+    return areBack && (await becomesHealthy(this.#brokers, this.request.login, 2 * this.#startMs));
   }
 
   /** Ends all nodes and removes their data. */
@@ -170,7 +172,14 @@ export class LaunchedCluster {
     const ready = this.members.map(async (member) => {
       const { node, plan } = member;
       const lack = (brokers: readonly NodeAddress[]): string | undefined => this.#lackIn(brokers);
-      const awaited = { node, listen: plan.listen, timeoutMs: this.#readyMs, lack, signal: failed.signal };
+      const awaited = {
+        node,
+        listen: plan.listen,
+        login: this.request.login,
+        timeoutMs: this.#readyMs,
+        lack,
+        signal: failed.signal,
+      };
       const brokers = await untilReady(awaited);
       if (typeof brokers === 'string') throw new SubjectUnavailable(brokers);
       member.state = 'running';
@@ -211,7 +220,13 @@ export class LaunchedCluster {
       if (isAlone) return brokers.length < this.#brokers.length ? 'lacks some of its brokers' : undefined;
       return brokers.some(({ id }) => id === address.id) ? undefined : `lacks broker ${address.id}`;
     };
-    const brokers = await untilReady({ node, listen: plan.listen, timeoutMs, lack });
+    const brokers = await untilReady({
+      node,
+      listen: plan.listen,
+      login: this.request.login,
+      timeoutMs,
+      lack,
+    });
     if (typeof brokers === 'string') return brokers;
     // A broker that chooses its port may have chosen another one.
     if (isAlone) await this.#take(brokers);

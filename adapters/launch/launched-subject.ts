@@ -12,6 +12,7 @@ import {
   SubjectUnavailable,
 } from '../../conformance/driver/operations.ts';
 import { withCheckedFaults } from '../common/checked-faults.ts';
+import { StatedAccess } from '../common/stated-security.ts';
 import { Refused, subjectOf } from '../common/subject.ts';
 import { operationsOn } from '../tcp/tcp-adapter.ts';
 import type { TcpAddress } from '../tcp/tcp-address.ts';
@@ -35,7 +36,15 @@ export async function openLaunched(launch: Launch, adapterOptions: AdapterOption
   const first = await clusters.startFirst().catch((error: unknown) => {
     throw error instanceof Refused ? new SubjectUnavailable(error.message) : error;
   });
-  const sockets = operationsOn(() => clusters.current.brokers);
+  const access = new StatedAccess(adapterOptions.access);
+  const sockets = operationsOn(
+    () => clusters.current.brokers,
+    access,
+    (node) => {
+      const member = clusters.current.members.find((each) => each.address.id === node);
+      return { namedPorts: member?.plan.ports ?? {}, isPaused: member?.state === 'paused' };
+    },
+  );
   const stop = async (): Promise<void> => {
     sockets.closeAll();
     await clusters.stop();
@@ -45,7 +54,7 @@ export async function openLaunched(launch: Launch, adapterOptions: AdapterOption
     name,
     version: 'unknown',
     address,
-    capabilities: capabilitiesOf(options, first.isOneCommand),
+    capabilities: [...capabilitiesOf(options, first.isOneCommand), ...access.capabilities],
     clock: 'real',
     keepsTopics: options.reuse === true || !options.control.includes('dataDir'),
     stopsAllNodes: first.isOneCommand,
@@ -54,6 +63,7 @@ export async function openLaunched(launch: Launch, adapterOptions: AdapterOption
     configFault: (configuration) => configFault(options, configuration),
     handlers: {
       ...sockets.handlers,
+      ...access.handlers,
       ...nodeHandlers(options, () => clusters.current),
       'cluster.start': async ({ config, nodes = 1 }) => {
         requireConfig(options, config);
@@ -161,7 +171,7 @@ class Clusters {
   async #start(config: Config, size: number): Promise<LaunchedCluster> {
     await this.stop();
     const { options, addresses } = this.#launch;
-    const { workDirectory, allowRemote, timeoutScale = 1 } = this.#adapterOptions;
+    const { workDirectory, allowRemote, access, timeoutScale = 1 } = this.#adapterOptions;
     this.#cluster = await LaunchedCluster.start({
       options,
       size,
@@ -170,6 +180,7 @@ class Clusters {
       directory: mkdtempSync(join(workDirectory, 'cluster-')),
       runId: `${process.pid}-${++Clusters.#started}`,
       allowRemote,
+      login: access?.login ?? {},
       timeoutScale,
     });
     return this.#cluster;

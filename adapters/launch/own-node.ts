@@ -1,4 +1,5 @@
 /** One node that the runner starts: a process of its own (node-process.ts), or one that commands control (commanded-node.ts). */
+import { withoutSecrets } from '../../conformance/driver/secrets.ts';
 import type { TcpAddress } from '../tcp/tcp-address.ts';
 import type { NodeContract } from './cluster-plan.ts';
 
@@ -30,7 +31,7 @@ const shownLines = 10;
 export function withOutput(sentence: string, output: Pick<OwnNode, 'lastLines'>): string {
   const lines = output.lastLines(shownLines).filter((line) => line.trim() !== '');
   if (lines.length === 0) return `${sentence} It printed nothing.`;
-  return `${sentence} Its last output:\n${lines.map((line) => `  ${line}`).join('\n')}`;
+  return `${sentence} Its last output:\n${lines.map((line) => `  ${withoutSecrets(line)}`).join('\n')}`;
 }
 
 /** A line that says why a process ended, as common languages print it. */
@@ -42,5 +43,5 @@ export async function exitOf(node: OwnNode): Promise<string | undefined> {
   if (how === undefined) return undefined;
   const lines = node.lastLines(200).filter((line) => line.trim() !== '');
   const why = lines.findLast((line) => cause.test(line)) ?? lines.at(-1);
-  return why === undefined ? how : `${how} (${why.trim().slice(0, 300)})`;
+  return why === undefined ? how : `${how} (${withoutSecrets(why).trim().slice(0, 300)})`;
 }

@@ -5,10 +5,11 @@
  * Errors  `START_REFUSED` for a node that ends before it answers, with its last output.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Login } from '../../conformance/driver/access.ts';
 import type { NodeAddress } from '../../conformance/driver/operations.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { Refused } from '../common/subject.ts';
-import { brokersIn, metadataAt } from '../tcp/discover.ts';
+import { brokersIn, metadataAt, securityFault } from '../tcp/discover.ts';
 import { hostAndPort, type TcpAddress } from '../tcp/tcp-address.ts';
 import { type OwnNode, withOutput } from './own-node.ts';
 
@@ -18,6 +19,7 @@ const answerTimeoutMs = 2_000;
 export interface AwaitedNode {
   readonly node: OwnNode;
   readonly listen: TcpAddress;
+  readonly login: Login;
   readonly timeoutMs: number;
   /** What the brokers in its Metadata lack, as the end of a sentence; `undefined` if the node is ready. */
   readonly lack: (brokers: readonly NodeAddress[]) => string | undefined;
@@ -27,14 +29,13 @@ export interface AwaitedNode {
 
 /** The brokers that the node names when it is ready, or a sentence that says why it was not ready in time. */
 export async function untilReady(awaited: AwaitedNode): Promise<NodeAddress[] | string> {
-  const { node, listen, timeoutMs, lack, signal } = awaited;
+  const { node, listen, login, timeoutMs, lack, signal } = awaited;
   const deadline = performance.now() + timeoutMs;
   const where = hostAndPort(listen);
   for (;;) {
-    const brokers = await metadataAt(node.announced() ?? listen, answerTimeoutMs).then(
-      brokersIn,
-      () => undefined,
-    );
+    const endpoint = { ...(node.announced() ?? listen), ...login };
+    const answer = await metadataAt(endpoint, answerTimeoutMs).catch((error: Error) => error);
+    const brokers = answer instanceof Error ? undefined : brokersIn(answer);
     const how = await node.end();
     if (how?.startsWith('cannot')) throw new Refused('START_REFUSED', `${node.name} ${how}.`);
     if (how !== undefined) {
@@ -45,6 +46,9 @@ export async function untilReady(awaited: AwaitedNode): Promise<NodeAddress[] | 
     if (brokers && lacking === undefined) return brokers;
     if (performance.now() > deadline || signal?.aborted) {
       const limit = `${timeoutMs / 1000} s (readyTimeoutMs)`;
+      const cause =
+        answer instanceof Error && !signal?.aborted ? await securityFault(endpoint, answer) : undefined;
+      if (cause !== undefined) return `${node.name} runs, but ${cause}`;
       const why = brokers
         ? `answers on ${where}, but after ${limit} its Metadata ${lacking}`
         : `runs, but did not answer on ${where} within ${limit}`;
@@ -55,10 +59,16 @@ export async function untilReady(awaited: AwaitedNode): Promise<NodeAddress[] | 
 }
 
 /** Whether, within the time, each node names all brokers, and each partition has a leader and all its replicas in sync. */
-export async function becomesHealthy(nodes: readonly TcpAddress[], withinMs: number): Promise<boolean> {
+export async function becomesHealthy(
+  nodes: readonly TcpAddress[],
+  login: Login,
+  withinMs: number,
+): Promise<boolean> {
   const deadline = performance.now() + withinMs;
   for (;;) {
-    const views = nodes.map(async (node) => await metadataAt(node, answerTimeoutMs, 'all topics'));
+    const views = nodes.map(
+      async (node) => await metadataAt({ ...node, ...login }, answerTimeoutMs, 'all topics'),
+    );
     const answers = await Promise.all(views).catch(() => undefined);
     if (answers?.every((answer) => isWhole(answer, nodes.length))) return true;
     if (performance.now() > deadline) return false;

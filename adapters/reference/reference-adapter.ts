@@ -22,6 +22,9 @@ const simCapabilities = [
   'wipe',
   'links',
   'listen',
+  'accounts',
+  'acls',
+  'sasl',
 ] as const;
 const simKraftCapabilities = [...simCapabilities, 'controllers'] as const;
 const simZkCapabilities = [...simCapabilities, 'zookeeper', 'migration'] as const;

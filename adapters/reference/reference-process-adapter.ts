@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import type { Adapter, Subject } from '../../conformance/driver/operations.ts';
 import { directoryNames, fileHandlers } from '../common/files.ts';
 import type { Links } from '../common/links.ts';
+import { accountHandlers, SecuredSockets } from '../common/secured-cluster.ts';
 import { socketOperations } from '../common/sockets.ts';
 import { type Handlers, Refused, subjectOf } from '../common/subject.ts';
 import { capabilitiesOf } from './reference-adapter.ts';
@@ -25,7 +26,11 @@ export const referenceProcessAdapter: Adapter = {
       if (!cluster) throw new Refused('NO_CLUSTER', 'no cluster was started');
       return cluster;
     };
-    const sockets = socketOperations((node) => current().node(node).address);
+    const security = new SecuredSockets();
+    const sockets = socketOperations(async (id, opening) => {
+      const node = current().node(id);
+      return (await security.endpoint(opening, node.securedPorts)) ?? node.address;
+    });
     const discard = async (): Promise<void> => {
       sockets.closeAll();
       await cluster?.stop();
@@ -36,10 +41,11 @@ export const referenceProcessAdapter: Adapter = {
       name: 'kafka-tck reference (process)',
       version: '0.1.0',
       address,
-      capabilities: capabilitiesOf({ isZk }),
+      capabilities: [...capabilitiesOf({ isZk }), 'tls'],
       clock: 'real',
       handlers: {
         ...sockets.handlers,
+        ...accountHandlers(),
         ...fileHandlers(
           (id, directory) => {
             const { home, config } = current().node(id);
@@ -47,7 +53,7 @@ export const referenceProcessAdapter: Adapter = {
           },
           (id) => current().node(id).exit === undefined,
         ),
-        'cluster.start': async ({ config, nodes = 1, controllers = usual }) => {
+        'cluster.start': async ({ config, nodes = 1, controllers = usual, secured }) => {
           await discard();
           const home = join(workDirectory, `reference-${++clusters}`);
           mkdirSync(home, { recursive: true });
@@ -55,7 +61,7 @@ export const referenceProcessAdapter: Adapter = {
             home,
             brokers: nodes,
             controllers,
-            config,
+            config: { ...(secured && (await security.settings(home, isZk))), ...config },
             release,
             isZk,
           });

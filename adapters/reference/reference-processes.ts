@@ -19,6 +19,7 @@ import { NO_CONTROLLER_YET } from '../../reference/hosts/node/launch/until-asked
 import { directoryNames } from '../common/files.ts';
 import { Links } from '../common/links.ts';
 import { freePorts, ManagedProcess } from '../common/processes.ts';
+import { type ListenerPorts, portsFor, withListeners } from '../common/secured-cluster.ts';
 import { Refused } from '../common/subject.ts';
 
 type Config = Readonly<Record<string, string>>;
@@ -47,6 +48,8 @@ export class ReferenceProcess {
   readonly home: string;
   readonly #identity: (config: Config) => readonly string[];
   config: Config;
+  /** Of the listeners that a broker of a secured cluster has beside its first one. */
+  securedPorts: ListenerPorts = {};
   #process: ManagedProcess | undefined;
   #wasKilled = false;
 
@@ -73,10 +76,20 @@ export class ReferenceProcess {
     }
   }
 
+  get #listeners(): Config {
+    if (Object.keys(this.securedPorts).length === 0) return {};
+    return withListeners({ listeners: `PLAINTEXT://${host}:${this.address.port}` }, this.securedPorts);
+  }
+
   async #launch(more: Config): Promise<void> {
     this.config = { ...this.config, ...more };
     mkdirSync(this.home, { recursive: true });
-    const { 'log.dirs': _, 'process.roles': __, 'metadata.log.dir': metadata, ...plain } = this.config;
+    const {
+      'log.dirs': _,
+      'process.roles': __,
+      'metadata.log.dir': metadata,
+      ...plain
+    } = { ...this.config, ...this.#listeners };
     const settings = Object.entries(plain).flatMap(([key, value]) => ['--config', `${key}=${value}`]);
     if (metadata !== undefined) settings.push('--config', `metadata.log.dir=${join(this.home, metadata)}`);
     const data = directoryNames(this.config).flatMap((name) => ['--data', join(this.home, name)]);
@@ -217,6 +230,7 @@ export class ReferenceProcesses {
         ? ReferenceProcesses.#ofOne
         : ReferenceProcesses.#ofSeveral;
     const cluster = await make(parts);
+    for (const { id } of cluster.addresses) cluster.node(id).securedPorts = await portsFor(parts.config);
     try {
       const others = [...cluster.#nodes.values()].filter(
         ({ address }) => !parts.isZk || !cluster.controllers.includes(address.id),

@@ -7,7 +7,7 @@
  *         a connection to a node that has ended is `CONNECTION_REFUSED`.
  */
 import { setImmediate as breathe } from 'node:timers/promises';
-import type { DiskPath, NodeAddress } from '../../conformance/driver/operations.ts';
+import type { DiskPath, NodeAddress, Operations } from '../../conformance/driver/operations.ts';
 import type { Disk } from '../../reference/core/ports/disk.ts';
 import { DiskFault } from '../../reference/core/ports/disk.ts';
 import { clusterLayout } from '../../reference/hosts/cluster-layout.ts';
@@ -17,7 +17,9 @@ import { SIM_HOST, simPort } from '../../reference/hosts/sim/sim-node.ts';
 import { simulated } from '../../reference/hosts/sim/start-simulated.ts';
 import type { ReleaseName } from '../../spec/protocol/api-keys.ts';
 import { directoryNames } from '../common/files.ts';
-import { type Handlers, Refused } from '../common/subject.ts';
+import { logInOn } from '../common/login.ts';
+import { accountHandlers, authorizerSettings, mechanismOf, saslSettings } from '../common/secured-cluster.ts';
+import { type Handlers, Refused, Unsupported } from '../common/subject.ts';
 import type { ReferenceAddress } from './reference-address.ts';
 import { awaitKnown, endedItself, startAgain } from './sim-zookeeper.ts';
 
@@ -27,6 +29,15 @@ const addressOf = (id: number): NodeAddress => ({ id, host: SIM_HOST, port: simP
 const breathEveryMs = 25;
 /** Of the ZooKeeper of a cluster that migrates. */
 const migrationTickMs = 500;
+
+const loginTimeoutMs = 60_000;
+
+/** The simulator has no TLS, and ignores the ports of listeners. */
+const securedSettings = (isZk: boolean, isBroker: boolean): Record<string, string> => ({
+  ...authorizerSettings(isZk),
+  ...saslSettings('SASL_PLAINTEXT'),
+  ...(isBroker && { listeners: 'PLAINTEXT://:0,SASL_PLAINTEXT://:0' }),
+});
 
 /** The handlers of one subject. */
 export function simHandlers(
@@ -60,13 +71,21 @@ export function simHandlers(
     await breathe();
     lastBreathMs = performance.now();
   };
+  const receive = async (
+    connection: number,
+    timeoutMs: number,
+  ): Promise<Operations['wire.receive']['ok']> => {
+    await breath();
+    const received = here().receive(connection, timeoutMs);
+    return 'frame' in received ? { frame: Buffer.from(received.frame).toString('base64') } : received;
+  };
   return {
     ...diskHandlers(
       (node) => here().disk(node),
       (node) => here().alive(node).alive,
       (node, at) => directoryNames(configs.get(node) ?? {})[at] ?? 'data',
     ),
-    'cluster.start': async ({ config, nodes: asked = 1, controllers = usual }) => {
+    'cluster.start': async ({ config, nodes: asked = 1, controllers = usual, secured }) => {
       const brokers = Math.max(asked, least);
       const isOne = brokers === 1 && !isZk && controllers === undefined;
       const size = { brokers, hasZooKeeper: isZk, controllers: controllers ?? (isOne || isZk ? 0 : 1) };
@@ -83,7 +102,10 @@ export function simHandlers(
       const ids = layout.servers.filter((id) => !isZk || !layout.controllers.includes(id));
       // Brokers wait for their controllers or for ZooKeeper, which are the last.
       for (const id of ids.toReversed()) {
-        configs.set(id, { ...config });
+        configs.set(id, {
+          ...(secured && id !== layout.zookeeper && securedSettings(isZk, id <= brokers)),
+          ...config,
+        });
         start(id);
         // In ZooKeeper mode the last broker becomes the controller, so that no case takes the order of the brokers for that of their ids.
         if (isZk && id === brokers) awaitKnown(here(), id);
@@ -147,21 +169,27 @@ export function simHandlers(
       here().setLink(from, to, { isCut, delayMs });
       return {};
     },
-    'wire.open': async ({ node }) => {
+    ...accountHandlers(),
+    'wire.open': async ({ node, account, listener }) => {
+      if (listener?.protocol.endsWith('SSL')) throw new Unsupported('tls', 'the simulator has no TLS');
       const { alive, exit } = here().alive(node);
       if (!alive)
         throw new Refused('CONNECTION_REFUSED', `node ${node} is not running: ${exit ?? 'it was stopped'}`);
-      return { connection: here().open(node) };
+      const connection = here().open(node, (account ?? listener) ? 'SASL_PLAINTEXT' : undefined);
+      if (account !== undefined) {
+        const frames = {
+          send: (bytes: Uint8Array) => here().send(connection, bytes),
+          receive: async (timeoutMs: number) => await receive(connection, timeoutMs),
+        };
+        await logInOn(frames, mechanismOf(account), { where: `node ${node}`, timeoutMs: loginTimeoutMs });
+      }
+      return { connection };
     },
     'wire.send': async ({ connection, bytes }) => {
       here().send(connection, new Uint8Array(Buffer.from(bytes, 'base64')));
       return {};
     },
-    'wire.receive': async ({ connection, timeoutMs }) => {
-      await breath();
-      const received = here().receive(connection, timeoutMs);
-      return 'frame' in received ? { frame: Buffer.from(received.frame).toString('base64') } : received;
-    },
+    'wire.receive': async ({ connection, timeoutMs }) => await receive(connection, timeoutMs),
     'wire.close': async ({ connection }) => {
       here().close(connection);
       return {};

@@ -8,22 +8,29 @@
 import { type NodeAddress, SubjectUnavailable } from '../../conformance/driver/operations.ts';
 import { decodeResponse, encodeRequest } from '../../conformance/wire/request.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
-import { connected, type SocketOperations, socketOperations } from '../common/sockets.ts';
+import type { Endpoint } from '../common/endpoint.ts';
+import { connected, socketOperations } from '../common/sockets.ts';
 import { Refused } from '../common/subject.ts';
-import { hostAndPort, isLoopback, type TcpAddress } from './tcp-address.ts';
+import { securityHint } from './secured-listener.ts';
+import { hostAndPort, isPermitted, type TcpAddress } from './tcp-address.ts';
 
 const bootstrapNode = -1;
 /** The newest version that the specification defines. */
 const newestMetadata = 13;
+const hintTimeoutMs = 2_000;
 
 /** Returns the nodes that the first answering address of the list names, sorted by id. */
 export async function discoverNodes(
-  bootstrap: readonly TcpAddress[],
+  bootstrap: readonly Endpoint[],
   allowRemote: readonly string[],
 ): Promise<NodeAddress[]> {
   const faults: Error[] = [];
   for (const address of bootstrap) {
-    const metadata = await metadataAt(address, 15_000).catch((error: Error) => void faults.push(error));
+    const metadata = await metadataAt(address, 15_000).catch(async (error: Error) => {
+      const cause = await securityFault(address, error);
+      faults.push(cause === undefined ? error : new SubjectUnavailable(cause));
+      return undefined;
+    });
     if (metadata === undefined) continue;
     const nodes = brokersIn(metadata);
     await reachAll(nodes, hostAndPort(address), allowRemote);
@@ -34,16 +41,31 @@ export async function discoverNodes(
     : new SubjectUnavailable(faults.map(({ message }) => message).join('\n'));
 }
 
+/** The broker has accepted the connection, and then closed it, been silent or sent no frame. */
+class NoAnswer extends SubjectUnavailable {}
+
+/** TLS or the login has failed. */
+class NoAccess extends SubjectUnavailable {}
+
+/** The sentence for an error of `metadataAt` that is caused by the security of the listener. */
+export async function securityFault(endpoint: Endpoint, error: Error): Promise<string | undefined> {
+  if (error instanceof NoAccess) return error.message;
+  if (!(error instanceof NoAnswer)) return undefined;
+  return await securityHint(
+    endpoint,
+    async (other, api, version, body) => await askOnce(other, hintTimeoutMs, { api, version, body }),
+  );
+}
+
 /** The answer of one broker to Metadata. */
 export async function metadataAt(
-  bootstrap: TcpAddress,
+  bootstrap: Endpoint,
   answerTimeoutMs: number,
   topics?: 'all topics',
 ): Promise<Tree> {
   const where = hostAndPort(bootstrap);
-  const sockets = socketOperations(() => ({ id: bootstrapNode, ...bootstrap }));
   const ask = async (api: string, version: number, body: Tree): Promise<Tree> =>
-    await askOnce(sockets, where, answerTimeoutMs, { api, version, body });
+    await askOnce(bootstrap, answerTimeoutMs, { api, version, body });
   const versions = await ask('ApiVersions', 0, {});
   const metadata = (versions.apiKeys as readonly Tree[]).find((entry) => entry.apiKey === 3);
   if (!metadata) throw new SubjectUnavailable(`${where} answers ApiVersions but does not offer Metadata.`);
@@ -83,7 +105,7 @@ export async function isListening({ host, port }: TcpAddress): Promise<boolean> 
 
 async function reach(node: NodeAddress, where: string, allowRemote: readonly string[]): Promise<void> {
   const advertised = `${node.host}:${node.port}`;
-  if (!isLoopback(node.host) && !allowRemote.includes(node.host)) {
+  if (!isPermitted(node.host, allowRemote)) {
     throw new SubjectUnavailable(
       `${where} answers, but advertises node ${node.id} as ${advertised}, which is not on this machine. ` +
         `Set advertised.listeners to a loopback address, or add --allow-remote ${node.host}.`,
@@ -106,11 +128,12 @@ interface Question {
 }
 
 async function askOnce(
-  { handlers }: SocketOperations,
-  where: string,
+  endpoint: Endpoint,
   timeoutMs: number,
   { api, version, body }: Question,
 ): Promise<Tree> {
+  const where = hostAndPort(endpoint);
+  const { handlers } = socketOperations(() => endpoint);
   let connection: number | undefined;
   try {
     ({ connection } = await handlers['wire.open']!({ node: bootstrapNode }));
@@ -119,17 +142,18 @@ async function askOnce(
     length.writeInt32BE(payload.byteLength);
     await handlers['wire.send']!({ connection, bytes: Buffer.concat([length, payload]).toString('base64') });
     const answer = await handlers['wire.receive']!({ connection, timeoutMs });
-    if ('closed' in answer)
-      throw new SubjectUnavailable(`${where} closed the connection on ${api} v${version}.`);
+    if ('closed' in answer) throw new NoAnswer(`${where} closed the connection on ${api} v${version}.`);
     if ('timedOut' in answer) {
-      throw new SubjectUnavailable(`${where} accepts connections but did not answer ${api} v${version}.`);
+      throw new NoAnswer(`${where} accepts connections but did not answer ${api} v${version}.`);
     }
     return decodeResponse(api, version, new Uint8Array(Buffer.from(answer.frame, 'base64'))).body;
   } catch (error) {
     if (error instanceof SubjectUnavailable) throw error;
     const why = error instanceof Error ? error.message : String(error);
     if (error instanceof Refused && error.code === 'CONNECTION_REFUSED') throw notListening(where, why);
-    throw new SubjectUnavailable(`${where}: ${why}.`);
+    const sentence = why.includes(where) ? `${why}.` : `${where}: ${why}.`;
+    const isExplained = error instanceof Refused && ['TLS_REFUSED', 'LOGIN_REFUSED'].includes(error.code);
+    throw isExplained ? new NoAccess(sentence) : new NoAnswer(sentence);
   } finally {
     if (connection !== undefined) await handlers['wire.close']!({ connection });
   }

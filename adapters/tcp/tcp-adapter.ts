@@ -10,12 +10,14 @@ import {
   type Subject,
   SubjectUnavailable,
 } from '../../conformance/driver/operations.ts';
+import type { Endpoint } from '../common/endpoint.ts';
 import { type SocketOperations, socketOperations } from '../common/sockets.ts';
+import { type PlacedNode, StatedAccess } from '../common/stated-security.ts';
 import { Refused, subjectOf } from '../common/subject.ts';
 import { discoverNodes } from './discover.ts';
 import {
   hostAndPort,
-  isLoopback,
+  isPermitted,
   parseTcpAddresses,
   type TcpAddress,
   tcpAddressFault,
@@ -26,7 +28,7 @@ export function permittedAddresses(address: string, allowRemote: readonly string
   const fault = tcpAddressFault(address);
   if (fault !== undefined) throw new SubjectUnavailable(fault);
   const addresses = parseTcpAddresses(address);
-  const remote = addresses.find(({ host }) => !isLoopback(host) && !allowRemote.includes(host))?.host;
+  const remote = addresses.find(({ host }) => !isPermitted(host, allowRemote))?.host;
   if (remote === undefined) return addresses;
   throw new SubjectUnavailable(
     `${remote} is not on this machine. The run creates and deletes topics; if that is wanted there, add --allow-remote ${remote}.`,
@@ -34,27 +36,36 @@ export function permittedAddresses(address: string, allowRemote: readonly string
 }
 
 /** The handlers. The address of a node is looked up for each new connection. */
-export const operationsOn = (nodes: () => readonly NodeAddress[]): SocketOperations =>
-  socketOperations((node) => {
-    const found = nodes().find((each) => each.id === node);
-    if (!found) throw new Refused('NO_SUCH_NODE', `there is no node ${node}`);
-    return found;
+export const operationsOn = (
+  nodes: () => readonly NodeAddress[],
+  access: StatedAccess,
+  detailsOf: (node: number) => Pick<PlacedNode, 'namedPorts'> & Pick<Endpoint, 'isPaused'> = () => ({}),
+): SocketOperations =>
+  socketOperations(async (node, opening) => {
+    const position = nodes().findIndex((each) => each.id === node);
+    if (position < 0) throw new Refused('NO_SUCH_NODE', `there is no node ${node}`);
+    const details = detailsOf(node);
+    const endpoint = await access.endpoint({ ...nodes()[position]!, ...details, position }, opening);
+    return { ...endpoint, isPaused: details.isPaused ?? false };
   });
 
 export const tcpAdapter: Adapter = {
   scheme: 'tcp',
   open: async (address: string, options: AdapterOptions): Promise<Subject> => {
     const bootstrap = permittedAddresses(address, options.allowRemote);
-    const nodes = await discoverNodes(bootstrap, options.allowRemote);
-    const sockets = operationsOn(() => nodes);
+    const access = new StatedAccess(options.access);
+    const endpoints = bootstrap.map((each) => ({ ...each, ...options.access?.login }));
+    const nodes = await discoverNodes(endpoints, options.allowRemote);
+    const sockets = operationsOn(() => nodes, access);
     return subjectOf({
       name: bootstrap.map(hostAndPort).join(),
       version: 'unknown',
       address,
-      capabilities: ['wire', 'time', 'nodes'],
+      capabilities: ['wire', 'time', 'nodes', ...access.capabilities],
       clock: 'real',
       handlers: {
         ...sockets.handlers,
+        ...access.handlers,
         'cluster.start': async ({ config }) => {
           if (Object.keys(config).length > 0)
             throw new Refused('CONFIG_REFUSED', 'a running broker cannot be configured');

@@ -50,3 +50,8 @@ function entryFault(address: string): string | undefined {
 
 /** Whether the host is this machine by its name or address. */
 export const isLoopback = (host: string): boolean => /^(127(\.\d+){3}|localhost|::1)$/.test(host);
+
+/** Whether the run may connect to the host. `*.example.com` allows all hosts of a domain. */
+export const isPermitted = (host: string, allowRemote: readonly string[]): boolean =>
+  isLoopback(host) ||
+  allowRemote.some((each) => (each.startsWith('*.') ? host.endsWith(each.slice(1)) : host === each));

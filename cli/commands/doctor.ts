@@ -27,6 +27,7 @@ import { loadSuite } from '../../conformance/runner/suite.ts';
 import type { Claims } from '../../conformance/runner/verdicts.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
+import { refuseLoginFor } from '../login/with-access.ts';
 import { claimsOf } from '../run/run-subject.ts';
 import { reachOf, stepsFor } from '../subjects/additions.ts';
 import { chosenAdapter } from '../subjects/chosen-adapter.ts';
@@ -54,6 +55,7 @@ export const doctorCommand = (): Command =>
 async function examine(named: string | undefined, flags: SubjectFlags): Promise<void> {
   if (named?.startsWith('dir:'))
     throw new CommandError(exitCodes.usage, 'A directory needs no connection: use ktck run.');
+  if (flags.adapter === undefined) refuseLoginFor(named, flags.commandConfig);
   if (isClientAddress(named)) return await examineClient(named!);
   const choice = choiceOf(named, flags);
   const { address, adapter } = await chosenAdapter(choice);

@@ -11,7 +11,10 @@ import { renderFrame } from '../../conformance/wire/hexdump.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { helpText } from '../help.ts';
 import { withOwnCases } from '../io/cases-file.ts';
+import { commandConfigOption } from '../login/with-access.ts';
 import { runSubject } from '../run/run-subject.ts';
+import { chosenAdapter } from '../subjects/chosen-adapter.ts';
+import { choiceOf } from '../subjects/subject-flags.ts';
 
 const examples = `
 Examples:
@@ -23,6 +26,7 @@ interface ReproFlags {
   seed: number;
   allowRemote: string[];
   allowCrash?: boolean;
+  commandConfig?: string;
 }
 
 /** The command. */
@@ -36,6 +40,7 @@ export function reproCommand(): Command {
       'builtin:reference',
     )
     .option('--seed <n>', 'random seed', Number, 1)
+    .addOption(commandConfigOption())
     .option(
       '--allow-remote <host>',
       'allow a host other than this machine',
@@ -50,6 +55,8 @@ export function reproCommand(): Command {
 async function reproAction(pattern: string, flags: ReproFlags): Promise<void> {
   const screen = standardScreen();
   const outcome = await runSubject({
+    ...(flags.commandConfig !== undefined &&
+      (await chosenAdapter(choiceOf(flags.subject, { commandConfig: flags.commandConfig })))),
     address: flags.subject,
     selection: { select: [pattern], skip: [], reqs: [], levels: [] },
     seed: flags.seed,

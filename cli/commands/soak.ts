@@ -115,11 +115,22 @@ function openHistory(path: string): number {
 
 /** The command that repeats the soak. */
 function commandOf(address: string | undefined, flags: SoakFlags): string {
-  const { subject, adapter, allowRemote, brokers, kills, records, seed, timeoutScale = 1 } = flags;
+  const {
+    subject,
+    adapter,
+    commandConfig,
+    allowRemote,
+    brokers,
+    kills,
+    records,
+    seed,
+    timeoutScale = 1,
+  } = flags;
   const words = [
     ...(address === undefined ? [] : [quoted(address)]),
     ...(subject === undefined ? [] : ['--subject', quoted(subject)]),
     ...(adapter === undefined ? [] : ['--adapter', quoted(adapter)]),
+    ...(commandConfig === undefined ? [] : ['--command-config', quoted(commandConfig)]),
     ...allowRemote.flatMap((host) => ['--allow-remote', quoted(host)]),
     ...(timeoutScale === 1 ? [] : [`--timeout-scale ${timeoutScale}`]),
   ];

@@ -47,6 +47,18 @@ const additions: readonly Addition[] = [
     capabilities: ['disk'],
     after: 'lifecycle',
   },
+  { text: 'security: {users: […]}: accounts without permissions', capabilities: ['accounts'] },
+  {
+    text: 'security: {authorizer: true}: it refuses what no ACL allows',
+    capabilities: ['acls'],
+    after: 'accounts',
+  },
+  {
+    text: 'security: {listeners: {SASL_SSL: …}}: a listener with SASL',
+    capabilities: ['sasl'],
+    after: 'accounts',
+  },
+  { text: 'security: {listeners: {SSL: …}}: a listener with TLS', capabilities: ['tls'] },
   { text: 'waits: {retentionMs: …}: the longest time until retention applies', waits: { retentionMs: 1 } },
   { text: 'waits: {compactionMs: …}: the longest time until a log is compacted', waits: { compactionMs: 1 } },
 ];

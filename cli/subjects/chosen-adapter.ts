@@ -9,6 +9,7 @@ import { launchAdapter } from '../../adapters/launch/launch-adapter.ts';
 import { loadAdapter } from '../../adapters/plug-in/load-adapter.ts';
 import type { Adapter } from '../../conformance/driver/operations.ts';
 import { CommandError, exitCodes } from '../exit.ts';
+import { withAccess } from '../login/with-access.ts';
 import { fileScheme, startingAdapter } from './file-adapter.ts';
 import { withStatedFacts } from './stated-facts.ts';
 import type { SubjectFile } from './subject-keys.ts';
@@ -29,6 +30,8 @@ export interface Choice {
   /** The file of `--adapter`. */
   readonly adapter?: string | undefined;
   readonly described?: Described | undefined;
+  /** The file of `--command-config`. */
+  readonly commandConfig?: string | undefined;
 }
 
 interface Chosen {
@@ -39,7 +42,8 @@ interface Chosen {
 /** The adapter with the address that it opens. A plug-in needs none, nor does a subject file that starts the broker. */
 export async function chosenAdapter(choice: Choice): Promise<Chosen> {
   const { described } = choice;
-  const { address, adapter, unused } = await plainAdapter(choice);
+  const { address, adapter: plain, unused } = await plainAdapter(choice);
+  const adapter = withAccess(plain, choice);
   if (described === undefined) return { address, adapter };
   const { path, file, isFound } = described;
   const without = unused.filter((key) => file[key] !== undefined);

@@ -6,6 +6,7 @@
 import { launchAdapter } from '../../adapters/launch/launch-adapter.ts';
 import type { Adapter } from '../../conformance/driver/operations.ts';
 import { CommandError, exitCodes } from '../exit.ts';
+import { withAccess } from '../login/with-access.ts';
 import { withStatedFacts } from './stated-facts.ts';
 import { readSubjectFile } from './subject-file.ts';
 import type { SubjectFile } from './subject-keys.ts';
@@ -16,7 +17,7 @@ export const fileScheme = 'file:';
 export function adapterOfFile(address: string): Adapter {
   const path = address.slice(fileScheme.length);
   const file = readSubjectFile(path);
-  return withStatedFacts(startingAdapter(path, file), file);
+  return withStatedFacts(withAccess(startingAdapter(path, file), { described: { path, file } }), file);
 }
 
 /** The adapter that starts the nodes, without what else the file states. */

@@ -3,6 +3,7 @@ import { statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { Command } from 'commander';
 import { CommandError, exitCodes } from '../exit.ts';
+import { commandConfigOption, refuseLoginFor } from '../login/with-access.ts';
 import type { Choice } from './chosen-adapter.ts';
 import { fileScheme } from './file-adapter.ts';
 import { readSubjectFile } from './subject-file.ts';
@@ -10,6 +11,7 @@ import { readSubjectFile } from './subject-file.ts';
 export interface SubjectFlags {
   readonly adapter?: string;
   readonly subject?: string;
+  readonly commandConfig?: string;
   readonly allowRemote: string[];
 }
 
@@ -18,6 +20,7 @@ export const addSubject = (command: Command): Command =>
     .argument('[subject]', 'what to test, for example tcp:127.0.0.1:9092')
     .option('--adapter <file>', 'JavaScript or TypeScript file that connects ktck with the subject')
     .option('--subject <file>', 'file that describes the broker (ktck.subject.yaml)')
+    .addOption(commandConfigOption())
     .option(
       '--allow-remote <host>',
       'allow a host other than this machine (repeatable)',
@@ -30,15 +33,21 @@ const usualName = 'ktck.subject.yaml';
 /** The subject that the command line names. Its file may also be named by the address, or lie beside the program. */
 export function choiceOf(
   address: string | undefined,
-  { adapter, subject }: Pick<SubjectFlags, 'adapter' | 'subject'>,
+  { adapter, subject, commandConfig }: Pick<SubjectFlags, 'adapter' | 'subject' | 'commandConfig'>,
 ): Choice {
+  if (adapter === undefined) refuseLoginFor(address, commandConfig);
   const inAddress = address?.startsWith(fileScheme) ? address.slice(fileScheme.length) : undefined;
   if (inAddress !== undefined && subject !== undefined && resolve(subject) !== resolve(inAddress))
     throw new CommandError(exitCodes.usage, `${address} names another subject file: leave out --subject.`);
   const named = subject ?? inAddress;
   const path = named ?? (adapter === undefined ? usualPlaces(address).find(isFile) : undefined);
-  if (path === undefined) return { address, adapter };
-  return { address, adapter, described: { path, file: readSubjectFile(path), isFound: named === undefined } };
+  if (path === undefined) return { address, adapter, commandConfig };
+  return {
+    address,
+    adapter,
+    commandConfig,
+    described: { path, file: readSubjectFile(path), isFound: named === undefined },
+  };
 }
 
 /** Without an address the working directory; for `exec:` the folder of the program, which may follow an interpreter. */

@@ -1,7 +1,8 @@
 /** The keys of a subject file, as spec/schemas/subject.schema.json describes them. */
-import type { Limits } from '../../adapters/common/limits.ts';
 import type { ConfigNames, LaunchCommand, NodeCommands } from '../../adapters/launch/launch-options.ts';
-import type { Waits } from '../../conformance/driver/operations.ts';
+import type { StatedSecurity } from '../../conformance/driver/access.ts';
+import type { Limits, Waits } from '../../conformance/driver/operations.ts';
+import type { MechanismName } from '../../conformance/driver/sasl/mechanism.ts';
 import type { Profile } from '../../spec/requirements/define.ts';
 
 /** The part of the file that decides a run. */
@@ -27,6 +28,23 @@ export interface SubjectFile {
   readonly control?: readonly string[];
   readonly limits?: Limits;
   readonly waits?: Waits;
+  readonly commandConfig?: string;
+  readonly security?: SecurityKeys;
+}
+
+export interface UserKeys {
+  readonly commandConfig: string;
+  readonly principal?: string;
+  readonly mechanisms?: readonly MechanismName[];
+}
+
+export interface SecurityKeys {
+  readonly administrator?: Omit<UserKeys, 'commandConfig'>;
+  readonly users?: readonly UserKeys[];
+  readonly authorizer?: boolean;
+  readonly setScramCredentials?: boolean;
+  readonly listeners?: StatedSecurity['listeners'];
+  readonly certificateAuthority?: string;
 }
 
 type InAnyFolder<Settings> = Omit<Settings, 'cwd'> & { readonly cwd?: string };

@@ -22,7 +22,9 @@ export interface SettingFault {
 const commandOf = { kill: 'kill', restart: 'stop', pause: 'pause', wipe: 'wipe' } as const;
 
 export function settingFault(file: SubjectFile): SettingFault | undefined {
-  return sizeFault(file) ?? processFault(file) ?? commandsFault(file) ?? claimsFault(file);
+  return (
+    sizeFault(file) ?? processFault(file) ?? commandsFault(file) ?? claimsFault(file) ?? listenersFault(file)
+  );
 }
 
 function sizeFault({ topology }: SubjectFile): SettingFault | undefined {
@@ -71,6 +73,17 @@ function commandsFault({ commands, launch, control = [], topology }: SubjectFile
 function claimsFault({ claims }: SubjectFile): SettingFault | undefined {
   const unknown = claims?.release === undefined ? undefined : unknownRelease(claims.release);
   return unknown === undefined ? undefined : { place: ['claims', 'release'], reason: unknown.slice(0, -1) };
+}
+
+function listenersFault({ security, launch, commands }: SubjectFile): SettingFault | undefined {
+  const { ports = [] } = launch ?? commands ?? {};
+  const [protocol, name] =
+    Object.entries(security?.listeners ?? {}).find(
+      ([, port]) => typeof port === 'string' && !ports.includes(port),
+    ) ?? [];
+  if (protocol === undefined) return undefined;
+  const reason = `"${name}" is not among the ports of launch or commands: add it there, or list the port of each node, like [9094]`;
+  return { place: ['security', 'listeners', protocol], reason };
 }
 
 /** How the file at `path` has its nodes started, if it does; its folder is where a relative `cwd` begins. */

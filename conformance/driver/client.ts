@@ -137,6 +137,8 @@ export interface Client {
   tryRequest(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Reply>;
   /** Creates the topic (CreateTopics, else auto-creation) and waits until every partition answers ListOffsets and every running broker knows it. */
   createTopic(name: string, options?: TopicOptions): Promise<{ topicId: string }>;
+  /** 1, or the only one that the subject allows. A CreateTopics that asks for 1 is sent with this one. */
+  readonly replicationFactor: number;
   /** Ends the case as inapplicable on a subject without DeleteTopics. */
   deleteTopic(name: string): Promise<void>;
   topicId(name: string): Promise<string>;

@@ -8,11 +8,14 @@
 import { type DecodedFrame, decodeResponse, encodeRequest } from '../wire/request.ts';
 import type { Tree } from '../wire/tree.ts';
 import type { Answered, Connection, Reply, RequestOptions } from './client.ts';
+import { rowsOf } from './destinations.ts';
 import { CaseEnded, OperationFailed, unexpected } from './endings.ts';
 import type { Operations, Subject } from './operations.ts';
 import { fromBase64, perform, toBase64 } from './perform.ts';
-import type { SecurityChanges } from './security-changes.ts';
+import type { Restrictions } from './restrictions.ts';
+import { keepSecret } from './secrets.ts';
 import { framed, probe, type Session } from './session.ts';
+import { repetitionOf } from './throttling.ts';
 import type { Transcript } from './transcript.ts';
 
 type Frame = { kind: 'frame'; frame: Uint8Array } | { kind: 'closed' } | { kind: 'timeout' };
@@ -20,11 +23,14 @@ interface Waiting {
   readonly correlationId: number;
   readonly api: string;
   readonly version: number;
+  readonly body: Tree;
 }
 
 /** How a connection is opened; by default on the usual listener, with the login of the run. */
 export type Opening = Omit<Operations['wire.open']['args'], 'node'>;
 
+/** How often a request is sent again that a quota has held back. */
+const mostRepetitions = 30;
 const noBytes = new Uint8Array(0);
 /** UNSUPPORTED_VERSION. ApiVersions returns it in a response of version 0, whatever version was requested (KIP-511). */
 const unsupportedVersion = 35;
@@ -39,12 +45,21 @@ export class WireConnection implements Connection {
   isClosed = false;
   /** May end the case instead of sending a request. */
   beforeSend: ((api: string, body: Tree) => void) | undefined;
-  /** Remembers what the requests set. */
-  changes: SecurityChanges | undefined;
+  restrictions: Restrictions | undefined;
+  readonly #opening: Opening;
+  /** How long the broker wants no request after its last response. */
+  #throttleMs = 0;
   #waiting: Waiting[] = [];
   #correlation = 0;
 
-  private constructor(session: Session, transcript: Transcript, node: number, handle: number) {
+  private constructor(
+    session: Session,
+    transcript: Transcript,
+    node: number,
+    handle: number,
+    opening: Opening,
+  ) {
+    this.#opening = opening;
     this.#session = session;
     this.#transcript = transcript;
     this.#node = node;
@@ -58,7 +73,7 @@ export class WireConnection implements Connection {
     opening: Opening = {},
   ): Promise<WireConnection> {
     const { connection } = await perform(session.subject, 'wire.open', { node, ...opening });
-    return new WireConnection(session, transcript, node, connection);
+    return new WireConnection(session, transcript, node, connection, opening);
   }
 
   async request(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Tree> {
@@ -67,8 +82,10 @@ export class WireConnection implements Connection {
 
   /** Like `request`, with the whole response. */
   async exchange(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Answered> {
-    await this.send(api, version, body, options);
-    const reply = await this.#receivePatiently(api, version, options?.timeoutMs);
+    const reply = await this.#unthrottled(api, body, async (request) => {
+      await this.send(api, version, request, options);
+      return await this.#receivePatiently(api, version, options?.timeoutMs);
+    });
     if (reply.kind === 'answer') return reply;
     if (reply.kind === 'closed') await this.#explainClose(api, version);
     return unexpected(
@@ -78,22 +95,25 @@ export class WireConnection implements Connection {
   }
 
   async tryRequest(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Reply> {
-    await this.send(api, version, body, options);
-    return await this.receive(options?.timeoutMs);
+    return await this.#unthrottled(api, body, async (request) => {
+      await this.send(api, version, request, options);
+      return await this.receive(options?.timeoutMs);
+    });
   }
 
-  async send(api: string, version: number, body: Tree, options: RequestOptions = {}): Promise<number> {
-    this.beforeSend?.(api, body);
-    this.changes?.note(api, body);
+  async send(api: string, version: number, wanted: Tree, options: RequestOptions = {}): Promise<number> {
+    this.beforeSend?.(api, wanted);
+    const body = this.restrictions?.beforeSend(api, wanted) ?? wanted;
+    if (this.#throttleMs > 0) await this.#awaitThrottle();
     const correlationId = options.correlationId ?? ++this.#correlation;
     const payload = encodeRequest(api, version, body, {
       correlationId,
       clientId: options.clientId === undefined ? 'ktck' : options.clientId,
       ...(options.unknownTags ? { unknownTags: options.unknownTags } : {}),
     });
-    this.#note('sent', 'frame', payload, { correlationId, api, version });
+    this.#note('sent', 'frame', payload, { api, version });
     // A Produce with acks=0 is never answered; waiting for it would shift every later answer by one.
-    if (!(api === 'Produce' && body.acks === 0)) this.#waiting.push({ correlationId, api, version });
+    if (!(api === 'Produce' && body.acks === 0)) this.#waiting.push({ correlationId, api, version, body });
     await this.#write(framed(payload));
     return correlationId;
   }
@@ -127,6 +147,32 @@ export class WireConnection implements Connection {
 
   async close(): Promise<void> {
     await this.#session.subject.call('wire.close', { connection: this.#handle });
+  }
+
+  /** Whether it has the login of the run, so that no case expects a refusal on it. */
+  get #isUsual(): boolean {
+    return this.#opening.account === undefined && this.#opening.listener === undefined;
+  }
+
+  async #awaitThrottle(): Promise<void> {
+    const ms = this.#throttleMs;
+    this.#throttleMs = 0;
+    await perform(this.#session.subject, 'time.advance', { ms });
+  }
+
+  /** Asks again for what a quota has held back. */
+  async #unthrottled(
+    api: string,
+    body: Tree,
+    ask: (request: Tree) => Promise<Reply>,
+    repetitions = 0,
+  ): Promise<Reply> {
+    const reply = await ask(body);
+    if (reply.kind !== 'answer' || this.#throttleMs === 0 || repetitions === mostRepetitions) return reply;
+    const repetition = repetitionOf(api, body, reply.body);
+    if (!repetition) return reply;
+    const second = await this.#unthrottled(api, repetition.request, ask, repetitions + 1);
+    return second.kind === 'answer' ? { ...second, body: repetition.join(second.body) } : second;
   }
 
   async #write(bytes: Uint8Array): Promise<void> {
@@ -202,6 +248,11 @@ export class WireConnection implements Connection {
       );
     }
     const decoded = this.#read(waiting, frame);
+    if (api.endsWith('DelegationToken'))
+      for (const { hmac } of [decoded.body, ...rowsOf(decoded.body.tokens)])
+        if (hmac instanceof Uint8Array) keepSecret(hmac);
+    if (this.#isUsual)
+      this.#throttleMs = this.restrictions?.afterResponse(api, waiting.body, decoded.body) ?? 0;
     const trailingBytes = frame.byteLength - decoded.end;
     return { kind: 'answer', header: decoded.header, body: decoded.body, frame, trailingBytes };
   }
@@ -222,10 +273,17 @@ export class WireConnection implements Connection {
     direction: 'sent' | 'received',
     what: 'frame' | 'bytes' | 'closed' | 'timeout',
     bytes: Uint8Array,
-    request?: Waiting,
+    request?: Pick<Waiting, 'api' | 'version'>,
   ): void {
     const about = request ? { api: request.api, version: request.version } : {};
-    this.#transcript.note({ direction, what, bytes, connection: this.#handle, ...about });
+    this.#transcript.note({
+      direction,
+      what,
+      bytes,
+      connection: this.#handle,
+      ...about,
+      ...(this.#opening.listener && { isBeforeLogin: true }),
+    });
   }
 }
 

@@ -5,7 +5,7 @@
  */
 import { type Opening, WireConnection } from './connection.ts';
 import { CaseEnded, OperationFailed } from './endings.ts';
-import { SecurityChanges } from './security-changes.ts';
+import { Restrictions } from './restrictions.ts';
 import { runningNodes, type Session } from './session.ts';
 import type { Transcript } from './transcript.ts';
 
@@ -15,18 +15,18 @@ export class Connections {
   readonly #open = new Set<WireConnection>();
   readonly #shared = new Map<number, Promise<WireConnection>>();
   readonly #opening: Opening;
-  readonly changes: SecurityChanges;
+  readonly restrictions: Restrictions;
 
   constructor(
     session: Session,
     transcript: Transcript,
     opening: Opening = {},
-    changes = new SecurityChanges(),
+    restrictions = new Restrictions(session),
   ) {
     this.#session = session;
     this.#transcript = transcript;
     this.#opening = opening;
-    this.changes = changes;
+    this.restrictions = restrictions;
   }
 
   /** The first broker that the runner has not stopped, or else the first of all. */
@@ -47,7 +47,7 @@ export class Connections {
         });
       },
     );
-    connection.changes = this.changes;
+    connection.restrictions = this.restrictions;
     this.#open.add(connection);
     return connection;
   }

@@ -11,6 +11,9 @@ import { configDefinition } from '../../spec/protocol/configs.ts';
 import type { Tree } from '../wire/tree.ts';
 import type { Requester } from './client.ts';
 import { deleteTopics } from './delete-topics.ts';
+import { CaseEnded } from './endings.ts';
+import { prefixOf } from './operations.ts';
+import { policyForbids } from './refusals.ts';
 import { appliesTo } from './releases.ts';
 import type { Session } from './session.ts';
 
@@ -75,7 +78,11 @@ async function differing(session: Session, connection: Requester): Promise<Confi
   const range = session.common('CreateTopics');
   if (!range || range.max < configsSince) return {};
   const validated = async (configs: Configs): Promise<Tree | undefined> =>
-    await validate(session, connection, Math.min(range.max, 7), configs);
+    await validate(session, connection, Math.min(range.max, 7), configs).catch((error: unknown) => {
+      if (error instanceof CaseEnded && error.message.startsWith(policyForbids))
+        return { errorCode: invalidConfig };
+      throw error;
+    });
   const result = await validated({});
   const rows = (result?.configs ?? []) as readonly Tree[];
   const values = new Map(rows.map(({ name, value }) => [name, value]));
@@ -107,7 +114,7 @@ async function validate(
   version: number,
   said: Configs,
 ): Promise<Tree | undefined> {
-  const name = 'ktck-as-it-would-be';
+  const name = `${prefixOf(session.limits)}as-it-would-be`;
   const configs = Object.entries(said).map(([key, value]) => ({ name: key, value }));
   const body = await connection.request('CreateTopics', version, {
     topics: [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs }],

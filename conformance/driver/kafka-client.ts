@@ -38,8 +38,8 @@ import { CaseListener } from './listener.ts';
 import type { ListenerChoice } from './operations.ts';
 import { perform } from './perform.ts';
 import { type VersionRange, versionUpTo } from './ranges.ts';
+import type { Restrictions } from './restrictions.ts';
 import { Router } from './router.ts';
-import type { SecurityChanges } from './security-changes.ts';
 import { probe, probeAll, runningNodes, type Session } from './session.ts';
 import { createTopic, isOnOneNode, noTopic, topicIdOf, zeroTopicId } from './topics.ts';
 import type { Transcript } from './transcript.ts';
@@ -83,13 +83,17 @@ export class KafkaClient implements Client {
       session,
       transcript,
       other && { account: other.account },
-      other?.client.changes,
+      other?.client.restrictions,
     );
     this.#router = other ? other.client.#router : new Router(session, this.#connections);
   }
 
-  get changes(): SecurityChanges {
-    return this.#connections.changes;
+  get restrictions(): Restrictions {
+    return this.#connections.restrictions;
+  }
+
+  get replicationFactor(): number {
+    return this.#session.limits?.replicationFactor ?? 1;
   }
 
   /** A client with connections of its own. It shares the router, because the account may not be allowed to find leaders. */

@@ -6,6 +6,8 @@
  * Errors  an answer is `ok`, `error {code, definite, message}` or `unsupported {feature, reason}`.
  * Source  OURS; `definite` is taken from Maelstrom, `unsupported` from Bowtie.
  */
+import type { Access, SecuredProtocol } from './access.ts';
+
 export const capabilities = [
   'wire',
   'lifecycle',
@@ -55,8 +57,6 @@ export interface Account {
   /** Those with which a case can log in itself. OAUTHBEARER means unsecured tokens. */
   readonly mechanisms: readonly string[];
 }
-
-export type SecuredProtocol = 'SASL_PLAINTEXT' | 'SASL_SSL' | 'SSL';
 
 /** A listener of a secured cluster, and the TLS handshake with it. */
 export interface ListenerChoice {
@@ -205,6 +205,24 @@ export interface Waits {
   readonly compactionMs?: number;
 }
 
+/** What a subject or its account is limited to. */
+export interface Limits {
+  /** How the names of all topics, groups and transactional ids begin; by default `ktck-`. */
+  readonly prefix?: string;
+  /** The only one that topics may have. */
+  readonly replicationFactor?: number;
+  /** At a time. */
+  readonly maxTopics?: number;
+  /** The most bytes of records for one partition in one Produce request. */
+  readonly maxRecordBytes?: number;
+  readonly maxConnectionsPerSecond?: number;
+}
+
+/** The reason of a request that is not sent because of `maxTopics`. */
+export const tooManyTopics = 'the case would have too many topics';
+
+export const prefixOf = (limits: Limits | undefined): string => limits?.prefix ?? 'ktck-';
+
 /** The broker or cluster under test, as its adapter provides it. */
 export interface Subject {
   readonly name: string;
@@ -216,6 +234,7 @@ export interface Subject {
   /** Topics outlive a cluster that the runner stops, so each case deletes its own. */
   readonly keepsTopics?: boolean;
   readonly waits?: Waits;
+  readonly limits?: Limits;
   /** `cluster.start` keeps a running cluster if it is healthy, so the runner stops only one that a case has harmed. */
   readonly reusesClusters?: boolean;
   /** `node.stop` and `node.start` act on all nodes at once, because one process runs them. */
@@ -243,6 +262,8 @@ export interface AdapterOptions {
   /** The Kafka release to test against, for subjects that support several. */
   readonly release?: string | undefined;
   readonly allowRemote: readonly string[];
+  /** The login of `--command-config` or of the subject file. */
+  readonly access?: Access;
   /** Multiplies the time limits of the adapter. */
   readonly timeoutScale?: number;
   readonly workDirectory: string;

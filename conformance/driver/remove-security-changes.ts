@@ -19,7 +19,7 @@ interface Question extends Removal {
 }
 
 export async function removeSecurityChanges(session: Session, client: KafkaClient): Promise<void> {
-  const removals = client.changes.removals.filter(({ api }) => client.versions(api));
+  const removals = client.restrictions.changes.removals.filter(({ api }) => client.versions(api));
   if (removals.length === 0) return;
   client.forgetConnections();
   const questions: Question[] = [];

@@ -16,6 +16,7 @@ import type { Mechanism, MechanismName } from './sasl/mechanism.ts';
 import { oauthBearer, unsecuredToken } from './sasl/oauth-bearer.ts';
 import { plain } from './sasl/plain.ts';
 import { isScram, type ScramName, saltedPassword, scram, scramCodes } from './sasl/scram.ts';
+import { keepSecret } from './secrets.ts';
 import { runningNodes, type Session } from './session.ts';
 
 export interface Security {
@@ -84,6 +85,8 @@ export class CaseSecurity implements Security {
       except: role === 'user' ? [...this.#taken] : [],
       ...(mechanism && { mechanism }),
     });
+    keepSecret(account.password ?? '');
+    if (role === 'user') this.#client.restrictions.addUser(account, isScramSettable === true);
     this.#taken.push(account.name);
     if (mechanism === undefined || account.mechanisms.includes(mechanism)) return account;
     if (!isScram(mechanism) || !isScramSettable)

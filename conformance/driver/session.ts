@@ -10,7 +10,7 @@ import { decodeResponse, encodeRequest } from '../wire/request.ts';
 import type { Tree } from '../wire/tree.ts';
 import type { Deadlines } from './deadlines.ts';
 import { OperationFailed } from './endings.ts';
-import { type NodeAddress, type Subject, SubjectUnavailable } from './operations.ts';
+import { type Limits, type NodeAddress, type Subject, SubjectUnavailable } from './operations.ts';
 import { fromBase64, perform, toBase64 } from './perform.ts';
 import { apiNameOf, commonRange, specifiedRange, type VersionRange } from './ranges.ts';
 
@@ -27,6 +27,7 @@ export interface Session {
   readonly isStopped?: (node: number) => boolean;
   /** An empty topic that the user has created. The running case takes it in place of one that the subject did not create. */
   readonly existingTopic?: { readonly name: string; readonly inPlaceOf: string };
+  readonly limits?: Limits;
   readonly deadlines: Deadlines;
   readonly release: string;
   /** What the cases on it configured when it was started. */
@@ -55,7 +56,15 @@ export async function openSession(
   }
   const common = (api: string): VersionRange | undefined =>
     commonRange(advertised.get(api), specifiedRange(api, release));
-  return { subject, nodes, deadlines, release, advertised, common };
+  return {
+    subject,
+    nodes,
+    deadlines,
+    release,
+    advertised,
+    common,
+    ...(subject.limits && { limits: subject.limits }),
+  };
 }
 
 async function openingApiVersions(subject: Subject, node: NodeAddress, deadlines: Deadlines): Promise<Tree> {

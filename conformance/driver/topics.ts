@@ -15,6 +15,7 @@ import { CaseEnded, unexpected, untestable } from './endings.ts';
 import { assignedTo } from './leaders.ts';
 import { perform } from './perform.ts';
 import { versionUpTo } from './ranges.ts';
+import { policyForbids } from './refusals.ts';
 import type { Session } from './session.ts';
 
 /** The topic id that means "none". */
@@ -52,6 +53,9 @@ export async function createTopic(
   }
 }
 
+const isPolicyRefusal = (error: unknown): boolean =>
+  error instanceof CaseEnded && error.message.startsWith(policyForbids);
+
 const withName = (code: number): string => `${errorName(code) ?? 'an unknown error'} (${code})`;
 
 /** Whether the node that creates the topic also serves it. Of others, the caller has to find the leaders. */
@@ -82,15 +86,26 @@ async function createByRequest(
   const defaults = options.subjectDefaults ? {} : await defaultsToSay(session, connection);
   const said = { ...defaults, ...options.configs };
   const configs = Object.entries(said).map(([key, value]) => ({ name: key, value }));
-  const [node, ...others] = session.nodes;
+  const [, ...others] = session.nodes;
+  const first = session.nodes.slice(0, session.limits?.replicationFactor ?? 1).map(({ id }) => id);
   const partitions = options.partitions ?? 1;
   const anywhere: Tree = { numPartitions: partitions, replicationFactor: 1, assignments: [] };
-  const brokers = options.replicas ?? (node && others.length > 0 ? [node.id] : undefined);
+  const brokers = options.replicas ?? (others.length > 0 ? first : undefined);
   let placed = brokers !== undefined;
   for (let attempt = 0; ; attempt++) {
     const where = placed ? assignedTo(brokers!, partitions) : anywhere;
     const topics = [{ name, configs, ...where }];
-    const body = await connection.request('CreateTopics', version, { topics, timeoutMs });
+    const body = await connection
+      .request('CreateTopics', version, { topics, timeoutMs })
+      .catch((error: unknown) => {
+        // A policy may forbid assignments, and allow the topic without one.
+        if (placed && !options.replicas && isPolicyRefusal(error)) return undefined;
+        throw error;
+      });
+    if (body === undefined) {
+      placed = false;
+      continue;
+    }
     const result = (body.topics as readonly Tree[])[0];
     const code = result?.errorCode;
     if (code === 0) return typeof result?.topicId === 'string' ? result.topicId : undefined;
@@ -105,6 +120,15 @@ async function createByRequest(
     }
     if (options.replicas && placementRefused.has(named))
       untestable('declined', 'the subject refuses to put a topic on the brokers that the case has chosen');
+    if (
+      named === 'INVALID_REPLICATION_FACTOR' &&
+      session.nodes.length > 1 &&
+      !session.limits?.replicationFactor
+    )
+      unexpected(
+        'not-created',
+        `${withName(code as number)}; if the cluster needs another one than 1, state it as limits.replicationFactor`,
+      );
     if (configs.length > 0 && named === 'INVALID_CONFIG') {
       untestable('declined', `the subject refuses the topic configuration ${JSON.stringify(said)}`);
     }

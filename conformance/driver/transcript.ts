@@ -13,6 +13,8 @@ export interface TranscriptFrame {
   readonly bytes: Uint8Array;
   readonly api?: string;
   readonly version?: number;
+  /** The case logs in itself on this connection, so a frame without a header may be a SASL message. */
+  readonly isBeforeLogin?: boolean;
 }
 
 const budgetBytes = 4 * 1024 * 1024;

@@ -15,14 +15,21 @@ export const asTyped = (command: string): string =>
 export const runCommand = (argv: readonly string[]): string => asTyped(`ktck ${argv.map(quoted).join(' ')}`);
 
 /** Flags of a run that decide whether a single case can run at all. */
-const carried = ['--adapter', '--subject', '--cases', '--allow-remote', '--timeout-scale'];
+const carried = [
+  '--adapter',
+  '--subject',
+  '--cases',
+  '--command-config',
+  '--allow-remote',
+  '--timeout-scale',
+];
 
 /** Where a repeated case writes its report, so that the report of the whole run stays. */
 export const repeatFolder = '.ktck/repeat';
 
 /** The command that repeats one case of a run, from `repro.command` of its result. */
 export function repeatCommand(command: string, argv: readonly string[]): string {
-  const flags = argv[0] === 'run' || argv[0] === 'fuzz' ? carriedFlags(argv) : [];
+  const flags = ['run', 'fuzz', 'smoke'].includes(argv[0] ?? '') ? carriedFlags(argv) : [];
   return asTyped([command, ...flags.map(quoted), '--out', repeatFolder].join(' '));
 }
 

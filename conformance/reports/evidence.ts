@@ -5,6 +5,7 @@
  * Units   ranges count from the start of the payload, without the four bytes of length.
  */
 import { writtenVersion } from '../driver/connection.ts';
+import { withoutCredentials } from '../driver/credentials.ts';
 import { show } from '../driver/expectations.ts';
 import type { TranscriptFrame } from '../driver/transcript.ts';
 import type { Executed } from '../runner/execute.ts';
@@ -61,7 +62,7 @@ export function frameEvidence(
   paths: readonly Wanted[],
   store: FrameStore,
 ): Evidence[] {
-  const { path, sha256 } = store.store(frame.bytes);
+  const { path, sha256 } = store.store(withoutCredentials(frame).bytes);
   const base = {
     kind: 'frame' as const,
     path,

@@ -1,9 +1,10 @@
 /** Builds the `CaseResult` of a case for the reports. */
 import type { CaseFacts } from '../case.ts';
+import { withoutSecrets } from '../driver/secrets.ts';
 import { quoted } from '../reports/command-line.ts';
 import { digest } from './chance.ts';
 import { type AxisValues, levelOf, type Refusal } from './plan.ts';
-import type { CaseResult, Evidence } from './result.ts';
+import type { CaseResult, CheckResult, Evidence } from './result.ts';
 import type { RunOptions } from './run-options.ts';
 import type { Judgement } from './verdicts.ts';
 
@@ -45,15 +46,22 @@ export function caseResult({
     verdict,
     expectation: fine ? 'expected' : 'unexpected',
     ...timing,
-    checks,
+    checks: checks.map(checkWithoutSecrets),
     vacuity: { need: definition.minEvidence ?? {}, got: counters },
     evidence,
     repro: { command: reproCommand(definition, axis, run), env: {} },
     attribution,
-    ...(reason === undefined ? {} : { reason }),
+    ...(reason === undefined ? {} : { reason: withoutSecrets(reason) }),
     ...(claimedNotExercised ? { claimedNotExercised } : {}),
   };
 }
+
+const checkWithoutSecrets = ({ message, expected, actual, ...check }: CheckResult): CheckResult => ({
+  ...check,
+  message: withoutSecrets(message),
+  ...(expected !== undefined && { expected: withoutSecrets(expected) }),
+  ...(actual !== undefined && { actual: withoutSecrets(actual) }),
+});
 
 /** The result of a case that was not run, with the reason. */
 export function refusedResult(

@@ -1,7 +1,7 @@
 /**
  * Runs a case once, with one combination of axis values and a time limit, and returns its observations.
  *
- * Units   the time limit is real milliseconds, without the time in which nodes stop and start.
+ * Units   the time limit is real milliseconds, without the time in which nodes stop and start or the case is throttled.
  * Errors  an unexpected exception is a fault of the kit until unusable-answers.ts finds otherwise;
  *         an operation that failed although the subject is running is a `harness-fault`.
  */
@@ -14,6 +14,9 @@ import { describeTopics } from '../driver/leaders.ts';
 import { AdapterFault } from '../driver/library/subject.ts';
 import { makeCluster } from '../driver/node-control.ts';
 import { SubjectUnavailable } from '../driver/operations.ts';
+import { removeSecurityChanges } from '../driver/remove-security-changes.ts';
+import type { Restrictions } from '../driver/restrictions.ts';
+import { CaseSecurity } from '../driver/security.ts';
 import { absence, probeAll, type Session } from '../driver/session.ts';
 import { Transcript, type TranscriptFrame } from '../driver/transcript.ts';
 import { WireError } from '../wire/wire-error.ts';
@@ -65,7 +68,9 @@ export async function execute(execution: Execution): Promise<Executed> {
   const counters: Record<string, number> = {};
   const names = topicNames(execution);
   const kept: Pick<Executed, 'scenario'> = {};
+  const security = { security: new CaseSecurity(session, client) };
   const context: CaseContext = {
+    ...security,
     client,
     cluster: makeCluster(session, () => client.forgetConnections()),
     expect: makeExpect(definition.checks, (observation) => {
@@ -83,18 +88,23 @@ export async function execute(execution: Execution): Promise<Executed> {
     keepScenario: (scenario) => void Object.assign(kept, { scenario }),
     untestable: (reason) => untestable('declined', reason),
   };
-  const probed = { session: watched, caseSubject };
+  const probed = { session: watched, caseSubject, restrictions: client.restrictions };
   const outcome = await bounded(started(definition, context), execution.limitMs, probed);
   const endPosition = transcript.position;
   // If the broker has ended, perhaps because of a case that ran at the same time, a failed check is reported as a crash.
   const ranThrough = outcome.fault === undefined && (outcome.ending?.kind ?? 'stopped') === 'stopped';
   const isDoubtful = ranThrough && !definition.destructive && observations.some(({ passed }) => !passed);
   const crash = isDoubtful ? await crashEnding(probed) : undefined;
+  const trace = excused(
+    { observations, counters, ...outcome, ...(crash ? { ending: crash } : {}) },
+    client.restrictions.excuse,
+  );
+  await removeSecurityChanges(session, client).catch(() => undefined);
   const leftovers = execution.tidy ? await tidyUp(session, client, names.given) : [];
   await client.dispose().catch(() => undefined);
   caseSubject.close();
   return {
-    trace: { observations, counters, ...outcome, ...(crash ? { ending: crash } : {}) },
+    trace,
     positions,
     endPosition,
     frames: transcript.frames,
@@ -102,6 +112,15 @@ export async function execute(execution: Execution): Promise<Executed> {
     leftovers,
     ...kept,
   };
+}
+
+/** A case that has not passed gets no verdict where a restriction of its account may be the cause. A broker that has ended still counts. */
+function excused(trace: Trace, excuse: Ending | undefined): Trace {
+  const { observations, counters, ending, fault } = trace;
+  const isUnclear = ending?.kind === 'unexpected' || ending?.kind === 'inconclusive' || fault?.of === 'kit';
+  const hasFailed = observations.some(({ passed }) => !passed);
+  if (excuse === undefined || ending?.kind === 'gone' || !(isUnclear || hasFailed)) return trace;
+  return { observations: [], counters, ending: excuse };
 }
 
 /** A case that is not an async function may throw at once. */
@@ -114,6 +133,7 @@ type Outcome = Pick<Trace, 'ending' | 'fault'>;
 interface Probed {
   readonly session: Session;
   readonly caseSubject: CaseSubject;
+  readonly restrictions: Restrictions;
 }
 
 async function bounded(running: Promise<void>, limitMs: number, probed: Probed): Promise<Outcome> {
@@ -121,7 +141,8 @@ async function bounded(running: Promise<void>, limitMs: number, probed: Probed):
   const beganMs = performance.now();
   const late = new Promise<'late'>((resolve) => {
     const check = (): void => {
-      const leftMs = beganMs + limitMs + probed.caseSubject.restartMs - performance.now();
+      const throttledMs = Math.min(probed.restrictions.throttledMs, 2 * limitMs);
+      const leftMs = beganMs + limitMs + probed.caseSubject.restartMs + throttledMs - performance.now();
       if (leftMs <= 0) resolve('late');
       else timer = setTimeout(check, leftMs);
     };

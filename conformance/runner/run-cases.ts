@@ -7,7 +7,9 @@
  */
 import type { CaseDefinition } from '../case.ts';
 import type { Ending } from '../driver/endings.ts';
+import { tooManyTopics } from '../driver/operations.ts';
 import type { Permits } from '../driver/permits.ts';
+import { throttled } from '../driver/restrictions.ts';
 import type { Session } from '../driver/session.ts';
 import { waitingMsOf } from './background-work.ts';
 import { caseName, caseResult } from './case-result.ts';
@@ -28,6 +30,8 @@ const caseLimitMs = 180_000;
 export interface Planned {
   readonly definition: CaseDefinition;
   readonly axis: AxisValues;
+  /** It has run beside other cases, which may have used up a limit or a quota. */
+  readonly isAlone?: boolean;
 }
 
 /** A case during which the subject ended. */
@@ -62,24 +66,32 @@ export class CaseRunner {
   /** Runs the cases on this host, at most `width` at a time. */
   async runAll(host: ClusterHost, planned: readonly Planned[], width: number): Promise<void> {
     const queue = [...planned];
+    const crowded: Planned[] = [];
     while (queue.length > 0) {
-      const suspects = await this.#runUntilGone(host, queue, width);
-      if (suspects.length === 0 && (queue.length === 0 || !this.#parts.record.mayGoOn())) return;
+      const suspects = await this.#runUntilGone(host, queue, width, crowded);
+      if (suspects.length === 0 && (queue.length === 0 || !this.#parts.record.mayGoOn())) break;
       const why = suspects.length > 0 ? await this.#afterCrash(host, suspects) : await host.replace();
-      if (why !== undefined) return this.#leaveOut(host, queue, why);
+      if (why !== undefined) return this.#leaveOut(host, [...queue, ...crowded], why);
     }
+    if (crowded.length > 0) await this.runAll(host, crowded, 1);
   }
 
   /** Runs cases from the queue until it is empty, the cluster cannot be used any more or the run is stopped. Returns the cases that lost the subject. */
-  async #runUntilGone(host: ClusterHost, queue: Planned[], width: number): Promise<Suspect[]> {
+  async #runUntilGone(
+    host: ClusterHost,
+    queue: Planned[],
+    width: number,
+    crowded: Planned[],
+  ): Promise<Suspect[]> {
     const { record, permits } = this.#parts;
     const suspects: Suspect[] = [];
     let isSpoiled = false;
     const hasNext = (): boolean =>
       queue.length > 0 && suspects.length === 0 && !isSpoiled && record.mayGoOn();
     const runAndKeep = async (planned: Planned): Promise<Suspect> => {
-      const found = await this.#runOnce(host, planned, 1);
+      const found = await this.#runOnce(host, planned, planned.isAlone ? 2 : 1);
       if (isGone(found.result)) suspects.push(found);
+      else if (width > 1 && isCrowded(found.result)) crowded.push({ ...planned, isAlone: true });
       else record.keep(found.result);
       return found;
     };
@@ -215,6 +227,9 @@ export class CaseRunner {
     return name === undefined ? undefined : { name, inPlaceOf: ending.refusedTopic };
   }
 }
+
+const isCrowded = ({ verdict, reason = '' }: CaseResult): boolean =>
+  verdict === 'untestable' && (reason.includes(tooManyTopics) || reason.startsWith(throttled));
 
 const isGone = ({ verdict }: CaseResult): boolean => verdict === 'crash' || verdict === 'timeout';
 

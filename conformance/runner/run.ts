@@ -5,7 +5,7 @@
  * Errors  `SubjectUnavailable` if the first cluster cannot be opened; later failures become verdicts.
  */
 import type { CaseDefinition } from '../case.ts';
-import type { Subject } from '../driver/operations.ts';
+import { prefixOf, type Subject } from '../driver/operations.ts';
 import { Permits } from '../driver/permits.ts';
 import { digest } from './chance.ts';
 import { ClusterHost } from './cluster-host.ts';
@@ -61,7 +61,7 @@ export class Run {
     this.#permits = new Permits(this.#jobs);
     // A running broker may have topics of an earlier run, so names contain time and process id. On a simulated one only the seed counts.
     const salt = subject.clock === 'real' ? `${Date.now()}-${process.pid}` : '';
-    const prefix = `ktck-${digest(`${seed}${salt}`).slice(0, 8)}-`;
+    const prefix = `${prefixOf(subject.limits)}${digest(`${seed}${salt}`).slice(0, 8)}-`;
     this.#cases = new CaseRunner({ options, record: this.#record, permits: this.#permits, prefix });
   }
 

@@ -5,10 +5,13 @@
  * Units   milliseconds before scaling.
  * Errors  `Stalled` if the cluster creates no topic any more.
  */
+import type { Limits } from '../driver/operations.ts';
 import type { Tree } from '../wire/tree.ts';
 import type { EnduringClient } from './enduring-client.ts';
 
 const betweenTopicsMs = 250;
+/** One for the records, one for the transactions. */
+const topicsOfTheLoad = 2;
 const timeoutMs = 10_000;
 /** Brokers learn of a topic some time after its creation was acknowledged. */
 const mostLooks = 100;
@@ -19,9 +22,11 @@ const exists = 36;
 export class CreatedTopics {
   readonly #client: EnduringClient;
   readonly #prefix: string;
+  readonly #most: number;
   #count = 0;
 
-  constructor(client: EnduringClient, prefix: string) {
+  constructor(client: EnduringClient, prefix: string, { maxTopics = Infinity }: Limits = {}) {
+    this.#most = maxTopics - topicsOfTheLoad;
     this.#client = client;
     this.#prefix = prefix;
   }
@@ -32,7 +37,7 @@ export class CreatedTopics {
   }
 
   async createUntil(isOver: () => boolean): Promise<void> {
-    while (!isOver()) {
+    while (!isOver() && this.#count < this.#most) {
       await this.#createNext();
       await this.#client.pause(betweenTopicsMs);
     }

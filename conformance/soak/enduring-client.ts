@@ -8,6 +8,7 @@
 import { WireConnection } from '../driver/connection.ts';
 import { OperationFailed } from '../driver/endings.ts';
 import { perform } from '../driver/perform.ts';
+import { Restrictions } from '../driver/restrictions.ts';
 import { runningNodes, type Session } from '../driver/session.ts';
 import { Transcript } from '../driver/transcript.ts';
 import type { Tree } from '../wire/tree.ts';
@@ -136,6 +137,7 @@ export class EnduringClient {
     if (known) return known;
     try {
       const opened = await WireConnection.open(this.#session, this.#transcript, node);
+      opened.restrictions = new Restrictions(this.#session);
       this.#connections.set(node, opened);
       return opened;
     } catch (error) {

@@ -8,7 +8,7 @@
 import type { Cluster } from '../driver/cluster.ts';
 import { CaseEnded, OperationFailed } from '../driver/endings.ts';
 import { makeCluster } from '../driver/node-control.ts';
-import { type Subject, SubjectUnavailable } from '../driver/operations.ts';
+import { prefixOf, type Subject, SubjectUnavailable } from '../driver/operations.ts';
 import { probeAll, type Session } from '../driver/session.ts';
 import type { Operation } from '../history/operations.ts';
 import { chanceOf } from '../runner/chance.ts';
@@ -148,10 +148,13 @@ class Soak {
     this.#session = session;
     this.#options = options;
     const { topic = 'soak', hasOnlyRecords = options.script !== undefined } = options;
-    this.#topic = this.#outlivesSoak ? `ktck-${topic}-${Date.now().toString(36)}` : topic;
+    this.#topic =
+      this.#outlivesSoak || session.limits?.prefix
+        ? `${prefixOf(session.limits)}${topic}-${Date.now().toString(36)}`
+        : topic;
     // As many partitions as brokers, so that each broker leads one.
     this.#history = new History(session.nodes.length, options.record);
-    this.#created = new CreatedTopics(this.#newClient(), `${this.#topic}-created-`);
+    this.#created = new CreatedTopics(this.#newClient(), `${this.#topic}-created-`, session.limits);
     this.#faults = new Faults({
       session,
       cluster: makeCluster(session, () => undefined),

@@ -2,11 +2,16 @@
  * Records everything that a case asks of its subject and gets back, so that it can be judged again without the subject.
  *
  * Shape   a line with the session, then one for each operation, as JSON; stored compressed.
- * Units   at most 8 MiB of arguments and answers for a case; beyond that nothing is kept.
+ * Units   at most 8 MiB of arguments and answers for a case; beyond that nothing is kept. Nor is the record of a case that has
+ *         sent or received a credential.
  */
 import { gzipSync } from 'node:zlib';
+import { apisWithCredentials } from '../../driver/credentials.ts';
 import { foundDefaults } from '../../driver/defaults.ts';
-import type { Answer, OperationName, Subject } from '../../driver/operations.ts';
+import type { Answer, ListenerChoice, OperationName, Subject } from '../../driver/operations.ts';
+import { fromBase64 } from '../../driver/perform.ts';
+import { apiNameOf } from '../../driver/ranges.ts';
+import { bytesWithoutSecrets } from '../../driver/secrets.ts';
 import type { Session } from '../../driver/session.ts';
 
 const mostCharacters = 8 * 1024 * 1024;
@@ -90,11 +95,13 @@ export class Recorder {
     };
   }
 
-  /** The compressed record, or nothing if the case exchanged too much. */
+  /** The compressed record, or nothing if the case exchanged too much, or a credential. */
   history(): Uint8Array | undefined {
-    if (this.#characters > mostCharacters) return undefined;
+    if (this.#characters > mostCharacters || this.#calls.some(hasCredential)) return undefined;
     const facts = { ...this.#facts, defaults: foundDefaults(this.session) };
-    const lines = [facts, ...this.#calls].map((line) => JSON.stringify(line));
+    const lines = [facts, ...this.#calls].map((line) =>
+      JSON.stringify(line, (key, value) => (key === 'password' ? '' : value)),
+    );
     return gzipSync(lines.join('\n'));
   }
 
@@ -103,6 +110,17 @@ export class Recorder {
     if (this.#characters > mostCharacters) this.#calls.length = 0;
     else this.#calls.push(entry);
   }
+}
+
+function hasCredential({ operation, args, answer }: RecordedCall): boolean {
+  const { bytes, listener } = args as { bytes?: string; listener?: ListenerChoice };
+  if (operation === 'wire.open') return listener?.protocol.startsWith('SASL') ?? false;
+  const ok = answer && 'ok' in answer ? answer.ok : {};
+  const data = fromBase64(
+    bytes ?? ('frame' in ok ? String(ok.frame) : 'bytes' in ok ? String(ok.bytes) : ''),
+  );
+  const api = operation === 'wire.send' && data[4] === 0 ? apiNameOf(data[5] ?? 0) : undefined;
+  return apisWithCredentials.has(api ?? '') || bytesWithoutSecrets(data) !== data;
 }
 
 const dataOf = (session: Session): SessionData =>

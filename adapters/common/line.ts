@@ -1,0 +1,121 @@
+/**
+ * Splits the byte stream of a socket into frames.
+ *
+ * Units   frames are payloads without their four bytes of length.
+ * Errors  `BAD_FRAME` for an invalid frame length. A closed connection is a value.
+ */
+import type { Socket } from 'node:net';
+import type { Frames } from './login.ts';
+import { Refused } from './subject.ts';
+
+/** The largest accepted frame. No response is longer, so a larger length is invalid. */
+const largestFrameBytes = 256 * 1024 * 1024;
+const lengthBytes = 4;
+/** The limit for received frames that the case has not read yet. */
+const mostFrames = 10_000;
+
+export interface Channel extends Frames {
+  close(): void;
+}
+
+/** One connection and what has arrived on it. */
+export class Line implements Channel {
+  readonly #socket: Socket;
+  readonly #frames: Uint8Array[] = [];
+  #pieces: Buffer[] = [];
+  #held = 0;
+  /** The number of bytes that the next frame needs. */
+  #wanted = lengthBytes;
+  /** The size of the frames that were not read yet. */
+  #bytes = 0;
+  #closed = false;
+  #bad: number | undefined;
+  #wake: (() => void) | undefined;
+
+  constructor(socket: Socket) {
+    this.#socket = socket;
+    socket.setNoDelay(true);
+    socket.on('data', (chunk: Buffer) => this.#take(chunk));
+    const closed = (): void => {
+      this.#closed = true;
+      this.#wake?.();
+    };
+    socket.on('end', closed);
+    socket.on('close', closed);
+    socket.on('error', closed);
+  }
+
+  send(bytes: Uint8Array): void {
+    if (!this.#closed && this.#socket.writable) this.#socket.write(bytes);
+  }
+
+  async receive(timeoutMs: number): Promise<{ frame: string } | { closed: true } | { timedOut: true }> {
+    const deadline = performance.now() + timeoutMs;
+    for (;;) {
+      const frame = this.#next();
+      if (frame) return { frame: Buffer.from(frame).toString('base64') };
+      if (this.#bad !== undefined) throw new Refused('BAD_FRAME', `a frame announces ${this.#bad} bytes`);
+      if (this.#closed) return { closed: true };
+      const left = deadline - performance.now();
+      if (left <= 0) return { timedOut: true };
+      await this.#somethingWithin(left);
+    }
+  }
+
+  close(): void {
+    this.#socket.destroy();
+  }
+
+  #somethingWithin(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = setTimeout(done, ms);
+      const self = this;
+      function done(): void {
+        clearTimeout(timer);
+        self.#wake = undefined;
+        resolve();
+      }
+      this.#wake = done;
+    });
+  }
+
+  #take(chunk: Buffer): void {
+    if (this.#bad !== undefined) return;
+    this.#pieces.push(chunk);
+    this.#held += chunk.byteLength;
+    if (this.#held < this.#wanted) return;
+    this.#cut(Buffer.concat(this.#pieces, this.#held));
+    if (this.#frames.length > mostFrames || this.#bytes > largestFrameBytes) this.#socket.pause();
+    this.#wake?.();
+  }
+
+  /** Takes all complete frames from the buffer. */
+  #cut(whole: Buffer): void {
+    let at = 0;
+    this.#wanted = lengthBytes;
+    while (whole.byteLength - at >= lengthBytes) {
+      const length = whole.readInt32BE(at);
+      if (length < 0 || length > largestFrameBytes) {
+        this.#bad = length;
+        return;
+      }
+      this.#wanted = lengthBytes + length;
+      if (whole.byteLength - at < this.#wanted) break;
+      this.#frames.push(new Uint8Array(whole.subarray(at + lengthBytes, at + this.#wanted)));
+      this.#bytes += length;
+      at += this.#wanted;
+      this.#wanted = lengthBytes;
+    }
+    this.#pieces = [whole.subarray(at)];
+    this.#held = whole.byteLength - at;
+  }
+
+  /** Stops reading from the socket while too many frames are unread. */
+  #next(): Uint8Array | undefined {
+    const frame = this.#frames.shift();
+    if (frame === undefined) return undefined;
+    this.#bytes -= frame.byteLength;
+    if (this.#socket.isPaused() && this.#frames.length === 0) this.#socket.resume();
+    return frame;
+  }
+}

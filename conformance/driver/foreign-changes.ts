@@ -1,0 +1,77 @@
+/**
+ * Finds in a request a change to something that the run has not created. Such a request is not sent to a cluster that ktck has not started.
+ *
+ * Shape   pure functions. A name that no topic can have belongs to nobody.
+ */
+import type { Tree, Value } from '../wire/tree.ts';
+import { rowsOf } from './destinations.ts';
+
+export interface Ownership {
+  /** Of a topic, group or client id. */
+  isOwnName(name: string): boolean;
+  /** By user name or principal. */
+  isOwnUser(name: string): boolean;
+  maySetScram(name: string, mechanism: number): boolean;
+}
+
+const [topicResource, groupResource] = [2, 32];
+const canBeTopic = (name: string): boolean => /^[\w.-]{1,249}$/.test(name) && !/^\.\.?$/.test(name);
+const textIn = (value: Value | undefined): string => (typeof value === 'string' ? value : '');
+
+/** What it would change, such as `the topic orders`. */
+export function foreignChangeIn(api: string, body: Tree, own: Ownership): string | undefined {
+  if (body.validateOnly === true) return undefined;
+  const ofNames = (kind: string, names: readonly (Value | undefined)[]): string | undefined => {
+    const found = names.map(textIn).find((name) => canBeTopic(name) && !own.isOwnName(name));
+    return found && `the ${kind} ${found}`;
+  };
+  const isOwn = (name: Value | undefined): boolean =>
+    own.isOwnName(textIn(name)) || own.isOwnUser(textIn(name));
+  const isOwnAcl = (principal: Value | undefined, name: Value | undefined): boolean =>
+    isOwn(principal) || isOwn(textIn(principal).replace(/^User:/, '')) || own.isOwnName(textIn(name));
+  switch (api) {
+    case 'DeleteTopics':
+    case 'DeleteRecords':
+    case 'CreatePartitions':
+      return ofNames('topic', [...rowsOf(body.topicNames), ...rowsOf(body.topics).map(({ name }) => name)]);
+    case 'DeleteGroups':
+    case 'OffsetDelete':
+      return ofNames('group', [...rowsOf(body.groupsNames), body.groupId]);
+    case 'AlterConfigs':
+    case 'IncrementalAlterConfigs': {
+      const named = rowsOf(body.resources).filter(
+        ({ resourceType }) => resourceType === topicResource || resourceType === groupResource,
+      );
+      return ofNames(
+        'settings of',
+        named.map(({ resourceName }) => resourceName),
+      );
+    }
+    case 'CreateAcls':
+      return rowsOf(body.creations).every((acl) => isOwnAcl(acl.principal, acl.resourceName))
+        ? undefined
+        : 'the ACLs of other users';
+    case 'DeleteAcls':
+      return rowsOf(body.filters).every(isWithin) ? undefined : 'the ACLs of other users';
+    case 'AlterClientQuotas':
+      return rowsOf(body.entries).every(({ entity }) =>
+        rowsOf(entity).some(({ entityName }) => isOwn(entityName)),
+      )
+        ? undefined
+        : 'a quota of other clients';
+    case 'AlterUserScramCredentials':
+      return [...rowsOf(body.upsertions), ...rowsOf(body.deletions)].every(
+        ({ name, mechanism }) =>
+          name === '' || own.isOwnName(textIn(name)) || own.maySetScram(textIn(name), Number(mechanism)),
+      )
+        ? undefined
+        : 'a SCRAM credential';
+    default:
+      return undefined;
+  }
+
+  /** The pattern type 2, "match", also finds the wildcard and shorter prefixes. */
+  function isWithin({ principalFilter, resourceNameFilter, patternTypeFilter }: Tree): boolean {
+    return isOwnAcl(principalFilter, patternTypeFilter === 2 ? undefined : resourceNameFilter);
+  }
+}

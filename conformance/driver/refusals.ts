@@ -1,0 +1,94 @@
+/**
+ * Finds in a response that the account lacks a permission, or that a policy of the operator forbids the request, and names it.
+ *
+ * Shape   pure functions.
+ * Source  observed on Apache Kafka 4.3.1 with StandardAuthorizer.
+ */
+import { errorName } from '../../spec/protocol/errors.ts';
+import type { Tree, Value } from '../wire/tree.ts';
+
+type Resource = 'topic' | 'group' | 'transactional id' | 'cluster';
+
+const resources: ReadonlyMap<unknown, Resource> = new Map([
+  [29, 'topic'],
+  [30, 'group'],
+  [31, 'cluster'],
+  [53, 'transactional id'],
+]);
+/** How the reason begins for POLICY_VIOLATION. */
+export const policyForbids = 'a policy of the cluster forbids what the case needs';
+const policyViolation = 44;
+/** For DeleteRecords the same code means a compacted topic. */
+const withPolicy = /^(CreateTopics|CreatePartitions|DeleteTopics|(Incremental)?AlterConfigs)$/;
+
+/** The first row that fits names the operation. */
+const operations: readonly (readonly [api: RegExp, operation: string, only?: Resource])[] = [
+  [/^CreateTopics$/, 'Create'],
+  [/^(DeleteTopics|DeleteRecords|DeleteGroups)$/, 'Delete'],
+  [/^OffsetDelete$/, 'Delete', 'group'],
+  [/^(DescribeConfigs|DescribeClientQuotas|ListConfigResources)$/, 'DescribeConfigs'],
+  [/^((Incremental)?AlterConfigs|AlterClientQuotas)$/, 'AlterConfigs'],
+  [/^Metadata$/, 'Describe, or Create for a new one,'],
+  [/^DescribeProducers$/, 'Read'],
+  [/Describe|^List|^(FindCoordinator|OffsetFetch|OffsetForLeaderEpoch)$/, 'Describe'],
+  [/^InitProducerId$/, 'Write on a topic, or IdempotentWrite', 'cluster'],
+  [/^(CreatePartitions|ElectLeaders|UpdateFeatures|UnregisterBroker|.*Acls|.*RaftVoter)$/, 'Alter'],
+  [/^Alter(PartitionReassignments|ReplicaLogDirs|UserScramCredentials)$/, 'Alter'],
+  [/./, 'ClusterAction', 'cluster'],
+  [/./, 'Write', 'transactional id'],
+  [/^(Produce|AddPartitionsToTxn)$/, 'Write'],
+  [/./, 'Read'],
+];
+
+interface Found {
+  readonly row: Tree;
+  readonly code: number;
+  /** Of the row, or of the nearest row above it that has one. */
+  readonly name: Value | undefined;
+}
+
+function find(
+  value: Value | undefined,
+  isWanted: (code: unknown) => boolean,
+  above?: Value,
+): Found | undefined {
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return undefined;
+  const row = value as Tree;
+  const name = row.name ?? row.topic ?? row.topicName ?? row.resourceName ?? row.groupId ?? row.key ?? above;
+  const code = [row.errorCode, row.partitionErrorCode].find(isWanted);
+  if (code !== undefined) return { row, code: code as number, name };
+  for (const inner of Object.values(value)) {
+    const found = find(inner, isWanted, name);
+    if (found) return found;
+  }
+  return undefined;
+}
+
+export function refusalIn(api: string, request: Tree, response: Tree): string | undefined {
+  const found = find(
+    response,
+    (code) => resources.has(code) || (code === policyViolation && withPolicy.test(api)),
+  );
+  if (!found) return undefined;
+  const answered = `${api} answered ${errorName(found.code)}`;
+  const resource = resources.get(found.code);
+  if (resource === undefined)
+    return `${policyForbids}: ${answered}${found.row.errorMessage ? ` (${found.row.errorMessage})` : ''}`;
+  // Every account gets this for transactional records without a transactional id.
+  if (resource === 'transactional id' && api === 'Produce' && (request.transactionalId ?? null) === null)
+    return undefined;
+  const lacks = 'the account lacks the permission';
+  if (api === 'Fetch' && isOfReplica(request)) return `${lacks} ClusterAction on the cluster: ${answered}`;
+  const [, operation] = operations.find(([form, , only = resource]) => form.test(api) && only === resource)!;
+  const named = {
+    topic: found.name,
+    group: request.groupId ?? found.name,
+    'transactional id': request.transactionalId,
+    cluster: undefined,
+  };
+  const name = named[resource];
+  return `${lacks} ${operation} on the ${resource}${typeof name === 'string' ? ` "${name.slice(0, 100)}"` : ''}: ${answered}`;
+}
+
+const isOfReplica = ({ replicaId, replicaState }: Tree): boolean =>
+  Number(replicaId ?? (replicaState as Tree | undefined)?.replicaId ?? -1) >= 0;
