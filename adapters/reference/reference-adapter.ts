@@ -23,7 +23,6 @@ const simCapabilities = [
   'links',
   'listen',
   'accounts',
-  'acls',
   'sasl',
 ] as const;
 const simKraftCapabilities = [...simCapabilities, 'controllers'] as const;
