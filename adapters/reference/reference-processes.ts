@@ -78,7 +78,13 @@ export class ReferenceProcess {
 
   get #listeners(): Config {
     if (Object.keys(this.securedPorts).length === 0) return {};
-    return withListeners({ listeners: `PLAINTEXT://${host}:${this.address.port}` }, this.securedPorts);
+    // `--port` and `--peer-port` are about the first listener that is not the one between brokers.
+    const usual = {
+      listeners: `PLAINTEXT://${host}:${this.address.port},BROKERS://${host}:0`,
+      'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,BROKERS:PLAINTEXT',
+      'inter.broker.listener.name': 'BROKERS',
+    };
+    return withListeners(usual, this.securedPorts);
   }
 
   async #launch(more: Config): Promise<void> {

@@ -68,10 +68,9 @@ export async function execute(execution: Execution): Promise<Executed> {
   const counters: Record<string, number> = {};
   const names = topicNames(execution);
   const kept: Pick<Executed, 'scenario'> = {};
-  const security = { security: new CaseSecurity(session, client) };
   const context: CaseContext = {
-    ...security,
     client,
+    security: new CaseSecurity(session, client),
     cluster: makeCluster(session, () => client.forgetConnections()),
     expect: makeExpect(definition.checks, (observation) => {
       observations.push(observation);
