@@ -38,6 +38,7 @@ import { FailedDirectories } from './failed-directories.ts';
 import { type KRaftLink, openKRaftLink } from './kraft-link.ts';
 import { StoredAcls } from './stored-acls.ts';
 import { StoredSettings } from './stored-settings.ts';
+import { StoredTokens } from './stored-tokens.ts';
 import { zkBrokerApis } from './zk-broker-apis.ts';
 import { ZnodeIsrChanges } from './znode-isr-changes.ts';
 
@@ -235,6 +236,7 @@ function connected(
       shutdown,
       failures,
       ...(aclStore === undefined ? [] : [aclStore]),
+      ...(security.tokens === undefined ? [] : [new StoredTokens(zookeeper, cache.image)]),
       ...(kraft?.actors ?? []),
     ],
     close(then) {

@@ -132,7 +132,7 @@ export class ZkLifecycle implements Actor, ZkSessionListener {
     const identity = (yield* accessRulesFault(this.#options.config)) ?? (yield* identify(this.#options));
     if ('refused' in identity) return identity;
     yield* loadSettings(this.#cache.image, identity.nodeId);
-    const unserved = metadataFault(this.#cache.image, this.#options);
+    const unserved = metadataFault(this.#cache.image, { ...this.#options, nodeId: identity.nodeId });
     if (unserved !== undefined) return unserved;
     if (authorizerSettings(this.#options.config) !== undefined) this.#acls = yield* loadAcls();
     const taken = yield* checkAddresses(identity.nodeId, endPointsOf(this.#options));
