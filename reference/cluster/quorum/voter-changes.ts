@@ -176,5 +176,5 @@ function updateFault(parts: VoterChangeParts, body: Messages['UpdateRaftVoterReq
   if (refused !== undefined && refused.errorCode !== errorCodes.UNSUPPORTED_VERSION) return refused.errorCode;
   if (listeners.length === 0) return errorCodes.INVALID_REQUEST;
   const isVoter = node.voters.has({ id: voterId, directoryId: voterDirectoryId });
-  return isVoter ? errorCodes.NONE : errorCodes.VOTER_NOT_FOUND;
+  return isVoter ? errorCodes.NONE : errorCodes.VOTER_NOT_FOUND; // QUO-078
 }
