@@ -58,6 +58,11 @@ export { batch } from './conformance/suites/support/batches.ts';
 export type { ClusterFaults } from './reference/hosts/embedded/cluster-faults.ts';
 export type { FailingApi } from './reference/hosts/embedded/error-answers.ts';
 export type { PlannedFault, WhichRequests } from './reference/hosts/embedded/request-faults.ts';
+export type {
+  ClientSettings,
+  PasswordMechanism,
+} from './reference/hosts/node/launch/secured/client-settings.ts';
+export type { AclOption, SecurityOptions } from './reference/hosts/node/launch/secured/security-options.ts';
 export {
   type ClusterOptions,
   type StartedCluster,

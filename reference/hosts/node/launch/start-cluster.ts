@@ -6,6 +6,7 @@
  *     await cluster.stop();
  *
  *     await startCluster({ dataDirectory: '/var/lib/kafka', brokers: 3, port: 9092, config: { 'num.partitions': 3 } });
+ *     await startCluster({ users: { ann: 'secret' }, acls: [{ user: 'ann', operations: ['All'], topic: 'orders' }], tls: true });
  *
  * Shape   several nodes talk to each other over sockets, as if each had a process of its own. Their files are in `node-1`, `node-2` … of
  *         one directory.
@@ -22,6 +23,8 @@ import { processDisk } from '../ports/process-disk.ts';
 import { type CheckedOptions, checkedOptions } from './cluster-options.ts';
 import { EmbeddedBrokers } from './embedded-brokers.ts';
 import { type NodePlace, placeNodes } from './place-nodes.ts';
+import { clientSettings } from './secured/client-settings.ts';
+import { isSecured } from './secured/security-options.ts';
 import { parseClusterConfig } from './settings.ts';
 import { type HostedNode, type HostedNodeOptions, startNode } from './start-node.ts';
 import { StartRefused } from './start-refused.ts';
@@ -54,7 +57,11 @@ async function placesOf(directories: readonly string[], options: CheckedOptions)
   return await placeNodes(clusterLayout({ brokers, controllers }), cluster);
 }
 
-async function startIn(directories: readonly string[], options: CheckedOptions): Promise<StartedCluster> {
+async function startIn(directories: readonly string[], given: CheckedOptions): Promise<StartedCluster> {
+  const secured = isSecured(given)
+    ? await (await import('./secured/secured-cluster.ts')).securedCluster(given)
+    : undefined;
+  const options = { ...given, config: secured?.config ?? given.config };
   const { host, config, release } = options;
   const places = await placesOf(directories, options);
   const brokers = new EmbeddedBrokers();
@@ -78,14 +85,17 @@ async function startIn(directories: readonly string[], options: CheckedOptions):
       brokers.add(member, (signal) => start(places[at]!, signal));
     }
     await brokers.ready();
+    await secured?.store(members.slice(0, options.brokers).map(({ peer }) => peer.bound));
   } catch (error) {
     await stop();
     throw error;
   }
   const controllers = members.slice(options.brokers).map(described);
+  const bootstrap = members.slice(0, options.brokers).map(({ address }) => addressText(address));
   let stopped: Promise<void> | undefined;
   return {
-    bootstrap: members.slice(0, options.brokers).map(({ address }) => addressText(address)),
+    bootstrap,
+    clientSettings: (user, mechanism) => clientSettings(bootstrap, secured ?? {}, user, mechanism),
     clusterId: members[0]!.clusterId,
     nodes: members.slice(0, options.brokers).map(described),
     ...(controllers.length > 0 && { controller: controllers[0]!, controllers }),

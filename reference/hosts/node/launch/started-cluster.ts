@@ -1,8 +1,10 @@
 /** What a cluster is started with, and what is known of it then. */
 import type { ReleaseName } from '../../../../spec/protocol/api-keys.ts';
 import type { ClusterFaults } from '../../embedded/cluster-faults.ts';
+import type { ClientSettings, PasswordMechanism } from './secured/client-settings.ts';
+import type { SecurityOptions } from './secured/security-options.ts';
 
-export interface ClusterOptions {
+export interface ClusterOptions extends SecurityOptions {
   /**
    * The log directory, or several of them, in Kafka's own layout; made when missing. Without this option the
    * cluster has a temporary directory and removes it when it stops.
@@ -65,6 +67,11 @@ export interface StartedCluster extends BrokerControls {
   readonly controller?: StartedNode;
   /** All controllers that are nodes of their own. */
   readonly controllers?: readonly StartedNode[];
+  /**
+   * What a client needs to connect, with the options `users` and `tls` also its login and the certificate to trust. Without a user it
+   * is a super user. The mechanism is PLAIN unless another one is named.
+   */
+  clientSettings(user?: string, mechanism?: PasswordMechanism): ClientSettings;
   /** Makes requests fail and time pass, for tests of clients. */
   readonly faults: ClusterFaults;
   /** Resolves when the cluster has failed by itself; never when it is stopped. */
