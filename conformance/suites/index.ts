@@ -13,6 +13,38 @@ import propertiesTopicsWithFaults from '../properties/topics-with-faults.propert
 import propertiesTopics from '../properties/topics.property.ts';
 import propertiesTransactionsWithFaults from '../properties/transactions-with-faults.property.ts';
 import propertiesTransactions from '../properties/transactions.property.ts';
+import authenticationAuthorizationId from './authentication/authorization-id.case.ts';
+import authenticationBeforeLogin from './authentication/before-login.case.ts';
+import authenticationCertificatePrincipal from './authentication/certificate-principal.case.ts';
+import authenticationCertificates from './authentication/certificates.case.ts';
+import authenticationChangeCredential from './authentication/change-credential.case.ts';
+import authenticationCreateToken from './authentication/create-token.case.ts';
+import authenticationCredentialsRestart from './authentication/credentials-restart.case.ts';
+import authenticationDescribeCredentials from './authentication/describe-credentials.case.ts';
+import authenticationDescribeTokens from './authentication/describe-tokens.case.ts';
+import authenticationExpiredToken from './authentication/expired-token.case.ts';
+import authenticationFrameLimit from './authentication/frame-limit.case.ts';
+import authenticationHandshakeV0 from './authentication/handshake-v0.case.ts';
+import authenticationHandshake from './authentication/handshake.case.ts';
+import authenticationIllegalState from './authentication/illegal-state.case.ts';
+import authenticationInvalidCredentials from './authentication/invalid-credentials.case.ts';
+import authenticationMigration from './authentication/migration.case.ts';
+import authenticationOauthbearer from './authentication/oauthbearer.case.ts';
+import authenticationPipelined from './authentication/pipelined.case.ts';
+import authenticationPlainMalformed from './authentication/plain-malformed.case.ts';
+import authenticationPlain from './authentication/plain.case.ts';
+import authenticationRenewToken from './authentication/renew-token.case.ts';
+import authenticationRevokeToken from './authentication/revoke-token.case.ts';
+import authenticationScramMalformed from './authentication/scram-malformed.case.ts';
+import authenticationScramNames from './authentication/scram-names.case.ts';
+import authenticationScramReplay from './authentication/scram-replay.case.ts';
+import authenticationScram from './authentication/scram.case.ts';
+import authenticationSecondLogin from './authentication/second-login.case.ts';
+import authenticationSessionExpiry from './authentication/session-expiry.case.ts';
+import authenticationTls from './authentication/tls.case.ts';
+import authenticationTokenForAnotherUser from './authentication/token-for-another-user.case.ts';
+import authenticationTokenLifetime from './authentication/token-lifetime.case.ts';
+import authenticationTokenLogin from './authentication/token-login.case.ts';
 import brokerFailureBrokersAgree from './broker-failure/brokers-agree.case.ts';
 import brokerFailureControlledShutdown from './broker-failure/controlled-shutdown.case.ts';
 import brokerFailureDirectoryEvent from './broker-failure/directory-event.case.ts';
@@ -718,6 +750,38 @@ export const cases: readonly CaseDefinition[] = [
   propertiesTopics,
   propertiesTransactionsWithFaults,
   propertiesTransactions,
+  authenticationAuthorizationId,
+  authenticationBeforeLogin,
+  authenticationCertificatePrincipal,
+  authenticationCertificates,
+  authenticationChangeCredential,
+  authenticationCreateToken,
+  authenticationCredentialsRestart,
+  authenticationDescribeCredentials,
+  authenticationDescribeTokens,
+  authenticationExpiredToken,
+  authenticationFrameLimit,
+  authenticationHandshakeV0,
+  authenticationHandshake,
+  authenticationIllegalState,
+  authenticationInvalidCredentials,
+  authenticationMigration,
+  authenticationOauthbearer,
+  authenticationPipelined,
+  authenticationPlainMalformed,
+  authenticationPlain,
+  authenticationRenewToken,
+  authenticationRevokeToken,
+  authenticationScramMalformed,
+  authenticationScramNames,
+  authenticationScramReplay,
+  authenticationScram,
+  authenticationSecondLogin,
+  authenticationSessionExpiry,
+  authenticationTls,
+  authenticationTokenForAnotherUser,
+  authenticationTokenLifetime,
+  authenticationTokenLogin,
   brokerFailureBrokersAgree,
   brokerFailureControlledShutdown,
   brokerFailureDirectoryEvent,

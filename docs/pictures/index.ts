@@ -5,6 +5,7 @@
  */
 import { svgOf } from './drawing/svg.ts';
 import { administration } from './parts/administration.ts';
+import { authentication } from './parts/authentication.ts';
 import { coordinators } from './parts/coordinators.ts';
 import { kraft } from './parts/kraft.ts';
 import { replication } from './parts/replication.ts';
@@ -14,7 +15,16 @@ import { zookeeper } from './parts/zookeeper.ts';
 
 /** Path → SVG. */
 export function pictureFiles(): Map<string, string> {
-  const parts = [requests, storage, replication, zookeeper, kraft, administration, coordinators];
+  const parts = [
+    requests,
+    storage,
+    replication,
+    zookeeper,
+    kraft,
+    administration,
+    coordinators,
+    authentication,
+  ];
   const pictures = parts.flatMap((part) => Object.entries(part));
   return new Map(pictures.map(([name, picture]) => [`spec/text/pictures/${name}.svg`, svgOf(picture)]));
 }

@@ -347,8 +347,8 @@ export const aun = area('AUN', {
   }),
   'AUN-029': must({
     title: 'A TLS listener serves requests over TLS and only so',
-    text: `A listener with TLS MUST serve requests after a handshake of TLS 1.2, and MUST NOT answer a request that
-      is sent without TLS.`,
+    text: `A listener with TLS MUST serve requests after a handshake of TLS 1.2, and MUST NOT carry out a request
+      that is sent without TLS.`,
     why: `Every current client has TLS 1.2. A port that also took plain text would hide a client that sends its
       password unencrypted.`,
     profile: 'protocol',
@@ -497,9 +497,9 @@ export const aun = area('AUN', {
     source: [TOKENS, 'KIP-48'],
   }),
   'AUN-042': must({
-    title: 'The migration to KRaft keeps credentials and tokens in both stores',
-    text: `The controller MUST copy SCRAM credentials and delegation tokens from ZooKeeper to the metadata log.
-      Until the migration is finalised it MUST write later changes of them to ZooKeeper too.`,
+    title: 'The migration to KRaft keeps SCRAM credentials in both stores',
+    text: `The controller MUST copy the SCRAM credentials from ZooKeeper to the metadata log. Until the migration
+      is finalised it MUST write later changes of them to ZooKeeper too.`,
     why: `Clients must be able to log in at brokers of both modes, and after a way back.`,
     profile: 'internal',
     harm: 'client',

@@ -103,12 +103,8 @@ export function* readCluster(image: MetadataImage): Steps<MetadataRecord[]> {
   }
   records.push(...(yield* readSettings('topics', [...topics.keys()])));
   records.push(...(yield* readSettings('brokers', yield* namesIn('/config/brokers'))));
-  return [
-    ...records,
-    ...(yield* readQuotaRecords()),
-    ...(yield* readCredentialRecords()),
-    ...(yield* readProducerIds()),
-  ];
+  const credentials = yield* readCredentialRecords();
+  return [...records, ...credentials, ...(yield* readQuotaRecords()), ...(yield* readProducerIds())];
 }
 
 interface FoundPartition {

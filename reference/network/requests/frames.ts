@@ -55,8 +55,7 @@ export type Taken = Frame | 'incomplete' | 'refused';
 
 /** Cuts the frames of one connection, one at a time. */
 export class FrameReader {
-  /** Lower while a client logs in. */
-  maxBytes: number;
+  #maxBytes: number;
   readonly #pool: FramePool;
   /** Size bytes seen so far of the frame that has begun, and their value. */
   #sizeHave = 0;
@@ -67,8 +66,13 @@ export class FrameReader {
   position = 0;
 
   constructor(maxBytes: number, pool: FramePool) {
-    this.maxBytes = maxBytes;
+    this.#maxBytes = maxBytes;
     this.#pool = pool;
+  }
+
+  /** The limit is lower while a client logs in. */
+  limitTo(maxBytes: number): void {
+    this.#maxBytes = maxBytes;
   }
 
   /**
@@ -80,7 +84,7 @@ export class FrameReader {
   take(chunk: Uint8Array, from: number): Taken {
     this.position = from;
     if (!this.#readSize(chunk)) return 'incomplete';
-    if (this.#size < 0 || this.#size > this.maxBytes) return 'refused'; // WIRE-002: before any allocation.
+    if (this.#size < 0 || this.#size > this.#maxBytes) return 'refused'; // WIRE-002: before any allocation.
     if (this.#buffer === undefined && chunk.length - this.position >= this.#size)
       return this.#cutInPlace(chunk);
     return this.#fill(chunk);

@@ -295,10 +295,7 @@ export class SocketServer implements NetworkListener, Actor {
     const taken = connection.reader.take(chunk, connection.restPosition);
     connection.restPosition = connection.reader.position;
     if (taken === 'refused') {
-      this.drop(
-        connection,
-        `the frame has more than ${connection.reader.maxBytes} bytes, or a negative size`,
-      );
+      this.drop(connection, 'the frame is larger than its limit, or its size is negative');
       return;
     }
     if (connection.restPosition === chunk.length) {

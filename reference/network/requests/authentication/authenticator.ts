@@ -66,7 +66,7 @@ export class Authenticator implements Actor {
     assert(listener !== undefined, `the listener ${listenerName} has security settings`);
     if (listener.protocol === 'PLAINTEXT') return undefined;
     const session = listener.sasl && new SaslSession({ settings: listener.sasl, apis, credentials });
-    if (session !== undefined) connection.reader.maxBytes = session.maxReceiveBytes; // AUN-010
+    if (session !== undefined) connection.reader.limitTo(session.maxReceiveBytes); // AUN-010
     let isIdentified = listener.tls === undefined;
     return (frame, now) => {
       isIdentified ||= this.#identify(connection, listener);
@@ -104,7 +104,7 @@ export class Authenticator implements Actor {
       else this.#failed.add(failed);
       return false;
     }
-    connection.reader.maxBytes = session.isLoggedIn ? maxRequestBytes : session.maxReceiveBytes;
+    connection.reader.limitTo(session.isLoggedIn ? maxRequestBytes : session.maxReceiveBytes);
     connection.principal = session.principal ?? connection.principal;
     server().reply(connection, outcome.reply); // AUN-011
     return false;

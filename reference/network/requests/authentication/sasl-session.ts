@@ -140,7 +140,6 @@ export class SaslSession {
     });
   }
 
-  /** @requirement AUN-008 */
   #bareToken(token: Uint8Array, now: Now): Outcome {
     const step = this.#step(token, now);
     if ('failed' in step) return step;

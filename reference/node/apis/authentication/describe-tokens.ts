@@ -10,7 +10,11 @@ import { keptOfType } from '../../../cluster/metadata/kept-records.ts';
 import { principalText } from '../../../core/base/principal.ts';
 import { type ApiDefinition, defineApi } from '../../../network/requests/define-api.ts';
 import type { DelegationToken } from '../../../security/authentication/mechanisms/mechanism.ts';
-import { isRemoved, mayManageTokens } from '../../../security/authentication/stored/token-changes.ts';
+import {
+  isRemoved,
+  mayManageTokens,
+  requesterFields,
+} from '../../../security/authentication/stored/token-changes.ts';
 import { principalIn, type TokenSecrets } from '../../../security/authentication/stored/token-secrets.ts';
 import { accessOf } from '../../../security/authorization/access.ts';
 import { NO_PERMISSION } from '../../../security/authorization/access-rule.ts';
@@ -47,20 +51,18 @@ export const describeTokensApi = ({
     const tokens = [...keptOfType(image().kept, 'DelegationTokenRecord')].filter(
       (token) => !isRemoved(token, { config: config(), wallMs }) && isAsked(token) && isVisible(token),
     );
-    respond.answer({ tokens: tokens.map((token) => described(token, secrets)) });
+    respond.answer({ tokens: tokens.map((token) => described(token, secrets, request.apiVersion)) });
   });
 
-function described(token: DelegationToken, secrets: TokenSecrets) {
+function described(token: DelegationToken, secrets: TokenSecrets, apiVersion: number) {
   const { tokenId, issueTimestamp, maxTimestamp, expirationTimestamp: expiryTimestamp } = token;
-  const requester = principalIn(token.requester);
   const named = (text: string) => ({
     principalType: principalIn(text).type,
     principalName: principalIn(text).name,
   });
   return {
     ...named(token.owner),
-    tokenRequesterPrincipalType: requester.type,
-    tokenRequesterPrincipalName: requester.name,
+    ...requesterFields(principalIn(token.requester), apiVersion),
     issueTimestamp,
     expiryTimestamp,
     maxTimestamp,

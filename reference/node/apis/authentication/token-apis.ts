@@ -48,6 +48,7 @@ export function tokenApis({ config, ports, security }: NodeParts, commit: Commit
     defineApi('CreateDelegationToken', NO_PERMISSION, (request, respond, now) => {
       const creation = {
         body: request.body,
+        apiVersion: request.apiVersion,
         requester: request.principal,
         mayCreateFor: (owner: string) => accessOf(request).allows('CreateTokens', 'User', owner),
         tokenId: uuidToBase64(randomUuid(ports.random, 'delegation-token')),

@@ -3,7 +3,7 @@
  *
  * Shape   `nodeSecurity` is called once, before the node starts.
  * Errors  a sentence for settings that are invalid, and for those that would restrict access in a way that this broker lacks.
- * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/network/ChannelBuilders.java#create
+ * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/network/ChannelBuilders.java#create; KIP-684
  */
 import type { BrokerConfig } from '../../../core/config/broker-config.ts';
 import {
@@ -171,7 +171,7 @@ function listenerSecurity(settings: ListenerSettings, parts: SaslParts): Listene
 function tlsRules(settings: ListenerSettings, protocol: SecurityProtocol): ListenerSecurity['tls'] {
   knownClass(settings, 'ssl.engine.factory.class', ['DefaultSslEngineFactory']);
   const asked = (settings.text('ssl.client.auth') ?? 'none') as ClientAuth;
-  const counts = protocol === 'SSL' || settings.hasOwn('ssl.client.auth'); // KIP-684
+  const counts = protocol === 'SSL' || settings.hasOwn('ssl.client.auth');
   if (!counts && asked !== 'none')
     settings.config.layers.warn?.(
       `ssl.client.auth counts for SASL_SSL only as ${settings.prefix}ssl.client.auth`,

@@ -33,6 +33,7 @@ export interface TokenDecision<Answer> {
 
 export interface Creation {
   readonly body: Messages['CreateDelegationTokenRequest'];
+  readonly apiVersion: number;
   readonly requester: Principal;
   /** Whether the requester has the permission CreateTokens on this user. */
   readonly mayCreateFor: (owner: string) => boolean;
@@ -60,6 +61,10 @@ export const isRemoved = (
 export const mayManageTokens = (principal: Principal): boolean =>
   !principal.tokenAuthenticated && principalText(principal) !== principalText(ANONYMOUS);
 
+/** Responses have them from version 3 on. */
+export const requesterFields = ({ type, name }: Pick<Principal, 'type' | 'name'>, apiVersion: number) =>
+  apiVersion < 3 ? {} : { tokenRequesterPrincipalType: type, tokenRequesterPrincipalName: name };
+
 /** @requirement AUN-033 */
 export function createToken(creation: Creation, store: TokenStore): TokenDecision<Created> {
   const { body, requester, tokenId } = creation;
@@ -70,8 +75,7 @@ export function createToken(creation: Creation, store: TokenStore): TokenDecisio
   const principals = {
     principalType: owner.type,
     principalName: owner.name,
-    tokenRequesterPrincipalType: requester.type,
-    tokenRequesterPrincipalName: requester.name,
+    ...requesterFields(requester, creation.apiVersion),
   };
   const renewers = body.renewers.map(
     ({ principalType, principalName }) => `${principalType}:${principalName}`,

@@ -1,0 +1,32 @@
+import { defineCase } from '../../case.ts';
+import type { MechanismName } from '../../driver/sasl/mechanism.ts';
+import { oauthBearer, unsecuredToken } from '../../driver/sasl/oauth-bearer.ts';
+import { plain } from '../../driver/sasl/plain.ts';
+import { scram } from '../../driver/sasl/scram.ts';
+import { accepted, attempt, saslApis } from './logins.ts';
+
+export default defineCase({
+  id: 'authentication/authorization-id',
+  why: 'A user with a valid password must not become another user by asking for it.',
+  checks: ['AUN-007'],
+  needs: ['sasl'],
+  apis: saslApis,
+  axes: { mechanism: ['PLAIN', 'SCRAM-SHA-256', 'OAUTHBEARER'] },
+
+  async run(context) {
+    const { client, security, expect, axis, topicName } = context;
+    const name = axis.mechanism as MechanismName;
+    const ann = await security.user(name);
+    const exp = Math.floor((await client.now()).wallMs / 1000) + 3600;
+    const actingAs = (authzid: string) => {
+      if (name === 'PLAIN') return plain(ann.name, ann.password!, authzid);
+      if (name === 'OAUTHBEARER') return oauthBearer(unsecuredToken({ sub: ann.name, exp }), { authzid });
+      return scram({ name, user: ann.name, password: ann.password!, nonce: 'ktckNonce', authzid });
+    };
+
+    expect('AUN-007', await attempt(context, actingAs(ann.name)), 'login with the own name').equals(accepted);
+    expect('AUN-007', (await attempt(context, actingAs(topicName('other')))).isServed, 'isServed').equals(
+      false,
+    );
+  },
+});

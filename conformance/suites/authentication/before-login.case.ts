@@ -1,0 +1,36 @@
+import { defineCase } from '../../case.ts';
+import { mechanismNames } from '../../driver/sasl/mechanism.ts';
+import { afterHandshake, isServed, saslApis } from './logins.ts';
+
+export default defineCase({
+  id: 'authentication/before-login',
+  why: 'A client that skips the login, or stops half way, must get nothing.',
+  checks: ['AUN-001'],
+  needs: ['sasl'],
+  apis: saslApis,
+
+  async run(context) {
+    const { client, security, expect } = context;
+    const fresh = await security.connect();
+    expect('AUN-001', (await fresh.request('ApiVersions', 0, {})).errorCode, 'errorCode').equals(0);
+    expect('AUN-001', await isServed(fresh), 'Metadata is served after ApiVersions').equals(false);
+    expect(
+      'AUN-001',
+      await isServed(await security.connect()),
+      'Metadata is served as the first request',
+    ).equals(false);
+
+    const { mechanisms } = await (await security.connect()).request('SaslHandshake', 1, {
+      mechanism: 'KTCK-UNKNOWN',
+    });
+    for (const mechanism of mechanismNames.filter((name) => (mechanisms as string[]).includes(name))) {
+      const connection = await afterHandshake(context, mechanism);
+      expect(
+        'AUN-001',
+        await isServed(connection),
+        `Metadata is served after the handshake for ${mechanism}`,
+      ).equals(false);
+    }
+    await client.expectAlive();
+  },
+});

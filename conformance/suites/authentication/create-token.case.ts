@@ -1,0 +1,29 @@
+import { defineCase } from '../../case.ts';
+import { askForToken, lifetimeMs, tokenApis } from './tokens.ts';
+
+export default defineCase({
+  id: 'authentication/create-token',
+  why: 'A token is a secret of its own for one user and a limited time.',
+  checks: ['AUN-033'],
+  needs: ['sasl', 'accounts'],
+  apis: tokenApis,
+  since: '3.6',
+
+  async run({ security, expect }) {
+    const ann = await security.user();
+    const [token, other] = [await askForToken(security.as(ann)), await askForToken(security.as(ann))];
+
+    expect('AUN-033', token.errorCode, 'errorCode').equals(0).orStop();
+    expect('AUN-033', `${token.principalType}:${token.principalName}`, 'owner').equals(ann.principal);
+    expect('AUN-033', token.tokenId, 'tokenId').notEquals(other.tokenId);
+    expect(
+      'AUN-033',
+      Buffer.from(token.hmac as Uint8Array).equals(other.hmac as Uint8Array),
+      'two tokens have one secret',
+    ).equals(false);
+    const issuedMs = token.issueTimestampMs as bigint;
+    expect('AUN-033', token.maxTimestampMs, 'maxTimestampMs').atMost(issuedMs + lifetimeMs);
+    expect('AUN-033', token.expiryTimestampMs, 'expiryTimestampMs').atLeast(issuedMs + 1n);
+    expect('AUN-033', token.expiryTimestampMs, 'expiryTimestampMs').atMost(token.maxTimestampMs as bigint);
+  },
+});

@@ -1,0 +1,31 @@
+import { defineCase } from '../../case.ts';
+import { alter, credentialApis, deletion, offeredScram, scramOf, upsertion } from './credentials.ts';
+import { failed, onAllBrokers } from './logins.ts';
+
+export default defineCase({
+  id: 'authentication/credentials-restart',
+  why: 'Credentials are stored with the metadata of the cluster.',
+  checks: ['AUN-021'],
+  needs: ['sasl', 'lifecycle'],
+  apis: credentialApis,
+  since: '3.5',
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const name = await offeredScram(context);
+    const [kept, deleted] = [topicName('kept'), topicName('deleted')];
+    const logins = (user: string, wanted: string) =>
+      onAllBrokers(context, scramOf(user, name, 'secret'), wanted);
+    await alter(client, [upsertion(kept, name, 'secret'), upsertion(deleted, name, 'secret')]);
+    await logins(deleted, 'accepted');
+    await alter(client, [], [deletion(deleted, name)]);
+    await logins(deleted, failed);
+
+    await cluster.restart(cluster.nodes[0]!, 'clean');
+    expect('AUN-021', await logins(kept, 'accepted'), 'logins of the user that was kept').equals([
+      'accepted',
+    ]);
+    expect('AUN-021', await logins(deleted, failed), 'logins of the deleted user').equals([failed]);
+  },
+});

@@ -1,0 +1,57 @@
+/** Changes and descriptions of SCRAM credentials. */
+import type { Client } from '../../driver/client.ts';
+import { untestable } from '../../driver/endings.ts';
+import { type Mechanism, utf8 } from '../../driver/sasl/mechanism.ts';
+import { type ScramName, saltedPassword, scram, scramCodes } from '../../driver/sasl/scram.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { type Context, saslApis } from './logins.ts';
+
+export const credentialApis = { ...saslApis, AlterUserScramCredentials: 0 } as const;
+
+const salt = utf8('the salt of a ktck case');
+
+/** A SCRAM mechanism that the subject offers; otherwise the case is untestable. */
+export async function offeredScram({ security }: Context): Promise<ScramName> {
+  const connection = await security.connect();
+  const { mechanisms } = await connection.request('SaslHandshake', 1, { mechanism: 'SCRAM-SHA-256' });
+  await connection.close();
+  const name = (mechanisms as string[]).includes('SCRAM-SHA-256') ? 'SCRAM-SHA-256' : 'SCRAM-SHA-512';
+  if (!(mechanisms as string[]).includes(name))
+    untestable('declined', 'the subject offers no SCRAM mechanism');
+  return name;
+}
+
+export const upsertion = (name: string, mechanism: ScramName, password: string, iterations = 4096): Tree => ({
+  name,
+  mechanism: scramCodes[mechanism],
+  iterations,
+  salt,
+  saltedPassword: saltedPassword(mechanism, password, salt, iterations),
+});
+
+export const deletion = (name: string, mechanism: ScramName): Tree => ({
+  name,
+  mechanism: scramCodes[mechanism],
+});
+
+export const scramOf = (user: string, name: ScramName, password: string): Mechanism =>
+  scram({ name, user, password, nonce: 'ktckNonce' });
+
+/** The error codes of the results of each user. */
+export function codesByUser({ results }: Tree): Record<string, unknown[]> {
+  const codes = new Map<string, unknown[]>();
+  for (const { user, errorCode } of results as readonly Tree[])
+    codes.set(String(user), [...(codes.get(String(user)) ?? []), errorCode]);
+  return Object.fromEntries(codes);
+}
+
+export async function alter(
+  client: Client,
+  upsertions: readonly Tree[],
+  deletions: readonly Tree[] = [],
+): Promise<Record<string, unknown[]>> {
+  return codesByUser(await client.request('AlterUserScramCredentials', 0, { upsertions, deletions }));
+}
+
+export const describe = (client: Client, names: readonly string[] | null): Promise<Tree> =>
+  client.request('DescribeUserScramCredentials', 0, { users: names?.map((name) => ({ name })) ?? null });

@@ -1,0 +1,46 @@
+import { defineCase } from '../../case.ts';
+import { scramCodes } from '../../driver/sasl/scram.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { eventually } from '../support/replicas.ts';
+import { alter, codesByUser, credentialApis, describe, offeredScram, upsertion } from './credentials.ts';
+
+export default defineCase({
+  id: 'authentication/describe-credentials',
+  why: 'Tools find out by this API which users exist.',
+  checks: ['AUN-019', 'AUN-020'],
+  needs: ['sasl'],
+  apis: { ...credentialApis, DescribeUserScramCredentials: 0 },
+  since: '3.5',
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const name = await offeredScram(context);
+    const [ann, bob, nobody] = [topicName('ann'), topicName('bob'), topicName('nobody')];
+    await alter(client, [upsertion(ann, name, 'secret', 4100), upsertion(bob, name, 'secret')]);
+    const credentialsIn = ({ results }: Tree, wanted: string): unknown[] =>
+      (results as readonly Tree[])
+        .filter(({ user }) => user === wanted)
+        .flatMap(({ credentialInfos }) => credentialInfos as readonly Tree[])
+        .map(({ mechanism, iterations }) => [mechanism, iterations]);
+    const hasBoth = (response: Tree): boolean =>
+      [ann, bob].every((user) => credentialsIn(response, user).length > 0);
+
+    for (const [what, names] of Object.entries({
+      'both names': [ann, bob],
+      null: null,
+      'an empty list': [],
+    })) {
+      const response = await eventually(client, () => describe(client, names), hasBoth);
+      expect(
+        'AUN-019',
+        [credentialsIn(response, ann), credentialsIn(response, bob)],
+        `mechanisms and iterations for ${what}`,
+      ).equals([[[scramCodes[name], 4100]], [[scramCodes[name], 4096]]]);
+    }
+    expect(
+      'AUN-020',
+      codesByUser(await describe(client, [ann, nobody, bob, bob])),
+      'error codes by user',
+    ).equals({ [ann]: [0], [nobody]: [91], [bob]: [92] });
+  },
+});

@@ -1,0 +1,37 @@
+import { defineCase } from '../../case.ts';
+import type { Account } from '../../driver/operations.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { eventually } from '../support/replicas.ts';
+import { principalOf, tokenApis, tokenOf } from './tokens.ts';
+
+export default defineCase({
+  id: 'authentication/describe-tokens',
+  why: 'The description of a token has its secret.',
+  checks: ['AUN-037'],
+  needs: ['sasl', 'acls'],
+  apis: tokenApis,
+  since: '3.6',
+
+  async run(context) {
+    const { client, security, expect } = context;
+    const [ann, renewer, other] = [await security.user(), await security.user(), await security.user()];
+    const token = await tokenOf(context, ann, { renewers: [principalOf(renewer)] });
+    /** For each entry of the token, whether it has the right secret. */
+    const shownTo = async (account: Account): Promise<boolean[]> => {
+      const { tokens } = await security.as(account).request('DescribeDelegationToken', 1, { owners: null });
+      return (tokens as readonly Tree[])
+        .filter(({ tokenId }) => tokenId === token.tokenId)
+        .map(({ hmac }) => Buffer.from(hmac as Uint8Array).equals(token.hmac as Uint8Array));
+    };
+
+    for (const [who, account] of Object.entries({ owner: ann, renewer })) {
+      const shown = await eventually(
+        client,
+        () => shownTo(account),
+        ({ length }) => length > 0,
+      );
+      expect('AUN-037', shown, `entries with the secret for the ${who}`).equals([true]);
+    }
+    expect('AUN-037', await shownTo(other), 'entries for another user').equals([]);
+  },
+});

@@ -1,0 +1,29 @@
+import { defineCase } from '../../case.ts';
+import { offeredScram } from './credentials.ts';
+import { attempt } from './logins.ts';
+import { lifetimeMs, renew, tokenApis, tokenLogin, tokenOf } from './tokens.ts';
+
+export default defineCase({
+  id: 'authentication/expired-token',
+  why: 'The expiry must count at once, and not only when the token is removed.',
+  checks: ['AUN-038'],
+  needs: ['sasl', 'accounts'],
+  apis: tokenApis,
+  since: '3.6',
+
+  async run(context) {
+    const { client, security, expect } = context;
+    const name = await offeredScram(context);
+    const ann = await security.user();
+    const token = await tokenOf(context, ann, { maxLifetimeMs: 1n });
+    // By then every broker is likely to know the token. One that does not refuses it anyway.
+    await client.sleep(1_000);
+
+    expect('AUN-038', (await attempt(context, tokenLogin(name, token))).isServed, 'isServed').equals(false);
+    expect(
+      'AUN-038',
+      (await renew(security.as(ann), token, lifetimeMs)).errorCode,
+      'errorCode',
+    ).isOneOfErrors(['DELEGATION_TOKEN_EXPIRED', 'DELEGATION_TOKEN_NOT_FOUND']);
+  },
+});

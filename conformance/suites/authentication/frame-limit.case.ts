@@ -1,0 +1,37 @@
+import { defineCase } from '../../case.ts';
+import { logIn } from '../../driver/sasl/log-in.ts';
+import { afterHandshake, endOf, saslApis } from './logins.ts';
+
+const limitBytes = 524_288;
+
+export default defineCase({
+  id: 'authentication/frame-limit',
+  why: 'A client that has not logged in must not make the broker hold much memory.',
+  checks: ['AUN-010'],
+  needs: ['sasl'],
+  apis: { ...saslApis, Metadata: 9 },
+  since: '3.3',
+
+  async run(context) {
+    const { client, security, expect } = context;
+    const ann = await security.user('PLAIN');
+    const size = new Uint8Array(4);
+    new DataView(size.buffer).setInt32(0, limitBytes + 1);
+    for (const connection of [await security.connect(), await afterHandshake(context, 'PLAIN')]) {
+      await connection.sendBytes(size);
+      expect('AUN-010', await endOf(connection), 'the connection after the size of a large frame').equals(
+        'closed',
+      );
+    }
+
+    const connection = await security.connect();
+    await logIn(connection, await security.mechanism(ann, 'PLAIN'));
+    const unknownTags = { body: [{ tag: 1000, data: new Uint8Array(limitBytes) }] };
+    expect(
+      'AUN-010',
+      await connection.tryRequest('Metadata', 9, { topics: [] }, { unknownTags }),
+      'a large request after the login',
+    ).isAnswer();
+    await client.expectAlive();
+  },
+});

@@ -1,0 +1,27 @@
+import { defineCase } from '../../case.ts';
+import type { Account } from '../../driver/operations.ts';
+import { accepted, attempt, saslApis } from './logins.ts';
+
+export default defineCase({
+  id: 'authentication/handshake-v0',
+  why: 'Old clients send their tokens without a request header.',
+  checks: ['AUN-008'],
+  needs: ['sasl'],
+  apis: saslApis,
+  axes: { mechanism: ['PLAIN', 'SCRAM-SHA-256'] },
+
+  async run(context) {
+    const { client, security, expect, axis, untestable } = context;
+    if (client.versions('SaslHandshake')?.min !== 0) untestable('the subject does not serve SaslHandshake 0');
+    const name = axis.mechanism as 'PLAIN' | 'SCRAM-SHA-256';
+    const ann = await security.user(name);
+    const tried = async (account: Account) =>
+      await attempt(context, await security.mechanism(account, name), { handshakeVersion: 0 });
+
+    expect('AUN-008', await tried(ann), 'login with the password').equals(accepted);
+    expect('AUN-008', await tried({ ...ann, password: 'wrong' }), 'login with a wrong password').equals({
+      result: 'closed',
+      isServed: false,
+    });
+  },
+});

@@ -1,0 +1,29 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { saslApis } from './logins.ts';
+
+export default defineCase({
+  id: 'authentication/handshake',
+  why: 'The list in a refusal is how a user finds the right mechanism.',
+  checks: ['AUN-002'],
+  needs: ['sasl'],
+  apis: saslApis,
+  axes: { version: { api: 'SaslHandshake' } },
+
+  async run({ security, expect, axis }) {
+    const ask = async (mechanism: string): Promise<Tree> =>
+      await (await security.connect()).request('SaslHandshake', Number(axis.version), { mechanism });
+    const listIn = ({ mechanisms }: Tree): string[] => (mechanisms as string[]).toSorted();
+
+    const refusal = await ask('KTCK-UNKNOWN');
+    expect('AUN-002', refusal.errorCode, 'errorCode').isError('UNSUPPORTED_SASL_MECHANISM');
+    expect('AUN-002', listIn(refusal).length, 'mechanisms in the refusal').atLeast(1);
+    for (const mechanism of listIn(refusal)) {
+      const response = await ask(mechanism);
+      expect('AUN-002', response.errorCode, `error code for ${mechanism}`).equals(0);
+      expect('AUN-002', listIn(response), `mechanisms in the response for ${mechanism}`).equals(
+        listIn(refusal),
+      );
+    }
+  },
+});

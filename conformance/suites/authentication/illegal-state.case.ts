@@ -1,0 +1,39 @@
+import { defineCase } from '../../case.ts';
+import { logIn } from '../../driver/sasl/log-in.ts';
+import { plainMessage } from '../../driver/sasl/plain.ts';
+import { afterHandshake, endOf, isServed, saslApis } from './logins.ts';
+
+export default defineCase({
+  id: 'authentication/illegal-state',
+  why: 'SASL requests and others are valid only in their own part of a connection.',
+  checks: ['AUN-003', 'AUN-009'],
+  needs: ['sasl'],
+  apis: saslApis,
+
+  async run(context) {
+    const { security, expect, untestable } = context;
+    const ann = await security.user('PLAIN');
+    const half = await afterHandshake(context, 'PLAIN');
+    expect('AUN-003', (await half.request('ApiVersions', 0, {})).errorCode, 'errorCode').isError(
+      'ILLEGAL_SASL_STATE',
+    );
+    expect('AUN-003', await endOf(half), 'the connection after the error').equals('closed');
+
+    const connection = await security.connect();
+    const outcome = await logIn(connection, await security.mechanism(ann, 'PLAIN'));
+    if (outcome.kind !== 'accepted' || outcome.sessionLifetimeMs > 0)
+      untestable('the subject gives no session without an end');
+    const authBytes = plainMessage(ann.name, ann.password!);
+    expect(
+      'AUN-009',
+      (await connection.request('SaslHandshake', 1, { mechanism: 'PLAIN' })).errorCode,
+      'errorCode',
+    ).isError('ILLEGAL_SASL_STATE');
+    expect(
+      'AUN-009',
+      (await connection.request('SaslAuthenticate', 1, { authBytes })).errorCode,
+      'errorCode',
+    ).isError('ILLEGAL_SASL_STATE');
+    expect('AUN-009', await isServed(connection), 'Metadata is served afterwards').equals(true);
+  },
+});

@@ -1,0 +1,40 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { alter, credentialApis, deletion, offeredScram, upsertion } from './credentials.ts';
+
+export default defineCase({
+  id: 'authentication/invalid-credentials',
+  why: 'One invalid user in a request must neither be stored nor stop the others.',
+  checks: ['AUN-018'],
+  needs: ['sasl'],
+  apis: credentialApis,
+  since: '3.5',
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const name = await offeredScram(context);
+    const [valid, weak, unknown, twice, missing] = [
+      topicName('valid'),
+      topicName('weak'),
+      topicName('unknown'),
+      topicName('twice'),
+      topicName('missing'),
+    ];
+    const of = (user: string): Tree => upsertion(user, name, 'secret');
+    const upsertions = [
+      of(''),
+      { ...of(weak), iterations: 4095 },
+      { ...of(unknown), mechanism: 9 },
+      of(twice),
+      of(valid),
+      of(twice),
+    ];
+
+    expect(
+      'AUN-018',
+      await alter(client, upsertions, [deletion(missing, name)]),
+      'error codes by user',
+    ).equals({ '': [93], [weak]: [93], [unknown]: [33], [twice]: [92], [missing]: [91], [valid]: [0] });
+    await client.expectAlive();
+  },
+});

@@ -1,0 +1,85 @@
+/** Logins on connections of their own, and what a connection does afterwards. */
+import type { CaseContext } from '../../case.ts';
+import type { Connection, Reply } from '../../driver/client.ts';
+import { type LoginOutcome, type LoginVersions, logIn } from '../../driver/sasl/log-in.ts';
+import type { Mechanism } from '../../driver/sasl/mechanism.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { eventually } from '../support/replicas.ts';
+
+export type Context = Pick<CaseContext, 'client' | 'cluster' | 'security'>;
+
+export const saslApis = { SaslHandshake: 1, SaslAuthenticate: 1, Metadata: 1 } as const;
+export const scramNames = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
+
+/** What `resultOf` gives for SASL_AUTHENTICATION_FAILED. */
+export const failed = 'error 58';
+
+export const resultOf = (outcome: LoginOutcome): string =>
+  outcome.kind === 'refused' ? `error ${outcome.errorCode}` : outcome.kind;
+
+/** Every user may send it. */
+export const brokersRequest = ['Metadata', 1, { topics: [] }] as const;
+
+export const listsBrokers = (reply: Reply): boolean =>
+  reply.kind === 'answer' && (reply.body.brokers as readonly Tree[]).length > 0;
+
+export const isServed = async (connection: Connection): Promise<boolean> =>
+  listsBrokers(await connection.tryRequest(...brokersRequest));
+
+export interface Attempt {
+  readonly result: string;
+  /** Whether the request after the login is served. */
+  readonly isServed: boolean;
+}
+
+export const accepted: Attempt = { result: 'accepted', isServed: true };
+export const refused: Attempt = { result: failed, isServed: false };
+
+/** One login and one request on a new connection. */
+export async function attempt(
+  { security }: Context,
+  mechanism: Mechanism,
+  { node, ...versions }: LoginVersions & { readonly node?: number } = {},
+): Promise<Attempt> {
+  const connection = await security.connect(node === undefined ? {} : { node });
+  const result = resultOf(await logIn(connection, mechanism, versions));
+  const found = { result, isServed: await isServed(connection) };
+  await connection.close();
+  return found;
+}
+
+/** The last result on each broker, after each has had time to learn of a change. */
+export async function onAllBrokers(
+  context: Context,
+  mechanism: Mechanism,
+  wanted: string,
+): Promise<string[]> {
+  const results = new Set<string>();
+  for (const node of context.cluster.nodes) {
+    const look = async (): Promise<string> => (await attempt(context, mechanism, { node })).result;
+    results.add(await eventually(context.client, look, (result) => result === wanted));
+  }
+  return [...results];
+}
+
+/** A new connection after its handshake. */
+export async function afterHandshake({ security }: Context, mechanism: string): Promise<Connection> {
+  const connection = await security.connect();
+  await connection.request('SaslHandshake', 1, { mechanism });
+  return connection;
+}
+
+/** The bytes of the answer to a token, or `undefined` after an error or a close. */
+export async function replyTo(
+  connection: Connection,
+  authBytes: Uint8Array,
+): Promise<Uint8Array | undefined> {
+  const reply = await connection.tryRequest('SaslAuthenticate', 1, { authBytes });
+  return reply.kind === 'answer' && reply.body.errorCode === 0
+    ? (reply.body.authBytes as Uint8Array)
+    : undefined;
+}
+
+/** The broker sends nothing more, and closes the connection. */
+export const endOf = async (connection: Connection): Promise<string> =>
+  (await connection.receiveFrame()).kind;

@@ -1,0 +1,43 @@
+import { defineCase } from '../../case.ts';
+import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { migrates, restartWith, untilCopied } from '../support/migration.ts';
+import { eventually } from '../support/replicas.ts';
+import { alter, deletion, upsertion } from './credentials.ts';
+
+const mechanism = 'SCRAM-SHA-256';
+
+export default defineCase({
+  id: 'authentication/migration',
+  why: 'Users must be able to log in during the migration, and after a way back.',
+  checks: ['AUN-042'],
+  apis: { AlterUserScramCredentials: 0 },
+  since: '3.7',
+  until: '4.0',
+  controllers: 1,
+  needs: ['zookeeper', 'migration'],
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const zookeeper = await ZooKeeper.open(context);
+    const [old, added] = [topicName('old'), topicName('added')];
+    await alter(client, [upsertion(old, mechanism, 'secret')]);
+
+    await cluster.start(cluster.controller!, migrates);
+    for (const node of cluster.nodes) await restartWith(context, node, migrates);
+    await untilCopied({ client, zookeeper });
+
+    const add = () => alter(client, [upsertion(added, mechanism, 'secret')]);
+    await eventually(client, add, (codes) => codes[added]?.[0] === 0);
+    // The controller deletes only a credential that it has.
+    const codes = await alter(client, [], [deletion(old, mechanism)]);
+    expect('AUN-042', codes, 'results of the deletion during the migration').equals({ [old]: [0] });
+
+    const isStored = async (user: string): Promise<boolean> =>
+      mechanism in ((jsonOf(await zookeeper.get(`/config/users/${user}`)).config ?? {}) as Tree);
+    const look = async () => ({ old: await isStored(old), added: await isStored(added) });
+    const stored = await eventually(client, look, (found) => found.added && !found.old);
+    expect('AUN-042', stored, 'credentials in ZooKeeper').equals({ old: false, added: true });
+  },
+});

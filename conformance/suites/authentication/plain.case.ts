@@ -1,0 +1,29 @@
+import { defineCase } from '../../case.ts';
+import { plain } from '../../driver/sasl/plain.ts';
+import { accepted, attempt, refused, saslApis } from './logins.ts';
+
+export default defineCase({
+  id: 'authentication/plain',
+  why: 'The password decides, and all of it counts.',
+  checks: ['AUN-004', 'AUN-005'],
+  needs: ['sasl'],
+  apis: saslApis,
+  axes: { version: { api: 'SaslAuthenticate' } },
+
+  async run(context) {
+    const { security, expect, axis, topicName } = context;
+    const ann = await security.user('PLAIN');
+    const password = ann.password!;
+    const tried = (user: string, given: string) =>
+      attempt(context, plain(user, given), { authenticateVersion: Number(axis.version) });
+
+    expect(
+      'AUN-005',
+      await tried(ann.name, password.slice(0, -1)),
+      'login with the beginning of the password',
+    ).equals(refused);
+    expect('AUN-005', await tried(ann.name, `${password}x`), 'login with a longer password').equals(refused);
+    expect('AUN-005', await tried(topicName('nobody'), password), 'login of an unknown user').equals(refused);
+    expect('AUN-004', await tried(ann.name, password), 'login with the password').equals(accepted);
+  },
+});

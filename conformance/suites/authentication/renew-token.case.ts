@@ -1,0 +1,39 @@
+import { defineCase } from '../../case.ts';
+import { expire, lifetimeMs, principalOf, renew, tokenApis, tokenOf, whenKnown } from './tokens.ts';
+
+export default defineCase({
+  id: 'authentication/renew-token',
+  why: 'Only named users extend a token, and not beyond its maximum time.',
+  checks: ['AUN-035', 'AUN-041'],
+  needs: ['sasl', 'accounts'],
+  apis: tokenApis,
+  since: '3.6',
+
+  async run(context) {
+    const { security, expect } = context;
+    const [ann, renewer, other] = [await security.user(), await security.user(), await security.user()];
+    const token = await tokenOf(context, ann, { renewers: [principalOf(renewer)] });
+    const [issuedMs, maxMs] = [token.issueTimestampMs as bigint, token.maxTimestampMs as bigint];
+
+    const shortened = await whenKnown(context, () => renew(security.as(ann), token, lifetimeMs / 2n));
+    expect('AUN-041', shortened.errorCode, 'errorCode').equals(0).orStop();
+    // The clock of another broker may be a little behind.
+    expect('AUN-035', shortened.expiryTimestampMs, 'expiryTimestampMs').holds(
+      (ms: bigint) => ms > issuedMs + lifetimeMs / 4n && ms < maxMs,
+      'about half way to the maximum time',
+    );
+
+    const extended = await whenKnown(context, () => renew(security.as(renewer), token, 2n * lifetimeMs));
+    expect('AUN-041', extended.errorCode, 'errorCode').equals(0).orStop();
+    expect('AUN-035', extended.expiryTimestampMs, 'expiryTimestampMs').equals(maxMs);
+
+    expect(
+      'AUN-041',
+      (await whenKnown(context, () => renew(security.as(other), token, lifetimeMs))).errorCode,
+      'errorCode',
+    ).isError('DELEGATION_TOKEN_OWNER_MISMATCH');
+    expect('AUN-041', (await expire(security.as(other), token, -1n)).errorCode, 'errorCode').isError(
+      'DELEGATION_TOKEN_OWNER_MISMATCH',
+    );
+  },
+});

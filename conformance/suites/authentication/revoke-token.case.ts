@@ -1,0 +1,41 @@
+import { defineCase } from '../../case.ts';
+import { eventually } from '../support/replicas.ts';
+import { offeredScram } from './credentials.ts';
+import { failed, onAllBrokers } from './logins.ts';
+import { expire, lifetimeMs, renew, tokenApis, tokenLogin, tokenOf, whenKnown } from './tokens.ts';
+
+export default defineCase({
+  id: 'authentication/revoke-token',
+  why: 'A token that was revoked must stop working on every broker.',
+  checks: ['AUN-036'],
+  needs: ['sasl', 'accounts'],
+  apis: tokenApis,
+  since: '3.6',
+
+  async run(context) {
+    const { client, security, expect } = context;
+    const name = await offeredScram(context);
+    const ann = await security.user();
+    const token = await tokenOf(context, ann);
+    await onAllBrokers(context, tokenLogin(name, token), 'accepted');
+
+    expect(
+      'AUN-036',
+      (await whenKnown(context, () => expire(security.as(ann), token, -1n))).errorCode,
+      'errorCode',
+    )
+      .equals(0)
+      .orStop();
+    expect(
+      'AUN-036',
+      await onAllBrokers(context, tokenLogin(name, token), failed),
+      'logins with the revoked token',
+    ).equals([failed]);
+    const renewal = await eventually(
+      client,
+      () => renew(security.as(ann), token, lifetimeMs),
+      ({ errorCode }) => errorCode !== 0,
+    );
+    expect('AUN-036', renewal.errorCode, 'errorCode').isError('DELEGATION_TOKEN_NOT_FOUND');
+  },
+});

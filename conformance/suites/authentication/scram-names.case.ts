@@ -1,0 +1,26 @@
+import { defineCase } from '../../case.ts';
+import { alter, credentialApis, offeredScram, scramOf, upsertion } from './credentials.ts';
+import { onAllBrokers } from './logins.ts';
+
+export default defineCase({
+  id: 'authentication/scram-names',
+  why: 'The two characters that divide the fields of SCRAM can be part of a name.',
+  checks: ['AUN-016'],
+  needs: ['sasl'],
+  apis: credentialApis,
+  since: '3.5',
+
+  async run(context) {
+    const { client, expect, topicName, untestable } = context;
+    const name = await offeredScram(context);
+    const user = `${topicName('cn')}=ann,ou=2C`;
+    const codes = await alter(client, [upsertion(user, name, 'secret')]);
+    if (codes[user]?.[0] !== 0) untestable('the subject does not create a user with such a name');
+
+    expect(
+      'AUN-016',
+      await onAllBrokers(context, scramOf(user, name, 'secret'), 'accepted'),
+      'logins',
+    ).equals(['accepted']);
+  },
+});

@@ -1,0 +1,30 @@
+import { defineCase } from '../../case.ts';
+import type { Account } from '../../driver/operations.ts';
+import type { ScramName } from '../../driver/sasl/scram.ts';
+import { accepted, attempt, refused, saslApis, scramNames } from './logins.ts';
+
+export default defineCase({
+  id: 'authentication/scram',
+  why: 'Both sides prove that they know the password.',
+  checks: ['AUN-012', 'AUN-013'],
+  needs: ['sasl'],
+  apis: saslApis,
+  axes: { mechanism: scramNames },
+
+  async run(context) {
+    const { security, expect, axis, topicName } = context;
+    const name = axis.mechanism as ScramName;
+    const ann = await security.user(name);
+    const tried = async (account: Account) => await attempt(context, await security.mechanism(account, name));
+
+    expect('AUN-012', await tried(ann), 'login with the password').equals(accepted);
+    expect(
+      'AUN-013',
+      await tried({ ...ann, password: `${ann.password}x` }),
+      'login with a wrong password',
+    ).equals(refused);
+    expect('AUN-013', await tried({ ...ann, name: topicName('nobody') }), 'login of an unknown user').equals(
+      refused,
+    );
+  },
+});

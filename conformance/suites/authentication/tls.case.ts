@@ -1,0 +1,35 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { isServed } from './logins.ts';
+
+export default defineCase({
+  id: 'authentication/tls',
+  why: 'A TLS port must not fall back to plain text.',
+  checks: ['AUN-029'],
+  needs: ['tls'],
+  apis: { Metadata: 4, CreateTopics: 4 },
+
+  async run({ client, security, expect, topicName }) {
+    const secured = await security.connect({ certificate: { subject: 'CN=ktck' }, tlsVersion: 'TLSv1.2' });
+    expect('AUN-029', await isServed(secured), 'Metadata is served over TLS 1.2').equals(true);
+
+    const bare = await security.connect({ protocol: 'SSL', withoutTls: true });
+    const name = topicName();
+    // The reply is not read: an alert of TLS looks like the size of a huge frame.
+    await bare.send('CreateTopics', 4, {
+      topics: [{ name, numPartitions: 1, replicationFactor: -1, assignments: [], configs: [] }],
+      timeoutMs: 0,
+    });
+    await client.sleep(500);
+    const { topics } = await client.request('Metadata', 4, {
+      topics: [{ name }],
+      allowAutoTopicCreation: false,
+    });
+    expect(
+      'AUN-029',
+      (topics as readonly Tree[])[0]?.errorCode,
+      'error code of the topic that was asked for without TLS',
+    ).notEquals(0);
+    await client.expectAlive();
+  },
+});

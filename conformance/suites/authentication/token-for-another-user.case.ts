@@ -1,0 +1,36 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { eventually } from '../support/replicas.ts';
+import { askForToken, principalOf, tokenApis } from './tokens.ts';
+
+/** Allow, CreateTokens, on one user by its name. */
+const allowsCreateTokens = {
+  permissionType: 3,
+  operation: 13,
+  resourceType: 7,
+  resourcePatternType: 3,
+  host: '*',
+};
+
+export default defineCase({
+  id: 'authentication/token-for-another-user',
+  why: 'Creating a token for somebody is the same as knowing their password.',
+  checks: ['AUN-040'],
+  needs: ['sasl', 'acls'],
+  apis: { ...tokenApis, CreateDelegationToken: 3, CreateAcls: 3 },
+  since: '3.6',
+
+  async run({ client, security, expect }) {
+    const [ann, bob] = [await security.user(), await security.user()];
+    const owner = { ownerPrincipalType: 'User', ownerPrincipalName: principalOf(bob).principalName! };
+    const ask = (): Promise<Tree> => askForToken(security.as(ann), owner, 3);
+    expect('AUN-040', (await ask()).errorCode, 'errorCode').isError('DELEGATION_TOKEN_AUTHORIZATION_FAILED');
+
+    await client.request('CreateAcls', 3, {
+      creations: [{ ...allowsCreateTokens, resourceName: bob.principal, principal: ann.principal }],
+    });
+    const token = await eventually(client, ask, ({ errorCode }) => errorCode === 0);
+    expect('AUN-040', token.errorCode, 'errorCode').equals(0).orStop();
+    expect('AUN-040', `${token.principalType}:${token.principalName}`, 'owner').equals(bob.principal);
+  },
+});

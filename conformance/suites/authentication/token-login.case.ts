@@ -1,0 +1,54 @@
+import { defineCase } from '../../case.ts';
+import { logIn } from '../../driver/sasl/log-in.ts';
+import { offeredScram } from './credentials.ts';
+import { attempt, onAllBrokers } from './logins.ts';
+import {
+  askForToken,
+  expire,
+  lifetimeMs,
+  principalOn,
+  renew,
+  tokenApis,
+  tokenLogin,
+  tokenOf,
+} from './tokens.ts';
+
+export default defineCase({
+  id: 'authentication/token-login',
+  why: 'A worker with a token acts as the owner, but cannot get further tokens.',
+  checks: ['AUN-034', 'AUN-032'],
+  needs: ['sasl', 'accounts'],
+  apis: tokenApis,
+  since: '3.6',
+
+  async run(context) {
+    const { security, expect } = context;
+    const name = await offeredScram(context);
+    const ann = await security.user();
+    const token = await tokenOf(context, ann);
+    expect(
+      'AUN-034',
+      await onAllBrokers(context, tokenLogin(name, token), 'accepted'),
+      'logins with the token',
+    )
+      .equals(['accepted'])
+      .orStop();
+    expect(
+      'AUN-034',
+      (await attempt(context, tokenLogin(name, { ...token, hmac: new Uint8Array(64) }))).isServed,
+      'isServed',
+    ).equals(false);
+
+    const worker = await security.connect();
+    await logIn(worker, tokenLogin(name, token));
+    const responses = {
+      CreateDelegationToken: await askForToken(worker),
+      RenewDelegationToken: await renew(worker, token, lifetimeMs),
+      DescribeDelegationToken: await worker.request('DescribeDelegationToken', 1, { owners: null }),
+      ExpireDelegationToken: await expire(worker, token, lifetimeMs),
+    };
+    for (const [api, { errorCode }] of Object.entries(responses))
+      expect('AUN-032', errorCode, `error code of ${api}`).isError('DELEGATION_TOKEN_REQUEST_NOT_ALLOWED');
+    expect('AUN-034', await principalOn(worker), 'principal').equals(ann.principal);
+  },
+});
