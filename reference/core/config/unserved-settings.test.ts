@@ -7,7 +7,7 @@ import { brokerConfigNames, topicDefinitions } from './definitions.ts';
 import { isWithoutEffect } from './unserved-settings.ts';
 
 test.each([
-  ['authorizer.class.name', 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'],
+  ['authorizer.class.name', 'com.example.LdapAuthorizer'],
   ['create.topic.policy.class.name', 'example.Policy'],
   ['zookeeper.set.acl', 'TRUE'],
 ])('refuses %s=%s', (name, value) => {

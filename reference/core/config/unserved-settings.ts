@@ -6,11 +6,11 @@
  * Errors  a refusal is a sentence.
  * Source  OURS
  */
+import { authorizerFault } from './authorizer-settings.ts';
 import type { BrokerConfig } from './broker-values.ts';
 
 /** With each of them Kafka refuses requests that this broker would serve. */
 const PROTECTIONS: Readonly<Record<string, string>> = {
-  'authorizer.class.name': 'has no authorizer, and would allow every request',
   'create.topic.policy.class.name': 'loads no policy, and would create every topic',
   'alter.config.policy.class.name': 'loads no policy, and would accept every setting',
   'zookeeper.set.acl': 'sets no ACLs in ZooKeeper, so that everybody could change its znodes',
@@ -24,7 +24,7 @@ const refusal = (what: string, consequence: string): string =>
 export function protectionFault(config: BrokerConfig): string | undefined {
   for (const [name, consequence] of Object.entries(PROTECTIONS))
     if (config.definition(name) !== undefined && config.value(name)) return refusal(name, consequence);
-  return undefined;
+  return authorizerFault(config);
 }
 
 /** A test compares this list with the settings that the code reads. */
