@@ -71,8 +71,8 @@ export const committedOffsetMutants: readonly Mutant[] = [
     id: 'GOF-007-a',
     requirement: 'GOF-007',
     file: entries,
-    from: 'if (topic?.partitions.has(partitionIndex)) known.push',
-    to: 'if (topic !== undefined) known.push',
+    from: 'topic?.partitions.has(partitionIndex)) known.push',
+    to: 'topic !== undefined) known.push',
     killedBy: 'committed-offsets/refused-commits',
   },
   {

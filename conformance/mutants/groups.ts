@@ -296,8 +296,8 @@ export const groupMutants: readonly Mutant[] = [
     id: 'GRP-030-a',
     requirement: 'GRP-030',
     file: 'reference/coordinators/groups/group-shard.ts',
-    from: "else if (memberId !== '') reply(joinError",
-    to: "else if (memberId === '-') reply(joinError",
+    from: "else if (memberId !== '')",
+    to: "else if (memberId === '-')",
     killedBy: 'groups/refusals-change-nothing',
   },
   {

@@ -292,8 +292,8 @@ export const transactionMutants: readonly Mutant[] = [
     id: 'TXN-030-a',
     requirement: 'TXN-030',
     file: 'reference/coordinators/apis/txn-offset-commit.ts',
-    from: 'if (refused === undefined) goOn(then);',
-    to: 'if (refused !== errorCodes.INVALID_PRODUCER_EPOCH) goOn(then);',
+    from: 'if (refused === undefined)',
+    to: 'if (refused !== errorCodes.INVALID_PRODUCER_EPOCH)',
     killedBy: 'transactions/offsets-without-a-transaction',
   },
   {

@@ -167,7 +167,6 @@ const mutants: readonly Omit<Mutant, 'mode' | 'release'>[] = [
     from: 'if (errorCode === errorCodes.NONE) {',
     to: 'if (errorCode === errorCodes.NONE || errorCode === errorCodes.STALE_CONTROLLER_EPOCH) {',
     killedBy: 'leader-and-isr/stale-epochs',
-    mode: 'zk',
   },
 ];
 

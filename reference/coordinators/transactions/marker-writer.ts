@@ -85,8 +85,8 @@ function dividedByLeader(
   const byLeader = new Map<number, PartitionName[]>();
   for (const [name, one] of left) {
     const partition = image.topics.get(one.topic)?.partitions.get(one.partition);
-    if (partition === undefined)
-      left.delete(name); // TXN-025
+    // TXN-025: its topic was deleted.
+    if (partition === undefined) left.delete(name);
     else if (partition.leader >= 0)
       byLeader.set(partition.leader, [...(byLeader.get(partition.leader) ?? []), one]);
   }

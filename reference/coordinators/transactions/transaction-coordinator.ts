@@ -237,8 +237,8 @@ export class TransactionCoordinator implements Actor {
     const before = entry.transaction!;
     const isKnown =
       before.state === 'Ongoing' && [...partitions.keys()].every((name) => before.partitions.has(name));
-    if (entry.isChanging || isEnding(before))
-      reply(errorCodes.CONCURRENT_TRANSACTIONS); // TXN-023
+    // TXN-023: partitions that were added now would get the markers of the transaction that is ending.
+    if (entry.isChanging || isEnding(before)) reply(errorCodes.CONCURRENT_TRANSACTIONS);
     else if (isKnown) reply(errorCodes.NONE);
     else entry.shard.change(entry, added(before, partitions, now.wallMs), now, reply);
   }
