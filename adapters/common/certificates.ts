@@ -20,6 +20,8 @@ export interface CertificateOptions {
 
 export interface Authority {
   readonly cert: string;
+  /** Key and certificate in one text, for another process that issues certificates. */
+  withKey(): string;
   issue(subject: string, options?: CertificateOptions): Promise<KeyAndCertificate>;
 }
 
@@ -27,6 +29,7 @@ const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const dayMs = 24 * 60 * 60 * 1000;
 
 const daysFromNow = (days: number): Date => new Date(Date.now() + days * dayMs);
+const pemOf = (key: webcrypto.CryptoKey): string => KeyObject.from(key).export({ type: 'pkcs8', format: 'pem' }) as string;
 const newKeys = async (): Promise<CryptoKeyPair> =>
   (await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify'])) as CryptoKeyPair;
 
@@ -61,7 +64,7 @@ async function signerOf(x509: typeof X509, { key, cert }: KeyAndCertificate): Pr
     ? { name: 'ECDSA', namedCurve }
     : { name: parsed.asymmetricKeyType === 'rsa' ? 'RSASSA-PKCS1-v1_5' : 'Ed25519', hash: 'SHA-256' };
   const der = parsed.export({ type: 'pkcs8', format: 'der' });
-  const signingKey = (await webcrypto.subtle.importKey('pkcs8', der, kind, false, ['sign'])) as CryptoKey;
+  const signingKey = (await webcrypto.subtle.importKey('pkcs8', der, kind, true, ['sign'])) as CryptoKey;
   return { own: new x509.X509Certificate(cert), signingKey };
 }
 
@@ -89,8 +92,8 @@ export async function makeAuthority(
       signingKey,
       extensions: names.length > 0 ? [new x509.SubjectAlternativeNameExtension(names)] : [],
     });
-    const key = KeyObject.from(privateKey).export({ type: 'pkcs8', format: 'pem' }) as string;
-    return { key, cert: `${certificate.toString('pem')}\n` };
+    return { key: pemOf(privateKey), cert: `${certificate.toString('pem')}\n` };
   };
-  return { cert: `${own.toString('pem')}\n`, issue };
+  const cert = `${own.toString('pem')}\n`;
+  return { cert, issue, withKey: () => pemOf(signingKey) + cert };
 }

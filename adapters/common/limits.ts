@@ -48,7 +48,7 @@ function excessOf(
 ): string | undefined {
   if (api === 'Produce' && largestRecordBytes(body) > maxRecordBytes)
     return `the case writes more than ${maxRecordBytes} bytes at once (limits.maxRecordBytes)`;
-  if (api !== 'CreateTopics' || replicationFactor === undefined) return undefined;
+  if (!/^Create(Topics|Partitions)$/.test(api) || replicationFactor === undefined) return undefined;
   const other = rowsOf(body.topics)
     .map(replicasOf)
     .find((count) => count > 0 && count !== replicationFactor);

@@ -11,10 +11,12 @@ export interface Ownership {
   isOwnName(name: string): boolean;
   /** By user name or principal. */
   isOwnUser(name: string): boolean;
+  /** By node id; the empty name means all brokers. */
+  isBroker(name: string): boolean;
   maySetScram(name: string, mechanism: number): boolean;
 }
 
-const [topicResource, groupResource] = [2, 32];
+const [topicResource, brokerResource, groupResource] = [2, 4, 32];
 const canBeTopic = (name: string): boolean => /^[\w.-]{1,249}$/.test(name) && !/^\.\.?$/.test(name);
 const textIn = (value: Value | undefined): string => (typeof value === 'string' ? value : '');
 
@@ -39,6 +41,8 @@ export function foreignChangeIn(api: string, body: Tree, own: Ownership): string
       return ofNames('group', [...rowsOf(body.groupsNames), body.groupId]);
     case 'AlterConfigs':
     case 'IncrementalAlterConfigs': {
+      if (rowsOf(body.resources).some((each) => each.resourceType === brokerResource && own.isBroker(textIn(each.resourceName))))
+        return 'the settings of a broker';
       const named = rowsOf(body.resources).filter(
         ({ resourceType }) => resourceType === topicResource || resourceType === groupResource,
       );
@@ -47,6 +51,8 @@ export function foreignChangeIn(api: string, body: Tree, own: Ownership): string
         named.map(({ resourceName }) => resourceName),
       );
     }
+    case 'UpdateFeatures':
+      return rowsOf(body.featureUpdates).length > 0 ? 'the level of a feature' : undefined;
     case 'CreateAcls':
       return rowsOf(body.creations).every((acl) => isOwnAcl(acl.principal, acl.resourceName))
         ? undefined

@@ -19,6 +19,8 @@ import type { Session } from './session.ts';
 export const throttled = 'the account was throttled';
 
 const longestThrottleMs = 120_000;
+/** A Produce with a shorter timeout may not see its records replicated. */
+const replicationMs = 1_000;
 const topicAuthorizationFailed = 29;
 
 export class Restrictions {
@@ -28,6 +30,7 @@ export class Restrictions {
   readonly #session: Session;
   readonly #users: { readonly account: Account; readonly isScramSettable: boolean }[] = [];
   #hidesConfigs = false;
+  #isAheadOfReplicas = false;
 
   constructor(session: Session) {
     this.#session = session;
@@ -43,6 +46,10 @@ export class Restrictions {
     if (this.throttledMs > 0) {
       const reason = `${throttled} for ${this.throttledMs} ms, and the case did not pass: raise its quotas, or run the case alone`;
       return { kind: 'untestable', cause: 'evidence', reason };
+    }
+    if (this.#isAheadOfReplicas) {
+      const reason = 'the case does not wait for other replicas, and needs a replication factor of 1 (limits.replicationFactor)';
+      return { kind: 'untestable', cause: 'declined', reason };
     }
     if (!this.#hidesConfigs) return undefined;
     const reason =
@@ -67,6 +74,8 @@ export class Restrictions {
         `the case would change ${foreign}, and ktck does that only on a cluster that it has started`,
       );
     this.changes.note(api, body);
+    if (api === 'Produce' && (replicationFactor ?? 1) > 1)
+      this.#isAheadOfReplicas ||= body.acks === 0 || body.acks === 1 || Number(body.timeoutMs) < replicationMs;
     if (api !== 'CreateTopics' || replicationFactor === undefined) return body;
     const isAny = (topic: Tree): boolean =>
       topic.replicationFactor === 1 && rowsOf(topic.assignments).length === 0;
@@ -96,11 +105,12 @@ export class Restrictions {
   }
 
   get #ownership(): Ownership {
-    const { limits, existingTopic } = this.#session;
+    const { limits, existingTopic, nodes } = this.#session;
     const userOf = (name: string) =>
       this.#users.find(({ account }) => name === account.name || name === account.principal);
     return {
       isOwnName: (name) => name.startsWith(prefixOf(limits)) || name === existingTopic?.name,
+      isBroker: (name) => name === '' || nodes.some(({ id }) => String(id) === name),
       isOwnUser: (name) => userOf(name) !== undefined,
       maySetScram: (name, code) => {
         const user = userOf(name);

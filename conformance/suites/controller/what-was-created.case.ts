@@ -26,7 +26,7 @@ export default defineCase({
     const topic = topicNamed(await metadataUntil(client, metadata, { topics: [{ name }] }, whole), name);
     if (version >= 5) {
       expect('TOP-020', [result?.numPartitions, result?.replicationFactor], 'partitions and replicas').equals(
-        [2, 1],
+        [2, client.replicationFactor],
       );
       const values = (result?.configs ?? []) as readonly Tree[];
       const found = values.find((row) => row.name === 'retention.ms');
