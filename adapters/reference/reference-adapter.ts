@@ -23,6 +23,7 @@ const simCapabilities = [
   'links',
   'listen',
   'accounts',
+  'acls',
   'sasl',
 ] as const;
 const simKraftCapabilities = [...simCapabilities, 'controllers'] as const;

@@ -61,7 +61,7 @@ export const referenceProcessAdapter: Adapter = {
             home,
             brokers: nodes,
             controllers,
-            config: { ...(secured && (await security.settings(home, isZk))), ...(secured && { 'authorizer.class.name': '' }), ...config },
+            config: { ...(secured && (await security.settings(home, isZk))), ...config },
             release,
             isZk,
           });

@@ -18,7 +18,7 @@ import { simulated } from '../../reference/hosts/sim/start-simulated.ts';
 import type { ReleaseName } from '../../spec/protocol/api-keys.ts';
 import { directoryNames } from '../common/files.ts';
 import { logInOn } from '../common/login.ts';
-import { accountHandlers, mechanismOf, saslSettings } from '../common/secured-cluster.ts';
+import { accountHandlers, authorizerSettings, mechanismOf, saslSettings } from '../common/secured-cluster.ts';
 import { type Handlers, Refused, Unsupported } from '../common/subject.ts';
 import type { ReferenceAddress } from './reference-address.ts';
 import { awaitKnown, endedItself, startAgain } from './sim-zookeeper.ts';
@@ -33,7 +33,8 @@ const migrationTickMs = 500;
 const loginTimeoutMs = 60_000;
 
 /** The simulator has no TLS, and ignores the ports of listeners. */
-const securedSettings = (_isZk: boolean, isBroker: boolean): Record<string, string> => ({
+const securedSettings = (isZk: boolean, isBroker: boolean): Record<string, string> => ({
+  ...authorizerSettings(isZk),
   ...saslSettings('SASL_PLAINTEXT'),
   ...(isBroker && { listeners: 'PLAINTEXT://:0,SASL_PLAINTEXT://:0' }),
 });

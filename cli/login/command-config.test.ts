@@ -16,7 +16,8 @@ async function read(content: string | Buffer) {
   const notes: string[] = [];
   writeFileSync(path, content);
   const { login } = await readCommandConfig(path, { allowRemote: [], progress: (line) => notes.push(line) });
-  const firstMessage = async () => textOf(((await login.sasl!()).next([]) as { message: Uint8Array }).message);
+  const firstMessage = async () =>
+    textOf(((await login.sasl!()).next([]) as { message: Uint8Array }).message);
   return { ...login, notes, firstMessage };
 }
 
@@ -35,7 +36,10 @@ describe('a user and a password', () => {
     ['UTF-16', Buffer.from(`\ufeff${usual}`, 'utf16le')],
     ['blanks and colons', usual.replaceAll('\n', '  \n').replace('protocol=', 'protocol : ')],
     ['continued lines and apostrophes', plain("\\\n  username='ann' \\\n  password = 'sécret' ;")],
-    ['the names of librdkafka', 'security.protocol=sasl_plaintext\nsasl.mechanisms=PLAIN\nsasl.username=ann\nsasl.password=sécret'],
+    [
+      'the names of librdkafka',
+      'security.protocol=sasl_plaintext\nsasl.mechanisms=PLAIN\nsasl.username=ann\nsasl.password=sécret',
+    ],
   ])('are read from a file with %s', async (_, content) => {
     const { firstMessage, notes } = await read(content);
     expect([await firstMessage(), notes]).toEqual(['\0ann\0sécret', []]);
@@ -43,14 +47,20 @@ describe('a user and a password', () => {
 
   it('keep quotes, semicolons and backslashes', async () => {
     const java = await read(plain(String.raw`username="$ConnectionString" password="a=b;c\\"d\\\\e";`));
-    const native = await read(`${sasl}sasl.mechanism=PLAIN\nsasl.username=$ConnectionString\nsasl.password=a=b;c"d\\e`);
-    for (const each of [java, native]) expect(await each.firstMessage()).toBe('\0$ConnectionString\0a=b;c"d\\e');
+    const native = await read(
+      `${sasl}sasl.mechanism=PLAIN\nsasl.username=$ConnectionString\nsasl.password=a=b;c"d\\e`,
+    );
+    for (const each of [java, native])
+      expect(await each.firstMessage()).toBe('\0$ConnectionString\0a=b;c"d\\e');
   });
 
   it('come from the environment through a config provider', async () => {
     vi.stubEnv('KTCK_TEST_PASSWORD', 'from-outside');
-    const provider = 'config.providers=env\nconfig.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider\n';
-    const { firstMessage, notes } = await read(provider + plain(`username="ann" password="\${env:KTCK_TEST_PASSWORD}";`));
+    const provider =
+      'config.providers=env\nconfig.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider\n';
+    const { firstMessage, notes } = await read(
+      provider + plain(`username="ann" password="\${env:KTCK_TEST_PASSWORD}";`),
+    );
     expect([await firstMessage(), notes]).toEqual(['\0ann\0from-outside', []]);
   });
 });
@@ -67,10 +77,22 @@ it.each([
   ['no semicolon', plain('username="ann" password="sécret"'), /must have the form/],
   ['no password', plain('username="ann";'), /needs a user and a password/],
   ['a module of another vendor', usual.replace('plain.Plain', 'Other'), /cannot run .*OtherLoginModule/],
-  ['a missing store', 'security.protocol=SSL\nssl.truststore.location=none.jks', /none.jks, and there is no such file/],
-  ['a store that is none', 'security.protocol=SSL\nssl.truststore.location=client.properties', /neither PEM, JKS nor PKCS12/],
+  [
+    'a missing store',
+    'security.protocol=SSL\nssl.truststore.location=none.jks',
+    /none.jks, and there is no such file/,
+  ],
+  [
+    'a store that is none',
+    'security.protocol=SSL\nssl.truststore.location=client.properties',
+    /neither PEM, JKS nor PKCS12/,
+  ],
   ['only old TLS', 'security.protocol=SSL\nssl.enabled.protocols=TLSv1.1', /must allow TLSv1.2/],
-  ['a remote token endpoint', `${bearer}sasl.oauthbearer.token.endpoint.url=https://idp.invalid/t`, /--allow-remote idp.invalid/],
+  [
+    'a remote token endpoint',
+    `${bearer}sasl.oauthbearer.token.endpoint.url=https://idp.invalid/t`,
+    /--allow-remote idp.invalid/,
+  ],
 ])('refuses a file with %s, and shows no password', async (_, content, reason) => {
   const error = await read(content).catch((thrown) => thrown);
   expect(error).toMatchObject({ exitCode: 65, message: expect.stringMatching(reason) });
@@ -86,10 +108,13 @@ describe('TLS', () => {
     ['ssl.endpoint.identification.algorithm=', true, true],
     ['ssl.endpoint.identification.algorithm=none', true, true],
     ['enable.ssl.certificate.verification=false', false, false],
-  ])('with "%s" verifies the certificate: %s, and takes any host name: %s', async (line, verifies, takesAny) => {
-    const { tls } = await read(ssl + line);
-    expect([tls!.rejectUnauthorized, 'checkServerIdentity' in tls!]).toEqual([verifies, takesAny]);
-  });
+  ])(
+    'with "%s" verifies the certificate: %s, and takes any host name: %s',
+    async (line, verifies, takesAny) => {
+      const { tls } = await read(ssl + line);
+      expect([tls!.rejectUnauthorized, 'checkServerIdentity' in tls!]).toEqual([verifies, takesAny]);
+    },
+  );
 
   it('takes PEM texts whose lines the file has joined, and refuses a key of another certificate', async () => {
     const authority = await makeAuthority();
@@ -123,7 +148,9 @@ describe('OAUTHBEARER', () => {
     await firstMessage();
     expect(endpoint.requests).toHaveLength(2);
     const refused = await read(settings(endpoint.url, 'other-secret'));
-    await expect(refused.firstMessage()).rejects.toThrow(/answered 401: check the URL, the client id and the secret$/);
+    await expect(refused.firstMessage()).rejects.toThrow(
+      /answered 401: check the URL, the client id and the secret$/,
+    );
     endpoint.close();
   });
 });

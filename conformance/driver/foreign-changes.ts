@@ -41,7 +41,11 @@ export function foreignChangeIn(api: string, body: Tree, own: Ownership): string
       return ofNames('group', [...rowsOf(body.groupsNames), body.groupId]);
     case 'AlterConfigs':
     case 'IncrementalAlterConfigs': {
-      if (rowsOf(body.resources).some((each) => each.resourceType === brokerResource && own.isBroker(textIn(each.resourceName))))
+      if (
+        rowsOf(body.resources).some(
+          (each) => each.resourceType === brokerResource && own.isBroker(textIn(each.resourceName)),
+        )
+      )
         return 'the settings of a broker';
       const named = rowsOf(body.resources).filter(
         ({ resourceType }) => resourceType === topicResource || resourceType === groupResource,

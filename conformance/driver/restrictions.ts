@@ -48,7 +48,8 @@ export class Restrictions {
       return { kind: 'untestable', cause: 'evidence', reason };
     }
     if (this.#isAheadOfReplicas) {
-      const reason = 'the case does not wait for other replicas, and needs a replication factor of 1 (limits.replicationFactor)';
+      const reason =
+        'the case does not wait for other replicas, and needs a replication factor of 1 (limits.replicationFactor)';
       return { kind: 'untestable', cause: 'declined', reason };
     }
     if (!this.#hidesConfigs) return undefined;
@@ -75,7 +76,8 @@ export class Restrictions {
       );
     this.changes.note(api, body);
     if (api === 'Produce' && (replicationFactor ?? 1) > 1)
-      this.#isAheadOfReplicas ||= body.acks === 0 || body.acks === 1 || Number(body.timeoutMs) < replicationMs;
+      this.#isAheadOfReplicas ||=
+        body.acks === 0 || body.acks === 1 || Number(body.timeoutMs) < replicationMs;
     if (api !== 'CreateTopics' || replicationFactor === undefined) return body;
     const isAny = (topic: Tree): boolean =>
       topic.replicationFactor === 1 && rowsOf(topic.assignments).length === 0;

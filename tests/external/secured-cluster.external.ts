@@ -34,7 +34,8 @@ const { values: asked } = flagsOf(help, {
     'timeout-scale': { type: 'string', default: '3' },
   },
 });
-for (const part of asked.part) if (!parts.includes(part)) refuse(help, `There is no part '${part}': use ${parts.join(', ')}.`);
+for (const part of asked.part)
+  if (!parts.includes(part)) refuse(help, `There is no part '${part}': use ${parts.join(', ')}.`);
 const choice = { release: '4.3.1', select: asked.select, timeoutScale: Number(asked['timeout-scale']) };
 if (!(choice.timeoutScale > 0)) refuse(help, '--timeout-scale must be a number above 0.');
 

@@ -22,7 +22,11 @@ let listeners: Record<string, string>;
 beforeAll(async () => {
   const names = ['PLAINTEXT', 'SASL_PLAINTEXT', 'SSL', 'SASL_SSL'];
   const { 'authorizer.class.name': _, ...settings } = await security.settings(folder, false);
-  const config = { ...settings, listeners: names.map((name) => `${name}://127.0.0.1:0`).join(), 'connections.max.reauth.ms': sessionMs };
+  const config = {
+    ...settings,
+    listeners: names.map((name) => `${name}://127.0.0.1:0`).join(),
+    'connections.max.reauth.ms': sessionMs,
+  };
   cluster = await startCluster({ config });
   listeners = cluster.nodes[0]!.listeners!;
 });
@@ -51,10 +55,15 @@ test.each([
   ['SSL', `security.protocol=SSL\n${trust}`, /certificate of the client/],
   ['PLAINTEXT', loginOf('admin', 'SASL_PLAINTEXT'), /asks for no SASL login/],
   ['PLAINTEXT', loginOf('admin'), /may have no TLS/],
-])('a %s listener that does not fit the configuration gets one sentence (%#)', async (listener, settings, sentence) => {
-  const access = await readCommandConfig(written('client.properties', settings), options);
-  await expect(tcpAdapter.open(`tcp:${listeners[listener]}`, { ...options, access })).rejects.toThrow(sentence);
-});
+])(
+  'a %s listener that does not fit the configuration gets one sentence (%#)',
+  async (listener, settings, sentence) => {
+    const access = await readCommandConfig(written('client.properties', settings), options);
+    await expect(tcpAdapter.open(`tcp:${listeners[listener]}`, { ...options, access })).rejects.toThrow(
+      sentence,
+    );
+  },
+);
 
 async function handlersFor(settings: string, more = {}) {
   const { login } = await readCommandConfig(written('client.properties', settings), options);
@@ -64,14 +73,21 @@ async function handlersFor(settings: string, more = {}) {
     logins += 1;
     return await login.sasl!();
   };
-  const { handlers, closeAll } = socketOperations(() => ({ host: '127.0.0.1', port, tls: { ...login.tls, ...more }, sasl }));
+  const { handlers, closeAll } = socketOperations(() => ({
+    host: '127.0.0.1',
+    port,
+    tls: { ...login.tls, ...more },
+    sasl,
+  }));
   return { handlers, closeAll, logins: () => logins };
 }
 
 test('a certificate for another host is refused, unless the file allows it', async () => {
   const other = { servername: 'other.invalid' };
   const strict = await handlersFor(loginOf('admin'), other);
-  await expect(strict.handlers['wire.open']!({ node: 1 })).rejects.toThrow('its certificate is for another host');
+  await expect(strict.handlers['wire.open']!({ node: 1 })).rejects.toThrow(
+    'its certificate is for another host',
+  );
   const lax = await handlersFor(`${loginOf('admin')}ssl.endpoint.identification.algorithm=`, other);
   await lax.handlers['wire.open']!({ node: 1 });
   lax.closeAll();
@@ -87,7 +103,9 @@ test('a connection logs in again after half of its session, and the caller sees 
   const answer = await handlers['wire.receive']!({ connection, timeoutMs: 60_000 });
   clock.mockRestore();
   closeAll();
-  expect([logins(), Buffer.from((answer as { frame: string }).frame, 'base64').readInt32BE(0)]).toEqual([2, 7]);
+  expect([logins(), Buffer.from((answer as { frame: string }).frame, 'base64').readInt32BE(0)]).toEqual([
+    2, 7,
+  ]);
 });
 
 /** Each case fails, so that its frames and messages are kept. The credentials that they make go to the file `made`. */
@@ -122,14 +140,27 @@ export default { cases: [
 
 /** The secret as it is, as hex, and as base64 at each position in longer data. */
 function formsOf(secret: Buffer): string[] {
-  const inBase64 = [0, 1, 2].map((before) => Buffer.concat([Buffer.alloc(before), secret]).toString('base64').slice(4, -4));
-  return [secret.toString('latin1'), secret.toString('hex'), [...secret].map((byte) => byte.toString(16).padStart(2, '0')).join(' '), ...inBase64];
+  const inBase64 = [0, 1, 2].map((before) =>
+    Buffer.concat([Buffer.alloc(before), secret])
+      .toString('base64')
+      .slice(4, -4),
+  );
+  return [
+    secret.toString('latin1'),
+    secret.toString('hex'),
+    [...secret].map((byte) => byte.toString(16).padStart(2, '0')).join(' '),
+    ...inBase64,
+  ];
 }
 
 function textsIn(directory: string): string[] {
-  const files = readdirSync(directory, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  const files = readdirSync(directory, { recursive: true, withFileTypes: true }).filter((entry) =>
+    entry.isFile(),
+  );
   const contents = files.map((entry) => readFileSync(join(entry.parentPath, entry.name)));
-  return contents.map((bytes) => (bytes[0] === 0x1f && bytes[1] === 0x8b ? gunzipSync(bytes) : bytes).toString('latin1'));
+  return contents.map((bytes) =>
+    (bytes[0] === 0x1f && bytes[1] === 0x8b ? gunzipSync(bytes) : bytes).toString('latin1'),
+  );
 }
 
 test('no output has a password, token or key, also not as hex or base64', async () => {
@@ -138,12 +169,33 @@ test('no output has a password, token or key, also not as hex or base64', async 
   const config = written('admin.properties', `${loginOf('admin')}ssl.keystore.location=admin.pem`);
   written('user1.properties', loginOf('user1'));
   const head = 'schemaVersion: 1\nname: secured\nversion: "1"\nkind: broker\n';
-  const users = 'security: {setScramCredentials: true, users: [{commandConfig: user1.properties, mechanisms: [PLAIN, OAUTHBEARER]}]}';
+  const users =
+    'security: {setScramCredentials: true, users: [{commandConfig: user1.properties, mechanisms: [PLAIN, OAUTHBEARER]}]}';
   const out = join(folder, 'out');
   const run = start([
-    ...['run', `tcp:${listeners.SASL_SSL}`, '--subject', written('users.yaml', head + users), '--command-config', config],
-    ...['--cases', written('cases.mjs', leakyCases), '--select', 'own/*', '--select', 'produce/read-your-write'],
-    ...['--evidence', 'all', '--out', out, ...Object.keys(formats).flatMap((name) => ['--format', `${name}=${join(out, name)}`])],
+    ...[
+      'run',
+      `tcp:${listeners.SASL_SSL}`,
+      '--subject',
+      written('users.yaml', head + users),
+      '--command-config',
+      config,
+    ],
+    ...[
+      '--cases',
+      written('cases.mjs', leakyCases),
+      '--select',
+      'own/*',
+      '--select',
+      'produce/read-your-write',
+    ],
+    ...[
+      '--evidence',
+      'all',
+      '--out',
+      out,
+      ...Object.keys(formats).flatMap((name) => ['--format', `${name}=${join(out, name)}`]),
+    ],
   ]);
   const talkative = `commandConfig: admin.properties\nlaunch: {argv: [sh, -c, 'cat admin.properties admin.pem | head -n 9; exit 1']}`;
   const doctor = start(['doctor', '--subject', written('launch.yaml', head + talkative)]);
@@ -153,9 +205,15 @@ test('no output has a password, token or key, also not as hex or base64', async 
   expect(ran.stderr + ran.stdout).toContain(`--command-config ${config}`);
   expect(examined.stderr).toContain('sasl.password=****');
 
-  const made = readFileSync(join(folder, 'made'), 'utf8').trim().split('\n').map((hex) => Buffer.from(hex, 'hex'));
+  const made = readFileSync(join(folder, 'made'), 'utf8')
+    .trim()
+    .split('\n')
+    .map((hex) => Buffer.from(hex, 'hex'));
   const keyLines = key.split('\n').slice(1, 3);
-  const secrets = [...made, ...['password-of-admin', 'password-of-user1', ...keyLines].map((text) => Buffer.from(text))];
+  const secrets = [
+    ...made,
+    ...['password-of-admin', 'password-of-user1', ...keyLines].map((text) => Buffer.from(text)),
+  ];
   const outputs = [ran.stdout, ran.stderr, examined.stdout, examined.stderr, ...textsIn(out)];
   expect(made.map(({ length }) => length > 30)).toEqual([true, true, true, true, true]);
   expect(secrets.flatMap(formsOf).filter((form) => outputs.some((text) => text.includes(form)))).toEqual([]);

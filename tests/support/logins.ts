@@ -12,16 +12,28 @@ export interface TokenServer {
 }
 
 /** An OAuth token endpoint on this machine, for the client with these `id:secret`. */
-export async function tokenEndpoint(credentials: string, token: string, lifeSeconds = 3600): Promise<TokenServer> {
+export async function tokenEndpoint(
+  credentials: string,
+  token: string,
+  lifeSeconds = 3600,
+): Promise<TokenServer> {
   const requests: string[] = [];
   const server = createServer(async (request, response) => {
     requests.push((await request.toArray()).join(''));
     const isKnown = request.headers.authorization === `Basic ${Buffer.from(credentials).toString('base64')}`;
     response.writeHead(isKnown ? 200 : 401, { connection: 'close' });
-    response.end(JSON.stringify(isKnown ? { access_token: token, expires_in: lifeSeconds } : { error: request.headers.authorization }));
+    response.end(
+      JSON.stringify(
+        isKnown ? { access_token: token, expires_in: lifeSeconds } : { error: request.headers.authorization },
+      ),
+    );
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/token`, requests, close: () => void server.close() };
+  return {
+    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/token`,
+    requests,
+    close: () => void server.close(),
+  };
 }
 
 /** Waits until a broker shows a change. */

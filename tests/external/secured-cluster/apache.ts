@@ -57,7 +57,11 @@ const hosted: Config = {
 
 /** `open` is one broker; `hosted` are three with a controller and the policy. */
 export async function withApache(
-  { release, kind, home }: { readonly release: string; readonly kind: 'open' | 'hosted'; readonly home: string },
+  {
+    release,
+    kind,
+    home,
+  }: { readonly release: string; readonly kind: 'open' | 'hosted'; readonly home: string },
   work: (secured: Secured) => Promise<void>,
 ): Promise<void> {
   const plain = resolveToolchain(release, () => undefined);
@@ -79,10 +83,16 @@ export async function withApache(
   try {
     // A busy machine must not fence a broker: no case stops one.
     const patient = { 'broker.session.timeout.ms': '60000' };
-    await cluster.start({ ...(await security.settings(home, false)), ...patient, ...(kind === 'hosted' && hosted) });
+    await cluster.start({
+      ...(await security.settings(home, false)),
+      ...patient,
+      ...(kind === 'hosted' && hosted),
+    });
     const { address, securedPorts: ports } = cluster.node(1);
     const operator = await RawClient.connect(`${address.host}:${address.port}`);
-    await work({ home, authority: await security.authority, ports, operator, tool }).finally(() => operator.close());
+    await work({ home, authority: await security.authority, ports, operator, tool }).finally(() =>
+      operator.close(),
+    );
   } finally {
     await cluster.discard('kill');
   }

@@ -20,7 +20,15 @@ export interface RunChoice {
 }
 
 const prefix = 'team-a.';
-const anyAcl = { resourceTypeFilter: 1, resourceNameFilter: null, patternTypeFilter: 1, principalFilter: null, hostFilter: null, operation: 1, permissionType: 1 };
+const anyAcl = {
+  resourceTypeFilter: 1,
+  resourceNameFilter: null,
+  patternTypeFilter: 1,
+  principalFilter: null,
+  hostFilter: null,
+  operation: 1,
+  permissionType: 1,
+};
 
 /** Writes the file, and returns its name. */
 function configFor(user: string, { home }: Secured): string {
@@ -37,8 +45,13 @@ function configFor(user: string, { home }: Secured): string {
 
 /** What a run must leave as it was. */
 async function stateOf({ operator }: Secured): Promise<unknown> {
-  const names = rowsOf((await operator.call('Metadata', 1, { topics: null })).topics).map(({ name }) => String(name));
-  const sorted = (rows: unknown): string[] => rowsOf(rows as never).map((row) => JSON.stringify(row)).sort();
+  const names = rowsOf((await operator.call('Metadata', 1, { topics: null })).topics).map(({ name }) =>
+    String(name),
+  );
+  const sorted = (rows: unknown): string[] =>
+    rowsOf(rows as never)
+      .map((row) => JSON.stringify(row))
+      .sort();
   return {
     topics: names.filter((name) => !name.startsWith('__')).sort(),
     acls: sorted((await operator.call('DescribeAcls', 2, anyAcl)).resources),
@@ -47,7 +60,12 @@ async function stateOf({ operator }: Secured): Promise<unknown> {
   };
 }
 
-async function run(secured: Secured, name: string, keys: object, { release, select, timeoutScale }: RunChoice): Promise<{ results: readonly CaseResult[]; problems: string[] }> {
+async function run(
+  secured: Secured,
+  name: string,
+  keys: object,
+  { release, select, timeoutScale }: RunChoice,
+): Promise<{ results: readonly CaseResult[]; problems: string[] }> {
   const subject = join(secured.home, 'ktck.subject.yaml');
   writeFileSync(subject, stringify({ schemaVersion: 1, name, version: release, kind: 'broker', ...keys }));
   // A topic of somebody else, with the prefix of the run.
@@ -71,11 +89,21 @@ async function run(secured: Secured, name: string, keys: object, { release, sele
   });
   screen.write(`${name}: ${summaryLine(summary, `${folder}/report.html`)}\n`);
   const results = report?.cases ?? [];
-  const unsound = results.filter(({ verdict, claimedNotExercised }) => claimedNotExercised || !['pass', 'warn', 'inapplicable', 'untestable'].includes(verdict));
-  const problems = exitCode === 0 ? [] : [`${name}: exit ${exitCode}: ${unsound.map(({ caseId, axes }) => caseName(caseId, axes)).join(', ')}`];
+  const unsound = results.filter(
+    ({ verdict, claimedNotExercised }) =>
+      claimedNotExercised || !['pass', 'warn', 'inapplicable', 'untestable'].includes(verdict),
+  );
+  const problems =
+    exitCode === 0
+      ? []
+      : [
+          `${name}: exit ${exitCode}: ${unsound.map(({ caseId, axes }) => caseName(caseId, axes)).join(', ')}`,
+        ];
   if (summary.counts.pass === 0) problems.push(`${name}: no case has passed`);
   await eventually(async () => isDeepStrictEqual(await stateOf(secured), before)).catch(async () => {
-    problems.push(`${name}: the run has changed ${JSON.stringify(before)} to ${JSON.stringify(await stateOf(secured))}`);
+    problems.push(
+      `${name}: the run has changed ${JSON.stringify(before)} to ${JSON.stringify(await stateOf(secured))}`,
+    );
   });
   return { results, problems };
 }
@@ -84,7 +112,10 @@ async function run(secured: Secured, name: string, keys: object, { release, sele
 export async function runAsAdministrator(secured: Secured, choice: RunChoice): Promise<string[]> {
   const { ports, home, authority } = secured;
   writeFileSync(join(home, 'signer.pem'), authority.withKey());
-  const users = Array.from({ length: 8 }, (_, at) => ({ commandConfig: configFor(`user${at + 1}`, secured), mechanisms: ['PLAIN', 'OAUTHBEARER'] }));
+  const users = Array.from({ length: 8 }, (_, at) => ({
+    commandConfig: configFor(`user${at + 1}`, secured),
+    mechanisms: ['PLAIN', 'OAUTHBEARER'],
+  }));
   const security = {
     users,
     authorizer: true,
@@ -92,20 +123,46 @@ export async function runAsAdministrator(secured: Secured, choice: RunChoice): P
     listeners: { SASL_PLAINTEXT: [ports.SASL_PLAINTEXT], SSL: [ports.SSL] },
     certificateAuthority: 'signer.pem',
   };
-  return (await run(secured, 'administrator', { commandConfig: configFor('admin', secured), security }, choice)).problems;
+  return (
+    await run(secured, 'administrator', { commandConfig: configFor('admin', secured), security }, choice)
+  ).problems;
 }
 
 /** With every permission on one prefix and no other, and with quotas on bytes and on created partitions. */
 export async function runAsTenant(secured: Secured, choice: RunChoice): Promise<string[]> {
   const { operator } = secured;
   const [topic, group, transactionalId] = [2, 3, 5];
-  const allowed = { resourceName: prefix, resourcePatternType: 4, principal: 'User:user1', host: '*', operation: 2, permissionType: 3 };
-  await operator.call('CreateAcls', 2, { creations: [topic, group, transactionalId].map((resourceType) => ({ ...allowed, resourceType })) });
+  const allowed = {
+    resourceName: prefix,
+    resourcePatternType: 4,
+    principal: 'User:user1',
+    host: '*',
+    operation: 2,
+    permissionType: 3,
+  };
+  await operator.call('CreateAcls', 2, {
+    creations: [topic, group, transactionalId].map((resourceType) => ({ ...allowed, resourceType })),
+  });
   const rates = { producer_byte_rate: 250_000, consumer_byte_rate: 250_000, controller_mutation_rate: 3 };
   const ops = Object.entries(rates).map(([key, value]) => ({ key, value, remove: false }));
-  await operator.call('AlterClientQuotas', 1, { entries: [{ entity: [{ entityType: 'user', entityName: 'user1' }], ops }] });
-  const limits = { prefix, replicationFactor: 3, maxTopics: 10, maxRecordBytes: 1_000_000, maxConnectionsPerSecond: 20 };
-  const { results, problems } = await run(secured, 'tenant', { commandConfig: configFor('user1', secured), limits }, choice);
+  await operator.call('AlterClientQuotas', 1, {
+    entries: [{ entity: [{ entityType: 'user', entityName: 'user1' }], ops }],
+  });
+  const limits = {
+    prefix,
+    replicationFactor: 3,
+    maxTopics: 10,
+    maxRecordBytes: 1_000_000,
+    maxConnectionsPerSecond: 20,
+  };
+  const { results, problems } = await run(
+    secured,
+    'tenant',
+    { commandConfig: configFor('user1', secured), limits },
+    choice,
+  );
   const isNamed = results.some(({ reason }) => reason?.startsWith('the account lacks the permission'));
-  return isNamed || choice.select.length > 0 ? problems : [...problems, 'tenant: no case names a missing permission'];
+  return isNamed || choice.select.length > 0
+    ? problems
+    : [...problems, 'tenant: no case names a missing permission'];
 }
