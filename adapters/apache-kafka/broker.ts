@@ -13,7 +13,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type NodeAddress, SubjectUnavailable } from '../../conformance/driver/operations.ts';
 import { directoryNames } from '../common/files.ts';
 import { freePorts } from '../common/processes.ts';
-import { type ListenerPorts, portsFor, withListeners } from '../common/secured-cluster.ts';
+import { authorizerClasses, type ListenerPorts, portsFor, withListeners } from '../common/secured-cluster.ts';
 import { Refused } from '../common/subject.ts';
 import { ask } from './asking.ts';
 import { writeBootstrapCheckpoint } from './bootstrap-checkpoint.ts';
@@ -195,12 +195,15 @@ export class ApacheBroker {
         ? {}
         : { 'metadata.log.dir': join(this.home, config['metadata.log.dir']) }),
     };
-    const all = {
+    const all: Record<string, string> = {
       ...trimmed,
       ...this.settings(this.hasLeftSession),
       ...config,
       ...withListeners(own, this.#securedPorts),
     };
+    // In a migration the nodes of both modes get the same settings.
+    if ('process.roles' in own && all['authorizer.class.name'] === authorizerClasses.zk)
+      all['authorizer.class.name'] = authorizerClasses.kraft;
     return `${Object.entries(all)
       .map(([key, value]) => `${key}=${value}`)
       .join('\n')}\n`;

@@ -68,10 +68,13 @@ export function saslSettings(protocol: 'SASL_PLAINTEXT' | 'SASL_SSL'): Config {
   };
 }
 
+export const authorizerClasses = {
+  zk: 'kafka.security.authorizer.AclAuthorizer',
+  kraft: 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+};
+
 export const authorizerSettings = (isZk: boolean): Config => ({
-  'authorizer.class.name': isZk
-    ? 'kafka.security.authorizer.AclAuthorizer'
-    : 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'authorizer.class.name': authorizerClasses[isZk ? 'zk' : 'kraft'],
   'super.users': `User:${administrator};User:ANONYMOUS`,
 });
 

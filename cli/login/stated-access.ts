@@ -21,6 +21,8 @@ import { readStore } from './key-stores.ts';
 export interface AccessChoice {
   /** The file of `--command-config`, which wins over that of the subject file. */
   readonly commandConfig?: string | undefined;
+  /** The file of `--adapter`. */
+  readonly adapter?: string | undefined;
   readonly described?: { readonly path: string; readonly file: SubjectFile } | undefined;
 }
 

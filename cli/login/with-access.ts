@@ -28,6 +28,8 @@ export function withAccess<Opened>(adapter: Adapter<Opened>, choice: AccessChoic
         options.progress(`Not used for the subject ${address}: commandConfig, security.`);
         return await adapter.open(address, options);
       }
+      if (choice.adapter !== undefined)
+        options.progress(`${choice.adapter} must use the login itself: it gets it as options.access.`);
       const access = await (await import('./stated-access.ts')).accessOf(choice, options);
       return await adapter.open(address, { ...options, access });
     },
