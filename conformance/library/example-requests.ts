@@ -37,6 +37,10 @@ export async function exampleRequests(
     axis: { codec: 'gzip' },
     directory: '/tmp/ktck/case',
   };
-  for (const definition of cases) await definition.run(context).catch(() => undefined);
+  for (const definition of cases) {
+    const given = definition.example?.();
+    if (given === undefined) await definition.run(context).catch(() => undefined);
+    else if (!examples.has(given.operation)) examples.set(given.operation, given);
+  }
   return examples;
 }

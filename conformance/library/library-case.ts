@@ -14,6 +14,8 @@ export interface LibraryCase extends CaseFacts {
   readonly axes?: Readonly<Record<string, readonly string[]>>;
   /** The case kills the process of the library. */
   readonly kills?: boolean;
+  /** A request with a correct answer, of a case that compares answers in parts. */
+  example?(): { readonly operation: LibraryOperationName; readonly args: object; readonly ok: object };
   run(context: LibraryContext): Promise<void>;
 }
 

@@ -1,6 +1,7 @@
 /** All cases for libraries, in the order of their ids. */
 import { assignorCases } from './cases/assignor-cases.ts';
 import { compactionCases } from './cases/compaction-cases.ts';
+import { decisionCases } from './cases/decision-cases.ts';
 import { hashCases } from './cases/hash-cases.ts';
 import { indexCases } from './cases/index-cases.ts';
 import { logCases } from './cases/log-cases.ts';
@@ -12,6 +13,7 @@ import type { LibraryCase } from './library-case.ts';
 export const libraryCases: readonly LibraryCase[] = [
   ...assignorCases,
   ...compactionCases,
+  ...decisionCases,
   ...hashCases,
   ...indexCases,
   ...logCases,

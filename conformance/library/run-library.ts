@@ -7,6 +7,7 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LibrarySubject } from '../driver/library/subject.ts';
+import { appliesTo } from '../driver/releases.ts';
 import { caseResult, refusedResult } from '../runner/case-result.ts';
 import { type Pattern, parsePattern, type Refusal, wantsAxis } from '../runner/plan.ts';
 import type { CaseResult, Evidence } from '../runner/result.ts';
@@ -45,7 +46,7 @@ export async function runLibrary(options: LibraryRunOptions): Promise<RunOutcome
     for (const axis of isOffered ? axesOf(definition, patterns) : [{}]) {
       if (options.signal?.aborted) stoppedEarly = stopReason(options.signal);
       if (stoppedEarly !== undefined) break;
-      const refusal = refusalOf(definition, options.subject, faults);
+      const refusal = refusalOf(definition, options, faults);
       if (!refusal) options.started(definition, axis);
       const result = refusal
         ? refusedResult(definition, axis, refusal, elapsedMs(), options)
@@ -74,10 +75,16 @@ export const lackingFor = ({ operations }: LibraryCase, subject: LibrarySubject)
   operations.filter((operation) => !subject.operations.has(operation));
 
 /** Why the case cannot run on this library, or `undefined`. */
-function refusalOf(definition: LibraryCase, subject: LibrarySubject, faults: number): Refusal | undefined {
+function refusalOf(definition: LibraryCase, { subject, claims }: LibraryRunOptions, faults: number): Refusal | undefined {
   const lacking = lackingFor(definition, subject);
   if (lacking.length > 0)
     return { verdict: 'inapplicable', reason: `the library does not offer ${lacking.join(', ')}` };
+  const { since, until } = definition;
+  if (!appliesTo(claims.release, since, until)) {
+    const releases = until === undefined ? `since ${since}` : `before ${until}`;
+    const reason = `it is about releases ${releases}, and the library is tested as ${claims.release}: name its release with --release`;
+    return { verdict: 'inapplicable', reason };
+  }
   if (definition.kills && !subject.kill) {
     const reason = `${subject.source} runs in the process of ktck, which cannot kill it`;
     return { verdict: 'untestable', cause: 'capability', reason };

@@ -42,6 +42,16 @@ const examples: readonly Example[] = [
     bug: ['entries[middle][0] <= target', 'entries[middle][0] < target', 'index/offset-lookup'],
   },
   {
+    file: 'python/controller.py',
+    tool: ['python3', '--version'],
+    passes: ['decisions/election-after-loss', 'decisions/session-expiry', 'decisions/votes'],
+    bug: [
+      'log_end >= (config["lastEpoch"], int(config["logEndOffset"]))',
+      'log_end[1] >= int(config["logEndOffset"])',
+      'decisions/votes',
+    ],
+  },
+  {
     file: 'go/adapter.go',
     tool: ['go', 'version'],
     passes: [...logs.map((name) => `log/${name}`), 'records/checksum'],

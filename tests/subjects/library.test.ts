@@ -22,8 +22,9 @@ const elsewhere = 'varint.decode';
 
 /** The same value with other numbers, flags and bytes, and shorter lists. */
 function altered(value: unknown): unknown {
-  if (typeof value === 'number') return value === 0 ? 1 : value - 1;
+  if (typeof value === 'number') return value <= 0 ? 1 : value - 1;
   if (typeof value === 'boolean') return !value;
+  if (typeof value === 'string' && /^([A-Z_]+|[\w-]{22})$/.test(value)) return value; // A name or a uuid.
   if (typeof value === 'string')
     return /^-?\d+$/.test(value) ? String(BigInt(value) + 1n) : value.slice(0, -8);
   if (Array.isArray(value)) return value.slice(1).map(altered);
@@ -49,12 +50,18 @@ const briefly = (definition: LibraryCase): LibraryCase => ({
   ),
 });
 
+/** Each case runs under a release that it is about. */
 async function run(subject: LibrarySubject, cases = libraryCases): Promise<readonly CaseResult[]> {
+  const [older, newer] = [cases.filter(({ until }) => until), cases.filter(({ until }) => !until)];
+  return [...(await runAs('4.3.1', subject, newer)), ...(await runAs('3.9.2', subject, older))];
+}
+
+async function runAs(release: string, subject: LibrarySubject, cases: readonly LibraryCase[]) {
   const { results } = await runLibrary({
     subject,
     cases,
     select: [],
-    claims: { profiles: ['protocol', 'disk', 'apache'], release: '4.3.1' },
+    claims: { profiles: ['protocol', 'disk', 'apache'], release },
     seed: 1,
     failFast: false,
     workDirectory,

@@ -1,10 +1,12 @@
 /**
- * The operations on a library: a codec, an index, a log or an assignor that is tested without a broker. A subject offers those that it has.
+ * The operations on a library: a codec, an index, a log, an assignor or a controller that is tested without a broker. A subject offers those that it has.
  *
  * Shape   `noun.verb`. docs/generated/adapter-operations.md lists them with their JSON Schemas.
  * Errors  an answer is `ok`, `error {code, message}` or `unsupported {feature, reason}`.
  */
 import type { OperationError } from '../operations.ts';
+import { decisionOperations } from './decisions.ts';
+import { operation } from './operation.ts';
 import {
   bytes,
   flag,
@@ -13,7 +15,6 @@ import {
   object,
   oneOf,
   orNull,
-  type Shape,
   text,
   tree,
   type ValueOf,
@@ -22,18 +23,6 @@ import {
 
 /** The version of the contract between the runner and a library. */
 export const libraryProtocol = 1;
-
-interface Operation<Args, Ok> {
-  readonly does: string;
-  readonly args: Shape<Args>;
-  readonly ok: Shape<Ok>;
-}
-
-const operation = <Args, Ok>(does: string, args: Shape<Args>, ok: Shape<Ok>): Operation<Args, Ok> => ({
-  does,
-  args,
-  ok,
-});
 
 /** The first operation on a `stdio:` command. */
 export const hello = operation(
@@ -258,6 +247,7 @@ export const libraryOperations = {
     object({ batches: bytes }),
   ),
   'log.flush': operation('Writes everything to the disk, so that it survives a kill.', nothing, nothing),
+  ...decisionOperations,
 } as const;
 
 export type LibraryOperationName = keyof typeof libraryOperations;

@@ -20,6 +20,8 @@ export const bytes = shape<string>({
   type: 'string',
   pattern: '^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$',
 });
+/** 16 bytes as 22 characters of URL-safe base64. */
+export const uuid = shape<string>({ type: 'string', pattern: '^[A-Za-z0-9_-]{22}$' });
 export const text = shape<string>({ type: 'string' });
 export const flag = shape<boolean>({ type: 'boolean' });
 

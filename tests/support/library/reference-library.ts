@@ -38,6 +38,7 @@ import {
 } from '../../../reference/testing/disk-log.ts';
 import { seededRandom } from '../../../reference/testing/disk-random.ts';
 import { compacted, lookedUp } from './compaction.ts';
+import { decisions } from './decisions.ts';
 import type { Handlers } from './serve.ts';
 import { LibraryError, serve } from './serve.ts';
 
@@ -367,5 +368,5 @@ const ids: Handlers = {
   'uuid.parse': ({ text }) => ({ bytes: Buffer.from(uuidFromBase64(text)!, 'hex').toString('base64') }),
 };
 
-const handlers: Handlers = { ...ids, ...codec, ...indexes, ...segments, ...logs, ...others };
+const handlers: Handlers = { ...ids, ...codec, ...indexes, ...segments, ...logs, ...others, ...decisions };
 serve(createInterface({ input: process.stdin }), handlers);

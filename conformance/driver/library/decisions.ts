@@ -1,0 +1,207 @@
+/**
+ * The operations that ask a controller, a voter or a replica for one decision, without a cluster: state + input → state + response.
+ *
+ * Shape   `config` is what the decision reads but does not change. Each request stands alone. spec/vectors/decisions has the examples.
+ * Units   broker ids, with −1 for "none"; error codes of the protocol, with 0 for success.
+ */
+import { operation } from './operation.ts';
+import { anyOf, flag, int64, list, object, oneOf, orNull, type Shape, text, uuid, whole } from './shapes.ts';
+
+const decision = <Config, State, Input, Response>(
+  does: string,
+  parts: {
+    readonly config: Shape<Config>;
+    readonly state: Shape<State>;
+    readonly input: Shape<Input>;
+    readonly response: Shape<Response>;
+  },
+) => {
+  const { config, state, input, response } = parts;
+  return operation(does, object({ config, state, input }), object({ state, response }));
+};
+
+const id = whole();
+const ids = list(id);
+const epoch = whole();
+const errorCode = whole(-1, 32_767);
+
+const broker = { id, epoch: int64, state: oneOf('FENCED', 'UNFENCED', 'CONTROLLED_SHUTDOWN') };
+
+const partition = object({
+  leader: id,
+  leaderEpoch: epoch,
+  partitionEpoch: epoch,
+  leaderRecoveryState: oneOf(0, 1),
+  replicas: ids,
+  isr: ids,
+  addingReplicas: ids,
+  removingReplicas: ids,
+  eligibleLeaderReplicas: ids,
+  lastKnownElr: ids,
+});
+
+const cluster = object({ brokers: list(object(broker)), partition });
+const settings = { minInsyncReplicas: whole(1), uncleanLeaderElection: flag, keepsEligibleLeaders: flag };
+
+const ofControllers = {
+  'controller.registerBroker': decision(
+    'Decides a BrokerRegistration in a cluster with one partition. `sessions` are the brokers whose process still has a session, and `nextOffset` is the ' +
+      'offset of the next metadata record. The broker supports this range of metadata.version, and all other features. After an error the broker epoch is -1.',
+    {
+      config: object({ ...settings, nextOffset: int64, clusterId: text, metadataVersion: whole(1), sessions: ids }),
+      state: object({ brokers: list(object({ ...broker, incarnationId: uuid, logDirs: list(uuid) })), partition }),
+      input: object({
+        brokerId: id,
+        clusterId: text,
+        incarnationId: uuid,
+        logDirs: list(uuid),
+        minMetadataVersion: whole(0),
+        maxMetadataVersion: whole(0),
+        previousBrokerEpoch: int64,
+      }),
+      response: object({ errorCode, brokerEpoch: int64 }),
+    },
+  ),
+  'controller.heartbeats': decision(
+    'Decides BrokerHeartbeat requests one after the other, at a controller that has just become active. The epoch of a broker is the offset of its ' +
+      'registration, and `nextOffset` is the offset of the next metadata record.',
+    {
+      config: object({ ...settings, nextOffset: int64 }),
+      state: cluster,
+      input: list(
+        object({ brokerId: id, brokerEpoch: int64, currentMetadataOffset: int64, wantFence: flag, wantShutDown: flag }),
+      ),
+      response: list(object({ errorCode, isCaughtUp: flag, isFenced: flag, shouldShutDown: flag })),
+    },
+  ),
+  'controller.expireSession': decision('Ends the session of a broker that has sent no heartbeat in time.', {
+    config: object(settings),
+    state: cluster,
+    input: object({ brokerId: id }),
+    response: object({}),
+  }),
+  'controller.alterPartition': decision(
+    'Decides an AlterPartition for the partition. The error code is that of the whole response, or else that of the partition.',
+    {
+      config: object(settings),
+      state: cluster,
+      input: object({
+        brokerId: id,
+        brokerEpoch: int64,
+        leaderEpoch: epoch,
+        partitionEpoch: epoch,
+        leaderRecoveryState: oneOf(0, 1),
+        newIsr: list(object({ brokerId: id, brokerEpoch: int64 })),
+      }),
+      response: object({ errorCode }),
+    },
+  ),
+  'controller.electLeader': decision('Decides an ElectLeaders for the partition.', {
+    config: object(settings),
+    state: cluster,
+    input: object({ electionType: oneOf('PREFERRED', 'UNCLEAN') }),
+    response: object({ errorCode }),
+  }),
+} as const;
+
+const ofVoters = {
+  'quorum.vote': decision(
+    'Decides a Vote at a voter of the metadata quorum whose log ends at `logEndOffset`, in `lastEpoch`. The state is the durable one. The node leads if ' +
+      '`leaderId` is its own id, has just fetched from any other leader, and is a candidate if `votedId` is its own id. The error code is that of the whole ' +
+      'response, or else that of the partition.',
+    {
+      config: object({ nodeId: id, voters: ids, clusterId: text, lastEpoch: epoch, logEndOffset: int64 }),
+      state: object({ epoch, leaderId: id, votedId: id }),
+      input: object({
+        clusterId: text,
+        voterId: id,
+        candidateId: id,
+        candidateEpoch: epoch,
+        lastEpoch: epoch,
+        logEndOffset: int64,
+        preVote: flag,
+      }),
+      response: object({ errorCode, voteGranted: flag, leaderId: id, leaderEpoch: epoch }),
+    },
+  ),
+  'quorum.commit': decision(
+    'Notes a Fetch at the leader of the metadata quorum, whose log is flushed up to `logEndOffset`. `followers` are those that have fetched in its epoch. ' +
+      'Returns the high watermark, or -1 while the leader has none.',
+    {
+      config: object({ nodeId: id, voters: ids, epochStartOffset: int64, logEndOffset: int64 }),
+      state: object({ followers: list(object({ id, logEndOffset: int64 })) }),
+      input: object({ replicaId: id, fetchOffset: int64 }),
+      response: object({ highWatermark: int64 }),
+    },
+  ),
+} as const;
+
+const epochs = list(object({ leaderEpoch: epoch, startOffset: int64 }));
+const divergingEpoch = orNull(object({ leaderEpoch: epoch, endOffset: int64 }));
+const leadership = { partition: whole(0), leader: id, leaderEpoch: epoch };
+
+const leaderEvent = anyOf(
+  object({ event: oneOf('append'), acks: oneOf(1, -1) }),
+  object({
+    event: oneOf('fetch'),
+    replicaId: id,
+    replicaEpoch: int64,
+    currentLeaderEpoch: epoch,
+    fetchOffset: int64,
+    lastFetchedEpoch: epoch,
+  }),
+  object({ event: oneOf('wait'), ms: whole(0) }),
+  object({ event: oneOf('answer'), errorCode }),
+);
+
+const ofReplicas = {
+  'broker.leaderAndIsr': decision(
+    'Applies a LeaderAndIsr for one topic at a broker in ZooKeeper mode. The state has the partitions of which the broker has a log. Brokers 1 to 3 are ' +
+      'alive, all replicas are in sync, and the partition epoch equals the leader epoch.',
+    {
+      config: object({ brokerId: id, brokerEpoch: int64 }),
+      state: object({ controllerEpoch: epoch, topicId: uuid, partitions: list(object(leadership)) }),
+      input: object({
+        controllerEpoch: epoch,
+        brokerEpoch: int64,
+        topicId: uuid,
+        partitions: list(object({ ...leadership, replicas: ids })),
+      }),
+      response: object({ errorCode, partitions: list(object({ partition: whole(0), errorCode })) }),
+    },
+  ),
+  'leader.replicate': decision(
+    'Plays events at a broker that has just become the leader of a partition. Its log begins at offset 0, and has one batch for each offset, of the ' +
+      'earlier `epochs`. `append` adds one record, and does not wait for replicas. `fetch` is a Fetch of a follower that does not wait. `wait` lets time pass, ' +
+      'and then looks for followers that lag. `answer` is the response of the controller to the open AlterPartition. The outcome of each event has its ' +
+      'error code, the ISR that the leader has proposed because of it, and the high watermark after it.',
+    {
+      config: object({
+        brokerId: id,
+        leaderEpoch: epoch,
+        epochs,
+        replicas: ids,
+        minInsyncReplicas: whole(1),
+        replicaLagTimeMaxMs: whole(1),
+        brokers: list(object(broker)),
+      }),
+      state: object({ isr: ids, logEndOffset: int64, highWatermark: int64 }),
+      input: list(leaderEvent),
+      response: list(object({ errorCode, divergingEpoch, proposedIsr: orNull(ids), highWatermark: int64 })),
+    },
+  ),
+  'follower.applyFetch': decision(
+    'Applies a Fetch response without records at a follower. Its log begins at offset 0, and has one batch for each offset, of these `epochs`. Returns the ' +
+      'position in its next Fetch.',
+    {
+      config: object({ brokerId: id, leaderEpoch: epoch, epochs }),
+      state: object({ logEndOffset: int64, highWatermark: int64 }),
+      input: object({ highWatermark: int64, logStartOffset: int64, divergingEpoch }),
+      response: object({ currentLeaderEpoch: epoch, fetchOffset: int64, lastFetchedEpoch: epoch, logStartOffset: int64 }),
+    },
+  ),
+} as const;
+
+export const decisionOperations = { ...ofControllers, ...ofVoters, ...ofReplicas } as const;
+
+export type DecisionName = keyof typeof decisionOperations;

@@ -1,0 +1,30 @@
+/**
+ * Plays the vectors of spec/vectors/decisions on each mutant of their requirements. Each must violate one.
+ *
+ * Shape   arguments are ids of mutants, or their beginnings; without any, all are tried.
+ * Errors  exit 1 if a mutant passes that is not listed here, or a listed one fails.
+ */
+import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
+import { decisionCases } from '../../conformance/library/cases/decision-cases.ts';
+import { violatedBy } from '../vectors/play-decisions.ts';
+
+/** Mutants whose change no operation can show, with the reason. */
+const outOfReach: Readonly<Record<string, string>> = {};
+
+const wanted = process.argv.slice(2);
+const checked = new Set<string>(decisionCases.flatMap(({ checks }) => checks));
+const mutants = (await loadMutants()).filter(
+  ({ id, requirement }) => checked.has(requirement) && (wanted.length === 0 || wanted.some((start) => id.startsWith(start))),
+);
+
+let found = 0;
+for (const mutant of mutants) {
+  const violated = await violatedBy([mutant]);
+  const reason = outOfReach[mutant.id];
+  const isFound = violated.length > 0;
+  if (isFound) found++;
+  if (isFound === (reason !== undefined)) process.exitCode = 1;
+  const outcome = isFound ? `violates ${violated.join(', ')}` : `passes: ${reason ?? 'add a vector that it fails'}`;
+  process.stdout.write(`${mutant.id} ${outcome}\n`);
+}
+process.stdout.write(`The vectors find ${found} of ${mutants.length} mutants.\n`);

@@ -1,0 +1,63 @@
+/** LeaderAndIsr at a broker of the reference in ZooKeeper mode as an operation. The state is made by a request, too. */
+import type { LibraryArgs, LibraryOk } from '../../../conformance/driver/library/operations.ts';
+import { MetadataDelta } from '../../../reference/cluster/metadata/delta.ts';
+import { uuidFromBase64, uuidToBase64 } from '../../../reference/core/protocol/uuid.ts';
+import { Fetchers } from '../../../reference/partitions/followers/fetchers.ts';
+import type { ControlContext } from '../../../reference/partitions/leader-and-isr/control-context.ts';
+import { ControlFence } from '../../../reference/partitions/leader-and-isr/control-fence.ts';
+import { leaderAndIsrHandler } from '../../../reference/partitions/leader-and-isr/leader-and-isr.ts';
+import { MetadataCache } from '../../../reference/partitions/leader-and-isr/metadata-cache.ts';
+import { updateMetadataHandler } from '../../../reference/partitions/leader-and-isr/update-metadata.ts';
+import { ReplicaRig } from '../../../reference/testing/replica-rig.ts';
+import { handle } from './handle.ts';
+import type { Handlers } from './serve.ts';
+
+type Args = LibraryArgs<'broker.leaderAndIsr'>;
+
+const alive = [1, 2, 3];
+
+/** A broker that knows the live brokers. Its fetchers never get a turn. */
+function contextOf(rig: ReplicaRig, { brokerId: nodeId, brokerEpoch: epoch }: Args['config']): ControlContext {
+  const { replicas } = rig;
+  const cache = new MetadataCache();
+  replicas.publish(new MetadataDelta(), cache.image, rig.now);
+  const brokerEpoch = (): number => Number(epoch);
+  const channelTo = () => ({ ask: () => undefined, close: () => undefined });
+  const fetchers = new Fetchers({ nodeId, replicas, config: () => rig.config, brokerEpoch, channelTo });
+  const fence = new ControlFence(brokerEpoch);
+  const context = { nodeId, fence, cache, replicas, fetchers, changed: () => undefined, isStopping: () => false };
+  const endpoints = [{ host: '127.0.0.1', port: 1, listener: 'PLAINTEXT', securityProtocol: 0 }];
+  const liveBrokers = alive.map((id) => ({ id, endpoints, rack: null }));
+  handle(updateMetadataHandler(context), ['UpdateMetadata', 8], { liveBrokers }, rig.now);
+  return context;
+}
+
+function send(rig: ReplicaRig, context: ControlContext, input: Args['input']): LibraryOk<'broker.leaderAndIsr'>['response'] {
+  const partitionStates = input.partitions.map(({ partition, ...state }) => ({
+    ...state,
+    partitionIndex: partition,
+    partitionEpoch: state.leaderEpoch,
+    isr: state.replicas,
+  }));
+  const request = {
+    controllerEpoch: input.controllerEpoch,
+    brokerEpoch: Number(input.brokerEpoch),
+    topicStates: [{ topicName: 't', topicId: uuidFromBase64(input.topicId)!, partitionStates }],
+  };
+  const { errorCode, topics } = handle(leaderAndIsrHandler(context), ['LeaderAndIsr', 7], request, rig.now);
+  const results = topics.flatMap(({ partitionErrors }) => partitionErrors);
+  return { errorCode, partitions: results.map((one) => ({ partition: one.partitionIndex, errorCode: one.errorCode })) };
+}
+
+export const controlDecisions: Handlers = {
+  'broker.leaderAndIsr': ({ config, state, input }) => {
+    const rig = new ReplicaRig({}, { id: config.brokerId });
+    const context = contextOf(rig, config);
+    const known = state.partitions.map((one) => ({ ...one, replicas: alive }));
+    send(rig, context, { ...state, brokerEpoch: config.brokerEpoch, partitions: known });
+    const response = send(rig, context, input);
+    const partitions = [...rig.replicas.partitions()].map(({ partition, leader, leaderEpoch }) => ({ partition, leader, leaderEpoch }));
+    const topicId = uuidToBase64(rig.replicas.topicId('t')!);
+    return { state: { controllerEpoch: context.fence.controllerEpoch, topicId, partitions }, response };
+  },
+};

@@ -1,0 +1,109 @@
+/** The decisions of a leader and of a follower of the reference as operations, on a replica manager with a simulated disk. */
+import type { LibraryArgs, LibraryOk } from '../../../conformance/driver/library/operations.ts';
+import { type LeaderEpoch, offset } from '../../../reference/core/base/ids.ts';
+import type { PartitionData } from '../../../reference/core/protocol/generated/FetchResponse.ts';
+import { FollowedPartition } from '../../../reference/partitions/followers/followed-partition.ts';
+import type { Partition } from '../../../reference/partitions/replication/partition.ts';
+import { isLogError } from '../../../reference/storage/log/log-results.ts';
+import { batchOf, ReplicaRig, type TopicShape } from '../../../reference/testing/replica-rig.ts';
+import type { Handlers } from './serve.ts';
+
+type Event = LibraryArgs<'leader.replicate'>['input'][number];
+type Outcome = LibraryOk<'leader.replicate'>['response'][number];
+type Result = Partial<Pick<Outcome, 'errorCode' | 'divergingEpoch'>>;
+type Log = Pick<LibraryArgs<'follower.applyFetch'>, 'config' | 'state'>;
+
+const topicId = '7'.repeat(32);
+const otherBroker = 99;
+
+/** A follower with one batch for each offset. */
+function followerWith(rig: ReplicaRig, { config, state }: Log, shape: TopicShape): Partition {
+  rig.topic('t', topicId, { ...shape, leader: otherBroker });
+  const partition = rig.replicas.find('t', 0) as Partition;
+  for (let next = 0; next < Number(state.logEndOffset); next++) {
+    const { leaderEpoch } = config.epochs.findLast(({ startOffset }) => Number(startOffset) <= next)!;
+    partition.log.appendAsLeader(batchOf(['record']), { leaderEpoch: leaderEpoch as LeaderEpoch, now: rig.now, origin: 'client' });
+  }
+  partition.log.updateHighWatermark(offset(Number(state.highWatermark)));
+  return partition;
+}
+
+const endsOf = ({ log }: Partition): Log['state'] => ({
+  logEndOffset: String(log.logEndOffset),
+  highWatermark: String(log.highWatermark),
+});
+
+function fetched(rig: ReplicaRig, event: Extract<Event, { event: 'fetch' }>): Result {
+  const { replicaId, replicaEpoch, currentLeaderEpoch, fetchOffset, lastFetchedEpoch } = event;
+  const position = { partition: 0, currentLeaderEpoch, fetchOffset: Number(fetchOffset), lastFetchedEpoch, partitionMaxBytes: 1 << 20 };
+  const { responses } = rig.ask('Fetch', 17, {
+    replicaState: { replicaId, replicaEpoch: Number(replicaEpoch) },
+    maxWaitMs: 0,
+    topics: [{ topicId, partitions: [position] }],
+  }).answer;
+  const { errorCode, divergingEpoch } = responses[0]!.partitions[0]!;
+  const { epoch, endOffset } = divergingEpoch;
+  return { errorCode, divergingEpoch: epoch < 0 ? null : { leaderEpoch: epoch, endOffset: String(endOffset) } };
+}
+
+function answer(rig: ReplicaRig, errorCode: number): void {
+  const proposal = rig.proposals.at(-1)!;
+  const { leaderEpoch, partitionEpoch } = proposal;
+  const isr = proposal.isr.map(({ brokerId }) => brokerId);
+  const leader = rig.replicas.nodeId;
+  rig.replicas.isrAnswered(proposal, { errorCode, leader, leaderEpoch, isr, partitionEpoch: partitionEpoch + 1 }, rig.now);
+}
+
+function played(rig: ReplicaRig, partition: Partition, event: Event): Result {
+  switch (event.event) {
+    case 'append': {
+      const appended = partition.append(batchOf(['record']), event.acks, rig.now);
+      return isLogError(appended) ? { errorCode: appended.error } : {};
+    }
+    case 'fetch':
+      return fetched(rig, event);
+    case 'wait':
+      rig.advance(event.ms);
+      partition.removeLagging(rig.now);
+      return {};
+    case 'answer':
+      answer(rig, event.errorCode);
+      return {};
+  }
+}
+
+export const replicaDecisions: Handlers = {
+  'leader.replicate': ({ config, state, input }) => {
+    const { brokerId, leaderEpoch, replicas } = config;
+    const rig = new ReplicaRig({ 'replica.lag.time.max.ms': String(config.replicaLagTimeMaxMs) }, { id: brokerId });
+    for (const { id, epoch, state: life } of config.brokers)
+      rig.broker(id, { epoch: Number(epoch), fenced: life === 'FENCED', inControlledShutdown: life === 'CONTROLLED_SHUTDOWN' });
+    const shape = { replicas, isr: state.isr, config: { 'min.insync.replicas': String(config.minInsyncReplicas) } };
+    const partition = followerWith(rig, { config, state }, { ...shape, leaderEpoch: leaderEpoch - 1 });
+    rig.topic('t', topicId, { ...shape, leader: brokerId, leaderEpoch });
+    const response = input.map((event): Outcome => {
+      const earlier = rig.proposals.length;
+      const { errorCode = 0, divergingEpoch = null } = played(rig, partition, event);
+      const proposedIsr = rig.proposals[earlier]?.isr.map((replica) => replica.brokerId) ?? null;
+      return { errorCode, divergingEpoch, proposedIsr, highWatermark: String(partition.highWatermark) };
+    });
+    return { state: { isr: replicas.filter((id) => partition.isInSync(id)), ...endsOf(partition) }, response };
+  },
+  'follower.applyFetch': ({ config, state, input }) => {
+    const { brokerId, leaderEpoch } = config;
+    const rig = new ReplicaRig({}, { id: brokerId });
+    const partition = followerWith(rig, { config, state }, { replicas: [otherBroker, brokerId], leaderEpoch });
+    const followed = new FollowedPartition(partition, partition.leaderEpoch, rig.now.monotonicMs);
+    followed.begin(rig.now);
+    const data: Partial<PartitionData> = {
+      errorCode: 0,
+      highWatermark: Number(input.highWatermark),
+      logStartOffset: Number(input.logStartOffset),
+      records: null,
+      divergingEpoch: { epoch: input.divergingEpoch?.leaderEpoch ?? -1, endOffset: Number(input.divergingEpoch?.endOffset ?? -1) },
+    };
+    followed.fetched(data as PartitionData, followed.position(0).fetchOffset, rig.now);
+    const { currentLeaderEpoch, fetchOffset, lastFetchedEpoch, logStartOffset } = followed.position(0);
+    return { state: endsOf(partition), response: { currentLeaderEpoch, fetchOffset: String(fetchOffset), lastFetchedEpoch, logStartOffset: String(logStartOffset) } };
+  },
+};

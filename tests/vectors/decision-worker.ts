@@ -1,0 +1,12 @@
+/**
+ * The thread of mutants of the reference: replaces their texts while the sources are loaded, and then performs all cases of decisions.
+ *
+ * Shape   `workerData` is a list of mutants. The only message is the list of the requirements that are violated.
+ */
+import { parentPort, workerData } from 'node:worker_threads';
+import { type Replacement, replaceWhenLoaded } from '../../adapters/reference/replace-when-loaded.ts';
+
+for (const mutant of workerData as Replacement[]) replaceWhenLoaded(mutant);
+const { violatedRequirements } = await import('./play-decisions.ts');
+const { decisions } = await import('../support/library/decisions.ts');
+parentPort!.postMessage(await violatedRequirements(decisions));

@@ -1,0 +1,68 @@
+/** Tests the vectors of spec/vectors/decisions and their comparison. tests/subjects/library.test.ts runs them on the reference, by `stdio:`. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { expect, test } from 'vitest';
+import { loadMutants } from '../../adapters/reference/mutant-adapter.ts';
+import { makeExpect } from '../../conformance/driver/expectations.ts';
+import { decisionCases } from '../../conformance/library/cases/decision-cases.ts';
+import { decisionVectors, expectDecision } from '../../conformance/library/decision-vectors.ts';
+import { violatedBy } from './play-decisions.ts';
+
+const vectors = readdirSync(join(import.meta.dirname, '../../spec/vectors/decisions')).flatMap((file) =>
+  decisionVectors(basename(file, '.json')),
+);
+const keyOf = ({ config, state, input }) => JSON.stringify({ config, state, input });
+
+/** Where the expected answer of a vector differs from it after a change. */
+function failures(title: string, change: (answer) => void): (string | undefined)[] {
+  const vector = vectors.find((each) => each.title === title)!;
+  const answer = structuredClone(vector.expected);
+  change(answer);
+  const failed = [];
+  const declared = vector.checks.map(({ requirement }) => requirement);
+  expectDecision(makeExpect(declared, ({ passed, at }) => passed || failed.push(at)), vector, answer);
+  return failed;
+}
+
+test('every vector belongs to exactly one case', async () => {
+  const asked: string[] = [];
+  const call = async (_, args) => {
+    asked.push(keyOf(args));
+    return {};
+  };
+  for (const { run, checks } of decisionCases) await run({ call, expect: makeExpect(checks, () => undefined) });
+  expect(asked.sort()).toEqual(vectors.map(keyOf).sort());
+});
+
+test('sets may have any order, and the assignment may not', () => {
+  const title = 'AlterPartition that lacks the leader is rejected';
+  expect(failures(title, ({ state }) => state.brokers.reverse() && state.partition.isr.reverse())).toEqual([]);
+  expect(failures(title, ({ state }) => state.partition.replicas.reverse())).toEqual([`field /state/partition/replicas of "${title}"`]);
+});
+
+test('a new broker epoch may be any larger one', () => {
+  const withEpoch = (brokerEpoch: string) =>
+    failures('A new process gets a larger broker epoch, and is fenced', ({ response }) => Object.assign(response, { brokerEpoch }));
+  expect(withEpoch('31')).toEqual([]);
+  expect(withEpoch('30')).toHaveLength(1);
+});
+
+test('a part that no requirement of the vector determines is free', () => {
+  const title = 'The next replica in the assignment succeeds a lost leader';
+  expect(failures(title, ({ state }) => Object.assign(state.partition, { partitionEpoch: 77 }))).toEqual([]);
+});
+
+// tests/external/examples.external.ts runs the example.
+test('the guide quotes the example of a controller, and a vector', () => {
+  const read = (path: string) => readFileSync(join(import.meta.dirname, '../..', path), 'utf8');
+  const guide = read('docs/guides/test-your-library.md');
+  expect(read('examples/python/controller.py')).toContain(/```python\n([^`]+)```/.exec(guide)![1]);
+  expect(vectors.map(({ title }) => title)).toContain(/voteGranted of "([^"]+)"/.exec(guide)![1]);
+});
+
+// tests/external/decision-mutants.external.ts tries all mutants of these requirements, one at a time.
+test('a mutant of each file violates its requirement', async () => {
+  const ids = ['CTL-013-a', 'ELE-003-a', 'FEN-004-a', 'ISR-001-a', 'ISR-005-a', 'QUO-056-a', 'REG-003-a', 'REP-014-a'];
+  const mutants = (await loadMutants()).filter(({ id }) => ids.includes(id));
+  expect(await violatedBy(mutants)).toEqual(expect.arrayContaining(ids.map((id) => id.slice(0, -2))));
+});

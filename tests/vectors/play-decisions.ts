@@ -1,0 +1,29 @@
+/** Performs all cases of decisions in this process, or in a thread on mutants of the reference. */
+import { once } from 'node:events';
+import { Worker } from 'node:worker_threads';
+import type { Replacement } from '../../adapters/reference/replace-when-loaded.ts';
+import { makeExpect } from '../../conformance/driver/expectations.ts';
+import { decisionCases } from '../../conformance/library/cases/decision-cases.ts';
+import type { LibraryContext } from '../../conformance/library/library-case.ts';
+import type { Handlers } from '../support/library/serve.ts';
+
+/** The requirements that these answers violate. An exception, such as that of a broken invariant, is no violation. */
+export async function violatedRequirements(handlers: Handlers): Promise<string[]> {
+  const violated = new Set<string>();
+  const call: LibraryContext['call'] = async (operation, args) => handlers[operation]!(args as never) as never;
+  for (const definition of decisionCases) {
+    const expect = makeExpect(definition.checks, ({ requirement, passed }) => {
+      if (!passed) violated.add(requirement);
+    });
+    await definition.run({ call, expect } as LibraryContext).catch(() => undefined);
+  }
+  return [...violated].sort();
+}
+
+/** The requirements that the reference violates with all these mutants at once. */
+export async function violatedBy(mutants: readonly Replacement[]): Promise<string[]> {
+  const worker = new Worker(new URL('decision-worker.ts', import.meta.url), { workerData: mutants });
+  const [violated] = await once(worker, 'message');
+  await worker.terminate();
+  return violated as string[];
+}
