@@ -1,8 +1,9 @@
 import { cpSync, rmSync } from 'node:fs';
 import { defineConfig, type Options } from 'tsup';
 
-/** Files that are read at run time: the vectors of cases for libraries, and the adapters of `ktck init`. */
-const data = ['spec/vectors', 'spec/fixtures/batches', 'spec/fixtures/wire', 'examples'];
+/** The schemas, and files that are read at run time: the vectors of cases for libraries, and the adapters of `ktck init`. */
+const data = ['spec/schemas', 'spec/vectors', 'spec/fixtures/batches', 'spec/fixtures/wire', 'examples'];
+const isShipped = (path: string): boolean => !path.endsWith('.test.ts');
 
 const shared: Options = { target: 'node20', platform: 'node', sourcemap: false, outDir: 'dist' };
 const library = { index: 'index.ts' };
@@ -18,7 +19,7 @@ export default defineConfig([
     format: ['esm'],
     splitting: true,
     onSuccess: async () => {
-      for (const folder of data) cpSync(folder, `dist/${folder}`, { recursive: true });
+      for (const folder of data) cpSync(folder, `dist/${folder}`, { recursive: true, filter: isShipped });
     },
   },
   // For Jest, whose `require` cannot load ES modules.

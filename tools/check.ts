@@ -1,5 +1,5 @@
 /**
- * `npm run check`: format, types, import rules, dead code, the ledger and generated files. All steps run; the exit code is 1 if one failed.
+ * `npm run check`: format, types, import rules, dead code, the ledger, generated files and the schemas of data files. All steps run; the exit code is 1 if one failed.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -8,8 +8,9 @@ import { collectLedger } from '../conformance/ledger/collect.ts';
 import { audit } from '../conformance/ledger/gates.ts';
 import { flagsOf } from './flags.ts';
 import { faultsOfMeasuredPages } from './measured-pages.ts';
+import { faultsOfDataFiles } from './schemas/data-files.ts';
 
-const help = `Checks format, types, import rules, dead code, generated files and the ledger. Changes no file.
+const help = `Checks format, types, import rules, dead code, generated files, the schemas of data files and the ledger. Changes no file.
 
   npm run check
 `;
@@ -56,4 +57,6 @@ const findings = audit(await collectLedger(root));
 conclude('ledger', findings.length === 0, findings.map((one) => `  ${one.gate}: ${one.message}`).join('\n'));
 const stale = faultsOfMeasuredPages(root);
 conclude('measured pages', stale.length === 0, stale.join('\n'));
+const invalid = faultsOfDataFiles(root);
+conclude('schemas of data files', invalid.length === 0, invalid.join('\n'));
 process.exitCode = failed === 0 ? 0 : 1;

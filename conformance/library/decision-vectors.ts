@@ -56,18 +56,33 @@ const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** Compares objects field by field, so that a failure names the field that differs. */
-function compareFields(actual: unknown, expected: unknown, path: string, compare: (actual: unknown, expected: unknown, path: string) => void): void {
+function compareFields(
+  actual: unknown,
+  expected: unknown,
+  path: string,
+  compare: (actual: unknown, expected: unknown, path: string) => void,
+): void {
   if (!isObject(actual) || !isObject(expected)) compare(actual, expected, path);
-  else for (const [field, inner] of Object.entries(expected)) compareFields(actual[field], inner, `${path}/${field}`, compare);
+  else
+    for (const [field, inner] of Object.entries(expected))
+      compareFields(actual[field], inner, `${path}/${field}`, compare);
 }
 
-export function expectDecision(expect: Expect, { title, expected, checks }: DecisionVector, answer: object): void {
+export function expectDecision(
+  expect: Expect,
+  { title, expected, checks }: DecisionVector,
+  answer: object,
+): void {
   const actual = sorted(answer);
   for (const { requirement, path, above } of checks) {
     compareFields(partAt(actual, path), partAt(expected, path), path, (value, wanted, at) => {
       const expectation = expect(requirement, value, `field ${at} of "${title}"`);
       if (above === undefined) expectation.equals(wanted);
-      else expectation.holds((int64?: string) => int64 !== undefined && BigInt(int64) > BigInt(above), `a number above ${above}`);
+      else
+        expectation.holds(
+          (int64?: string) => int64 !== undefined && BigInt(int64) > BigInt(above),
+          `a number above ${above}`,
+        );
     });
   }
 }

@@ -75,7 +75,11 @@ export const lackingFor = ({ operations }: LibraryCase, subject: LibrarySubject)
   operations.filter((operation) => !subject.operations.has(operation));
 
 /** Why the case cannot run on this library, or `undefined`. */
-function refusalOf(definition: LibraryCase, { subject, claims }: LibraryRunOptions, faults: number): Refusal | undefined {
+function refusalOf(
+  definition: LibraryCase,
+  { subject, claims }: LibraryRunOptions,
+  faults: number,
+): Refusal | undefined {
   const lacking = lackingFor(definition, subject);
   if (lacking.length > 0)
     return { verdict: 'inapplicable', reason: `the library does not offer ${lacking.join(', ')}` };

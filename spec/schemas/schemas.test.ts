@@ -1,7 +1,7 @@
 /**
- * Goal    every schema is sound, describes what is committed, and refuses what is broken.
- * Method  ajv in strict mode over every message file, every fixture line and vector, and samples of the objects that only
- *         exist while the kit runs; each schema is shown a broken sample too.
+ * Goal    every schema is sound, and refuses what is broken. `npm run check` compares the committed files with their schemas.
+ * Method  ajv in strict mode over samples of the data files, and of the objects that only exist while the kit runs; each schema is
+ *         shown a broken sample too.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,7 +16,12 @@ const json = <Content = unknown>(path: string): Content =>
   JSON.parse(readFileSync(join(spec, path), 'utf8')) as Content;
 const names = readdirSync(here).filter((file) => file.endsWith('.schema.json'));
 
-const ajv = new Ajv2020({ strict: true, strictRequired: false });
+const ajv = new Ajv2020({
+  strict: true,
+  strictRequired: false,
+  inlineRefs: false,
+  code: { optimize: false },
+});
 for (const name of names) ajv.addSchema(json<object>(`schemas/${name}`));
 
 function schema(name: string): ValidateFunction {
@@ -58,10 +63,8 @@ test('every schema compiles in strict mode', () => {
 
 test('message files are valid, and invalid ones are rejected', () => {
   const validate = schema('message.schema.json');
-  const files = filesUnder('protocol/messages', '.json');
-  expect(files.length).toBe(284);
-  for (const file of files) expectValid(validate, json(file), file);
   const fetch = json('protocol/messages/FetchRequest.json');
+  expectValid(validate, fetch, 'FetchRequest');
   expect(validate(broken(fetch, ['validVersions'], '0-'))).toBe(false);
   expect(validate(broken(fetch, ['fields', 0, 'typo'], true))).toBe(false);
   expect(validate(broken(fetch, ['fields', 7, 'fields'], undefined))).toBe(false);
@@ -70,26 +73,37 @@ test('message files are valid, and invalid ones are rejected', () => {
 
 test('golden messages are valid, and invalid ones are rejected', () => {
   const validate = schema('wire-fixture.schema.json');
-  const rows = filesUnder('fixtures/wire', '.ndjson.gz').flatMap(linesOf);
-  expect(rows.length).toBe(5633);
-  for (const row of rows) expectValid(validate, row, (row as { id: string }).id);
+  const rows = linesOf('fixtures/wire/requests-3.9.2.ndjson.gz') as { id: string }[];
+  const row = rows.find(({ id }) => id === 'LeaderAndIsrRequest-v7-full-1');
+  expectValid(validate, row, 'LeaderAndIsr');
   for (const [path, value] of [
     [['hex'], '0'],
     [['version'], -1],
     [['case'], 'other'],
     [['value'], undefined],
     [['headerBytes'], undefined],
+    [['value', 'controllerEpoch'], 'banana'],
+    [['value', 'controllerEpoch'], 2 ** 31],
+    [['value', 'controllerEpoch'], undefined],
+    [['value', 'brokerEpoch'], 5],
+    [['value', 'topicStates'], null],
+    [['value', 'topicStates', 0, 'topicId'], 'short'],
+    [['value', 'topicStates', 0, 'partitionStates', 0, 'isr'], ['1']],
+    [['value', 'ungroupedPartitionStates'], []], // Of versions 0 and 1.
+    [['header', 'correlationId'], 'banana'],
+    [['version'], 6],
+    [['version'], 99],
+    [['message'], 'BananaRequest'],
   ] as const) {
-    expect(validate(broken(rows[0], path, value)), path.join('.')).toBe(false);
+    expect(validate(broken(row, path, value)), path.join('.')).toBe(false);
   }
 });
 
 test('golden batches are valid, and invalid ones are rejected', () => {
   const validate = schema('batch-fixture.schema.json');
   const rows = filesUnder('fixtures/batches', '.ndjson.gz').flatMap(linesOf);
-  expect(rows.length).toBe(204);
-  for (const row of rows) expectValid(validate, row, (row as { id: string }).id);
   const good = rows.find((row) => 'batches' in (row as object));
+  expectValid(validate, good, 'a batch');
   expect(validate(broken(good, ['batches', 0, 'magic'], 3))).toBe(false);
   expect(validate(broken(good, ['batches', 0, 'records', 0, 'offset'], 5))).toBe(false);
   expect(validate(broken(good, ['seen'], []))).toBe(false);
@@ -97,10 +111,9 @@ test('golden batches are valid, and invalid ones are rejected', () => {
 
 test('vectors and data directories', () => {
   const vector = schema('vector.schema.json');
-  const files = [...filesUnder('vectors/hashes', '.json'), ...filesUnder('fixtures/batches', '.json')];
-  expect(files.length).toBe(10);
-  for (const file of files) expectValid(vector, json(file), file);
+  expectValid(vector, json('vectors/hashes/uuids.json'), 'uuids');
   expect(vector({ seed: 'A', rows: [] })).toBe(false);
+  expect(vector({ seed: 'A', rows: [{ a: 1, b: 2 }] })).toBe(false);
   const directory = schema('data-dir-fixture.schema.json');
   const sample = {
     release: '4.3.1',
@@ -109,7 +122,6 @@ test('vectors and data directories', () => {
     files: { 't-0/00000000000000000000.log': { bytes: 10, batches: [] } },
   };
   expectValid(directory, sample, 'sample');
-  for (const file of filesUnder('fixtures/data-dirs', '.json')) expectValid(directory, json(file), file);
   expect(directory(broken(sample, ['files'], {}))).toBe(false);
   expect(directory(broken(sample, ['release'], '9'))).toBe(false);
 });

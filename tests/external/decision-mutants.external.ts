@@ -14,7 +14,8 @@ const outOfReach: Readonly<Record<string, string>> = {};
 const wanted = process.argv.slice(2);
 const checked = new Set<string>(decisionCases.flatMap(({ checks }) => checks));
 const mutants = (await loadMutants()).filter(
-  ({ id, requirement }) => checked.has(requirement) && (wanted.length === 0 || wanted.some((start) => id.startsWith(start))),
+  ({ id, requirement }) =>
+    checked.has(requirement) && (wanted.length === 0 || wanted.some((start) => id.startsWith(start))),
 );
 
 let found = 0;
@@ -24,7 +25,9 @@ for (const mutant of mutants) {
   const isFound = violated.length > 0;
   if (isFound) found++;
   if (isFound === (reason !== undefined)) process.exitCode = 1;
-  const outcome = isFound ? `violates ${violated.join(', ')}` : `passes: ${reason ?? 'add a vector that it fails'}`;
+  const outcome = isFound
+    ? `violates ${violated.join(', ')}`
+    : `passes: ${reason ?? 'add a vector that it fails'}`;
   process.stdout.write(`${mutant.id} ${outcome}\n`);
 }
 process.stdout.write(`The vectors find ${found} of ${mutants.length} mutants.\n`);

@@ -24,7 +24,9 @@ const elsewhere = 'varint.decode';
 function altered(value: unknown): unknown {
   if (typeof value === 'number') return value <= 0 ? 1 : value - 1;
   if (typeof value === 'boolean') return !value;
-  if (typeof value === 'string' && /^([A-Z_]+|[\w-]{22})$/.test(value)) return value; // A name or a uuid.
+  if (typeof value === 'string' && /^[A-Z_]{6,21}$/.test(value)) return value; // The name of a state.
+  if (typeof value === 'string' && /^[\w-]{22}$/.test(value))
+    return `${value[0] === 'A' ? 'B' : 'A'}${value.slice(1)}`;
   if (typeof value === 'string')
     return /^-?\d+$/.test(value) ? String(BigInt(value) + 1n) : value.slice(0, -8);
   if (Array.isArray(value)) return value.slice(1).map(altered);

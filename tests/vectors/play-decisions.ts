@@ -7,15 +7,18 @@ import { decisionCases } from '../../conformance/library/cases/decision-cases.ts
 import type { LibraryContext } from '../../conformance/library/library-case.ts';
 import type { Handlers } from '../support/library/serve.ts';
 
-/** The requirements that these answers violate. An exception, such as that of a broken invariant, is no violation. */
+/** The requirements that these answers violate. An exception, such as that of a broken invariant, is listed by its case. */
 export async function violatedRequirements(handlers: Handlers): Promise<string[]> {
   const violated = new Set<string>();
-  const call: LibraryContext['call'] = async (operation, args) => handlers[operation]!(args as never) as never;
+  const call: LibraryContext['call'] = async (operation, args) =>
+    handlers[operation]!(args as never) as never;
   for (const definition of decisionCases) {
     const expect = makeExpect(definition.checks, ({ requirement, passed }) => {
       if (!passed) violated.add(requirement);
     });
-    await definition.run({ call, expect } as LibraryContext).catch(() => undefined);
+    await definition
+      .run({ call, expect } as LibraryContext)
+      .catch(() => violated.add(`${definition.id} (by an exception)`));
   }
   return [...violated].sort();
 }

@@ -48,8 +48,17 @@ const ofControllers = {
     'Decides a BrokerRegistration in a cluster with one partition. `sessions` are the brokers whose process still has a session, and `nextOffset` is the ' +
       'offset of the next metadata record. The broker supports this range of metadata.version, and all other features. After an error the broker epoch is -1.',
     {
-      config: object({ ...settings, nextOffset: int64, clusterId: text, metadataVersion: whole(1), sessions: ids }),
-      state: object({ brokers: list(object({ ...broker, incarnationId: uuid, logDirs: list(uuid) })), partition }),
+      config: object({
+        ...settings,
+        nextOffset: int64,
+        clusterId: text,
+        metadataVersion: whole(1),
+        sessions: ids,
+      }),
+      state: object({
+        brokers: list(object({ ...broker, incarnationId: uuid, logDirs: list(uuid) })),
+        partition,
+      }),
       input: object({
         brokerId: id,
         clusterId: text,
@@ -69,7 +78,13 @@ const ofControllers = {
       config: object({ ...settings, nextOffset: int64 }),
       state: cluster,
       input: list(
-        object({ brokerId: id, brokerEpoch: int64, currentMetadataOffset: int64, wantFence: flag, wantShutDown: flag }),
+        object({
+          brokerId: id,
+          brokerEpoch: int64,
+          currentMetadataOffset: int64,
+          wantFence: flag,
+          wantShutDown: flag,
+        }),
       ),
       response: list(object({ errorCode, isCaughtUp: flag, isFenced: flag, shouldShutDown: flag })),
     },
@@ -173,7 +188,7 @@ const ofReplicas = {
   'leader.replicate': decision(
     'Plays events at a broker that has just become the leader of a partition. Its log begins at offset 0, and has one batch for each offset, of the ' +
       'earlier `epochs`. `append` adds one record, and does not wait for replicas. `fetch` is a Fetch of a follower that does not wait. `wait` lets time pass, ' +
-      'and then looks for followers that lag. `answer` is the response of the controller to the open AlterPartition. The outcome of each event has its ' +
+      'and then looks for followers that lag. `answer` is the response of the controller to the open AlterPartition, if there is one. The outcome of each event has its ' +
       'error code, the ISR that the leader has proposed because of it, and the high watermark after it.',
     {
       config: object({
@@ -197,7 +212,12 @@ const ofReplicas = {
       config: object({ brokerId: id, leaderEpoch: epoch, epochs }),
       state: object({ logEndOffset: int64, highWatermark: int64 }),
       input: object({ highWatermark: int64, logStartOffset: int64, divergingEpoch }),
-      response: object({ currentLeaderEpoch: epoch, fetchOffset: int64, lastFetchedEpoch: epoch, logStartOffset: int64 }),
+      response: object({
+        currentLeaderEpoch: epoch,
+        fetchOffset: int64,
+        lastFetchedEpoch: epoch,
+        logStartOffset: int64,
+      }),
     },
   ),
 } as const;

@@ -17,7 +17,9 @@ function firstReleaseOf({ config, input }: DecisionVector): string | undefined {
 
 function decisions(file: string, name: string, operation: DecisionName, facts: Facts): LibraryCase {
   const vectors = (): DecisionVector[] =>
-    decisionVectors(file).filter((each) => each.operation === operation && firstReleaseOf(each) === facts.since);
+    decisionVectors(file).filter(
+      (each) => each.operation === operation && firstReleaseOf(each) === facts.since,
+    );
   const argsOf = ({ config, state, input }: DecisionVector): object => ({ config, state, input });
   return defineLibraryCase({
     id: `decisions/${name}`,
@@ -28,7 +30,8 @@ function decisions(file: string, name: string, operation: DecisionName, facts: F
       return { operation, args: argsOf(first!), ok: first!.expected };
     },
     async run({ call, expect }) {
-      for (const vector of vectors()) expectDecision(expect, vector, await call(operation, argsOf(vector) as never));
+      for (const vector of vectors())
+        expectDecision(expect, vector, await call(operation, argsOf(vector) as never));
     },
   });
 }
@@ -136,7 +139,18 @@ const quorum: readonly LibraryCase[] = [
   }),
   decisions('votes', 'votes', 'quorum.vote', {
     why: 'One wrong vote can give an epoch two leaders, or a leader without committed records.',
-    checks: ['QUO-001', 'QUO-050', 'QUO-051', 'QUO-052', 'QUO-053', 'QUO-054', 'QUO-055', 'QUO-056', 'QUO-062', 'QUO-067'],
+    checks: [
+      'QUO-001',
+      'QUO-050',
+      'QUO-051',
+      'QUO-052',
+      'QUO-053',
+      'QUO-054',
+      'QUO-055',
+      'QUO-056',
+      'QUO-062',
+      'QUO-067',
+    ],
   }),
   decisions('votes', 'pre-votes', 'quorum.vote', {
     why: 'A node that has lost its connection must not end the epoch of a working leader.',
@@ -145,4 +159,10 @@ const quorum: readonly LibraryCase[] = [
   }),
 ];
 
-export const decisionCases: readonly LibraryCase[] = [...membership, ...fencing, ...elections, ...replication, ...quorum];
+export const decisionCases: readonly LibraryCase[] = [
+  ...membership,
+  ...fencing,
+  ...elections,
+  ...replication,
+  ...quorum,
+];

@@ -17,7 +17,10 @@ type Args = LibraryArgs<'broker.leaderAndIsr'>;
 const alive = [1, 2, 3];
 
 /** A broker that knows the live brokers. Its fetchers never get a turn. */
-function contextOf(rig: ReplicaRig, { brokerId: nodeId, brokerEpoch: epoch }: Args['config']): ControlContext {
+function contextOf(
+  rig: ReplicaRig,
+  { brokerId: nodeId, brokerEpoch: epoch }: Args['config'],
+): ControlContext {
   const { replicas } = rig;
   const cache = new MetadataCache();
   replicas.publish(new MetadataDelta(), cache.image, rig.now);
@@ -25,14 +28,26 @@ function contextOf(rig: ReplicaRig, { brokerId: nodeId, brokerEpoch: epoch }: Ar
   const channelTo = () => ({ ask: () => undefined, close: () => undefined });
   const fetchers = new Fetchers({ nodeId, replicas, config: () => rig.config, brokerEpoch, channelTo });
   const fence = new ControlFence(brokerEpoch);
-  const context = { nodeId, fence, cache, replicas, fetchers, changed: () => undefined, isStopping: () => false };
+  const context = {
+    nodeId,
+    fence,
+    cache,
+    replicas,
+    fetchers,
+    changed: () => undefined,
+    isStopping: () => false,
+  };
   const endpoints = [{ host: '127.0.0.1', port: 1, listener: 'PLAINTEXT', securityProtocol: 0 }];
   const liveBrokers = alive.map((id) => ({ id, endpoints, rack: null }));
   handle(updateMetadataHandler(context), ['UpdateMetadata', 8], { liveBrokers }, rig.now);
   return context;
 }
 
-function send(rig: ReplicaRig, context: ControlContext, input: Args['input']): LibraryOk<'broker.leaderAndIsr'>['response'] {
+function send(
+  rig: ReplicaRig,
+  context: ControlContext,
+  input: Args['input'],
+): LibraryOk<'broker.leaderAndIsr'>['response'] {
   const partitionStates = input.partitions.map(({ partition, ...state }) => ({
     ...state,
     partitionIndex: partition,
@@ -46,7 +61,10 @@ function send(rig: ReplicaRig, context: ControlContext, input: Args['input']): L
   };
   const { errorCode, topics } = handle(leaderAndIsrHandler(context), ['LeaderAndIsr', 7], request, rig.now);
   const results = topics.flatMap(({ partitionErrors }) => partitionErrors);
-  return { errorCode, partitions: results.map((one) => ({ partition: one.partitionIndex, errorCode: one.errorCode })) };
+  return {
+    errorCode,
+    partitions: results.map((one) => ({ partition: one.partitionIndex, errorCode: one.errorCode })),
+  };
 }
 
 export const controlDecisions: Handlers = {
@@ -56,7 +74,11 @@ export const controlDecisions: Handlers = {
     const known = state.partitions.map((one) => ({ ...one, replicas: alive }));
     send(rig, context, { ...state, brokerEpoch: config.brokerEpoch, partitions: known });
     const response = send(rig, context, input);
-    const partitions = [...rig.replicas.partitions()].map(({ partition, leader, leaderEpoch }) => ({ partition, leader, leaderEpoch }));
+    const partitions = [...rig.replicas.partitions()].map(({ partition, leader, leaderEpoch }) => ({
+      partition,
+      leader,
+      leaderEpoch,
+    }));
     const topicId = uuidToBase64(rig.replicas.topicId('t')!);
     return { state: { controllerEpoch: context.fence.controllerEpoch, topicId, partitions }, response };
   },

@@ -11,7 +11,10 @@ import { decideRegistration } from '../../../reference/cluster/membership/regist
 import { registerRecord } from '../../../reference/cluster/membership/registration.ts';
 import type { BrokerImage } from '../../../reference/cluster/metadata/image.ts';
 import { MetadataLoader } from '../../../reference/cluster/metadata/loader.ts';
-import { ELIGIBLE_LEADER_REPLICAS, METADATA_VERSION } from '../../../reference/cluster/metadata/metadata-version.ts';
+import {
+  ELIGIBLE_LEADER_REPLICAS,
+  METADATA_VERSION,
+} from '../../../reference/cluster/metadata/metadata-version.ts';
 import { type MetadataRecord, TOPIC_RESOURCE } from '../../../reference/cluster/metadata/records.ts';
 import { type BrokerConfig, parseBrokerConfig } from '../../../reference/core/config/broker-config.ts';
 import { uuidFromBase64, uuidToBase64 } from '../../../reference/core/protocol/uuid.ts';
@@ -32,8 +35,14 @@ const sessionTimeoutMs = 9_000;
 const defaults = parseBrokerConfig({}) as BrokerConfig;
 const hexOf = (uuid: string): string => uuidFromBase64(uuid)!;
 
-function topicRecords({ minInsyncReplicas, uncleanLeaderElection }: Config, { partition }: Cluster): MetadataRecord[] {
-  const settings = { 'min.insync.replicas': minInsyncReplicas, 'unclean.leader.election.enable': uncleanLeaderElection };
+function topicRecords(
+  { minInsyncReplicas, uncleanLeaderElection }: Config,
+  { partition }: Cluster,
+): MetadataRecord[] {
+  const settings = {
+    'min.insync.replicas': minInsyncReplicas,
+    'unclean.leader.election.enable': uncleanLeaderElection,
+  };
   const directories = partition.replicas.map(() => '0'.repeat(32));
   return [
     { type: 'TopicRecord', version: 0, value: { name: 't', topicId } },
@@ -57,7 +66,10 @@ function brokerOf({ id, epoch, fenced, inControlledShutdown }: BrokerImage): Bro
 class InstantController {
   readonly #loader = new MetadataLoader();
   readonly image = this.#loader.image;
-  readonly view = new ClusterView(this.image, topicConfigs(() => defaults));
+  readonly view = new ClusterView(
+    this.image,
+    topicConfigs(() => defaults),
+  );
   nextOffset = 0;
 
   constructor(config: Config, state: Cluster) {
@@ -86,7 +98,15 @@ class InstantController {
 
   get state(): Cluster {
     const found = this.image.topicsById.get(topicId)!.partitions.get(0)!;
-    const { leader, leaderEpoch, partitionEpoch, replicas, isr, addingReplicas = [], removingReplicas = [] } = found;
+    const {
+      leader,
+      leaderEpoch,
+      partitionEpoch,
+      replicas,
+      isr,
+      addingReplicas = [],
+      removingReplicas = [],
+    } = found;
     const partition: Cluster['partition'] = {
       leader,
       leaderEpoch,
@@ -141,7 +161,11 @@ export const controllerDecisions: Handlers = {
       logDirs: input.logDirs.map(hexOf),
       previousBrokerEpoch: Number(input.previousBrokerEpoch),
       features: [
-        { name: METADATA_VERSION, minSupportedVersion: input.minMetadataVersion, maxSupportedVersion: input.maxMetadataVersion },
+        {
+          name: METADATA_VERSION,
+          minSupportedVersion: input.minMetadataVersion,
+          maxSupportedVersion: input.maxMetadataVersion,
+        },
         { name: ELIGIBLE_LEADER_REPLICAS, minSupportedVersion: 0, maxSupportedVersion: 1 },
       ],
       listeners: [],
@@ -149,20 +173,29 @@ export const controllerDecisions: Handlers = {
       isMigratingZkBroker: false,
     };
     const context = { clusterId: config.clusterId, hasSession: config.sessions.includes(input.brokerId) };
-    const { errorCode, brokerEpoch } = controller.commit(decideRegistration(request, controller.view, controller.nextOffset, context));
+    const { errorCode, brokerEpoch } = controller.commit(
+      decideRegistration(request, controller.view, controller.nextOffset, context),
+    );
     const brokers = [...controller.image.brokers.values()].map((broker) => ({
       ...brokerOf(broker),
       incarnationId: uuidToBase64(broker.incarnationId),
       logDirs: broker.logDirs.map(uuidToBase64),
     }));
-    return { state: { ...controller.state, brokers }, response: { errorCode, brokerEpoch: String(brokerEpoch) } };
+    return {
+      state: { ...controller.state, brokers },
+      response: { errorCode, brokerEpoch: String(brokerEpoch) },
+    };
   },
   'controller.heartbeats': ({ config, state, input }) => {
     const controller = new InstantController(config, state);
     const membership = membershipOf(controller, controller.image.brokers);
     const response: HeartbeatAnswer[] = [];
     for (const { brokerEpoch, currentMetadataOffset, ...wishes } of input) {
-      const request = { ...wishes, brokerEpoch: Number(brokerEpoch), currentMetadataOffset: Number(currentMetadataOffset) };
+      const request = {
+        ...wishes,
+        brokerEpoch: Number(brokerEpoch),
+        currentMetadataOffset: Number(currentMetadataOffset),
+      };
       membership.heartbeat(request as HeartbeatRequest, (answer) => response.push(answer));
     }
     return { state: controller.state, response };
@@ -175,17 +208,30 @@ export const controllerDecisions: Handlers = {
   },
   'controller.alterPartition': ({ config, state, input: { brokerId, brokerEpoch, newIsr, ...epochs } }) => {
     const controller = new InstantController(config, state);
-    const newIsrWithEpochs = newIsr.map((replica) => ({ ...replica, brokerEpoch: Number(replica.brokerEpoch) }));
+    const newIsrWithEpochs = newIsr.map((replica) => ({
+      ...replica,
+      brokerEpoch: Number(replica.brokerEpoch),
+    }));
     const partitions = [{ ...epochs, partitionIndex: 0, newIsr: [], newIsrWithEpochs }];
-    const request = { brokerId, brokerEpoch: Number(brokerEpoch), topics: [{ topicId, topicName: '', partitions }] };
+    const request = {
+      brokerId,
+      brokerEpoch: Number(brokerEpoch),
+      topics: [{ topicId, topicName: '', partitions }],
+    };
     const { errorCode, topics } = controller.commit(decideAlterPartition(request, controller.view));
-    return { state: controller.state, response: { errorCode: errorCode || topics[0]!.partitions[0]!.errorCode } };
+    return {
+      state: controller.state,
+      response: { errorCode: errorCode || topics[0]!.partitions[0]!.errorCode },
+    };
   },
   'controller.electLeader': ({ config, state, input }) => {
     const controller = new InstantController(config, state);
     const electionType = input.electionType === 'PREFERRED' ? 0 : 1;
     const request = { electionType, topicPartitions: [{ topic: 't', partitions: [0] }], timeoutMs: 0 };
     const { replicaElectionResults } = controller.commit(decideElectLeaders(request, controller.view));
-    return { state: controller.state, response: { errorCode: replicaElectionResults[0]!.partitionResult[0]!.errorCode } };
+    return {
+      state: controller.state,
+      response: { errorCode: replicaElectionResults![0]!.partitionResult![0]!.errorCode! },
+    };
   },
 };

@@ -5,4 +5,9 @@ import { quorumDecisions } from './quorum-decisions.ts';
 import { replicaDecisions } from './replica-decisions.ts';
 import type { Handlers } from './serve.ts';
 
-export const decisions: Handlers = { ...controllerDecisions, ...quorumDecisions, ...replicaDecisions, ...controlDecisions };
+export const decisions: Handlers = {
+  ...controllerDecisions,
+  ...quorumDecisions,
+  ...replicaDecisions,
+  ...controlDecisions,
+};

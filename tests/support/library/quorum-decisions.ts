@@ -16,7 +16,8 @@ type Stored = LibraryArgs<'quorum.vote'>['state'];
 const address = { host: '127.0.0.1', port: 1 };
 const timeouts = { electionMs: 1000, fetchMs: 2000, backoffMs: 1000, requestMs: 2000, retryMs: 20 };
 const keyOf = (id: number): ReplicaKey => ({ id, directoryId: ZERO_UUID });
-const votersOf = (ids: readonly number[]): VoterSet => new VoterSet(ids.map((id) => ({ ...keyOf(id), endpoints: [] })));
+const votersOf = (ids: readonly number[]): VoterSet =>
+  new VoterSet(ids.map((id) => ({ ...keyOf(id), endpoints: [] })));
 
 function roleOf({ leaderId, votedId }: Stored, nodeId: number): RoleName {
   if (leaderId >= 0) return leaderId === nodeId ? 'Leader' : 'Follower';
@@ -37,7 +38,8 @@ function electionOf({ config, state }: LibraryArgs<'quorum.vote'>, store: (state
       timeouts,
       preVotes: true,
       draw: () => 0,
-      persistState: ({ epoch, leader, voted }) => store({ epoch, leaderId: leader?.id ?? -1, votedId: voted?.id ?? -1 }),
+      persistState: ({ epoch, leader, voted }) =>
+        store({ epoch, leaderId: leader?.id ?? -1, votedId: voted?.id ?? -1 }),
       logEnd: () => ({ epoch: config.lastEpoch, endOffset: Number(config.logEndOffset) }),
       entered: () => undefined,
     },
@@ -55,7 +57,13 @@ export const quorumDecisions: Handlers = {
     const election = electionOf(args, (stored) => {
       state = stored;
     });
-    const parts = { self: keyOf(config.nodeId), clusterId: config.clusterId, election, ownAddress: address, addressOf: () => address };
+    const parts = {
+      self: keyOf(config.nodeId),
+      clusterId: config.clusterId,
+      election,
+      ownAddress: address,
+      addressOf: () => address,
+    };
     const ballot = {
       partitionIndex: 0,
       replicaId: input.candidateId,
@@ -65,7 +73,12 @@ export const quorumDecisions: Handlers = {
       preVote: input.preVote,
     };
     const topics = [{ topicName: CLUSTER_METADATA_TOPIC, partitions: [ballot] }];
-    const answer = handle(voteHandler(parts), ['Vote', 2], { clusterId: input.clusterId, voterId: input.voterId, topics }, at());
+    const answer = handle(
+      voteHandler(parts),
+      ['Vote', 2],
+      { clusterId: input.clusterId, voterId: input.voterId, topics },
+      at(),
+    );
     const refusal = { errorCode: answer.errorCode, voteGranted: false, leaderId: -1, leaderEpoch: -1 };
     const { errorCode, voteGranted, leaderId, leaderEpoch } = answer.topics[0]?.partitions[0] ?? refusal;
     return { state, response: { errorCode, voteGranted, leaderId, leaderEpoch } };
@@ -74,11 +87,18 @@ export const quorumDecisions: Handlers = {
     const voters = votersOf(config.voters);
     const end = offset(Number(config.logEndOffset));
     const epochStartOffset = offset(Number(config.epochStartOffset));
-    const leader = new LeaderState({ self: keyOf(config.nodeId), voters: () => voters, epochStartOffset, checkQuorumMs: 3000 }, at());
+    const leader = new LeaderState(
+      { self: keyOf(config.nodeId), voters: () => voters, epochStartOffset, checkQuorumMs: 3000 },
+      at(),
+    );
     leader.flushed(end);
-    for (const { id, logEndOffset } of state.followers) leader.fetched(keyOf(id), offset(Number(logEndOffset)), end, at());
+    for (const { id, logEndOffset } of state.followers)
+      leader.fetched(keyOf(id), offset(Number(logEndOffset)), end, at());
     leader.fetched(keyOf(input.replicaId), offset(Number(input.fetchOffset)), end, at());
-    const followers = leader.replicas.map(({ key, endOffset }) => ({ id: key.id, logEndOffset: String(endOffset) }));
+    const followers = leader.replicas.map(({ key, endOffset }) => ({
+      id: key.id,
+      logEndOffset: String(endOffset),
+    }));
     return { state: { followers }, response: { highWatermark: String(leader.highWatermark ?? -1) } };
   },
 };

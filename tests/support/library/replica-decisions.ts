@@ -22,7 +22,11 @@ function followerWith(rig: ReplicaRig, { config, state }: Log, shape: TopicShape
   const partition = rig.replicas.find('t', 0) as Partition;
   for (let next = 0; next < Number(state.logEndOffset); next++) {
     const { leaderEpoch } = config.epochs.findLast(({ startOffset }) => Number(startOffset) <= next)!;
-    partition.log.appendAsLeader(batchOf(['record']), { leaderEpoch: leaderEpoch as LeaderEpoch, now: rig.now, origin: 'client' });
+    partition.log.appendAsLeader(batchOf(['record']), {
+      leaderEpoch: leaderEpoch as LeaderEpoch,
+      now: rig.now,
+      origin: 'client',
+    });
   }
   partition.log.updateHighWatermark(offset(Number(state.highWatermark)));
   return partition;
@@ -35,7 +39,13 @@ const endsOf = ({ log }: Partition): Log['state'] => ({
 
 function fetched(rig: ReplicaRig, event: Extract<Event, { event: 'fetch' }>): Result {
   const { replicaId, replicaEpoch, currentLeaderEpoch, fetchOffset, lastFetchedEpoch } = event;
-  const position = { partition: 0, currentLeaderEpoch, fetchOffset: Number(fetchOffset), lastFetchedEpoch, partitionMaxBytes: 1 << 20 };
+  const position = {
+    partition: 0,
+    currentLeaderEpoch,
+    fetchOffset: Number(fetchOffset),
+    lastFetchedEpoch,
+    partitionMaxBytes: 1 << 20,
+  };
   const { responses } = rig.ask('Fetch', 17, {
     replicaState: { replicaId, replicaEpoch: Number(replicaEpoch) },
     maxWaitMs: 0,
@@ -43,15 +53,23 @@ function fetched(rig: ReplicaRig, event: Extract<Event, { event: 'fetch' }>): Re
   }).answer;
   const { errorCode, divergingEpoch } = responses[0]!.partitions[0]!;
   const { epoch, endOffset } = divergingEpoch;
-  return { errorCode, divergingEpoch: epoch < 0 ? null : { leaderEpoch: epoch, endOffset: String(endOffset) } };
+  return {
+    errorCode,
+    divergingEpoch: epoch < 0 ? null : { leaderEpoch: epoch, endOffset: String(endOffset) },
+  };
 }
 
 function answer(rig: ReplicaRig, errorCode: number): void {
-  const proposal = rig.proposals.at(-1)!;
+  const proposal = rig.proposals.at(-1);
+  if (proposal === undefined) return;
   const { leaderEpoch, partitionEpoch } = proposal;
   const isr = proposal.isr.map(({ brokerId }) => brokerId);
   const leader = rig.replicas.nodeId;
-  rig.replicas.isrAnswered(proposal, { errorCode, leader, leaderEpoch, isr, partitionEpoch: partitionEpoch + 1 }, rig.now);
+  rig.replicas.isrAnswered(
+    proposal,
+    { errorCode, leader, leaderEpoch, isr, partitionEpoch: partitionEpoch + 1 },
+    rig.now,
+  );
 }
 
 function played(rig: ReplicaRig, partition: Partition, event: Event): Result {
@@ -75,10 +93,21 @@ function played(rig: ReplicaRig, partition: Partition, event: Event): Result {
 export const replicaDecisions: Handlers = {
   'leader.replicate': ({ config, state, input }) => {
     const { brokerId, leaderEpoch, replicas } = config;
-    const rig = new ReplicaRig({ 'replica.lag.time.max.ms': String(config.replicaLagTimeMaxMs) }, { id: brokerId });
+    const rig = new ReplicaRig(
+      { 'replica.lag.time.max.ms': String(config.replicaLagTimeMaxMs) },
+      { id: brokerId },
+    );
     for (const { id, epoch, state: life } of config.brokers)
-      rig.broker(id, { epoch: Number(epoch), fenced: life === 'FENCED', inControlledShutdown: life === 'CONTROLLED_SHUTDOWN' });
-    const shape = { replicas, isr: state.isr, config: { 'min.insync.replicas': String(config.minInsyncReplicas) } };
+      rig.broker(id, {
+        epoch: Number(epoch),
+        fenced: life === 'FENCED',
+        inControlledShutdown: life === 'CONTROLLED_SHUTDOWN',
+      });
+    const shape = {
+      replicas,
+      isr: state.isr,
+      config: { 'min.insync.replicas': String(config.minInsyncReplicas) },
+    };
     const partition = followerWith(rig, { config, state }, { ...shape, leaderEpoch: leaderEpoch - 1 });
     rig.topic('t', topicId, { ...shape, leader: brokerId, leaderEpoch });
     const response = input.map((event): Outcome => {
@@ -87,12 +116,19 @@ export const replicaDecisions: Handlers = {
       const proposedIsr = rig.proposals[earlier]?.isr.map((replica) => replica.brokerId) ?? null;
       return { errorCode, divergingEpoch, proposedIsr, highWatermark: String(partition.highWatermark) };
     });
-    return { state: { isr: replicas.filter((id) => partition.isInSync(id)), ...endsOf(partition) }, response };
+    return {
+      state: { isr: replicas.filter((id) => partition.isInSync(id)), ...endsOf(partition) },
+      response,
+    };
   },
   'follower.applyFetch': ({ config, state, input }) => {
     const { brokerId, leaderEpoch } = config;
     const rig = new ReplicaRig({}, { id: brokerId });
-    const partition = followerWith(rig, { config, state }, { replicas: [otherBroker, brokerId], leaderEpoch });
+    const partition = followerWith(
+      rig,
+      { config, state },
+      { replicas: [otherBroker, brokerId], leaderEpoch },
+    );
     const followed = new FollowedPartition(partition, partition.leaderEpoch, rig.now.monotonicMs);
     followed.begin(rig.now);
     const data: Partial<PartitionData> = {
@@ -100,10 +136,21 @@ export const replicaDecisions: Handlers = {
       highWatermark: Number(input.highWatermark),
       logStartOffset: Number(input.logStartOffset),
       records: null,
-      divergingEpoch: { epoch: input.divergingEpoch?.leaderEpoch ?? -1, endOffset: Number(input.divergingEpoch?.endOffset ?? -1) },
+      divergingEpoch: {
+        epoch: input.divergingEpoch?.leaderEpoch ?? -1,
+        endOffset: Number(input.divergingEpoch?.endOffset ?? -1),
+      },
     };
     followed.fetched(data as PartitionData, followed.position(0).fetchOffset, rig.now);
     const { currentLeaderEpoch, fetchOffset, lastFetchedEpoch, logStartOffset } = followed.position(0);
-    return { state: endsOf(partition), response: { currentLeaderEpoch, fetchOffset: String(fetchOffset), lastFetchedEpoch, logStartOffset: String(logStartOffset) } };
+    return {
+      state: endsOf(partition),
+      response: {
+        currentLeaderEpoch,
+        fetchOffset: String(fetchOffset),
+        lastFetchedEpoch,
+        logStartOffset: String(logStartOffset),
+      },
+    };
   },
 };
