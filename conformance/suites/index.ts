@@ -45,6 +45,35 @@ import authenticationTls from './authentication/tls.case.ts';
 import authenticationTokenForAnotherUser from './authentication/token-for-another-user.case.ts';
 import authenticationTokenLifetime from './authentication/token-lifetime.case.ts';
 import authenticationTokenLogin from './authentication/token-login.case.ts';
+import authorizationAfterARestart from './authorization/after-a-restart.case.ts';
+import authorizationAllowEveryone from './authorization/allow-everyone.case.ts';
+import authorizationAuthorizedOperations from './authorization/authorized-operations.case.ts';
+import authorizationAutomaticCreation from './authorization/automatic-creation.case.ts';
+import authorizationBetweenNodes from './authorization/between-nodes.case.ts';
+import authorizationCreateAndDelete from './authorization/create-and-delete.case.ts';
+import authorizationDeleteOnCluster from './authorization/delete-on-cluster.case.ts';
+import authorizationDenyAndImplied from './authorization/deny-and-implied.case.ts';
+import authorizationEveryVersion from './authorization/every-version.case.ts';
+import authorizationExistence from './authorization/existence.case.ts';
+import authorizationFilters from './authorization/filters.case.ts';
+import authorizationHosts from './authorization/hosts.case.ts';
+import authorizationInvalidAcls from './authorization/invalid-acls.case.ts';
+import authorizationListedTransactions from './authorization/listed-transactions.case.ts';
+import authorizationLists from './authorization/lists.case.ts';
+import authorizationMigration from './authorization/migration.case.ts';
+import authorizationMixedRequests from './authorization/mixed-requests.case.ts';
+import authorizationNoAuthorizer from './authorization/no-authorizer.case.ts';
+import authorizationNoEffect from './authorization/no-effect.case.ts';
+import authorizationPatterns from './authorization/patterns.case.ts';
+import authorizationPrincipals from './authorization/principals.case.ts';
+import authorizationProducerId from './authorization/producer-id.case.ts';
+import authorizationRevoked from './authorization/revoked.case.ts';
+import authorizationSettingsOfNewTopic from './authorization/settings-of-new-topic.case.ts';
+import authorizationSubscriptions from './authorization/subscriptions.case.ts';
+import authorizationSuperUser from './authorization/super-user.case.ts';
+import authorizationTable from './authorization/table.case.ts';
+import authorizationWithoutAcks from './authorization/without-acks.case.ts';
+import authorizationZnodes from './authorization/znodes.case.ts';
 import brokerFailureBrokersAgree from './broker-failure/brokers-agree.case.ts';
 import brokerFailureControlledShutdown from './broker-failure/controlled-shutdown.case.ts';
 import brokerFailureDirectoryEvent from './broker-failure/directory-event.case.ts';
@@ -782,6 +811,35 @@ export const cases: readonly CaseDefinition[] = [
   authenticationTokenForAnotherUser,
   authenticationTokenLifetime,
   authenticationTokenLogin,
+  authorizationAfterARestart,
+  authorizationAllowEveryone,
+  authorizationAuthorizedOperations,
+  authorizationAutomaticCreation,
+  authorizationBetweenNodes,
+  authorizationCreateAndDelete,
+  authorizationDeleteOnCluster,
+  authorizationDenyAndImplied,
+  authorizationEveryVersion,
+  authorizationExistence,
+  authorizationFilters,
+  authorizationHosts,
+  authorizationInvalidAcls,
+  authorizationListedTransactions,
+  authorizationLists,
+  authorizationMigration,
+  authorizationMixedRequests,
+  authorizationNoAuthorizer,
+  authorizationNoEffect,
+  authorizationPatterns,
+  authorizationPrincipals,
+  authorizationProducerId,
+  authorizationRevoked,
+  authorizationSettingsOfNewTopic,
+  authorizationSubscriptions,
+  authorizationSuperUser,
+  authorizationTable,
+  authorizationWithoutAcks,
+  authorizationZnodes,
   brokerFailureBrokersAgree,
   brokerFailureControlledShutdown,
   brokerFailureDirectoryEvent,

@@ -43,4 +43,21 @@ export const administration: Readonly<Record<string, Picture>> = {
     }),
     legend: { green: 'applies', plain: 'overridden', absent: 'not set' },
   },
+  authorization: {
+    title:
+      'A broker decides a Produce by its own copy of the ACLs, and forwards CreateTopics with the principal of the client',
+    drawing: sequence(
+      ['User:ann', 'broker', 'controller'],
+      [
+        ['User:ann', 'broker', 'Produce to shop-orders, shop-audit'],
+        ['broker', 'broker', 'Write is denied on shop-audit'],
+        ['broker', 'User:ann', 'offset 0, error 29', 'response'],
+        ['User:ann', 'broker', 'CreateTopics shop-returns'],
+        ['broker', 'controller', 'Envelope for User:ann'],
+        'The broker needs ClusterAction, and User:ann needs Create',
+        ['controller', 'broker', 'created', 'response'],
+        ['broker', 'User:ann', 'created, without its settings', 'response'],
+      ],
+    ),
+  },
 };

@@ -41,7 +41,7 @@ export const consumerGroupDescribeHandler =
         describe(member, group.targets.get(member.id) ?? NOTHING, image()),
       );
       if (!members.flatMap(topicsOf).every((name) => access.allows('Describe', 'Topic', name)))
-        return { groupId, errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED };
+        return { groupId, errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED }; // ACL-029
       return {
         groupId,
         errorCode: errorCodes.NONE,

@@ -32,7 +32,7 @@ export function lookUpTopics(
   if (regularExpression === '' || (known !== undefined && !lookups.isDue(regularExpression, now)))
     return hadUnused;
   lookups.done(regularExpression, now);
-  const visible = [...image().topics.keys()].filter((name) => access.allows('Describe', 'Topic', name)); // ACL-012
+  const visible = [...image().topics.keys()].filter((name) => access.allows('Describe', 'Topic', name)); // ACL-029
   const topics = expressions.matching(regularExpression, visible)?.sort() ?? known?.topics ?? [];
   if (known !== undefined && isSameList(known.topics, topics)) return hadUnused;
   const value = { topics, version: image().nextOffset, timestamp: now.wallMs };

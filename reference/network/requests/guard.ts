@@ -13,7 +13,7 @@ import type { ApiDefinition } from './define-api.ts';
 import type { Handler } from './handler.ts';
 import { refusing } from './refusals/refuse.ts';
 
-/** `areAclsLoaded` is for a listener that opens before: until then only super users are served. */
+/** `areAclsLoaded` is for a listener that opens before: until then only super users are served. @requirement ACL-017 */
 export function guarded(
   definitions: readonly ApiDefinition[],
   authorizer: Authorizer | undefined,

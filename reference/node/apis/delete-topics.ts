@@ -40,7 +40,7 @@ export function deleteTopicsHandler(
     const access = accessOf(request);
     const deletesAll = isZooKeeperMode
       ? access === UNRESTRICTED
-      : access.allows('Delete', 'Cluster', CLUSTER);
+      : access.allows('Delete', 'Cluster', CLUSTER); // ACL-031
     const { allowed, refused } = deletesAll
       ? { allowed: topics, refused: [] }
       : sortDeletions(topics, access, image());

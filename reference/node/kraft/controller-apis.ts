@@ -52,6 +52,7 @@ export function controllerRegistry(node: ControllerContext): ApiRegistry {
   return registry;
 }
 
+/** @requirement ACL-032 */
 const controllerApis = (context: ControllerContext & BrokerContext): readonly ApiDefinition[] => [
   defineApi('ApiVersions', NO_PERMISSION, apiVersionsHandler(context), {
     unsupported: unsupportedApiVersionsHandler(context),

@@ -88,7 +88,7 @@ function append(
   const answer = (): void => respond.answer(answerOf(outcome, command, context));
   if (command.acks === 0) {
     if (outcome.failed)
-      respond.close('a Produce with acks=0 failed'); // PRD-001
+      respond.close('a Produce with acks=0 failed'); // PRD-001, ACL-030
     else respond.nothing();
   } else if (outcome.waiting.length === 0) answer();
   else {

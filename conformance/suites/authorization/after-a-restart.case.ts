@@ -1,0 +1,37 @@
+import { defineCase } from '../../case.ts';
+import { byName, topicNamed } from '../support/metadata.ts';
+import { Acls, aclApis, allow, deny, prefixed } from './acls.ts';
+
+export default defineCase({
+  id: 'authorization/after-a-restart',
+  why: 'A Deny that a restart forgets opens a topic without any sign.',
+  checks: ['ACL-025'],
+  needs: ['acls', 'lifecycle'],
+  apis: aclApis,
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, security, expect, topicName } = context;
+    const [open, closed, former] = [topicName('a-open'), topicName('a-closed'), topicName('former')];
+    const ann = await security.user();
+    const acls = new Acls(context);
+
+    const kept = [
+      prefixed(allow(ann, 'Describe', 'Topic', open.slice(0, -'open'.length))),
+      deny(ann, 'Describe', 'Topic', closed),
+    ];
+    await acls.set(...kept, allow(ann, 'Describe', 'Topic', former));
+    await acls.set(...kept);
+    const node = cluster.nodes[0]!;
+    await cluster.restart(node, 'clean');
+    const connection = await security.as(ann).connect(node);
+    const version = client.version('Metadata', 9);
+    const response = await connection.request('Metadata', version, byName(version, [open, closed, former]));
+    const codes = [open, closed, former].map((name) => topicNamed(response, name)?.errorCode);
+    expect(
+      'ACL-025',
+      codes,
+      'error codes of the first Metadata for an allowed, a denied and a formerly allowed name',
+    ).equals([3, 29, 29]);
+  },
+});

@@ -1,0 +1,40 @@
+import { defineCase } from '../../case.ts';
+import { Acls, aclApis, allow, deny, describeError, prefixed } from './acls.ts';
+
+export default defineCase({
+  id: 'authorization/allow-everyone',
+  why: 'The first ACL on a resource closes it for all other users.',
+  checks: ['ACL-007'],
+  needs: ['acls'],
+  apis: aclApis,
+  config: { 'allow.everyone.if.no.acl.found': 'true' },
+
+  async run(context) {
+    const { client, security, expect, topicName } = context;
+    const topic = topicName();
+    await client.createTopic(topic);
+    const ann = await security.user();
+    const acls = new Acls(context);
+
+    const tried = async () => await describeError(security.as(ann), topic);
+    expect('ACL-007', await tried(), 'error code of Metadata for a topic without ACLs').equals(0);
+    const bob = await security.user();
+    const trials = [
+      ['for another user on the topic', allow(bob, 'Write', 'Topic', topic), 29],
+      ['on another topic', allow(bob, 'Write', 'Topic', topicName('other')), 0],
+      [
+        'that denies another user a prefix of the topic',
+        prefixed(deny(bob, 'Write', 'Topic', topic.slice(0, -1))),
+        29,
+      ],
+    ] as const;
+    for (const [what, acl, expected] of trials) {
+      await acls.set(acl);
+      expect(
+        'ACL-007',
+        await acls.soon(tried, expected),
+        `error code of Metadata with an ACL ${what}`,
+      ).equals(expected);
+    }
+  },
+});

@@ -1,0 +1,42 @@
+import { defineCase } from '../../case.ts';
+import { topicNamed } from '../support/metadata.ts';
+import { eventually } from '../support/replicas.ts';
+import { Acls, aclApis, allow, describeError } from './acls.ts';
+
+export default defineCase({
+  id: 'authorization/automatic-creation',
+  why: 'Asking for a topic must not create it for a user who may not create it.',
+  checks: ['ACL-013'],
+  needs: ['acls'],
+  apis: { ...aclApis, Metadata: 4 },
+  config: { 'auto.create.topics.enable': 'true' },
+
+  async run(context) {
+    const { client, security, expect, topicName } = context;
+    const topic = topicName();
+    const ann = await security.user();
+    const acls = new Acls(context);
+
+    const version = client.version('Metadata', 9);
+    const ask = async () => {
+      const response = await security
+        .as(ann)
+        .request('Metadata', version, { topics: [{ name: topic }], allowAutoTopicCreation: true });
+      return topicNamed(response, topic)?.errorCode;
+    };
+    const describe = allow(ann, 'Describe', 'Topic', topic);
+    await acls.set(describe);
+    await acls.soon(async () => await describeError(security.as(ann), topic), 3);
+    expect('ACL-013', await ask(), 'error code of Metadata with Describe only').equals(29);
+    await acls.set(describe, allow(ann, 'Create', 'Group', topic));
+    expect('ACL-013', await describeError(client, topic), 'error code for a super user afterwards')
+      .equals(3)
+      .orStop();
+    await acls.set(describe, allow(ann, 'Create', 'Topic', topic));
+    expect(
+      'ACL-013',
+      await eventually(client, ask, (errorCode) => errorCode === 0),
+      'error code of Metadata with Create',
+    ).equals(0);
+  },
+});

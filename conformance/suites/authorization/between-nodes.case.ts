@@ -1,0 +1,16 @@
+import { defineCase } from '../../case.ts';
+import { aclApis } from './acls.ts';
+import { nodeRows } from './permission-table.ts';
+import { tryTable } from './try-table.ts';
+
+export default defineCase({
+  id: 'authorization/between-nodes',
+  why: 'A client that could pose as a broker could read every topic and end every transaction.',
+  checks: ['ACL-016'],
+  needs: ['acls'],
+  apis: aclApis,
+
+  async run(context) {
+    await tryTable(context, 'ACL-016', nodeRows, 'Cluster');
+  },
+});

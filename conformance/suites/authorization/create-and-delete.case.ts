@@ -1,0 +1,68 @@
+import { defineCase } from '../../case.ts';
+import { rowsOf } from '../../driver/destinations.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { eventually } from '../support/replicas.ts';
+import { Acls, aclApis, allow, deny, everyAcl, filterFor, prefixed, textsOf, valuesAt } from './acls.ts';
+
+export default defineCase({
+  id: 'authorization/create-and-delete',
+  why: 'Tools that reconcile ACLs create and delete the same ones again and again.',
+  checks: ['ACL-020', 'ACL-023'],
+  needs: ['acls'],
+  apis: aclApis,
+  axes: { version: { api: 'CreateAcls', from: 1 } },
+
+  async run(context) {
+    const { client, expect, axis, topicName } = context;
+    const name = topicName();
+    const [ann, bob] = [{ principal: `User:${name}-ann` }, { principal: `User:${name}-bob` }];
+    const acls = new Acls(context);
+
+    const version = Number(axis.version);
+    const [read, write] = [
+      allow(ann, 'Read', 'Topic', name),
+      { ...prefixed(deny(ann, 'Write', 'Group', name)), host: '192.0.2.1' },
+    ];
+    const other = allow(bob, 'Read', 'Topic', name);
+    const listed = async (expected: readonly Tree[]) =>
+      await eventually(
+        client,
+        async () => await acls.listed({ resourceNameFilter: name }),
+        (texts) => String(texts) === String(textsOf(expected)),
+      );
+    for (const creations of [
+      [read, write, read],
+      [read, other],
+    ]) {
+      const created = await client.request('CreateAcls', version, { creations });
+      expect('ACL-020', valuesAt(created, 'results.errorCode'), 'error codes of CreateAcls').equals(
+        creations.map(() => 0),
+      );
+    }
+    const all = [read, write, other];
+    expect('ACL-020', await listed(all), 'ACLs in DescribeAcls')
+      .equals(textsOf(all))
+      .orStop();
+
+    const filters = [
+      filterFor(read),
+      { ...everyAcl, principalFilter: ann.principal },
+      filterFor({ ...other, operation: 4 }),
+    ];
+    const deleted = rowsOf(
+      (await client.request('DeleteAcls', client.version('DeleteAcls', version), { filters })).filterResults,
+    );
+    expect(
+      'ACL-023',
+      deleted.map(({ errorCode }) => errorCode),
+      'error codes of the filters',
+    ).equals([0, 0, 0]);
+    const matched = deleted.map(({ matchingAcls }) => textsOf(rowsOf(matchingAcls)));
+    // ZooKeeper mode lists an ACL only for the first filter that matches it.
+    expect('ACL-023', [...new Set(matched.flat())].sort(), 'ACLs that the filters list').equals(
+      textsOf([read, write]),
+    );
+    expect('ACL-023', matched[2], 'ACLs of a filter that matches none').equals([]);
+    expect('ACL-023', await listed([other]), 'ACLs afterwards').equals(textsOf([other]));
+  },
+});

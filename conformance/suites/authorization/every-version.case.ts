@@ -1,0 +1,24 @@
+import { defineCase } from '../../case.ts';
+import { aclApis } from './acls.ts';
+import { clientRows, createResources, nameOf, trialOf, versionsOf } from './permission-table.ts';
+
+export default defineCase({
+  id: 'authorization/every-version',
+  why: 'An old version of an API must not be a way around its permission.',
+  checks: ['ACL-010'],
+  needs: ['acls'],
+  apis: aclApis,
+
+  async run(context) {
+    const { client, security, expect } = context;
+    const resources = await createResources(context);
+    const ann = security.as(await security.user());
+    for (const row of clientRows) {
+      for (const version of versionsOf(client, row)) {
+        const { send, expected } = trialOf(ann, row, resources, version, row.needs[0]![1]);
+        const codes = await send();
+        expect('ACL-010', codes, `error codes of ${nameOf(row)} v${version} without ACLs`).equals(expected);
+      }
+    }
+  },
+});

@@ -1,0 +1,49 @@
+import { defineCase } from '../../case.ts';
+import { aclApis, valuesAt } from './acls.ts';
+import { clientRows, createResources, nameOf, trialOf, versionsOf } from './permission-table.ts';
+
+export default defineCase({
+  id: 'authorization/existence',
+  why: 'A user without permissions must not learn from refusals which names are in use.',
+  checks: ['ACL-011'],
+  needs: ['acls'],
+  apis: aclApis,
+
+  async run(context) {
+    const { client, security, expect, topicName } = context;
+    const existing = await createResources(context);
+    const missing = { ...existing, topic: topicName('missing'), groupId: topicName('no-group') };
+    const ann = security.as(await security.user());
+    // These versions name topics, and do not use their ids.
+    const lastByName: Readonly<Record<string, number>> = {
+      Produce: 12,
+      Fetch: 12,
+      OffsetCommit: 9,
+      OffsetFetch: 9,
+    };
+    for (const row of clientRows) {
+      const [type] = row.needs.map(([, on]) => on);
+      const version = versionsOf(client, row).findLast((one) => one <= (lastByName[row.api] ?? one));
+      if (version === undefined || row.form === 'by id' || (type !== 'Topic' && type !== 'Group')) continue;
+      const codes = await trialOf(ann, row, missing, version, type).send();
+      expect('ACL-011', codes, `error codes of ${nameOf(row)} for a name that does not exist`).equals(
+        await trialOf(ann, row, existing, version, type).send(),
+      );
+    }
+    const byId = { topics: [{ name: null, topicId: existing.topicId }] };
+    if ((client.versions('Metadata')?.max ?? 0) >= 12) {
+      const response = await ann.request('Metadata', 12, byId);
+      expect('ACL-011', valuesAt(response, 'topics.name').filter(Boolean), 'names in Metadata by id').equals(
+        [],
+      );
+    }
+    if ((client.versions('DeleteTopics')?.max ?? 0) >= 6) {
+      const response = await ann.request('DeleteTopics', 6, { ...byId, timeoutMs: 30_000 });
+      expect(
+        'ACL-011',
+        valuesAt(response, 'responses.name').filter(Boolean),
+        'names in DeleteTopics by id',
+      ).equals([]);
+    }
+  },
+});

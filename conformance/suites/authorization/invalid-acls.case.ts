@@ -1,0 +1,36 @@
+import { defineCase } from '../../case.ts';
+import { eventually } from '../support/replicas.ts';
+import { Acls, aclApis, allow, textsOf, valuesAt } from './acls.ts';
+
+export default defineCase({
+  id: 'authorization/invalid-acls',
+  why: 'An ACL that can never apply would make an operator believe in a protection.',
+  checks: ['ACL-022'],
+  needs: ['acls'],
+  apis: aclApis,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const name = topicName();
+    const valid = allow({ principal: `User:${name}` }, 'Read', 'Topic', name);
+    const invalid = [{ resourceName: '' }, { resourceType: 4 }, { resourceType: 99 }, { operation: 99 }].map(
+      (change) => ({ ...valid, ...change }),
+    );
+    const created = await client.request('CreateAcls', client.version('CreateAcls'), {
+      creations: [...invalid, valid],
+    });
+    expect(
+      'ACL-022',
+      valuesAt(created, 'results.errorCode'),
+      'error codes for an empty name, another cluster, type 99, operation 99 and a valid ACL',
+    ).equals([42, 42, 42, 42, 0]);
+    const acls = new Acls(context);
+    const listed = await eventually(
+      client,
+      async () => await acls.listed({ principalFilter: valid.principal! }),
+      (texts) => texts.length > 0,
+    );
+    expect('ACL-022', listed, 'stored ACLs').equals(textsOf([valid]));
+    await client.expectAlive();
+  },
+});

@@ -1,0 +1,50 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { Acls, aclApis, allow, valuesAt } from './acls.ts';
+
+export default defineCase({
+  id: 'authorization/lists',
+  why: 'A list of all topics or groups must not show those that the user may not describe.',
+  checks: ['ACL-012'],
+  needs: ['acls'],
+  apis: { ...aclApis, Metadata: 1, OffsetCommit: 2, OffsetFetch: 2 },
+
+  async run(context) {
+    const { client, security, expect, topicName } = context;
+    const [shown, hidden] = [topicName('shown'), topicName('hidden')];
+    const both = [shown, hidden];
+    for (const topic of both) await client.createTopic(topic);
+    const topics = both.map((name) => ({ name, partitions: [{ partitionIndex: 0, committedOffset: 0n }] }));
+    for (const groupId of both)
+      await client.request('OffsetCommit', client.version('OffsetCommit', 8), {
+        groupId,
+        memberId: '',
+        topics,
+      });
+    const ann = await security.user();
+    const acls = new Acls(context);
+
+    const expectListed = async (
+      api: string,
+      atMost: number,
+      body: Tree,
+      path: string,
+      expected = [shown],
+    ): Promise<void> => {
+      if (client.versions(api) === undefined) return;
+      const ask = async () => {
+        const names = valuesAt(await security.as(ann).request(api, client.version(api, atMost), body), path);
+        return both.filter((name) => names.includes(name));
+      };
+      expect('ACL-012', await acls.soon(ask, expected), `names in ${api}`).equals(expected);
+    };
+    await acls.set(allow(ann, 'Describe', 'Topic', shown), allow(ann, 'Describe', 'Group', shown));
+    await expectListed('Metadata', 12, { topics: null }, 'topics.name');
+    await expectListed('DescribeTopicPartitions', 0, { topics: [] }, 'topics.name');
+    await expectListed('OffsetFetch', 7, { groupId: shown, topics: null }, 'topics.name');
+    await expectListed('ListGroups', 4, {}, 'groups.groupId');
+    await acls.set(allow(ann, 'Describe', 'Cluster'));
+    await expectListed('ListGroups', 4, {}, 'groups.groupId', both);
+    await expectListed('Metadata', 12, { topics: null }, 'topics.name', []);
+  },
+});

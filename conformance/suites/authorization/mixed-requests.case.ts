@@ -1,0 +1,76 @@
+import { defineCase } from '../../case.ts';
+import { rowsOf } from '../../driver/destinations.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { batch, records } from '../support/batches.ts';
+import { byName } from '../support/metadata.ts';
+import { endOffset, wallClock } from '../support/refusal.ts';
+import { Acls, aclApis, allow, describeError, valuesAt } from './acls.ts';
+
+export default defineCase({
+  id: 'authorization/mixed-requests',
+  why: 'One forbidden topic must neither block the others of a request nor pass with them.',
+  checks: ['ACL-009'],
+  needs: ['acls'],
+  apis: { ...aclApis, DeleteTopics: 0 },
+
+  async run(context) {
+    const { client, cluster, security, expect, topicName } = context;
+    const [open, closed] = [topicName('open'), topicName('closed')];
+    const replicas = [cluster.nodes[0]!];
+    for (const topic of [open, closed]) await client.createTopic(topic, { replicas });
+    const ann = await security.user();
+    const acls = new Acls(context);
+
+    await acls.set(allow(ann, 'All', 'Topic', open));
+    const user = security.as(ann);
+    await acls.soon(async () => await describeError(user, open), 0);
+    const both = [closed, open];
+    const codesOf = (response: Tree, list: string, path: string) =>
+      both.map(
+        (name) =>
+          valuesAt(rowsOf(response[list]).find((row) => (row.name ?? row.topic) === name) ?? {}, path)[0],
+      );
+    const bytes = batch(records(1, await wallClock(client)));
+
+    const topicData = both.map((name) => ({ name, partitionData: [{ index: 0, records: bytes }] }));
+    const produced = await user.request('Produce', client.version('Produce', 11), {
+      acks: -1,
+      timeoutMs: 30_000,
+      topicData,
+    });
+    expect(
+      'ACL-009',
+      codesOf(produced, 'responses', 'partitionResponses.errorCode'),
+      'error codes of Produce',
+    ).equals([29, 0]);
+    expect('ACL-009', [await endOffset(client, closed), await endOffset(client, open)], 'end offsets').equals(
+      [0n, 1n],
+    );
+
+    await client.store(closed, 0, bytes);
+    const partitions = [{ partition: 0, fetchOffset: 0n, partitionMaxBytes: 10_000 }];
+    const fetched = await user.request('Fetch', client.version('Fetch', 12), {
+      maxWaitMs: 0,
+      topics: both.map((topic) => ({ topic, partitions })),
+    });
+    expect('ACL-009', codesOf(fetched, 'responses', 'partitions.errorCode'), 'error codes of Fetch').equals([
+      29, 0,
+    ]);
+    const hasRecords = codesOf(fetched, 'responses', 'partitions.records').map(
+      (value) => value instanceof Uint8Array && value.length > 0,
+    );
+    expect('ACL-009', hasRecords, 'Fetch has records').equals([false, true]);
+
+    const version = client.version('Metadata', 9);
+    const described = await user.request('Metadata', version, byName(version, both));
+    expect('ACL-009', codesOf(described, 'topics', 'errorCode'), 'error codes of Metadata').equals([29, 0]);
+
+    const deleted = await user.request('DeleteTopics', client.version('DeleteTopics', 5), {
+      topicNames: both,
+      timeoutMs: 30_000,
+    });
+    expect('ACL-009', codesOf(deleted, 'responses', 'errorCode'), 'error codes of DeleteTopics').equals([
+      29, 0,
+    ]);
+  },
+});

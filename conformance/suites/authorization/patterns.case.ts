@@ -1,0 +1,55 @@
+import { defineCase } from '../../case.ts';
+import { Acls, aclApis, allow, describeError, prefixed } from './acls.ts';
+
+export default defineCase({
+  id: 'authorization/patterns',
+  why: 'An ACL must apply to the resources of its pattern, and to no others.',
+  checks: ['ACL-001', 'ACL-002'],
+  needs: ['acls'],
+  apis: aclApis,
+
+  async run(context) {
+    const { security, expect, topicName } = context;
+    const ann = await security.user();
+    const acls = new Acls(context);
+
+    const name = (suffix: string): string => `${topicName()}-${suffix}`;
+    const expectVisible = async (
+      requirement: 'ACL-001' | 'ACL-002',
+      suffix: string,
+      isAllowed: boolean,
+      why: string,
+    ): Promise<void> => {
+      // The topics do not exist: a user who may describe them is told so.
+      const expected = isAllowed ? 3 : 29;
+      const errorCode = await acls.soon(
+        async () => await describeError(security.as(ann), name(suffix)),
+        expected,
+      );
+      expect(requirement, errorCode, `error code of Metadata for …-${suffix} ${why}`).equals(expected);
+    };
+    await expectVisible('ACL-001', 'ab', false, 'without ACLs');
+    const bob = await security.user();
+    await acls.set(
+      allow(bob, 'All', 'Topic', name('ab')),
+      allow(ann, 'All', 'Group', name('ab')),
+      allow(ann, 'All', 'Cluster'),
+    );
+    await expectVisible('ACL-001', 'ab', false, 'with ACLs for another user, a group and the cluster');
+
+    await acls.set(allow(ann, 'Describe', 'Topic', name('ab')), allow(ann, 'Describe', 'Topic', name('x*')));
+    await expectVisible('ACL-001', 'ab', true, 'with an Allow');
+    for (const suffix of ['a', 'abc', 'AB', 'xy'])
+      await expectVisible('ACL-002', suffix, false, 'with the literal names …-ab and …-x*');
+
+    await acls.set(
+      prefixed(allow(ann, 'Describe', 'Topic', name('ab'))),
+      prefixed(allow(ann, 'Describe', 'Topic', '*')),
+    );
+    for (const suffix of ['abc', 'ab', 'a', 'cab'])
+      await expectVisible('ACL-002', suffix, suffix.startsWith('ab'), 'with the prefixes …-ab and *');
+
+    await acls.set(allow(ann, 'Describe', 'Topic', '*'));
+    await expectVisible('ACL-002', 'any', true, 'with the literal name *');
+  },
+});

@@ -1,0 +1,52 @@
+import { defineCase } from '../../case.ts';
+import { batch, records } from '../support/batches.ts';
+import { wallClock } from '../support/refusal.ts';
+import { Acls, aclApis, allow, valuesAt } from './acls.ts';
+
+export default defineCase({
+  id: 'authorization/revoked',
+  why: 'A consumer whose permission is deleted must stop getting records, although it never connects again.',
+  checks: ['ACL-008'],
+  needs: ['acls'],
+  apis: { ...aclApis, Fetch: 7 },
+
+  async run(context) {
+    const { client, security, expect, topicName } = context;
+    const topic = topicName();
+    const { topicId } = await client.createTopic(topic);
+    const ann = await security.user();
+    const acls = new Acls(context);
+
+    const connection = await security.as(ann).connect(await client.leaderOf(topic));
+    const version = client.version('Fetch');
+    const topics = [
+      { topic, topicId, partitions: [{ partition: 0, fetchOffset: 0n, partitionMaxBytes: 1_000 }] },
+    ];
+    let session = { sessionId: 0, sessionEpoch: 0 };
+    const fetch = async () => {
+      const isFull = session.sessionEpoch === 0;
+      const response = await connection.request('Fetch', version, {
+        maxWaitMs: 0,
+        minBytes: 0,
+        ...session,
+        topics: isFull ? topics : [],
+      });
+      const sessionId = Number(response.sessionId);
+      session = { sessionId, sessionEpoch: sessionId === 0 ? 0 : session.sessionEpoch + 1 };
+      return valuesAt(response, 'responses.partitions.errorCode');
+    };
+    // Each response then has the partition, because it has a record that the client has not passed.
+    await client.store(topic, 0, batch(records(1, await wallClock(client))));
+    expect('ACL-008', await fetch(), 'error codes before the Allow').equals([29]);
+    await acls.set(allow(ann, 'Read', 'Topic', topic));
+    expect('ACL-008', await acls.soon(fetch, [0]), 'error codes in the same session after the Allow').equals([
+      0,
+    ]);
+    await acls.set();
+    expect(
+      'ACL-008',
+      await acls.soon(fetch, [29]),
+      'error codes in the same session after the Allow is deleted',
+    ).equals([29]);
+  },
+});

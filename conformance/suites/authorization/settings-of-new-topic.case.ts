@@ -1,0 +1,37 @@
+import { defineCase } from '../../case.ts';
+import { rowsOf } from '../../driver/destinations.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { Acls, aclApis, allow } from './acls.ts';
+
+export default defineCase({
+  id: 'authorization/settings-of-new-topic',
+  why: 'Creating a topic must not show settings that DescribeConfigs would refuse.',
+  checks: ['ACL-015'],
+  needs: ['acls'],
+  apis: { ...aclApis, CreateTopics: 5 },
+
+  async run(context) {
+    const { client, security, expect, topicName } = context;
+    const topic = topicName();
+    const ann = await security.user();
+    const acls = new Acls(context);
+
+    const body = {
+      timeoutMs: 30_000,
+      validateOnly: true,
+      topics: [{ name: topic, numPartitions: 1, replicationFactor: -1 }],
+    };
+    const create = async (): Promise<Tree> =>
+      rowsOf(
+        (await security.as(ann).request('CreateTopics', client.version('CreateTopics'), body)).topics,
+      )[0] ?? {};
+    await acls.set(allow(ann, 'Create', 'Topic', topic));
+    const hidden = await acls.soon(create, ({ errorCode }) => errorCode === 0);
+    expect('ACL-015', hidden.errorCode, 'error code with Create only').equals(0);
+    expect('ACL-015', hidden.topicConfigErrorCode, 'topic_config_error_code with Create only').equals(29);
+    expect('ACL-015', rowsOf(hidden.configs), 'configs with Create only').equals([]);
+    await acls.set(allow(ann, 'Create', 'Topic', topic), allow(ann, 'DescribeConfigs', 'Topic', topic));
+    const shown = await acls.soon(create, ({ topicConfigErrorCode }) => topicConfigErrorCode === 0);
+    expect('ACL-015', shown.topicConfigErrorCode, 'topic_config_error_code with DescribeConfigs').equals(0);
+  },
+});

@@ -1,0 +1,59 @@
+import { defineCase } from '../../case.ts';
+import { consumerApis } from '../consumer-groups/consumers.ts';
+import { eventually } from '../support/replicas.ts';
+import { Acls, aclApis, allow, describeError, valuesAt } from './acls.ts';
+
+export default defineCase({
+  id: 'authorization/subscriptions',
+  why: 'A regular expression must not assign topics that the member may not know.',
+  checks: ['ACL-029'],
+  needs: ['acls'],
+  apis: { ...aclApis, ...consumerApis, ConsumerGroupHeartbeat: 1, ConsumerGroupDescribe: 0 },
+  since: '4.1',
+
+  async run(context) {
+    const { client, security, expect, topicName } = context;
+    const [shown, hidden] = [topicName('shown'), topicName('hidden')];
+    const { topicId } = await client.createTopic(shown);
+    await client.createTopic(hidden);
+    const groupId = topicName('group');
+    const bob = await security.user();
+    const ann = await security.user();
+    const acls = new Acls(context);
+
+    await acls.set(
+      allow(ann, 'Read', 'Group', groupId),
+      allow(ann, 'Describe', 'Topic', shown),
+      allow(bob, 'Describe', 'Group', groupId),
+    );
+    await acls.soon(async () => await describeError(security.as(ann), shown), 0);
+    const member = { groupId, memberId: 'ktck-member', memberEpoch: 0 };
+    const subscription = {
+      rebalanceTimeoutMs: 60_000,
+      subscribedTopicRegex: `(${shown}|${hidden})`,
+      topicPartitions: [],
+    };
+    const beat = async () => {
+      const response = await security
+        .as(ann)
+        .request('ConsumerGroupHeartbeat', 1, { ...member, ...subscription });
+      if (response.errorCode === 0) member.memberEpoch = Number(response.memberEpoch);
+      return valuesAt(response, 'assignment.topicPartitions.topicId');
+    };
+    expect(
+      'ACL-029',
+      await eventually(client, beat, (ids) => ids.length > 0),
+      'ids of the assigned topics',
+    ).equals([topicId]);
+    const described = await security
+      .as(bob)
+      .request('ConsumerGroupDescribe', client.version('ConsumerGroupDescribe'), { groupIds: [groupId] });
+    expect(
+      'ACL-029',
+      valuesAt(described, 'groups.errorCode'),
+      'error code of ConsumerGroupDescribe without Describe on the topic',
+    ).equals([29]);
+    expect('ACL-029', valuesAt(described, 'groups.members'), 'members in this response').equals([]);
+    await client.request('ConsumerGroupHeartbeat', 1, { ...member, memberEpoch: -1 });
+  },
+});
