@@ -163,4 +163,20 @@ export const committedOffsetMutants: readonly Mutant[] = [
     to: "group.state !== 'Empty' && group.protocolType === null",
     killedBy: 'committed-offsets/partly-deleted',
   },
+  {
+    id: 'GOF-018-a',
+    requirement: 'GOF-018',
+    file: 'reference/coordinators/apis/offset-fetch.ts',
+    from: 'shard.replicatedOffsets(groupId)',
+    to: 'shard.groups.get(groupId)?.offsets',
+    killedBy: 'committed-offsets/unreplicated',
+  },
+  {
+    id: 'GOF-019-a',
+    requirement: 'GOF-019',
+    file: 'reference/coordinators/committed-offsets/expiry.ts',
+    from: 'if (keeper.keepsAll) return [];',
+    to: '',
+    killedBy: 'committed-offsets/expiry-with-members',
+  },
 ];

@@ -298,4 +298,12 @@ export const consumerGroupMutants: readonly Mutant[] = [
     to: "    if (record.kind !== 'ConsumerGroupTargetAssignmentMetadata') group.apply(record);",
     killedBy: 'consumer-groups/state-after-a-kill',
   },
+  {
+    id: 'CGP-029-a',
+    requirement: 'CGP-029',
+    file: 'reference/coordinators/consumer-groups/heartbeat.ts',
+    from: "size >= tools.config().number('group.consumer.max.size');",
+    to: "size > tools.config().number('group.consumer.max.size');",
+    killedBy: 'consumer-groups/full',
+  },
 ];

@@ -218,4 +218,12 @@ export const offsetsMutants: readonly Mutant[] = [
     to: 'const refused = this.log.logEndOffset > 0 ? undefined : this.log.assignEpochStartOffset(image.leaderEpoch);',
     killedBy: 'offsets/epoch-without-records',
   },
+  {
+    id: 'LOF-017-a',
+    requirement: 'LOF-017',
+    file: 'reference/storage/log/timestamp-lookup.ts',
+    from: 'leaderEpoch: leaderEpoch(epoch),',
+    to: 'leaderEpoch: leaderEpoch(0),',
+    killedBy: 'offsets/epochs-of-records',
+  },
 ];

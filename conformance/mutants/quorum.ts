@@ -269,9 +269,9 @@ export const quorumMutants: readonly Mutant[] = [
   {
     id: 'QUO-074-a',
     requirement: 'QUO-074',
-    file: 'reference/cluster/quorum/role-messages.ts',
-    from: "if (role.name === 'Resigned') this.resigned(role, successors);",
-    to: '',
+    file: 'reference/cluster/quorum/election-requests.ts',
+    from: 'if (election.leader?.id === leaderId)',
+    to: 'if (election.leader?.id !== leaderId)',
     killedBy: 'quorum/stopped-leader',
   },
   {

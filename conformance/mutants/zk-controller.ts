@@ -342,6 +342,46 @@ const mutants: readonly Omit<Mutant, 'mode' | 'release'>[] = [
     to: 'true',
     killedBy: 'state-machines/isr-without-topic-ids',
   },
+  {
+    id: 'STM-018-a',
+    requirement: 'STM-018',
+    file: 'reference/cluster/zk-controller/alter-partition.ts',
+    from: 'if (isSameList(isr, known.isr) && isRecovering === known.isRecovering) return undefined;',
+    to: '',
+    killedBy: 'state-machines/answers-to-a-leader',
+  },
+  {
+    id: 'STM-019-a',
+    requirement: 'STM-019',
+    file: 'reference/cluster/zk-controller/producer-ids.ts',
+    from: "if (stale !== 'NONE') return { errorCode: errorCodes[stale] };",
+    to: '',
+    killedBy: 'state-machines/answers-to-a-leader',
+  },
+  {
+    id: 'STM-020-a',
+    requirement: 'STM-020',
+    file: 'reference/cluster/zk-controller/elect-leaders.ts',
+    from: 'if (cluster.deletedTopics.has(partition.topic.name)) return DELETED;',
+    to: '',
+    killedBy: 'state-machines/busy-topic',
+  },
+  {
+    id: 'CEL-008-a',
+    requirement: 'CEL-008',
+    file: 'reference/cluster/zk-controller/topic-commands.ts',
+    from: 'client === undefined && !controller.isActive;',
+    to: 'client !== undefined && !controller.isActive;',
+    killedBy: 'controller-election/other-broker',
+  },
+  {
+    id: 'FAI-009-a',
+    requirement: 'FAI-009',
+    file: 'reference/cluster/state-machines/elections.ts',
+    from: '{ ...before, isRecovering: true }',
+    to: 'before',
+    killedBy: 'broker-failure/unclean-by-request',
+  },
 ];
 
 /** All of them run in ZooKeeper mode, which ended with this release line. */

@@ -80,11 +80,13 @@ import brokerFailureDirectoryEvent from './broker-failure/directory-event.case.t
 import brokerFailureLostAndReturned from './broker-failure/lost-and-returned.case.ts';
 import brokerFailureReportedDirectory from './broker-failure/reported-directory.case.ts';
 import brokerFailureStoppingBroker from './broker-failure/stopping-broker.case.ts';
+import brokerFailureUncleanByRequest from './broker-failure/unclean-by-request.case.ts';
 import brokerFailureWithoutSession from './broker-failure/without-session.case.ts';
 import committedOffsetsAfterAKill from './committed-offsets/after-a-kill.case.ts';
 import committedOffsetsAfterCleaning from './committed-offsets/after-cleaning.case.ts';
 import committedOffsetsDeletedInATransaction from './committed-offsets/deleted-in-a-transaction.case.ts';
 import committedOffsetsDeleted from './committed-offsets/deleted.case.ts';
+import committedOffsetsExpiryWithMembers from './committed-offsets/expiry-with-members.case.ts';
 import committedOffsetsExpiry from './committed-offsets/expiry.case.ts';
 import committedOffsetsLastCommit from './committed-offsets/last-commit.case.ts';
 import committedOffsetsPartlyDeleted from './committed-offsets/partly-deleted.case.ts';
@@ -92,6 +94,7 @@ import committedOffsetsRefusedCommits from './committed-offsets/refused-commits.
 import committedOffsetsStoredRecords from './committed-offsets/stored-records.case.ts';
 import committedOffsetsTransactionAndKill from './committed-offsets/transaction-and-kill.case.ts';
 import committedOffsetsUnknownTopicId from './committed-offsets/unknown-topic-id.case.ts';
+import committedOffsetsUnreplicated from './committed-offsets/unreplicated.case.ts';
 import committedOffsetsWhatIsFetched from './committed-offsets/what-is-fetched.case.ts';
 import compactionCheckpointMoves from './compaction/checkpoint-moves.case.ts';
 import compactionCheckpoint from './compaction/checkpoint.case.ts';
@@ -160,6 +163,7 @@ import consumerGroupsEmptyGroup from './consumer-groups/empty-group.case.ts';
 import consumerGroupsEpochs from './consumer-groups/epochs.case.ts';
 import consumerGroupsExpressions from './consumer-groups/expressions.case.ts';
 import consumerGroupsFewMoves from './consumer-groups/few-moves.case.ts';
+import consumerGroupsFull from './consumer-groups/full.case.ts';
 import consumerGroupsGroupSettings from './consumer-groups/group-settings.case.ts';
 import consumerGroupsGroupVersion from './consumer-groups/group-version.case.ts';
 import consumerGroupsInvalidHeartbeats from './consumer-groups/invalid-heartbeats.case.ts';
@@ -182,6 +186,7 @@ import consumerGroupsTransactionalOffsets from './consumer-groups/transactional-
 import consumerGroupsUnconfirmedRevocation from './consumer-groups/unconfirmed-revocation.case.ts';
 import controllerElectionDeletedController from './controller-election/deleted-controller.case.ts';
 import controllerElectionMalformedController from './controller-election/malformed-controller.case.ts';
+import controllerElectionOtherBroker from './controller-election/other-broker.case.ts';
 import controllerElectionPausedController from './controller-election/paused-controller.case.ts';
 import controllerElectionRaisedEpoch from './controller-election/raised-epoch.case.ts';
 import controllerElectionReplacedController from './controller-election/replaced-controller.case.ts';
@@ -524,6 +529,7 @@ import offsetsByTime from './offsets/by-time.case.ts';
 import offsetsEndOfAnEpoch from './offsets/end-of-an-epoch.case.ts';
 import offsetsEpochQuestionsAreFenced from './offsets/epoch-questions-are-fenced.case.ts';
 import offsetsEpochWithoutRecords from './offsets/epoch-without-records.case.ts';
+import offsetsEpochsOfRecords from './offsets/epochs-of-records.case.ts';
 import offsetsLargestTimestampDeleted from './offsets/largest-timestamp-deleted.case.ts';
 import offsetsLargestTimestamp from './offsets/largest-timestamp.case.ts';
 import offsetsLogAppendTime from './offsets/log-append-time.case.ts';
@@ -705,6 +711,8 @@ import retentionStartPersists from './retention/start-persists.case.ts';
 import retentionUncommitted from './retention/uncommitted.case.ts';
 import retentionWithoutThePolicy from './retention/without-the-policy.case.ts';
 import stateMachinesAlteredIsr from './state-machines/altered-isr.case.ts';
+import stateMachinesAnswersToALeader from './state-machines/answers-to-a-leader.case.ts';
+import stateMachinesBusyTopic from './state-machines/busy-topic.case.ts';
 import stateMachinesConfigurationsOfADeletedTopic from './state-machines/configurations-of-a-deleted-topic.case.ts';
 import stateMachinesDeletedTopic from './state-machines/deleted-topic.case.ts';
 import stateMachinesIsrWithoutTopicIds from './state-machines/isr-without-topic-ids.case.ts';
@@ -728,16 +736,20 @@ import transactionsLostLeader from './transactions/lost-leader.case.ts';
 import transactionsOffsetsOfTwoProducers from './transactions/offsets-of-two-producers.case.ts';
 import transactionsOffsetsWithoutATransaction from './transactions/offsets-without-a-transaction.case.ts';
 import transactionsOffsets from './transactions/offsets.case.ts';
+import transactionsQuestionsOfBrokers from './transactions/questions-of-brokers.case.ts';
 import transactionsRaisedEpochs from './transactions/raised-epochs.case.ts';
 import transactionsRecovery from './transactions/recovery.case.ts';
 import transactionsRefusalsChangeNothing from './transactions/refusals-change-nothing.case.ts';
+import transactionsResultsWithRaisedEpochs from './transactions/results-with-raised-epochs.case.ts';
 import transactionsRightAfterTheEnd from './transactions/right-after-the-end.case.ts';
+import transactionsSeveralPartitionsAtOnce from './transactions/several-partitions-at-once.case.ts';
 import transactionsStateAfterAKill from './transactions/state-after-a-kill.case.ts';
 import transactionsStoredRecords from './transactions/stored-records.case.ts';
 import transactionsTimeOfATransaction from './transactions/time-of-a-transaction.case.ts';
 import transactionsTimeoutLimits from './transactions/timeout-limits.case.ts';
 import transactionsTimeout from './transactions/timeout.case.ts';
 import transactionsUnaddedPartition from './transactions/unadded-partition.case.ts';
+import transactionsUnreplicatedMarker from './transactions/unreplicated-marker.case.ts';
 import validationAppendTimeBit from './validation/append-time-bit.case.ts';
 import validationBaseOffset from './validation/base-offset.case.ts';
 import validationCodecChangeRefused from './validation/codec-change-refused.case.ts';
@@ -846,11 +858,13 @@ export const cases: readonly CaseDefinition[] = [
   brokerFailureLostAndReturned,
   brokerFailureReportedDirectory,
   brokerFailureStoppingBroker,
+  brokerFailureUncleanByRequest,
   brokerFailureWithoutSession,
   committedOffsetsAfterAKill,
   committedOffsetsAfterCleaning,
   committedOffsetsDeletedInATransaction,
   committedOffsetsDeleted,
+  committedOffsetsExpiryWithMembers,
   committedOffsetsExpiry,
   committedOffsetsLastCommit,
   committedOffsetsPartlyDeleted,
@@ -858,6 +872,7 @@ export const cases: readonly CaseDefinition[] = [
   committedOffsetsStoredRecords,
   committedOffsetsTransactionAndKill,
   committedOffsetsUnknownTopicId,
+  committedOffsetsUnreplicated,
   committedOffsetsWhatIsFetched,
   compactionCheckpointMoves,
   compactionCheckpoint,
@@ -926,6 +941,7 @@ export const cases: readonly CaseDefinition[] = [
   consumerGroupsEpochs,
   consumerGroupsExpressions,
   consumerGroupsFewMoves,
+  consumerGroupsFull,
   consumerGroupsGroupSettings,
   consumerGroupsGroupVersion,
   consumerGroupsInvalidHeartbeats,
@@ -948,6 +964,7 @@ export const cases: readonly CaseDefinition[] = [
   consumerGroupsUnconfirmedRevocation,
   controllerElectionDeletedController,
   controllerElectionMalformedController,
+  controllerElectionOtherBroker,
   controllerElectionPausedController,
   controllerElectionRaisedEpoch,
   controllerElectionReplacedController,
@@ -1290,6 +1307,7 @@ export const cases: readonly CaseDefinition[] = [
   offsetsEndOfAnEpoch,
   offsetsEpochQuestionsAreFenced,
   offsetsEpochWithoutRecords,
+  offsetsEpochsOfRecords,
   offsetsLargestTimestampDeleted,
   offsetsLargestTimestamp,
   offsetsLogAppendTime,
@@ -1471,6 +1489,8 @@ export const cases: readonly CaseDefinition[] = [
   retentionUncommitted,
   retentionWithoutThePolicy,
   stateMachinesAlteredIsr,
+  stateMachinesAnswersToALeader,
+  stateMachinesBusyTopic,
   stateMachinesConfigurationsOfADeletedTopic,
   stateMachinesDeletedTopic,
   stateMachinesIsrWithoutTopicIds,
@@ -1494,16 +1514,20 @@ export const cases: readonly CaseDefinition[] = [
   transactionsOffsetsOfTwoProducers,
   transactionsOffsetsWithoutATransaction,
   transactionsOffsets,
+  transactionsQuestionsOfBrokers,
   transactionsRaisedEpochs,
   transactionsRecovery,
   transactionsRefusalsChangeNothing,
+  transactionsResultsWithRaisedEpochs,
   transactionsRightAfterTheEnd,
+  transactionsSeveralPartitionsAtOnce,
   transactionsStateAfterAKill,
   transactionsStoredRecords,
   transactionsTimeOfATransaction,
   transactionsTimeoutLimits,
   transactionsTimeout,
   transactionsUnaddedPartition,
+  transactionsUnreplicatedMarker,
   validationAppendTimeBit,
   validationBaseOffset,
   validationCodecChangeRefused,

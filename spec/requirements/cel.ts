@@ -98,4 +98,15 @@ export const cel = area('CEL', {
     seenBy: ['wire'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/zk/ZkData.scala#ControllerZNode.decode'],
   }),
+  'CEL-008': must({
+    title: 'Other brokers refuse the requests for the controller',
+    text: `A broker that is not the controller MUST answer CreateTopics, CreatePartitions, DeleteTopics, ElectLeaders,
+      AlterPartitionReassignments and ListPartitionReassignments with NOT_CONTROLLER (41), and MUST NOT change a znode for them.`,
+    why: 'The client then asks Metadata for the controller.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['zk'], since: '3.9' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleCreateTopicsRequest'],
+  }),
 });

@@ -105,9 +105,10 @@ export const cgp = area('CGP', {
   }),
   'CGP-009': must({
     title: 'An invalid heartbeat is refused',
-    text: `ConsumerGroupHeartbeat MUST be answered with INVALID_REQUEST (42) for an empty group id, a member epoch below −2, epoch −2
-      without instance id, and for a join without rebalance timeout, without a subscription, or with partitions. It MUST be
-      answered with UNSUPPORTED_ASSIGNOR (112) for an assignor that the broker does not have.`,
+    text: `ConsumerGroupHeartbeat MUST be answered with INVALID_REQUEST (42) for an empty group id, instance id or rack id, an empty member
+      id with an epoch above 0, a member epoch below −2, epoch −2 without instance id, and for a join without rebalance timeout,
+      without a subscription, or with partitions. It MUST be answered with UNSUPPORTED_ASSIGNOR (112) for an assignor that the broker
+      does not have.`,
     why: 'A client learns of its mistake, and not of one that seems to be in the group.',
     profile: 'protocol',
     harm: 'other',
@@ -327,6 +328,17 @@ export const cgp = area('CGP', {
     harm: 'client',
     applies: applies,
     seenBy: ['wire', 'time'],
+    source: [MANAGER, 'KIP-848'],
+  }),
+  'CGP-029': must({
+    title: 'A full group takes no further member',
+    text: `A new member of either protocol MUST get GROUP_MAX_SIZE_REACHED (81) from a group that has group.consumer.max.size members, and
+      the group MUST go on unchanged. A member MUST be able to join again.`,
+    why: 'The limit protects the coordinator from an application that starts consumers without end.',
+    profile: 'apache',
+    harm: 'other',
+    applies: applies,
+    seenBy: ['wire'],
     source: [MANAGER, 'KIP-848'],
   }),
 });

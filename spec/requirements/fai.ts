@@ -114,4 +114,20 @@ export const fai = area('FAI', {
     source: [`${CONTROLLER}#processLogDirEventNotification`, 'KIP-112'],
     observed: ['3.9.2: as stated'],
   }),
+  'FAI-009': must({
+    title: 'An unclean election on request takes any live replica',
+    text: `An unclean election by ElectLeaders MUST elect a live replica of a partition without a live leader, make it the whole ISR, raise
+      the leader epoch by one, and tell it to recover. It MUST return ELECTION_NOT_NEEDED (84) while the leader is live, and
+      ELIGIBLE_LEADERS_NOT_AVAILABLE (83) if no replica is.`,
+    why: 'The replica that had all records may never return.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['zk'], since: '3.9' },
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:core/src/main/scala/kafka/controller/KafkaController.scala#processReplicaLeaderElection',
+      'KIP-460',
+      'KIP-704',
+    ],
+  }),
 });

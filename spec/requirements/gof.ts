@@ -225,4 +225,27 @@ export const gof = area('GOF', {
     seenBy: ['wire'],
     source: [`${OFFSETS}#deleteOffsets`, 'KIP-496'],
   }),
+  'GOF-018': must({
+    title: 'Offsets and assignments count when they are replicated',
+    text: `Until the in-sync replicas of \`__consumer_offsets\` have their records, OffsetCommit and the SyncGroup of a leader MUST NOT
+      succeed, and OffsetFetch MUST NOT return the new offset. After offsets.commit.timeout.ms the commit MUST get
+      COORDINATOR_NOT_AVAILABLE (15) or REQUEST_TIMED_OUT (7).`,
+    why: 'The next coordinator may not have these records.',
+    profile: 'apache',
+    harm: 'data',
+    applies: always,
+    seenBy: ['wire'],
+    source: [`${OFFSETS}#commitOffset`],
+  }),
+  'GOF-019': must({
+    title: 'No offset expires during a rebalance',
+    text: `An Apache broker MUST NOT delete expired offsets of a group with the classic protocol while its members join or wait for their
+      assignment.`,
+    why: 'It does not know yet which topics the members will read.',
+    profile: 'apache',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '3.0' },
+    seenBy: ['wire', 'time'],
+    source: ['KIP-211', 'KAFKA-13636'],
+  }),
 });

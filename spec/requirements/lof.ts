@@ -192,4 +192,15 @@ export const lof = area('LOF', {
     seenBy: ['wire', 'lifecycle'],
     source: [`${partition}#fetchOffsetForTimestamp`, 'KIP-207', 'KAFKA-2334'],
   }),
+  'LOF-017': must({
+    title: 'ListOffsets returns the leader epoch of the offset that it has found',
+    text: `From version 4 on, a lookup by time MUST return the leader epoch of the batch with the record that it has found, and timestamp
+      −2 that of the batch with the log start offset.`,
+    why: 'A consumer asks for the end of this epoch to learn whether the log was truncated. With a later epoch it would miss a truncation.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire', 'lifecycle'],
+    source: ['KIP-320'],
+  }),
 });

@@ -181,4 +181,46 @@ export const stm = area('STM', {
       'KIP-497',
     ],
   }),
+  'STM-018': must({
+    title: 'AlterPartition returns the stored state, also when it is repeated',
+    text: `AlterPartition MUST return the leader, leader epoch, ISR and partition epoch of the state znode, also for a repeated request
+      whose change is stored already. It MUST return UNKNOWN_TOPIC_ID (100) and UNKNOWN_TOPIC_OR_PARTITION (3) for what does not
+      exist, INELIGIBLE_REPLICA (107) for a replica that is not live, and INVALID_REQUEST (42) for the recovery of a recovered
+      partition, and then MUST NOT write the znode.`,
+    why: 'The leader makes its next proposal with this state.',
+    profile: 'internal',
+    harm: 'data',
+    applies: { modes: ['zk'], since: '3.9' },
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:core/src/main/scala/kafka/controller/KafkaController.scala#tryProcessAlterPartition',
+    ],
+  }),
+  'STM-019': must({
+    title: 'A live broker gets blocks of producer ids',
+    text: `AllocateProducerIds MUST return BROKER_ID_NOT_REGISTERED (102) for a broker without a znode and STALE_BROKER_EPOCH (77) for an
+      earlier registration, and then MUST NOT write /latest_producer_id_block. Otherwise it MUST return a block that begins behind all
+      earlier ones.`,
+    why: 'Two producers with one id would have their batches taken for duplicates.',
+    profile: 'internal',
+    harm: 'data',
+    applies: { modes: ['zk'], since: '3.9' },
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:core/src/main/scala/kafka/controller/KafkaController.scala#processAllocateProducerIds',
+      'KIP-730',
+    ],
+  }),
+  'STM-020': must({
+    title: 'A topic takes no other change while it is deleted or reassigned',
+    text: `While a topic is being deleted, CreateTopics MUST return TOPIC_ALREADY_EXISTS (36), CreatePartitions and ElectLeaders
+      INVALID_TOPIC_EXCEPTION (17), and AlterPartitionReassignments UNKNOWN_TOPIC_OR_PARTITION (3). During a reassignment
+      CreatePartitions MUST return REASSIGNMENT_IN_PROGRESS (60). The znode of the topic MUST stay as it is.`,
+    why: 'The controller works from this znode until the deletion or reassignment has ended.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['zk'], since: '3.9' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ZkAdminManager.scala#createPartitions'],
+  }),
 });

@@ -392,4 +392,61 @@ export const txn = area('TXN', {
     seenBy: ['wire'],
     source: [`${COORDINATOR}#onResignation`],
   }),
+  'TXN-033': must({
+    title: 'A transaction is completed when its markers are replicated',
+    text: `While an in-sync replica of a partition lacks the marker, the transaction MUST NOT be completed, and the last stable offset MUST
+      NOT pass its first record.`,
+    why: 'An election can remove the marker, and the coordinator then has to write it again.',
+    profile: 'apache',
+    harm: 'data',
+    applies: always,
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/ProducerStateManager.java#firstUnstableOffset',
+    ],
+  }),
+  'TXN-034': must({
+    title: 'A decision counts when it is replicated',
+    text: `Until the in-sync replicas of \`__transaction_state\` have its decision, EndTxn MUST NOT succeed and the coordinator MUST NOT
+      write markers. Other requests for the transactional id MUST get CONCURRENT_TRANSACTIONS (51) meanwhile.`,
+    why: 'The next coordinator would not know the decision, and could take the other one.',
+    profile: 'apache',
+    harm: 'data',
+    applies: always,
+    seenBy: ['wire'],
+    source: [`${STATE}#appendTransactionToLog`],
+  }),
+  'TXN-035': must({
+    title: 'From version 5 on, EndTxn cannot be contradicted either',
+    text: `From version 5 on, EndTxn with the epoch of the ended transaction and the other result, and a commit with the next epoch while
+      no transaction is open, MUST get INVALID_TXN_STATE (48). Once the next transaction is open, the ended epoch MUST get
+      PRODUCER_FENCED (90). These requests MUST NOT change the state.`,
+    why: 'A request that was held up in the network must not end the next transaction.',
+    profile: 'apache',
+    harm: 'data',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${COORDINATOR}#endTransaction`, 'KIP-890'],
+  }),
+  'TXN-036': must({
+    title: 'From version 5 on, TxnOffsetCommit adds its group to the transaction',
+    text: `TxnOffsetCommit from version 5 on MUST add its group to the transaction of the producer, and MUST begin one if none is open.`,
+    why: 'These producers send no AddOffsetsToTxn.',
+    profile: 'apache',
+    harm: 'data',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: ['KIP-890'],
+  }),
+  'TXN-037': must({
+    title: 'Brokers ask the coordinator about several transactions at once',
+    text: `From version 4 on, AddPartitionsToTxn MUST answer each transaction of the request by itself. With verify_only it MUST return
+      error 0 for the partitions that are in the transaction and an error as in TXN-009 for the others, and MUST NOT add any.`,
+    why: 'The leader of a partition checks the first batch of each transaction in this way.',
+    profile: 'internal',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '3.6' },
+    seenBy: ['wire'],
+    source: [`${COORDINATOR}#handleVerifyPartitionsInTransaction`, 'KIP-890'],
+  }),
 });

@@ -15,6 +15,9 @@ export default defineCase({
     const noExpression = client.version('ConsumerGroupHeartbeat') >= 1 ? { subscribedTopicRegex: null } : {};
     for (const [what, changes] of [
       ['an empty group id', { groupId: '' }],
+      ['an empty member id', { memberId: '', memberEpoch: 1 }],
+      ['an empty instance id', { instanceId: '' }],
+      ['an empty rack id', { rackId: '' }],
       ['member epoch -3', { memberEpoch: -3 }],
       ['member epoch -2 without instance id', { memberEpoch: -2 }],
       ['a join without rebalance timeout', { rebalanceTimeoutMs: -1 }],

@@ -2,14 +2,9 @@ import { defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { aTopic } from '../controller/topics.ts';
 import { ControllerConnection, untilLed } from '../support/controllers.ts';
+import { firstErrorIn } from '../support/no-effect.ts';
 import { listedTopics } from './listed-topics.ts';
 import { followersOf, patient } from './voters.ts';
-
-/** The first error code in a response, wherever it is. */
-function errorOf(answer: Tree): number {
-  const codes = JSON.stringify(answer, (_, value) => (typeof value === 'bigint' ? Number(value) : value));
-  return Number(/"errorCode":(-?[1-9]\d*)/.exec(codes)?.[1] ?? 0);
-}
 
 export default defineCase({
   id: 'quorum/standby-controllers',
@@ -35,7 +30,7 @@ export default defineCase({
     for (const node of followersOf(context, await untilLed(context))) {
       const standby = await ControllerConnection.open(context, node);
       for (const [api, body] of Object.entries(requests)) {
-        const errorCode = errorOf(await standby.request(api, body));
+        const errorCode = firstErrorIn(await standby.request(api, body));
         expect('QUO-061', errorCode, `error code of ${api} at a standby controller`).isError(
           'NOT_CONTROLLER',
         );

@@ -1,22 +1,50 @@
 import { defineCase } from '../../case.ts';
 import { leaderAmong } from '../support/controllers.ts';
-import { followersOf, quorumAtRest } from './voters.ts';
+import { PuppetVoter } from '../support/puppet-voter.ts';
+import { eventually } from '../support/replicas.ts';
+import { epochAt, followersOf, quorumAtRest } from './voters.ts';
+
+const noDirectory = 'AAAAAAAAAAAAAAAAAAAAAA';
 
 export default defineCase({
   id: 'quorum/stopped-leader',
   why: 'In a rolling restart the cluster must not be without a controller until a timeout passes.',
   checks: ['QUO-074'],
   controllers: 3,
-  needs: ['lifecycle', 'config'],
-  // Longer than the case waits: only the leader itself can cause the election.
+  needs: ['lifecycle', 'pause', 'config'],
+  // Longer than the case waits: only EndQuorumEpoch can cause an election.
   config: { 'controller.quorum.fetch.timeout.ms': '600000' },
   destructive: true,
 
   async run(context) {
-    const before = await quorumAtRest(context);
-    const followers = followersOf(context, before);
-    await context.cluster.stop(before.leader, 'clean');
-    const after = await leaderAmong(context, followers);
-    context.expect('QUO-074', after?.leader, 'leader after a clean stop').oneOf(followers);
+    const { cluster, expect } = context;
+    const first = await quorumAtRest(context);
+    const followers = followersOf(context, first);
+    // The case speaks for the leader, whose connections stay open.
+    await cluster.pause(first.leader);
+    const preferredCandidates = followers.map((candidateId) => ({
+      candidateId,
+      candidateDirectoryId: noDirectory,
+    }));
+    for (const node of followers.toReversed()) {
+      const leader = await PuppetVoter.open(context, { id: first.leader, node });
+      await leader.endEpoch({ leaderEpoch: first.epoch, preferredCandidates });
+    }
+    expect('QUO-074', (await leaderAmong(context, followers))?.leader, 'leader after EndQuorumEpoch')
+      .oneOf(followers)
+      .orStop();
+
+    await cluster.resume(first.leader);
+    await eventually(
+      context.client,
+      async () => await epochAt(context, first.leader),
+      (epoch) => epoch !== first.epoch,
+    );
+    const second = await quorumAtRest(context);
+    const others = followersOf(context, second);
+    await cluster.stop(second.leader, 'clean');
+    expect('QUO-074', (await leaderAmong(context, others))?.leader, 'leader after a clean stop').oneOf(
+      others,
+    );
   },
 });

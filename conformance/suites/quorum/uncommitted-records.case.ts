@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { aTopic } from '../controller/topics.ts';
+import { assigned, aTopic } from '../controller/topics.ts';
 import { rowsOf } from '../guarantees/brokers.ts';
 import { ControllerConnection, describeQuorum, type Quorum, untilLed } from '../support/controllers.ts';
 import { eventually } from '../support/replicas.ts';
@@ -47,8 +47,18 @@ export default defineCase({
     );
     await cluster.stop(leader, 'kill');
     await Promise.all(followers.map(async (follower) => await cluster.start(follower, quick)));
-    await untilLed(context, followers);
-    await client.createTopic(next);
+    // No broker is asked: it has copied the lost records too, and may be unable to remove them.
+    const successor = await ControllerConnection.open(context, (await untilLed(context, followers)).leader);
+    const create = async (): Promise<unknown> =>
+      rowsOf(
+        (
+          await successor.request('CreateTopics', {
+            topics: [assigned(next, [[0, cluster.nodes]])],
+            timeoutMs: 30_000,
+          })
+        ).topics,
+      )[0]?.errorCode;
+    await eventually(client, create, (errorCode) => errorCode !== 41);
     const { highWatermark } = await untilLed(context, followers);
     await cluster.start(leader, quick);
 
@@ -73,6 +83,14 @@ export default defineCase({
       await eventually(client, knownToFormer, (found) => found.includes(next)),
       'topics at the former leader',
     ).equals([kept, next]);
-    expect('QUO-073', await listedTopics(client, names), 'topics at a broker').equals([kept, next]);
+    expect(
+      'QUO-073',
+      await eventually(
+        client,
+        async () => await listedTopics(client, names),
+        (found) => found.includes(next),
+      ),
+      'topics at a broker',
+    ).equals([kept, next]);
   },
 });

@@ -9,6 +9,7 @@
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
 
 export interface Refusal {
   readonly id: RequirementId;
@@ -32,4 +33,10 @@ export async function expectNoEffect(
       .equals(before)
       .orStop();
   }
+}
+
+/** The first error code in a response, wherever it is. */
+export function firstErrorIn(answer: Tree): number {
+  const codes = JSON.stringify(answer, (_, value) => (typeof value === 'bigint' ? Number(value) : value));
+  return Number(/"errorCode":(-?[1-9]\d*)/.exec(codes)?.[1] ?? 0);
 }

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import type { Tree } from '../../wire/tree.ts';
 import { committedValues } from '../support/committed.ts';
+import { requireRaisedEpochs } from '../support/features.ts';
 import { eventually } from '../support/replicas.ts';
 import { type Initialized, openProducer, transactionApis, untilDone } from './producers.ts';
 
@@ -24,13 +24,7 @@ export default defineCase({
 
   async run(context) {
     const { client, axis, expect, topicName, untestable } = context;
-    const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
-    const { finalizedFeatures } = await client.request('ApiVersions', 3, software);
-    const feature = ((finalizedFeatures ?? []) as readonly Tree[]).find(
-      ({ name }) => name === 'transaction.version',
-    );
-    if (Number(feature?.maxVersionLevel ?? 0) < 2)
-      untestable('the feature transaction.version is below level 2');
+    await requireRaisedEpochs(context);
     const topic = topicName();
     await client.createTopic(topic);
     const slow = await openProducer(context, { timeoutMs: 1_000 });

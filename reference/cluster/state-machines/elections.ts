@@ -71,7 +71,7 @@ function electOnline(
   const [outOfSync] = recipients;
   const elected =
     mayBeUnclean && outOfSync !== undefined
-      ? ledBy(outOfSync, [outOfSync], { ...before, isRecovering: true })
+      ? ledBy(outOfSync, [outOfSync], { ...before, isRecovering: true }) // FAI-009
       : undefined;
   return { elected, recipients };
 }

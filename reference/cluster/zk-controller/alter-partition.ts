@@ -120,7 +120,7 @@ function judge(
   if (byPartition === 'NOT_CONTROLLER') return errorCodes.NOT_CONTROLLER;
   if (byLeader !== 'NONE') return errorCodes[byLeader];
   if (known.leader !== sender) return errorCodes.INVALID_REQUEST;
-  if (isSameList(isr, known.isr) && isRecovering === known.isRecovering) return undefined;
+  if (isSameList(isr, known.isr) && isRecovering === known.isRecovering) return undefined; // STM-018
   if (byPartition !== 'NONE') return errorCodes[byPartition];
   if (isRecovering && (isr.length > 1 || !known.isRecovering)) return errorCodes.INVALID_REQUEST;
   if (!isr.every((id) => cluster.isLive(id)))

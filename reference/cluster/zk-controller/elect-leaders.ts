@@ -62,7 +62,7 @@ function refusal(
   partition?: Partition,
 ): TopicFault | undefined {
   if (partition === undefined) return UNKNOWN;
-  if (cluster.deletedTopics.has(partition.topic.name)) return DELETED;
+  if (cluster.deletedTopics.has(partition.topic.name)) return DELETED; // STM-020
   const leader = partition.leaderAndIsr?.leader ?? -1;
   const isWanted =
     kind === 'preferred' ? leader === partition.assignment.replicas[0] : cluster.isLive(leader);

@@ -35,7 +35,7 @@ export function* electLeadersCommand(
   const kind = KINDS[electionType];
   if (kind === undefined) return { errorCode: errorCodes.INVALID_REQUEST };
   const asked = topicPartitions?.flatMap(ofTopic) ?? allPartitions(image());
-  const refusal = asked.map((): ElectionResult => NOT_CONTROLLER);
+  const refusal = asked.map((): ElectionResult => NOT_CONTROLLER); // CEL-008
   const results = yield* call<readonly ElectionResult[]>((answered) =>
     controller.submit<readonly ElectionResult[]>(
       function* (control, answer) {

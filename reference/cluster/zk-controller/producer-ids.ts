@@ -26,7 +26,7 @@ export function* allocateProducerIds(
   const broker = cluster.brokers.get(brokerId);
   if (broker === undefined) return { errorCode: errorCodes.BROKER_ID_NOT_REGISTERED };
   const stale = fenced('brokerEpoch', Number(brokerEpoch), broker.epoch);
-  if (stale !== 'NONE') return { errorCode: errorCodes[stale] };
+  if (stale !== 'NONE') return { errorCode: errorCodes[stale] }; // STM-019
   for (;;) {
     const answer = yield* ask({ op: 'getData', path: PRODUCER_IDS_PATH });
     if (isZkFailure(answer)) return { errorCode: errorCodes.UNKNOWN_SERVER_ERROR };

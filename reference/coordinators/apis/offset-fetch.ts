@@ -129,7 +129,7 @@ function ofGroup(
   if (asked.apiVersion < FIRST_IN_THE_LOG) return { groupId, errorCode: errorCodes.UNSUPPORTED_VERSION };
   if (typeof shard === 'number') return { groupId, topics: [], errorCode: shard };
   const stable = asked.requireStable ? shard.groups.get(groupId)?.offsets : undefined;
-  const offsets = asked.requireStable ? stable : shard.replicatedOffsets(groupId);
+  const offsets = asked.requireStable ? stable : shard.replicatedOffsets(groupId); // GOF-018
   const wanted = topics ?? committedTopics(offsets, asked); // GOF-002
   return { groupId, errorCode: 0, topics: wanted.map((topic) => topicAnswer(topic, offsets, stable, asked)) };
 }

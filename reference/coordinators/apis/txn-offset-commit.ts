@@ -72,7 +72,7 @@ function admitted(
   const place = { topic: GROUP_TOPIC, partition: groups.partitionOf(groupId)!, hasEnded };
   const producer = { transactionalId, producerId, producerEpoch };
   admission.admit(
-    admissionOf(producer, [place], apiVersion >= ADDED_BY_BROKER_SINCE),
+    admissionOf(producer, [place], apiVersion >= ADDED_BY_BROKER_SINCE), // TXN-036
     now,
     (refusals, then) => {
       const [refused] = refusals.values();

@@ -23,7 +23,7 @@ export function expiredOffsets(
   retentionMs: number,
   nowMs: number,
 ): (readonly [string, number])[] {
-  if (keeper.keepsAll) return [];
+  if (keeper.keepsAll) return []; // GOF-019
   const expired: (readonly [string, number])[] = [];
   for (const [topic, partition, { expiresAtMs, committedAtMs }] of offsets.entries()) {
     if (keeper.isSubscribed(topic) || offsets.isPending(topic, partition)) continue; // GOF-010

@@ -50,7 +50,7 @@ export function heartbeat(
   const { memberId, memberEpoch } = command;
   if (memberEpoch < JOINS) return leave(changes, command, tools);
   const { group } = changes;
-  const isFull = group.members.size >= tools.config().number('group.consumer.max.size');
+  const isFull = group.members.size >= tools.config().number('group.consumer.max.size'); // CGP-029
   if (isFull && !group.members.has(memberId)) return errorCodes.GROUP_MAX_SIZE_REACHED;
   const former = memberEpoch === JOINS ? joining(changes, command) : present(changes, command);
   if (typeof former === 'number') return former;

@@ -34,14 +34,14 @@ export function endRule(
   const repeats = raisesEpoch && namesEndedEpoch(before, command);
   if (before.producerId !== command.producerId && !repeats) return errorCodes.INVALID_PRODUCER_ID_MAPPING; // TXN-008
   if (before.producerEpoch !== command.producerEpoch && !repeats) return errorCodes.PRODUCER_FENCED; // TXN-003, TXN-028
-  if (isChanging) return errorCodes.CONCURRENT_TRANSACTIONS;
+  if (isChanging) return errorCodes.CONCURRENT_TRANSACTIONS; // TXN-034
   if (before.state === 'Ongoing') return 'end';
   const isSame = before.state === (committed ? 'CompleteCommit' : 'CompleteAbort');
   if (before.state === (committed ? 'PrepareCommit' : 'PrepareAbort'))
     return errorCodes.CONCURRENT_TRANSACTIONS;
   if (isSame && (repeats || !raisesEpoch)) return 'already';
   // TXN-015: a producer that has written nothing may abort, and gets a new epoch for it.
-  const isEmpty = !isEnding(before) && !repeats;
+  const isEmpty = !isEnding(before) && !repeats; // TXN-035
   return raisesEpoch && !committed && isEmpty ? 'end' : errorCodes.INVALID_TXN_STATE;
 }
 

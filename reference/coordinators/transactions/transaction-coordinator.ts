@@ -249,7 +249,7 @@ export class TransactionCoordinator implements Actor {
     if (typeof entry === 'number') return entry;
     const { partitions: own } = entry.transaction!;
     if (isEnding(entry.transaction!)) return errorCodes.CONCURRENT_TRANSACTIONS;
-    return new Set([...partitions.keys()].filter((name) => !own.has(name)));
+    return new Set([...partitions.keys()].filter((name) => !own.has(name))); // TXN-037
   }
 
   /** Decides the transaction; the markers are written after the answer. @requirement TXN-006 */

@@ -92,7 +92,7 @@ function findFrom(
     return {
       timestamp: found.timestamp,
       offset: offset(found.offset),
-      leaderEpoch: leaderEpoch(epoch),
+      leaderEpoch: leaderEpoch(epoch), // LOF-017
     };
   }
   return undefined;

@@ -82,7 +82,7 @@ export class PartitionTransactions {
   #complete(completed: CompletedTransaction): AbortedTransaction | undefined {
     const { producerId: id, firstOffset, lastOffset, committed } = completed;
     this.#open.delete(id); // MARK-006
-    this.#decided.push(completed);
+    this.#decided.push(completed); // TXN-033
     const lastStableOffset = this.#firstOpen() ?? offset(lastOffset + 1);
     return committed ? undefined : { producerId: id, firstOffset, lastOffset, lastStableOffset };
   }

@@ -1,0 +1,50 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { errorOfElection } from '../election/electing.ts';
+import { partitionsOf, ZkPuppet } from '../support/zk-puppet.ts';
+import { createAssigned, untilStored } from '../support/zk-topics.ts';
+
+const [lost, behind] = [901, 902];
+
+export default defineCase({
+  id: 'broker-failure/unclean-by-request',
+  why: 'An operator can prefer a partition that works to its last records, when the broker that has them is gone.',
+  checks: ['FAI-009'],
+  needs: ['zookeeper', 'listen'],
+  apis: { ElectLeaders: 1 },
+  destructive: true,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const topic = topicName();
+    const leader = await ZkPuppet.register(context, lost);
+    await leader.until((requests) => requests.length > 0);
+    const other = await ZkPuppet.open(context, behind);
+    const both = { client, zookeeper: other.zookeeper };
+    await createAssigned(both, topic, [[lost, behind]]);
+    const elect = async (): Promise<unknown> => await errorOfElection(client, topic, 'unclean');
+    expect('FAI-009', await elect(), 'error code while the leader is live').isError('ELECTION_NOT_NEEDED');
+
+    await leader.leave();
+    const before = await untilStored(both, topic, 0, (state) => state.leader === -1);
+    expect('FAI-009', await elect(), 'error code without a live replica').isError(
+      'ELIGIBLE_LEADERS_NOT_AVAILABLE',
+    );
+    await other.register(context);
+    await other.until((requests) => requests.length > 0);
+    expect('FAI-009', await elect(), 'error code when a replica outside the ISR is live')
+      .equals(0)
+      .orStop();
+    const after = await untilStored(both, topic, 0, (state) => state.leader !== -1);
+    expect('FAI-009', [after?.leader, after?.isr, after?.leaderEpoch], 'leader, ISR and leader epoch').equals(
+      [behind, [behind], Number(before?.leaderEpoch) + 1],
+    );
+    const orders = (): readonly Tree[] =>
+      other.requests
+        .filter(({ api }) => api === 'LeaderAndIsr')
+        .flatMap(partitionsOf)
+        .filter((row) => row.leader === behind);
+    await other.until(() => orders().length > 0);
+    expect('FAI-009', orders()[0]?.leaderRecoveryState, 'leader_recovery_state in LeaderAndIsr').equals(1);
+  },
+});

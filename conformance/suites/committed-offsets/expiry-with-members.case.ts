@@ -1,0 +1,66 @@
+import { defineCase } from '../../case.ts';
+import { findGroup, type Group, groupApis, type Member, subscription } from '../groups/members.ts';
+import { eventually } from '../support/replicas.ts';
+import { fetchOffset, offsetApis, storeOffsets } from './offsets.ts';
+
+const lastWithRetentionTime = 4;
+
+export default defineCase({
+  id: 'committed-offsets/expiry-with-members',
+  why: 'A group that runs must keep the offsets that it may need, also in the middle of a rebalance.',
+  checks: ['GOF-019', 'GOF-010'],
+  apis: { ...groupApis, ...offsetApis },
+  needs: ['config'],
+  config: { 'offsets.retention.minutes': '1', 'offsets.retention.check.interval.ms': '500' },
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const [read, left] = [topicName('read'), topicName('left')];
+    for (const topic of [read, left]) await client.createTopic(topic);
+    const options = {
+      protocols: [{ name: 'range', metadata: subscription(read) }],
+      sessionTimeoutMs: 300_000,
+      rebalanceTimeoutMs: 300_000,
+    };
+    const commitBriefly = async (group: Group, { id, generation }: Member): Promise<void> => {
+      const offsets = [read, left].map((topic) => ({ topic, offset: 4n }));
+      const changes = { memberId: id, generationIdOrMemberEpoch: generation, retentionTimeMs: 1_000n };
+      await storeOffsets(
+        client,
+        group.id,
+        offsets,
+        client.version('OffsetCommit', lastWithRetentionTime),
+        changes,
+      );
+    };
+    const offsetsOf = async ({ id }: Group): Promise<unknown[]> => [
+      (await fetchOffset(client, id, read)).committedOffset,
+      (await fetchOffset(client, id, left)).committedOffset,
+    ];
+
+    const [rebalancing, stable] = [
+      await findGroup(context, 'rebalancing'),
+      await findGroup(context, 'stable'),
+    ];
+    const [slow] = await rebalancing.stable(options);
+    await (await rebalancing.member(options)).sendJoin();
+    await slow!.heartbeatUntilError();
+    await commitBriefly(rebalancing, slow!);
+    // These offsets are the later ones: when one of them is gone, those of the other group have been looked at.
+    const [member] = await stable.stable(options);
+    for (const round of ['first', 'second']) {
+      await commitBriefly(stable, member!);
+      const found = await eventually(
+        client,
+        async () => await offsetsOf(stable),
+        (offsets) => offsets.includes(-1n),
+      );
+      expect(
+        'GOF-010',
+        found,
+        `offsets of a topic that is read and of another one, the ${round} time`,
+      ).equals([4n, -1n]);
+    }
+    expect('GOF-019', await offsetsOf(rebalancing), 'offsets of a group in a rebalance').equals([4n, 4n]);
+  },
+});

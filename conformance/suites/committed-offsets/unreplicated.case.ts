@@ -1,0 +1,114 @@
+import { type CaseContext, defineCase } from '../../case.ts';
+import { bytes, findGroup, groupApis } from '../groups/members.ts';
+import { transactionApis } from '../guarantees/transactional-producer.ts';
+import { committedValues } from '../support/committed.ts';
+import { eventually, untilInSync } from '../support/replicas.ts';
+import { markersIn } from '../transactions/described.ts';
+import { classic, openProducer } from '../transactions/producers.ts';
+import { fetchOffset, offsetApis } from './offsets.ts';
+
+/** Long enough for a coordinator that does not wait for its followers to answer. */
+const watchMs = 1_000;
+
+/** Runs the steps while the leader of this internal topic reaches no other broker. */
+async function withoutFollowers(
+  { client, cluster }: CaseContext,
+  topic: string,
+  steps: (leader: number) => Promise<void>,
+): Promise<void> {
+  const { leader } = await untilInSync(client, topic, cluster.nodes);
+  const others = cluster.nodes.filter((node) => node !== leader);
+  for (const other of others) await cluster.cut(leader, other);
+  await steps(leader);
+  for (const other of others) await cluster.mend(leader, other);
+}
+
+export default defineCase({
+  id: 'committed-offsets/unreplicated',
+  why: 'What only the coordinator has stored is lost with it, so nobody may act on it.',
+  checks: ['GOF-018', 'TXN-034'],
+  nodes: 3,
+  apis: { ...groupApis, ...offsetApis, ...transactionApis },
+  needs: ['config', 'links'],
+  config: {
+    'offsets.topic.num.partitions': '1',
+    'offsets.topic.replication.factor': '3',
+    'transaction.state.log.num.partitions': '1',
+    'transaction.state.log.replication.factor': '3',
+    'replica.lag.time.max.ms': '300000',
+  },
+  destructive: true,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const producer = await openProducer(context, { timeoutMs: 600_000 });
+    const { transactionalId, producerId, producerEpoch } = producer;
+    const topic = topicName();
+    await client.createTopic(topic, {
+      replicas: [await client.coordinatorOf('transaction', transactionalId)],
+    });
+    const [group, joining] = [await findGroup(context), await findGroup(context, 'joining')];
+    const [member] = await group.stable({ sessionTimeoutMs: 300_000 });
+    await member!.storeOffset(topic, 1n);
+    const leader = await joining.member({ sessionTimeoutMs: 300_000 });
+    await leader.join();
+    const offset = async (): Promise<unknown> => (await fetchOffset(client, group.id, topic)).committedOffset;
+
+    await withoutFollowers(context, '__consumer_offsets', async () => {
+      await leader.sendSync({ [leader.id]: bytes('all') });
+      expect('GOF-018', await member!.commit(topic, 2n), 'error code of OffsetCommit').isOneOfErrors([
+        'COORDINATOR_NOT_AVAILABLE',
+        'REQUEST_TIMED_OUT',
+      ]);
+      expect('GOF-018', await offset(), 'offset while no follower has the next one').equals(1n);
+      expect(
+        'GOF-018',
+        (await leader.receiveSync()).errorCode,
+        'error code of the SyncGroup of a leader',
+      ).notEquals(0);
+    });
+    await member!.storeOffset(topic, 3n);
+    expect('GOF-018', await offset(), 'offset after the next commit').equals(3n);
+
+    await producer.add(topic);
+    await producer.write(topic, 'a');
+    await withoutFollowers(context, '__transaction_state', async (coordinator) => {
+      const ending = await client.connect(coordinator);
+      await ending.send('EndTxn', client.version('EndTxn', classic.EndTxn), {
+        transactionalId,
+        producerId,
+        producerEpoch,
+        committed: true,
+      });
+      const add = async (): Promise<unknown> => Object.values(await producer.tryAdd([[topic, 0]]))[0];
+      const busy = 'CONCURRENT_TRANSACTIONS';
+      expect(
+        'TXN-034',
+        await eventually(client, add, (code) => code !== 0),
+        'error code of AddPartitionsToTxn meanwhile',
+      ).isError(busy);
+      expect('TXN-034', (await producer.tryEnd(false)).errorCode, 'error code of an abort meanwhile').isError(
+        busy,
+      );
+      expect(
+        'TXN-034',
+        (await producer.tryInit()).errorCode,
+        'error code of InitProducerId meanwhile',
+      ).isError(busy);
+      const reply = await ending.receive(watchMs);
+      expect('TXN-034', reply.kind === 'answer' && reply.body.errorCode === 0, 'EndTxn has succeeded').equals(
+        false,
+      );
+      expect(
+        'TXN-034',
+        await markersIn(client, topic, 0, 0),
+        'markers while no follower has the decision',
+      ).equals([]);
+    });
+    expect(
+      'TXN-034',
+      await committedValues(client, topic, 1),
+      'committed records when the followers are back',
+    ).equals(['a0']);
+  },
+});

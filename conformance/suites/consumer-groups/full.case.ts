@@ -1,0 +1,49 @@
+import { defineCase } from '../../case.ts';
+import { findGroup, subscription } from '../groups/members.ts';
+import { expectNoEffect } from '../support/no-effect.ts';
+import { type Consumer, consumerApis, consumersSince, openOnTopic, untilAssigned } from './consumers.ts';
+import { describeConsumers } from './described.ts';
+
+export default defineCase({
+  id: 'consumer-groups/full',
+  why: 'An application that starts consumers without end must not fill the memory of the coordinator.',
+  checks: ['CGP-029'],
+  apis: { ...consumerApis, JoinGroup: 5, ConsumerGroupDescribe: 0 },
+  since: consumersSince,
+  needs: ['config'],
+  config: { 'group.consumer.max.size': '2' },
+
+  async run(context) {
+    const { client, expect } = context;
+    const [topic, a, b, c] = (await openOnTopic(context, 3, 2)) as [string, Consumer, Consumer, Consumer];
+    await untilAssigned(context, [a, b], 2);
+    const old = await (await findGroup(context)).member({
+      instanceId: 'old',
+      protocols: [{ name: 'range', metadata: subscription(topic) }],
+    });
+    const error = 'GROUP_MAX_SIZE_REACHED';
+    await expectNoEffect(context, async () => await describeConsumers(client, a.groupId), [
+      {
+        id: 'CGP-029',
+        what: 'the join of a third member',
+        error,
+        send: async () => (await c.beat()).errorCode,
+      },
+      {
+        id: 'CGP-029',
+        what: 'JoinGroup of a third member',
+        error,
+        send: async () => (await old.join()).errorCode,
+      },
+    ]);
+
+    a.begin();
+    expect('CGP-029', (await a.beat()).errorCode, 'error code when a member joins again').equals(0);
+    await b.leave();
+    expect(
+      'CGP-029',
+      (await c.beat()).errorCode,
+      'error code for the third after another one has left',
+    ).equals(0);
+  },
+});

@@ -1,0 +1,51 @@
+import { defineCase } from '../../case.ts';
+import { special, timed, untilServed } from '../support/offsets.ts';
+import { wallClock } from '../support/refusal.ts';
+import { deleteAtLeader } from '../support/replicas.ts';
+
+export default defineCase({
+  id: 'offsets/epochs-of-records',
+  why: 'A consumer validates its position with the leader epoch that ListOffsets has returned with it.',
+  checks: ['LOF-017', 'LOF-003'],
+  apis: { ListOffsets: 4, DeleteRecords: 0 },
+  needs: ['lifecycle'],
+  destructive: true,
+
+  async run({ client, cluster, expect, topicName }) {
+    const topic = topicName();
+    await client.createTopic(topic);
+    const first = (await wallClock(client)) - 1_000n;
+    for (const round of [0n, 1n, 2n]) {
+      if (round > 0n) await cluster.restart(await client.leaderOf(topic), 'clean');
+      await untilServed(client, topic);
+      await client.store(topic, 0, timed([first + 2n * round, first + 2n * round + 1n]));
+    }
+    const epochs = (await client.fetchAll(topic, 0)).flatMap(({ records, partitionLeaderEpoch }) =>
+      records.map(() => partitionLeaderEpoch),
+    );
+    const lookUp = async (timestamp: bigint): Promise<unknown> => {
+      const { offset, leaderEpoch } = await client.listOffset(topic, 0, timestamp);
+      return [offset, leaderEpoch];
+    };
+
+    for (const offset of [0, 3, 4])
+      expect(
+        'LOF-017',
+        await lookUp(first + BigInt(offset)),
+        `offset and leader epoch for the time of record ${offset}`,
+      ).equals([BigInt(offset), epochs[offset]]);
+    expect('LOF-017', await lookUp(special.earliest), 'earliest offset and its leader epoch').equals([
+      0n,
+      epochs[0],
+    ]);
+
+    // The log then begins inside a batch of the second epoch.
+    await deleteAtLeader(client, topic, 3n);
+    expect('LOF-017', await lookUp(special.earliest), 'the same after DeleteRecords').equals([3n, epochs[3]]);
+    expect(
+      'LOF-003',
+      (await client.listOffset(topic, 0, first)).offset,
+      'offset for the time of a deleted record',
+    ).equals(3n);
+  },
+});

@@ -1,0 +1,97 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { onlyRow } from '../guarantees/brokers.ts';
+import { expectNoEffect, type Refusal } from '../support/no-effect.ts';
+import { uuidOf } from '../support/puppet-broker.ts';
+import { ZkPuppet } from '../support/zk-puppet.ts';
+import { createAssigned, storedPartition } from '../support/zk-topics.ts';
+
+const [leader, absent] = [901, 902];
+
+export default defineCase({
+  id: 'state-machines/answers-to-a-leader',
+  why: 'A leader takes the response for the state of its partition, and sends a request again if it gets none.',
+  checks: ['STM-018', 'STM-019'],
+  needs: ['zookeeper', 'listen'],
+  apis: { AlterPartition: 3, AllocateProducerIds: 0 },
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const [node] = cluster.nodes as [number];
+    const topic = topicName();
+    const puppet = await ZkPuppet.register(context, leader);
+    const { zookeeper } = puppet;
+    await puppet.until((requests) => requests.length > 0);
+    await createAssigned({ client, zookeeper }, topic, [[leader, node, absent]]);
+    const topicId = await client.topicId(topic);
+    const sender = { brokerId: leader, brokerEpoch: puppet.epoch };
+    const alter = async (isr: readonly number[], changed: Tree = {}, id = topicId): Promise<Tree> => {
+      const newIsrWithEpochs = isr.map((brokerId) => ({ brokerId, brokerEpoch: -1n }));
+      const partitions = [
+        {
+          partitionIndex: 0,
+          leaderEpoch: 0,
+          partitionEpoch: 0,
+          newIsrWithEpochs,
+          leaderRecoveryState: 0,
+          ...changed,
+        },
+      ];
+      return (
+        onlyRow(
+          (await client.request('AlterPartition', 3, { ...sender, topics: [{ topicId: id, partitions }] }))
+            .topics,
+        ) ?? {}
+      );
+    };
+
+    const refusal = (what: string, error: string, ...asked: Parameters<typeof alter>): Refusal => ({
+      id: 'STM-018',
+      what,
+      error,
+      send: async () => (await alter(...asked)).errorCode,
+    });
+    await expectNoEffect(context, async () => await storedPartition(zookeeper, topic), [
+      refusal('an unknown topic', 'UNKNOWN_TOPIC_ID', [leader], {}, uuidOf('no topic')),
+      refusal('an unknown partition', 'UNKNOWN_TOPIC_OR_PARTITION', [leader], { partitionIndex: 1 }),
+      refusal('a replica that is not live', 'INELIGIBLE_REPLICA', [leader, absent]),
+      refusal('the recovery of a recovered partition', 'INVALID_REQUEST', [leader], {
+        leaderRecoveryState: 1,
+      }),
+    ]);
+    const state = {
+      partitionIndex: 0,
+      errorCode: 0,
+      leaderId: leader,
+      leaderEpoch: 0,
+      isr: [leader],
+      leaderRecoveryState: 0,
+      partitionEpoch: 1,
+    };
+    for (const what of ['a change', 'the same request again'])
+      expect('STM-018', await alter([leader]), `response to ${what}`).equals(state);
+
+    const allocate = async (changed: Tree = {}): Promise<Tree> =>
+      await client.request('AllocateProducerIds', 0, { ...sender, ...changed });
+    await expectNoEffect(context, async () => (await zookeeper.get('/latest_producer_id_block'))?.version, [
+      {
+        id: 'STM-019',
+        what: 'an earlier broker epoch',
+        error: 'STALE_BROKER_EPOCH',
+        send: async () => (await allocate({ brokerEpoch: puppet.epoch - 1n })).errorCode,
+      },
+      {
+        id: 'STM-019',
+        what: 'an unknown broker',
+        error: 'BROKER_ID_NOT_REGISTERED',
+        send: async () => (await allocate({ brokerId: absent })).errorCode,
+      },
+    ]);
+    const [first, second] = [await allocate(), await allocate()];
+    expect('STM-019', first.producerIdLen, 'length of a block').atLeast(1).orStop();
+    expect('STM-019', second.producerIdStart, 'first id of the next block').atLeast(
+      (first.producerIdStart as bigint) + BigInt(first.producerIdLen as number),
+    );
+  },
+});

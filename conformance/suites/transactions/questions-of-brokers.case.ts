@@ -1,0 +1,64 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { describeTransaction } from './described.ts';
+import { openProducer, type Producer, transactionApis } from './producers.ts';
+
+export default defineCase({
+  id: 'transactions/questions-of-brokers',
+  why: 'The leader of a partition asks the coordinator about the batches of many producers at once.',
+  checks: ['TXN-037'],
+  since: '3.6',
+  apis: { ...transactionApis, AddPartitionsToTxn: 4, DescribeTransactions: 0 },
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const topic = topicName();
+    await client.createTopic(topic, { partitions: 2 });
+    const [asking, adding] = [
+      await openProducer(context, { name: 'asking' }),
+      await openProducer(context, { name: 'adding' }),
+    ];
+    await asking.add(topic, 0);
+    const entry = ({ transactionalId, producerId, producerEpoch }: Producer, verifyOnly: boolean): Tree => ({
+      transactionalId,
+      producerId,
+      producerEpoch,
+      verifyOnly,
+      topics: [{ name: topic, partitions: [0, 1] }],
+    });
+    const transactions = [entry(asking, true), entry(adding, false)];
+    /** Each coordinator gets both entries, and answers for its own. */
+    const codesOf = async ({ connection, transactionalId }: Producer): Promise<unknown[]> => {
+      const answer = await connection.request('AddPartitionsToTxn', client.version('AddPartitionsToTxn'), {
+        transactions,
+      });
+      const result = rowsOf(answer.resultsByTransaction).find(
+        (row) => row.transactionalId === transactionalId,
+      );
+      const rows = rowsOf(rowsOf(result?.topicResults)[0]?.resultsByPartition);
+      return [0, 1].map(
+        (partition) => rows.find(({ partitionIndex }) => partitionIndex === partition)?.partitionErrorCode,
+      );
+    };
+
+    expect('TXN-037', await codesOf(adding), 'error codes without verify_only').equals([0, 0]);
+    const [added, missing] = await codesOf(asking);
+    expect('TXN-037', added, 'error code for a partition of the transaction').equals(0);
+    expect('TXN-037', missing, 'error code for another partition').isOneOfErrors(
+      ['INVALID_TXN_STATE', 'TRANSACTION_ABORTABLE'],
+      'AMB-TXN-2',
+    );
+    for (const [producer, wanted] of [
+      [asking, [`${topic}-0`]],
+      [adding, [`${topic}-0`, `${topic}-1`]],
+    ] as const) {
+      expect(
+        'TXN-037',
+        (await describeTransaction(client, producer.transactionalId)).partitions,
+        'partitions afterwards',
+      ).equals(wanted);
+      await producer.finish(false);
+    }
+  },
+});

@@ -1,0 +1,48 @@
+import { defineCase } from '../../case.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { batch, records } from '../support/batches.ts';
+import { endOffset, wallClock } from '../support/refusal.ts';
+import { classic, openProducer, transactionApis } from './producers.ts';
+
+export default defineCase({
+  id: 'transactions/several-partitions-at-once',
+  why: 'A producer sends the batches for all partitions of a broker in one request.',
+  checks: ['TXN-009'],
+  since: '3.6',
+  apis: transactionApis,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const topic = topicName();
+    await client.createTopic(topic, { partitions: 3 });
+    const producer = await openProducer(context);
+    await producer.add(topic, 0, 2);
+    const { transactionalId, producerId, producerEpoch } = producer;
+    const bytes = batch(records(1, await wallClock(client), 'a'), {
+      producerId,
+      producerEpoch,
+      baseSequence: 0,
+      transactional: true,
+    });
+    const partitionData = [0, 1, 2].map((index) => ({ index, records: bytes }));
+    const body = {
+      transactionalId,
+      acks: -1,
+      timeoutMs: 15_000,
+      topicData: [{ name: topic, partitionData }],
+    };
+    const { responses } = await client.request('Produce', client.version('Produce', classic.Produce), body);
+
+    const rows = rowsOf(rowsOf(responses)[0]?.partitionResponses);
+    const [first, unadded, last] = [0, 1, 2].map(
+      (partition) => rows.find(({ index }) => index === partition)?.errorCode,
+    );
+    expect('TXN-009', unadded, 'error code of the partition that was not added').isOneOfErrors(
+      ['INVALID_TXN_STATE', 'TRANSACTION_ABORTABLE'],
+      'AMB-TXN-2',
+    );
+    expect('TXN-009', [first, last], 'error codes of the others').equals([0, 0]);
+    await producer.finish(true);
+    expect('TXN-009', await endOffset(client, topic, 1), 'its log end offset').equals(0n);
+  },
+});

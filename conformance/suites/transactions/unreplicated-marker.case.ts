@@ -1,0 +1,106 @@
+import { defineCase } from '../../case.ts';
+import { batch, records } from '../support/batches.ts';
+import { fetchAsFollower } from '../support/follower-fetch.ts';
+import { expectNoEffect } from '../support/no-effect.ts';
+import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
+import { wallClock } from '../support/refusal.ts';
+import { eventually } from '../support/replicas.ts';
+import { describeTransaction } from './described.ts';
+import { classic, openProducer, transactionApis, untilDone } from './producers.ts';
+
+export default defineCase({
+  id: 'transactions/unreplicated-marker',
+  why: 'Until all in-sync replicas have the marker, an election can remove it.',
+  checks: ['TXN-033', 'TXN-023', 'TXN-006'],
+  controllers: 1,
+  apis: { ...transactionApis, Fetch: 15, AddOffsetsToTxn: 0, DescribeTransactions: 0 },
+  config: { ...puppetConfig, 'replica.lag.time.max.ms': '600000' },
+  // The topic of the coordinator must exist before a broker that the case plays could get its partitions.
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const [node] = cluster.nodes as [number];
+    const producer = await openProducer(context, { timeoutMs: 600_000 });
+    const follower = await PuppetBroker.join(context, unusedId(context));
+    const topic = topicName();
+    await createOn(context, topic, [node, follower.id]);
+    const confirm = async (offset: bigint): Promise<number> =>
+      (await fetchAsFollower(context, follower, { node, topic, offset })).batches.length;
+    const ends = async (): Promise<unknown> => {
+      const { highWatermark, lastStableOffset } = await client.fetch(topic, 0, 0n, {
+        isolationLevel: 1,
+        maxWaitMs: 0,
+      });
+      return [highWatermark, lastStableOffset];
+    };
+    await producer.add(topic);
+    const { producerId, producerEpoch, transactionalId } = producer;
+    const bytes = batch(records(1, await wallClock(client)), {
+      producerId,
+      producerEpoch,
+      baseSequence: 0,
+      transactional: true,
+    });
+    const written = { acks: 1, transactionalId, version: client.version('Produce', classic.Produce) };
+    await untilDone(
+      client,
+      'a transactional Produce',
+      async () => await client.produce(topic, 0, bytes, written),
+    );
+    await untilDone(client, 'EndTxn', async () => await producer.tryEnd(true));
+
+    // The follower confirms the record, and not the marker behind it.
+    await eventually(
+      client,
+      async () => await confirm(1n),
+      (batches) => batches > 0,
+    );
+    expect('TXN-033', await ends(), 'high watermark and last stable offset').equals([1n, 0n]);
+    const look = async (): Promise<unknown> => await describeTransaction(client, transactionalId);
+    expect('TXN-033', (await describeTransaction(client, transactionalId)).transactionState, 'state').equals(
+      'PrepareCommit',
+    );
+    const error = 'CONCURRENT_TRANSACTIONS';
+    await expectNoEffect(context, look, [
+      {
+        id: 'TXN-023',
+        what: 'AddPartitionsToTxn',
+        error,
+        send: async () => Object.values(await producer.tryAdd([[topic, 0]]))[0],
+      },
+      {
+        id: 'TXN-023',
+        what: 'AddOffsetsToTxn',
+        error,
+        send: async () => await producer.tryAddOffsets(topic),
+      },
+      {
+        id: 'TXN-023',
+        what: 'InitProducerId',
+        error,
+        send: async () => (await producer.tryInit()).errorCode,
+      },
+      {
+        id: 'TXN-006',
+        what: 'the same EndTxn',
+        error,
+        send: async () => (await producer.tryEnd(true)).errorCode,
+      },
+      {
+        id: 'TXN-006',
+        what: 'EndTxn with the other result',
+        error: 'INVALID_TXN_STATE',
+        send: async () => (await producer.tryEnd(false)).errorCode,
+      },
+    ]);
+
+    await confirm(2n);
+    expect(
+      'TXN-033',
+      await producer.endedWith(true),
+      'error code of EndTxn when the follower has the marker',
+    ).equals(0);
+    expect('TXN-033', await ends(), 'high watermark and last stable offset in the end').equals([2n, 2n]);
+  },
+});
