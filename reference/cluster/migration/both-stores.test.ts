@@ -9,6 +9,7 @@ import type { ZkData } from '../../zookeeper/api/zookeeper.ts';
 import { type MemoryClient, MemoryZooKeeper } from '../../zookeeper/client/memory-zookeeper.ts';
 import { encodeConfig } from '../../zookeeper/znodes/config.ts';
 import { encodeController, encodeControllerEpoch } from '../../zookeeper/znodes/controller.ts';
+import { encodeToken } from '../../zookeeper/znodes/credentials.ts';
 import { encodeMigration, NO_PROGRESS } from '../../zookeeper/znodes/migration.ts';
 import { PERSISTENT_PATHS } from '../../zookeeper/znodes/paths.ts';
 import { encodeProducerIds } from '../../zookeeper/znodes/producer-ids.ts';
@@ -165,8 +166,16 @@ test('a cluster that is written to an empty ZooKeeper is read from there again',
   putTopic('orders', TOPIC, 2);
   put('/config/brokers/<default>', encodeConfig(new Map([['log.cleaner.threads', '2']])));
   put('/latest_producer_id_block', encodeProducerIds({ brokerId: 1, firstId: 0, length: 1000 }));
+  const credential = 'salt=YQ==,stored_key=Yg==,server_key=Yw==,iterations=4096';
+  put('/config/users/a%2Cb', encodeConfig(new Map([['SCRAM-SHA-512', credential]])));
+  const times = { issueTimestamp: 1, maxTimestamp: 3, expirationTimestamp: 2 };
+  put(
+    '/delegation_token/tokens/id',
+    encodeToken({ tokenId: 'id', owner: 'User:a', requester: 'User:b', renewers: ['User:c'], ...times }),
+  );
   const records = carryOut(readCluster(new MutableImage())) as MetadataRecord[];
   const image = imageOf(records);
+  expect([...image.kept.keys()]).toEqual(['UserScramCredentialRecord:2:a,b', 'DelegationTokenRecord:id']);
   startZooKeeper();
   putTopic('outdated', OTHER, 1);
   const guard = guardOf(claimOf(9, 5));
@@ -174,6 +183,7 @@ test('a cluster that is written to an empty ZooKeeper is read from there again',
   const again = imageOf(carryOut(readCluster(new MutableImage())) as MetadataRecord[]);
   expect(partitionsIn(again)).toEqual(partitionsIn(image));
   expect([again.configs, again.nextProducerId]).toEqual([image.configs, image.nextProducerId]);
+  expect([...again.kept]).toEqual([...image.kept]);
   const { lastZxid } = zookeeper.database;
   carryOut(writeEverything({ guard, image }));
   expect(zookeeper.database.lastZxid).toBe(lastZxid); // Nothing is different any more.

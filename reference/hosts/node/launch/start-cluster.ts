@@ -65,7 +65,11 @@ async function startIn(directories: readonly string[], given: CheckedOptions): P
   const { host, config, release } = options;
   const places = await placesOf(directories, options);
   const brokers = new EmbeddedBrokers();
-  const ofBrokers = { clock: brokers.clock, intercept: brokers.faults.intercept.bind(brokers.faults) };
+  const ofBrokers = {
+    isAsked: secured !== undefined,
+    clock: brokers.clock,
+    intercept: brokers.faults.intercept.bind(brokers.faults),
+  };
   const start = (place: NodePlace, signal: AbortSignal): Promise<HostedNode> => {
     const isBroker = places.indexOf(place) < options.brokers;
     // A temporary directory is removed at the end, so no record in it has to survive a power failure.

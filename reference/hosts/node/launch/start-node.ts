@@ -60,6 +60,8 @@ export interface HostedNodeOptions extends Pick<KRaftNodeOptions, Passed> {
   readonly clock?: HostClock | undefined;
   /** By default that of the machine. */
   readonly disk?: Disk | undefined;
+  /** The host sends requests to the broker, and logs in as other brokers would, also where there are none. */
+  readonly isAsked?: boolean | undefined;
   /** Gives up a start that waits for other nodes. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -103,7 +105,9 @@ export async function startNode(options: HostedNodeOptions): Promise<HostedNode>
     const secured = await secureNode(config, {
       listeners: isBroker ? plan.bound.map(({ name }) => name) : [],
       isController,
-      reachesBrokers: options.zookeeper !== undefined || (isBroker && controllers !== undefined),
+      reachesBrokers:
+        options.zookeeper !== undefined ||
+        (isBroker && (controllers !== undefined || options.isAsked === true)),
       reachesControllers: controllers !== undefined,
     });
     for (const one of [network, controllerNetwork]) one?.secure(secured.tls);

@@ -48,9 +48,9 @@ test.each(['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const)(
 test('a user without an ACL, a wrong password and a client that does not trust the certificate are refused', async () => {
   const { kafkajs } = cluster.clientSettings('bob');
   await expect(send(kafkajs)).rejects.toThrow(/Not authorized/);
-  await expect(send({ ...kafkajs, sasl: { ...kafkajs.sasl, password: 'a' } })).rejects.toThrow(
-    /Invalid username or password/,
-  );
+  await expect(
+    send({ ...kafkajs, sasl: { mechanism: 'plain', username: 'bob', password: 'a' } }),
+  ).rejects.toThrow(/Invalid username or password/);
   await expect(send({ ...kafkajs, ssl: true })).rejects.toThrow(/self-signed/);
   expect(() => cluster.clientSettings('carol')).toThrow('no user carol');
 });
