@@ -19,6 +19,34 @@ export const freeFields: readonly FreeFields[] = [
     fields: ['*.errorMessage', '*.batchIndexErrorMessage'],
     why: 'The text is for people and differs between releases. Clients decide by the error code.',
   },
+  {
+    fields: ['*.members.clientHost'],
+    why: 'It is the address from which the broker saw the connection, in a form of its choice. Proxies change it.',
+  },
+  {
+    fields: ['DescribeLogDirs.results.totalBytes', 'DescribeLogDirs.results.usableBytes'],
+    why: 'They describe the volume, which other programs use too. A broker that does not know them sends −1.',
+  },
+  {
+    fields: ['DescribeQuorum.nodes.listeners.name'],
+    why: 'The operator chooses the names of listeners.',
+  },
+  {
+    fields: ['ApiVersions.finalizedFeaturesEpoch'],
+    why: 'Its unit is the choice of the broker: an offset of the metadata log in KRaft mode, the version of a znode in ZooKeeper mode.',
+  },
+  {
+    fields: ['ApiVersions.finalizedFeatures.minVersionLevel'],
+    why: 'A feature has one finalized level, which is max_version_level.',
+  },
+  {
+    fields: ['DescribeConfigs.results.configs.isDefault'],
+    why: 'Only version 0 has it, which was removed in release 4.0. Apache Kafka 3.9 never sets it.',
+  },
+  {
+    fields: ['*DelegationToken.*'],
+    why: 'The specification does not cover delegation tokens. The reference announces these APIs and refuses their requests.',
+  },
 ];
 
 export const isNamedBy = (pattern: string, field: string): boolean =>

@@ -17,7 +17,8 @@ import { firstOfEachAxis } from '../conformance/runner/plan.ts';
 import { loadSuite } from '../conformance/runner/suite.ts';
 import { withCompileCache } from './compile-cache.ts';
 import { flagsOf, refuse, wholeNumber } from './flags.ts';
-import { inParallel, tryMutant } from './mutants/kill.ts';
+import { inParallel } from './mutants/in-parallel.ts';
+import { tryMutant } from './mutants/kill.ts';
 import { isKilledByVectors } from './mutants/kill-by-vectors.ts';
 import { type Outcome, recordOthers, summary } from './mutants/kill-matrix.ts';
 import type { KillResult } from './mutants/kill-result.ts';
@@ -42,8 +43,10 @@ Mutants that a program makes show how many unknown bugs the cases find:
   npm run mutants -- --fields                            one wrong field in one kind of response at a time
   npm run mutants -- --fields --only Fetch.              fields whose name contains it
   npm run mutants -- --fields --changed                  only fields for which no case is recorded
+  npm run mutants -- --fields --own                      only on the recorded cases (about a minute)
 
   with both:  --select 'fetch/*'   only these cases; may be repeated
+              --jobs 4             four processes side by side instead of two
               --continue           goes on after an interruption, at the same commit
               --write              renews the record from which npm run update writes mutation-score.md or response-fields.md
 `;

@@ -11,7 +11,8 @@ import { once } from 'node:events';
 import { loadSuite } from '../conformance/runner/suite.ts';
 import { type PlantedBug, plantedBugs } from '../tests/replication/planted-bugs.ts';
 import { flagsOf, wholeNumber } from './flags.ts';
-import { inParallel, tryMutant } from './mutants/kill.ts';
+import { inParallel } from './mutants/in-parallel.ts';
+import { tryMutant } from './mutants/kill.ts';
 
 const help = `Looks for planted bugs of replication with the simulator, the cases and the model.
 

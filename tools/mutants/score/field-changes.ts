@@ -2,8 +2,8 @@
  * Changes fields of responses on their way from a subject to the runner.
  *
  * Shape   a field is named by its API and its path: `Fetch.responses.partitions.highWatermark`. It changes in every response that has it,
- *         in all versions and entries: a number by one, a time by a day, an error code to another, a flag to its opposite, a text or bytes
- *         by one more at the end. A list loses its last entry; an empty list of numbers or texts gets one.
+ *         in all versions and entries: a number by one, a time by a day, an error code to another, a flag to its opposite, a text by one
+ *         more letter. A list or bytes lose their last entry; if they are empty they get one, except for lists of structs.
  */
 import type { Subject } from '../../../conformance/driver/operations.ts';
 import { fromBase64, toBase64 } from '../../../conformance/driver/perform.ts';
@@ -109,7 +109,7 @@ function otherScalar({ key, type }: Field, value: Value): Value {
     case 'uuid':
       return `${String(value).startsWith('B') ? 'C' : 'B'}${String(value ?? 'A'.repeat(22)).slice(1)}`;
     case 'bytes':
-      return Uint8Array.from([...((value ?? []) as Uint8Array), 1]);
+      return value instanceof Uint8Array && value.length > 0 ? value.slice(0, -1) : Uint8Array.of(1);
     case 'records':
       // A client ignores an incomplete batch at the end.
       return new Uint8Array(0);

@@ -15,21 +15,33 @@ export interface FieldRequest {
   readonly cases: readonly CaseDefinition[];
   /** Only the fields for which the record names no case. */
   readonly isChangedOnly: boolean;
+  /** Only the cases that the record names. */
+  readonly isOwnOnly: boolean;
+  readonly jobs: number;
   readonly isContinued: boolean;
   readonly isWritten: boolean;
 }
 
 /** Returns the exit code: 1 if a field is neither noticed nor free. */
 export async function runFields(request: FieldRequest): Promise<number> {
-  const { only, cases } = request;
+  const { only, jobs, isChangedOnly, isOwnOnly } = request;
   const [served, recorded] = [await servedFields(), readFields().fields];
-  const chosen = served.filter((name) => name.includes(only) && !(request.isChangedOnly && recorded[name]));
+  const chosen = served.filter(
+    (field) => field.includes(only) && whyFree(field) === undefined && !(isChangedOnly && recorded[field]),
+  );
+  const cases = request.cases.filter(
+    ({ id }) => !isOwnOnly || chosen.some((field) => recorded[field]?.[0] === id),
+  );
+  if (chosen.length === 0 && isChangedOnly && only === '') return report([], 0);
   if (chosen.length === 0) {
-    progress(`No field is in this selection (--only ${only}). Names look like Fetch.responses.topicId.`);
+    progress(
+      `No field that is not free is in this selection (--only ${only}). Names look like Fetch.responses.topicId.`,
+    );
     return 64;
   }
   const name = digest([...chosen, ...cases.map(({ id }) => id)].join()).slice(0, 8);
-  const search = new Search(new Trials(openJournal(name, request.isContinued)), cases, progress);
+  const journal = openJournal(name, request.isContinued);
+  const search = new Search(new Trials({ journal, jobs }), cases, progress);
   const findings = await search.run(chosen.map((field) => candidateOf(field, recorded[field]?.[0])));
   for (const line of search.unusable) progress(`left out, because it does not pass without changes: ${line}`);
   const noticeOf = (field: string): Notice | null => {
@@ -38,7 +50,9 @@ export async function runFields(request: FieldRequest): Promise<number> {
     // A case that was not selected keeps its entry.
     return finding && cases.some(({ id }) => id === recorded[field]?.[0]) ? null : (recorded[field] ?? null);
   };
-  const fields = Object.fromEntries(served.map((field) => [field, noticeOf(field)]));
+  const fields = Object.fromEntries(
+    served.map((field) => [field, whyFree(field) === undefined ? noticeOf(field) : null]),
+  );
   if (request.isWritten) writeFields({ commit: currentCommit(), fields });
   return report(
     [...findings].filter(([field]) => fields[field] === null),
@@ -59,13 +73,13 @@ function candidateOf(field: string, recordedCase: string | undefined): Candidate
 }
 
 function report(unnoticed: readonly (readonly [string, Finding])[], total: number): number {
-  const open = unnoticed.filter(([field]) => whyFree(field) === undefined);
-  for (const [field, { result }] of open) process.stdout.write(`not noticed: ${field} (${result})\n`);
-  const free = unnoticed.length - open.length;
+  for (const [field, { result }] of unnoticed) process.stdout.write(`not noticed: ${field} (${result})\n`);
   process.stdout.write(
-    `${total - unnoticed.length} of ${total} fields are noticed by a case; ${free} others are free.\n`,
+    `${total - unnoticed.length} of ${total} fields that are not free are noticed by a case.\n`,
   );
-  if (open.length === 0) return 0;
-  process.stdout.write('Write a case for each, or say in spec/free-fields.ts why it is free.\n');
+  if (unnoticed.length === 0) return 0;
+  process.stdout.write(
+    'Write a case for each of the others, or say in spec/free-fields.ts why it is free.\n',
+  );
   return 1;
 }

@@ -15,13 +15,14 @@ export interface SampleRequest {
   /** A part of the id or of the path of the mutants to run. */
   readonly only: string;
   readonly cases: readonly CaseDefinition[];
+  readonly jobs: number;
   readonly isContinued: boolean;
   readonly isWritten: boolean;
 }
 
 /** Returns the exit code: 1 if a mutant survives that is not labelled as unobservable. */
 export async function runGenerated(request: SampleRequest): Promise<number> {
-  const { size, seed, only, cases } = request;
+  const { size, seed, only, cases, jobs } = request;
   progress('Listing the mutations of the reference; the first time takes about a minute.');
   const { population, sample } = await drawSample(size, seed);
   const chosen = sample.filter(({ id, file }) => id.includes(only) || file.includes(only));
@@ -30,7 +31,8 @@ export async function runGenerated(request: SampleRequest): Promise<number> {
     return 64;
   }
   const name = digest([...chosen, ...cases].map(({ id }) => id).join()).slice(0, 8);
-  const search = new Search(new Trials(openJournal(name, request.isContinued), chosen), cases, progress);
+  const journal = openJournal(name, request.isContinued);
+  const search = new Search(new Trials({ journal, jobs, mutations: chosen }), cases, progress);
   const findings = await search.run(chosen.map(candidateOf));
   const mutants = chosen.map((mutation) => scored(mutation, findings.get(mutation.id)!));
   const { unusable, baselines } = search;

@@ -23,8 +23,15 @@ export async function runTrial({ caseId, release, mode }: Target, bench: Bench):
   const claims: Claims = { profiles: ['protocol', 'disk', 'apache'], release, mode };
   const reference = watched(await openSimulated(claims), bench);
   if (refusalOf(definition, reference, { ...claims, allowCrash: true })) return 'inapplicable';
+  // A run does not begin with a wrong ApiVersions, so fields change only from the start of the case on.
+  const { switches, changesFields } = bench;
+  const { on } = switches;
+  if (changesFields) switches.on = new Set();
+  const started = (): void => {
+    switches.on = on;
+  };
   const run = new Run({
-    subject: bench.changesFields ? withChangedFields(reference, bench.switches) : reference,
+    subject: changesFields ? withChangedFields(reference, switches) : reference,
     cases: [definition],
     select: [],
     claims,
@@ -34,7 +41,7 @@ export async function runTrial({ caseId, release, mode }: Target, bench: Bench):
     timeoutScale: 1,
     failFast: true,
     openReference: async () => await openUnchanged(claims, bench),
-    listener: silent,
+    listener: { ...silent, started },
   });
   try {
     return verdictOf((await run.go()).results);
@@ -42,7 +49,7 @@ export async function runTrial({ caseId, release, mode }: Target, bench: Bench):
     // A whole run ends with an error only if its first cluster, the plain one, does not start.
     const { config = {}, nodes = 1, controllers } = definition;
     const isPlain = Object.keys(config).length === 0 && nodes === 1 && controllers === undefined;
-    return error instanceof SubjectUnavailable && isPlain && !bench.changesFields ? 'crash' : 'inconclusive';
+    return error instanceof SubjectUnavailable && isPlain ? 'crash' : 'inconclusive';
   }
 }
 

@@ -9,18 +9,20 @@ import { runGenerated } from './generated-mutants.ts';
 interface Flags {
   readonly generated: boolean;
   readonly changed: boolean;
+  readonly own: boolean;
   readonly continue: boolean;
   readonly write: boolean;
   readonly only?: string;
+  readonly jobs?: string;
   readonly sample?: string;
   readonly seed?: string;
   readonly select?: readonly string[];
 }
 
-const ofBoth = ['only', 'select', 'continue', 'write'];
+const ofBoth = ['only', 'select', 'jobs', 'continue', 'write'];
 
 export async function runScore(help: string, flags: Flags): Promise<number> {
-  const known = flags.generated ? ['generated', 'sample', 'seed'] : ['fields', 'changed'];
+  const known = flags.generated ? ['generated', 'sample', 'seed'] : ['fields', 'changed', 'own'];
   const other = Object.entries(flags).find(([name, value]) => value && ![...known, ...ofBoth].includes(name));
   if (other) refuse(help, `--${other[0]} does not go with --${known[0]}.`);
   if (flags.generated && flags.write && (flags.only !== undefined || flags.select))
@@ -30,12 +32,13 @@ export async function runScore(help: string, flags: Flags): Promise<number> {
   const request = {
     only: flags.only ?? '',
     cases: await selectedCases(help, flags.select ?? []),
+    jobs: wholeNumber(help, 'jobs', flags.jobs ?? '2'),
     isContinued: flags.continue,
     isWritten: flags.write,
   };
   return flags.generated
     ? await runGenerated({ ...request, size, seed })
-    : await runFields({ ...request, isChangedOnly: flags.changed });
+    : await runFields({ ...request, isChangedOnly: flags.changed, isOwnOnly: flags.own });
 }
 
 async function selectedCases(help: string, select: readonly string[]): Promise<CaseDefinition[]> {

@@ -60,6 +60,7 @@ test('finds a mutant on the last case, but not one that warns or fails only besi
     return on.includes('warns') ? 'warn' : 'pass';
   };
   const trials = {
+    jobs: 2,
     atLoad: new Set(),
     findMutantsAtLoad: async () => {},
     record: async ({ caseId }) => ({ verdict: 'pass', reached, cpuMs: Number(caseId) }),
@@ -86,7 +87,7 @@ test('a real case fails on a field that it checks, and a continued search runs n
     'Heartbeat.errorCode': 'unreached',
   };
   const search = async () => {
-    const running = new Search(new Trials(join(folder, 'journal')), cases, () => {});
+    const running = new Search(new Trials({ journal: join(folder, 'journal'), jobs: 1 }), cases, () => {});
     return { found: results(await running.run(candidates(Object.keys(expected)))), runs: running.baselines };
   };
   const first = await search();

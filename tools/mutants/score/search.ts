@@ -7,10 +7,12 @@
  *         A mutant is found only by a run in which no other one is on. Mutants that hide each other in step 3 count as not found.
  */
 import type { CaseDefinition } from '../../../conformance/case.ts';
+import { inParallel } from '../in-parallel.ts';
 import type { Target, TrialVerdict } from './trial.ts';
 import { type Baseline, nameOf, type Trials } from './trials.ts';
 
 const casesAlone = 3;
+const casesInRound = 10;
 /** A mutant that has made so many cases warn or inconclusive, and none fail, is tried only on related cases from then on. */
 export const mostDisturbedCases = 12;
 
@@ -48,18 +50,8 @@ export class Search {
   async run(candidates: readonly Candidate[]): Promise<ReadonlyMap<string, Finding>> {
     try {
       await this.#recordBaselines();
-      for (const [at, candidate] of candidates.entries()) {
-        await this.#tryAlone(candidate);
-        this.#progress('mutants alone', at, candidates.length);
-      }
-      for (const [at, baseline] of this.baselines.entries()) {
-        const open = candidates.filter((candidate) => this.#isOpen(candidate, baseline));
-        await this.#tryTogether(
-          baseline,
-          open.map(({ id }) => id),
-        );
-        this.#progress('cases on the remaining mutants', at, this.baselines.length);
-      }
+      await this.#forEach('mutants alone', candidates, (candidate) => this.#tryAlone(candidate));
+      await this.#tryRemaining(candidates);
       return this.#findings;
     } finally {
       this.#trials.stop();
@@ -68,13 +60,12 @@ export class Search {
 
   async #recordBaselines(): Promise<void> {
     await this.#trials.findMutantsAtLoad();
-    for (const [at, caseId] of [...this.#cases.keys()].entries()) {
+    await this.#forEach('cases without mutants', [...this.#cases.keys()], async (caseId) => {
       if ((await this.#record({ caseId, release: '4.3.1', mode: 'kraft' })) === 'inapplicable')
         await this.#record({ caseId, release: '3.9.2', mode: 'kraft' });
       await this.#record({ caseId, release: '3.9.2', mode: 'zk' });
-      this.#progress('cases without mutants', at, this.#cases.size);
-    }
-    this.baselines.sort((a, b) => a.cpuMs - b.cpuMs);
+    });
+    this.baselines.sort((a, b) => a.cpuMs - b.cpuMs || (nameOf(a) < nameOf(b) ? -1 : 1));
   }
 
   async #record(target: Target): Promise<TrialVerdict> {
@@ -101,24 +92,41 @@ export class Search {
     }
   }
 
-  async #tryTogether(baseline: Baseline, ids: readonly string[]): Promise<void> {
-    if (ids.length === 0) return;
-    const { verdict } = await this.#trials.run(baseline, ids);
-    if (ids.length === 1) return this.#note(ids[0]!, baseline, verdict);
-    if (verdict === 'pass') return;
+  /** The groups of a round are chosen before it begins, so that they do not depend on which process is first. */
+  async #tryRemaining(candidates: readonly Candidate[]): Promise<void> {
+    const total = this.baselines.length;
+    for (let done = 0; done < total; done += casesInRound) {
+      const round = this.baselines.slice(done, done + casesInRound).map((baseline) => ({
+        baseline,
+        ids: candidates.filter((candidate) => this.#isOpen(candidate, baseline)).map(({ id }) => id),
+      }));
+      await inParallel(round, this.#trials.jobs, ({ baseline, ids }) => this.#tryTogether(baseline, ids));
+      this.#progress('cases on the remaining mutants', done + round.length, total);
+    }
+  }
+
+  /** Returns whether the case passes with all of them. `isSuspect`: the other half of their group has passed, which saves one run. */
+  async #tryTogether(baseline: Baseline, ids: readonly string[], isSuspect = false): Promise<boolean> {
+    if (ids.length === 0) return true;
+    if (ids.length === 1 || !isSuspect) {
+      const { verdict } = await this.#trials.run(baseline, ids);
+      if (ids.length === 1) this.#note(ids[0]!, baseline, verdict);
+      if (ids.length === 1 || verdict === 'pass') return verdict === 'pass';
+    }
     // Each set of mutants at load costs a new process, so they stay together as long as possible.
     const atLoad = ids.filter((id) => this.#trials.atLoad.has(id));
     const later = ids.filter((id) => !atLoad.includes(id));
     const half = Math.ceil(ids.length / 2);
     const isMixed = later.length > 0 && atLoad.length > 0;
-    for (const part of isMixed ? [later, atLoad] : [ids.slice(0, half), ids.slice(half)])
-      await this.#tryTogether(baseline, part);
+    const [first, second] = isMixed ? [later, atLoad] : [ids.slice(0, half), ids.slice(half)];
+    await this.#tryTogether(baseline, second, await this.#tryTogether(baseline, first));
+    return false;
   }
 
   #note(id: string, { caseId, release, mode }: Baseline, verdict: TrialVerdict): void {
     const by = { caseId, release, mode };
     this.#tried.add(`${id} ${nameOf(by)}`);
-    if (verdict === 'pass') return;
+    if (verdict === 'pass' || isFound(this.#findings.get(id)!)) return;
     this.#disturbed.set(id, (this.#disturbed.get(id) ?? 0) + 1);
     const saysLess = verdict === 'inconclusive' && this.#findings.get(id)!.result === 'warn';
     if (verdict !== 'inapplicable' && !saysLess) this.#findings.set(id, { result: verdict, by });
@@ -139,9 +147,21 @@ export class Search {
     return candidate.relevance(this.#cases.get(baseline.caseId)!, baseline);
   }
 
-  #progress(step: string, at: number, total: number): void {
-    if ((at + 1) % 25 !== 0 && at + 1 !== total) return;
+  async #forEach<Item>(
+    step: string,
+    items: readonly Item[],
+    work: (item: Item) => Promise<void>,
+  ): Promise<void> {
+    let done = 0;
+    await inParallel(items, this.#trials.jobs, async (item) => {
+      await work(item);
+      this.#progress(step, ++done, items.length);
+    });
+  }
+
+  #progress(step: string, done: number, total: number): void {
+    if (done % 50 !== 0 && done !== total) return;
     const found = [...this.#findings.values()].filter(isFound).length;
-    this.#say(`${step}: ${at + 1}/${total}, ${found} found`);
+    this.#say(`${step}: ${done}/${total}, ${found} found`);
   }
 }

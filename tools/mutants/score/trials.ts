@@ -19,19 +19,29 @@ export interface Baseline extends Target {
 
 /** Above the longest operation of any case without mutants. */
 const leastEndlessAfterMs = 4_000;
-/** One without mutants at load, one for the current group, one for its parts. */
-const mostProcesses = 3;
+/** For each job: one without mutants at load, one for the current group, one for its parts. */
+const idleProcessesPerJob = 3;
+
+export interface TrialOptions {
+  readonly journal: string;
+  /** The number of trials that may run at the same time. */
+  readonly jobs: number;
+  /** Without them, the mutants are fields of responses. */
+  readonly mutations?: readonly Mutation[];
+}
 
 export class Trials {
   /** Mutants that need a process of their own. */
   readonly atLoad = new Set<string>();
+  readonly jobs: number;
   readonly #mutations: readonly Mutation[] | undefined;
   readonly #journal: string;
   readonly #known = new Map<string, TrialResult>();
-  /** By the mutants that are on at load; the one that was used last is at the end. */
-  readonly #processes = new Map<string, TrialProcess>();
+  /** With the mutants that are on at load; the one that was used last is at the end. */
+  readonly #idle: { readonly key: string; readonly running: TrialProcess }[] = [];
 
-  constructor(journal: string, mutations?: readonly Mutation[]) {
+  constructor({ journal, jobs, mutations }: TrialOptions) {
+    this.jobs = jobs;
     this.#mutations = mutations;
     this.#journal = journal;
     mkdirSync(dirname(journal), { recursive: true });
@@ -42,14 +52,20 @@ export class Trials {
   }
 
   async findMutantsAtLoad(): Promise<void> {
-    const { reached } = await this.#once('load', async () => await this.#processFor([]).start());
+    const { reached } = await this.#once(
+      'load',
+      async () => await this.#inProcess([], (running) => running.start()),
+    );
     for (const id of reached) this.atLoad.add(id);
   }
 
   /** Runs the case without mutants, and notes which ones would make a difference. */
   async record(target: Target): Promise<TrialResult> {
     const trial = { ...target, on: [], isRecording: true, endlessAfterMs: 0 };
-    return await this.#once(nameOf(target), async () => await this.#processFor([]).run(trial));
+    return await this.#once(
+      nameOf(target),
+      async () => await this.#inProcess([], (running) => running.run(trial)),
+    );
   }
 
   async run(baseline: Baseline, on: readonly string[]): Promise<TrialResult> {
@@ -58,19 +74,21 @@ export class Trials {
     const trial = { caseId, release, mode, on, isRecording: false, endlessAfterMs };
     const onAtLoad = on.filter((id) => this.atLoad.has(id));
     const name = `${nameOf(baseline)} ${on.length === 1 ? on[0] : digest(on.join())} ${onAtLoad.length}`;
-    return await this.#once(name, async () => await this.#checked(trial, onAtLoad));
+    return await this.#once(
+      name,
+      async () => await this.#inProcess(onAtLoad, (running) => this.#checked(running, trial)),
+    );
   }
 
   stop(): void {
-    for (const each of this.#processes.values()) each.stop();
+    for (const { running } of this.#idle) running.stop();
   }
 
   /** A failure counts only if the case passes in the same process without the mutant: an earlier one may have left wrong state behind. */
-  async #checked(trial: Trial, onAtLoad: readonly string[]): Promise<TrialResult> {
-    const running = this.#processFor(onAtLoad);
+  async #checked(running: TrialProcess, trial: Trial): Promise<TrialResult> {
     const result = await running.run(trial);
     const isOfOneChangeOfCode =
-      this.#mutations !== undefined && trial.on.length === 1 && onAtLoad.length === 0;
+      this.#mutations !== undefined && trial.on.length === 1 && !this.atLoad.has(trial.on[0]!);
     if (!isOfOneChangeOfCode || !['fail', 'crash'].includes(result.verdict)) return result;
     if ((await running.run({ ...trial, on: [] })).verdict === 'pass') return result;
     running.stop();
@@ -86,18 +104,23 @@ export class Trials {
     return result;
   }
 
-  #processFor(onAtLoad: readonly string[]): TrialProcess {
+  async #inProcess(
+    onAtLoad: readonly string[],
+    work: (running: TrialProcess) => Promise<TrialResult>,
+  ): Promise<TrialResult> {
     const key = onAtLoad.join();
     const setup = this.#mutations ? { mutations: this.#mutations, onAtLoad } : { onAtLoad };
-    const found = this.#processes.get(key) ?? new TrialProcess(setup);
-    this.#processes.delete(key);
-    this.#processes.set(key, found);
-    if (this.#processes.size > mostProcesses) {
-      const oldest = [...this.#processes.keys()].find((each) => each !== '')!;
-      this.#processes.get(oldest)!.stop();
-      this.#processes.delete(oldest);
+    const at = this.#idle.findLastIndex((each) => each.key === key);
+    const running = at < 0 ? new TrialProcess(setup) : this.#idle.splice(at, 1)[0]!.running;
+    try {
+      return await work(running);
+    } finally {
+      this.#idle.push({ key, running });
+      if (this.#idle.length > idleProcessesPerJob * this.jobs) {
+        const oldest = this.#idle.findIndex((each) => each.key !== '');
+        this.#idle.splice(oldest, 1)[0]!.running.stop();
+      }
     }
-    return found;
   }
 }
 

@@ -1,0 +1,165 @@
+/**
+ * Fields of responses: rules that hold for many APIs, and fields that only describe.
+ *
+ * Shape   spliced by id into `spec/text/01-protocol.md`. The fields that no requirement prescribes are in `spec/free-fields.ts`.
+ */
+import { area, must, should } from './define.ts';
+
+const APIS = 'kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala';
+const GROUPS =
+  'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java';
+const CONTROLLER =
+  'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ReplicationControlManager.java';
+const RAFT = 'kafka@1eb7644:raft/src/main/java/org/apache/kafka/raft';
+const bothModes = { modes: ['zk', 'kraft'], since: '2.8' } as const;
+const withEndpoints = { modes: ['kraft'], since: '3.9' } as const;
+
+/** Append only: a number is never given twice. */
+export const rsp = area('RSP', {
+  'RSP-001': must({
+    title: 'Each entry of a response names what it answers',
+    text: `The entry of a response for a topic, partition, group, member, transactional id or feature of the request MUST name it as the
+      request did, by the same name, id or number. This holds also for an entry with an error.`,
+    why: 'Clients look up results by these fields. They wait until their timeout for a result that has another name.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [APIS],
+  }),
+  'RSP-002': must({
+    title: 'A request that is served has error code 0 at every level',
+    text: `Once a broker is ready to serve a valid request about things that exist, it MUST set the error code of the response to 0, and
+      that of each entry that it has served.`,
+    why: 'Some responses have an error code at the top, for each topic or group, and for each partition. Clients stop at the first that is not 0.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [APIS],
+  }),
+  'RSP-003': must({
+    title: 'Responses to members have their own protocol and identity',
+    text: `JoinGroup for the leader of a new generation MUST list each member with its id, instance id and metadata, and MUST NOT set
+      skip_assignment. The protocol type and name in JoinGroup and SyncGroup, and the member id in ConsumerGroupHeartbeat, MUST be those of
+      the member, or null.`,
+    why: 'Assignors keep the partitions of a static member by its instance id, and the Java client ends on another protocol than its own.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [GROUPS, 'KIP-345', 'KIP-559', 'KIP-814'],
+  }),
+  'RSP-004': must({
+    title: 'The topic of a client is not internal',
+    text: 'Metadata and DescribeTopicPartitions MUST NOT set is_internal for a topic that a client has created under a name of its own.',
+    why: 'A consumer that subscribes by a pattern leaves out internal topics.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [`${APIS}#handleTopicMetadataRequest`],
+  }),
+  'RSP-005': should({
+    title: 'A field with nothing to report has its neutral value',
+    text: `For a new topic whose replicas all run, the lists of offline, eligible and last known eligible replicas SHOULD be empty or null,
+      its replicas SHOULD be current ones without lag in directories that are not cordoned, and retention.ms SHOULD be neither read-only nor
+      sensitive. Authorized operations that were not asked for SHOULD be −2147483648. endpoint_type and allow_replication_factor_change
+      SHOULD be those of the request. Outside a migration a broker SHOULD NOT set zk_migration_ready.`,
+    why: 'Tools show these fields to operators as faults or restrictions.',
+    profile: 'protocol',
+    harm: 'other',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [APIS, 'KIP-430'],
+  }),
+  'RSP-006': should({
+    title: 'CreateTopics describes the new topic',
+    text: `From version 5 on, CreateTopics SHOULD return the number of partitions and the replication factor of a topic that it has created,
+      and the configurations that DescribeConfigs lists for it. One that the request has set SHOULD have its value and the source 1.`,
+    why: 'A client that leaves the choice to the broker learns the result without a second request.',
+    profile: 'protocol',
+    harm: 'other',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [`${CONTROLLER}#createTopic`, 'KIP-525'],
+  }),
+  'RSP-007': should({
+    title: 'A described member can be recognized',
+    text: `DescribeGroups and ConsumerGroupDescribe SHOULD return the client id and instance id of each member, and −2147483648 for
+      authorized operations that were not asked for. ConsumerGroupDescribe SHOULD also return its rack, type and regular expression, the ids
+      of its topics, and the assignor. In a group at rest the group epoch and the assignment epoch SHOULD be those of the members.`,
+    why: 'An operator has to find the process behind a member.',
+    profile: 'protocol',
+    harm: 'other',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [GROUPS, 'KIP-848'],
+  }),
+  'RSP-008': should({
+    title: 'An open transaction is listed with its producer, state and start',
+    text: `ListTransactions SHOULD return the producer id and state of each transactional id, and the state filters that it does not know.
+      DescribeTransactions SHOULD return the time at which an open transaction began.`,
+    why: 'Tools find hanging transactions by these fields.',
+    profile: 'protocol',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.0' },
+    seenBy: ['wire'],
+    source: [`${APIS}#handleListTransactionsRequest`, 'KIP-664'],
+  }),
+  'RSP-009': should({
+    title: 'A leader hint has the rack of the leader',
+    text: 'A broker in node_endpoints of Produce or Fetch SHOULD have the rack that Metadata gives for it.',
+    why: 'A client replaces what it knows of this broker by the hint.',
+    profile: 'protocol',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.7' },
+    seenBy: ['wire'],
+    source: [`${APIS}#handleProduceRequest`, 'KIP-951'],
+  }),
+  'RSP-010': must({
+    title: 'Each entry of a response to another node names what it answers',
+    text: `In a response to a broker or controller, the entry for a topic, partition, transactional id or piece of a snapshot MUST
+      name it as the request did. ControlledShutdown MUST name the partitions that the broker still leads by topic and number.
+      A request that is served MUST have error code 0 at the top, and each entry the code of its own result.`,
+    why: 'A node drops a result that it cannot match with its request.',
+    profile: 'internal',
+    harm: 'client',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [APIS, `${RAFT}/RaftUtil.java`],
+  }),
+  'RSP-011': must({
+    title: 'The leader of the quorum says in its responses where it is',
+    text: `When the leader of the metadata quorum refuses a Vote, BeginQuorumEpoch, EndQuorumEpoch or UpdateRaftVoter of an earlier epoch, or
+      serves a FetchSnapshot, it MUST return its id and epoch, and the host and port that it gives for itself in DescribeQuorum. The error
+      code of this UpdateRaftVoter MUST be FENCED_LEADER_EPOCH (74).`,
+    why: 'A controller that has missed a change of voters knows no other way to the leader.',
+    profile: 'internal',
+    harm: 'client',
+    applies: withEndpoints,
+    seenBy: ['wire'],
+    source: [`${RAFT}/KafkaRaftClient.java`, 'KIP-853'],
+  }),
+  'RSP-012': should({
+    title: 'DescribeQuorum shows how far each node has come',
+    text: `The leader of the quorum SHOULD list the voters in nodes. For each voter and observer it SHOULD return the offset of its last
+      Fetch, and the times at which it last fetched and last had all records; for an observer also the directory id of its Fetch.`,
+    why: 'An operator adds a voter by its directory id, once it has caught up.',
+    profile: 'internal',
+    harm: 'other',
+    applies: withEndpoints,
+    seenBy: ['wire'],
+    source: [`${RAFT}/LeaderState.java`, 'KIP-836', 'KIP-853'],
+  }),
+  'RSP-013': should({
+    title: 'AlterPartition returns the recovery state of the leader',
+    text: 'For a change that it accepts, AlterPartition SHOULD return the leader recovery state that the partition has afterwards.',
+    why: 'A leader keeps this state for its next change.',
+    profile: 'internal',
+    harm: 'other',
+    applies: { modes: ['kraft'], since: '3.3' },
+    seenBy: ['wire'],
+    source: [`${CONTROLLER}#alterPartition`, 'KIP-704'],
+  }),
+});
