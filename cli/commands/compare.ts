@@ -5,7 +5,7 @@ import { Command, Option } from 'commander';
 import { type Compared, compare, type Finding } from '../../conformance/compare/compare.ts';
 import { prefixOf } from '../../conformance/driver/operations.ts';
 import type { Session } from '../../conformance/driver/session.ts';
-import { stepText } from '../../conformance/properties/scenarios/model.ts';
+import { stepsText } from '../../conformance/properties/scenarios/model.ts';
 import { models } from '../../conformance/properties/scenarios/models.ts';
 import { harmlessLines } from '../../conformance/reports/harmless.ts';
 import { standardScreen } from '../../conformance/reports/terminal.ts';
@@ -19,13 +19,14 @@ import { claimsOf } from '../run/run-subject.ts';
 import { chosenAdapter, ofBroker } from '../subjects/chosen-adapter.ts';
 import { withSubject } from '../subjects/own-subject.ts';
 import { choiceOf } from '../subjects/subject-flags.ts';
-import { positiveInteger } from './run.ts';
+import { positiveInteger, positiveNumber } from './run.ts';
 
 interface CompareFlags {
   readonly model?: string;
   readonly sequences: number;
   readonly seed?: number;
   readonly accepted?: string;
+  readonly timeoutScale?: number;
   readonly out: string;
   readonly commandConfig?: string;
   readonly secondCommandConfig?: string;
@@ -63,6 +64,7 @@ export const compareCommand = (): Command =>
     .option('--sequences <n>', 'number of sequences for each model', positiveInteger, 5)
     .option('--seed <n>', 'random seed (default: a new one)', positiveInteger)
     .option('--accepted <file>', 'fields whose differences do not count')
+    .option('--timeout-scale <x>', 'factor for all timeouts', positiveNumber)
     .option('--out <dir>', 'folder for the steps of each difference', '.ktck/compare')
     .option('--command-config <file>', 'TLS and SASL settings for the first subject (client.properties)')
     .option('--second-command-config <file>', 'the same for the second subject')
@@ -76,7 +78,7 @@ export const compareCommand = (): Command =>
     .action(compareAction);
 
 async function compareAction(first: string, second: string, flags: CompareFlags): Promise<void> {
-  const { sequences, out, seed = 1 + (Date.now() % 1_000_000) } = flags;
+  const { sequences, out, timeoutScale = 1, seed = 1 + (Date.now() % 1_000_000) } = flags;
   const accepted = new Set(
     flags.accepted === undefined ? [] : readPatterns(flags.accepted, 'The list of accepted differences'),
   );
@@ -99,11 +101,13 @@ async function compareAction(first: string, second: string, flags: CompareFlags)
       allowRemote: flags.allowRemote,
       release,
       seed,
+      timeoutScale,
       progress,
     };
     await withSubject(
       wanted,
-      async (subject) => await work(await startCluster(subject, { config: {}, brokers: 1, release })),
+      async (subject) =>
+        await work(await startCluster(subject, { config: {}, brokers: 1, release, timeoutScale })),
     );
   };
   await withSession(first, flags.commandConfig, async (one) => {
@@ -151,7 +155,7 @@ function findingText(finding: Finding, subjects: readonly string[], path: string
   return [
     `${cause} differs in ${sequences} of the sequences (${place})`,
     ...subjects.map((subject, at) => `  ${subject}: ${values[at]!.slice(0, longestValue)}`),
-    `  after ${scenario.steps.map(stepText).join('; ')}`,
+    `  after ${stepsText(scenario.steps)}`,
     `  steps: ${path}`,
     '',
   ].join('\n');

@@ -314,7 +314,7 @@ function oneOf<Word extends string>(
 const levels = oneOf<Level>(['MUST', 'SHOULD', 'MAY'], (text) => text.toUpperCase());
 const profileList = oneOf<Profile>(profiles, (text) => text.toLowerCase());
 
-function release(value: string): string {
+export function release(value: string): string {
   const fault = unknownRelease(value);
   if (fault !== undefined) throw new InvalidArgumentError(fault);
   return value;

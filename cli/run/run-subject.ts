@@ -154,7 +154,7 @@ function listenerOf(
       const { scenario } = judged.executed;
       if (scenario)
         progress.note(
-          `The steps of a failure are saved. Copy the file, and play it with --cases: ${report.folder.scenario(scenario)}`,
+          `Saved ${report.folder.scenario(scenario)}: copy it, and replay it with --cases FILE --select 'own/*'`,
         );
       return [
         ...evidenceOf(judged.executed, judged.judgement, report.folder, keepEveryFrame),

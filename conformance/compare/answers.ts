@@ -1,7 +1,8 @@
 /**
  * Plays the steps of a model on one subject, and returns its answers in their normal form.
  *
- * Shape   of a request that was repeated within a step only the last answer counts. The play ends where an answer breaks the model.
+ * Shape   of a request that was repeated within a step only the last answer counts. The play goes on after an answer that
+ *         breaks the model, so that one difference does not hide the later ones.
  */
 import type { CaseDefinition } from '../case.ts';
 import { CaseEnded } from '../driver/endings.ts';
@@ -40,8 +41,16 @@ export async function answersOf(session: Session, prefix: string, play: Play): P
     why: play.model.why,
     checks,
     // The runner notes the place of each expectation in the transcript: these mark where the steps begin.
-    run: async (context) =>
-      void (await playSteps(context, { ...play, beforeStep: () => context.expect(checks[0]!, 0).equals(0) })),
+    async run(context) {
+      const beforeStep = (): void => void context.expect(checks[0]!, 0).equals(0);
+      const { failure } = await playSteps(context, {
+        ...play,
+        isImpatient: true,
+        ignoresViolations: true,
+        beforeStep,
+      });
+      if (failure?.error instanceof CaseEnded) throw failure.error;
+    },
   };
   const executed = await execute({ definition, axis: {}, session, seed: 1, prefix, tidy: true, limitMs });
   const { frames, positions, endPosition, trace } = executed;
@@ -55,11 +64,13 @@ export async function answersOf(session: Session, prefix: string, play: Play): P
 
 function answersIn(frames: readonly TranscriptFrame[], stepOf: (ordinal: number) => number): Answers {
   const answers = new Map<string, Answer>();
-  const asked = new Map<number, Uint8Array>();
+  const unanswered = new Map<number, Uint8Array[]>();
   for (const frame of frames) {
-    if (frame.direction === 'sent') asked.set(frame.connection, frame.bytes);
-    const request = asked.get(frame.connection);
-    if (frame.direction === 'sent' || request === undefined || aboutTheCluster.includes(frame.api)) continue;
+    const waiting = unanswered.get(frame.connection) ?? [];
+    unanswered.set(frame.connection, waiting);
+    if (frame.direction === 'sent') waiting.push(frame.bytes);
+    const request = frame.direction === 'sent' ? undefined : waiting.shift();
+    if (request === undefined || aboutTheCluster.includes(frame.api)) continue;
     const { api, version, body } = decodeRequest(request);
     // Other topics may exist on a running broker.
     if (api === 'Metadata' && body.topics === null) continue;

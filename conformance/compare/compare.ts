@@ -6,7 +6,7 @@
 import { commonRange } from '../driver/ranges.ts';
 import type { Session } from '../driver/session.ts';
 import { drawSteps, shrinkSteps } from '../properties/scenarios/draw.ts';
-import type { Model, Scenario, Step } from '../properties/scenarios/model.ts';
+import { type Model, type Scenario, type Step, scenarioOf } from '../properties/scenarios/model.ts';
 import { chanceOf } from '../runner/chance.ts';
 import { answersOf } from './answers.ts';
 import { type Difference, differencesOf } from './differences.ts';
@@ -71,7 +71,7 @@ export async function compare(comparison: Comparison): Promise<Compared> {
     return {
       ...difference,
       sequences: 0,
-      scenario: { schemaVersion: 1, model: model.name, steps: shortest },
+      scenario: scenarioOf(model, shortest),
     };
   };
 
@@ -81,7 +81,8 @@ export async function compare(comparison: Comparison): Promise<Compared> {
       gaps.push(`${model.name}: the subjects have no common version of ${lacking[0]} from ${lacking[1]} on.`);
     for (let sequence = 1; sequence <= sequences && !lacking; sequence++) {
       progress(`${model.name}: sequence ${sequence} of ${sequences}`);
-      const steps = await drawSteps(model, chanceOf(seed, `${model.name} ${sequence}`)(2 ** 31), false);
+      const drawn = await drawSteps(model, chanceOf(seed, `${model.name} ${sequence}`)(2 ** 31), false);
+      const steps = drawn.filter((step) => !model.steps[step.do]!.hasFreeAnswers);
       const { plays, differences } = await playOnBoth(model, steps);
       requests += [...plays[0]!.answers.keys()].filter((key) => plays[1]!.answers.has(key)).length;
       for (const [cause, difference] of differences) {

@@ -7,7 +7,7 @@ import { chanceOf } from '../../conformance/runner/chance.ts';
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
 import type { CaseResult } from '../../conformance/runner/result.ts';
 import { Run, type RunOutcome } from '../../conformance/runner/run.ts';
-import type { RunListener } from '../../conformance/runner/run-options.ts';
+import type { RunListener, RunOptions } from '../../conformance/runner/run-options.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
 import type { Claims } from '../../conformance/runner/verdicts.ts';
 
@@ -41,6 +41,7 @@ export async function simRun(
   subject: Subject,
   cases: readonly CaseDefinition[],
   listener: Partial<RunListener> = {},
+  options: Partial<RunOptions> = {},
 ): Promise<RunOutcome> {
   const ignore = (): void => undefined;
   const run = new Run({
@@ -54,6 +55,7 @@ export async function simRun(
     timeoutScale: 1,
     failFast: false,
     openReference: openSimulated,
+    ...options,
     listener: {
       opened: ignore,
       started: ignore,

@@ -3,23 +3,29 @@
  *
  * Shape   each topic has the partitions 0 and 1; partition 2 does not exist.
  */
+import { isDeepStrictEqual } from 'node:util';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
+import { existing } from '../../suites/controller/topics.ts';
 import { findGroup, untilCommitted } from '../../suites/groups/members.ts';
-import { eventually } from '../../suites/support/replicas.ts';
+import { rowsOf } from '../../suites/guarantees/brokers.ts';
 import type { Tree } from '../../wire/tree.ts';
+import { answersTo, type Request, sendAtOnce, sendInOrder } from '../scenarios/concurrent-requests.ts';
 import { between, distinct, listOf, oneOf, recordOf, type ValuesOf } from '../scenarios/fields.ts';
-import { delayField, killDuring } from '../scenarios/kill-during.ts';
-import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
+import { interrupt, interruptions } from '../scenarios/interruptions.ts';
+import { type Model, racing, type Stage, stepKind } from '../scenarios/model.ts';
 
 const partitions = [0, 1];
 const group = between(0, 1);
 const place = { topic: between(0, 1), partition: between(0, 1) };
-const offset = {
-  ...place,
+const content = {
   offset: between(0, 9),
-  metadata: oneOf('', 'a', 'größer'),
+  metadata: oneOf('', null, 'a', 'größer'),
   leaderEpoch: between(-1, 3),
 };
+const offset = { ...place, ...content };
+/** From this version on topics are named by id. */
+const newest = 10;
+const commitVersion = between(2, newest);
 
 type Place = ValuesOf<typeof place>;
 type Offset = ValuesOf<typeof offset>;
@@ -27,129 +33,189 @@ type Stored = { readonly offset: number; readonly metadata: string; readonly lea
 
 const none: Stored = { offset: -1, metadata: '', leaderEpoch: -1 };
 const keyOf = ({ topic, partition }: Place): string => `topic ${topic}, partition ${partition}`;
+const allPlaces: readonly Place[] = [0, 1].flatMap((topic) =>
+  partitions.map((partition) => ({ topic, partition })),
+);
 
 interface State {
   readonly stage: Stage;
-  readonly topics: readonly string[];
+  readonly topics: { readonly name: string; readonly topicId: string }[];
   readonly groups: readonly { readonly id: string; readonly offsets: Map<string, Stored> }[];
 }
+
+const named = ({ name, topicId }: State['topics'][number], version: number): Tree =>
+  version >= newest ? { topicId } : { name };
 
 /** The entries of a request, by topic. */
 const byTopic = <Entry extends Place>(
   { topics }: State,
+  version: number,
   entries: readonly Entry[],
   of: (entry: Entry) => Tree,
-) =>
+): Tree[] =>
   topics
-    .map((name, topic) => ({ name, partitions: entries.filter((each) => each.topic === topic).map(of) }))
+    .map((topic, at) => ({
+      ...named(topic, version),
+      partitions: entries.filter((each) => each.topic === at).map(of),
+    }))
     .filter((each) => each.partitions.length > 0);
 
 /** The partitions of an answer, by their key. */
-const rowsOf = ({ topics }: State, answer: Tree): Map<string, Tree> =>
+const partitionsIn = ({ topics }: State, answer: Tree | undefined): Map<string, Tree> =>
   new Map(
-    (answer.topics as readonly Tree[]).flatMap(({ name, partitions: rows }) =>
-      (rows as readonly Tree[]).map((row) => [
-        keyOf({ topic: topics.indexOf(name as string), partition: row.partitionIndex as number }),
+    rowsOf(answer?.topics).flatMap((entry) => {
+      const topic = topics.findIndex(({ name, topicId }) => name === entry.name || topicId === entry.topicId);
+      return rowsOf(entry.partitions).map((row) => [
+        keyOf({ topic, partition: row.partitionIndex as number }),
         row,
-      ]),
-    ),
+      ]);
+    }),
   );
 
-const commitBody = (state: State, at: number, offsets: readonly Offset[], version: number): Tree => ({
-  groupId: state.groups[at]!.id,
-  generationIdOrMemberEpoch: -1,
-  memberId: '',
-  topics: byTopic(state, offsets, (each) => ({
+function commitRequest(state: State, at: number, offsets: readonly Offset[], version: number): Request {
+  const topics = byTopic(state, version, offsets, (each) => ({
     partitionIndex: each.partition,
     committedOffset: BigInt(each.offset),
     committedMetadata: each.metadata,
     ...(version >= 6 ? { committedLeaderEpoch: each.leaderEpoch } : {}),
-  })),
-});
+  }));
+  return [
+    'OffsetCommit',
+    version,
+    { groupId: state.groups[at]!.id, generationIdOrMemberEpoch: -1, memberId: '', topics },
+  ];
+}
 
 const storedBy = ({ offset, metadata, leaderEpoch }: Offset, version: number): Stored => ({
   offset,
-  metadata,
+  metadata: metadata ?? '',
   leaderEpoch: version >= 6 ? leaderEpoch : -1,
 });
 
+/** From version 8 on the request names both groups. With `all` it names no topics. */
 async function fetchOffsets(
   state: State,
   at: number,
-  version: number,
-  all: boolean,
+  wanted = newest,
+  all = false,
 ): Promise<Map<string, Stored>> {
-  const { client } = state.stage;
-  const named = state.topics.map((name) => ({ name, partitionIndexes: partitions }));
-  const asked = { groupId: state.groups[at]!.id, topics: all ? null : named };
-  const body = await client.request('OffsetFetch', version, version >= 8 ? { groups: [asked] } : asked);
-  const answer = version >= 8 ? (body.groups as readonly Tree[])[0]! : body;
+  const { stage, groups } = state;
+  const version = stage.version('OffsetFetch', wanted);
+  const topics = all
+    ? null
+    : state.topics.map((topic) => ({ ...named(topic, version), partitionIndexes: partitions }));
+  const { id } = groups[at]!;
+  const asked =
+    version >= 8 ? { groups: groups.map((each) => ({ groupId: each.id, topics })) } : { groupId: id, topics };
+  const body = await stage.client.request('OffsetFetch', version, asked);
+  const answer = version >= 8 ? rowsOf(body.groups).find(({ groupId }) => groupId === id) : body;
   const stored = (row: Tree): Stored => ({
     offset: Number(row.committedOffset),
     metadata: (row.metadata ?? '') as string,
     leaderEpoch: (row.committedLeaderEpoch ?? -1) as number,
   });
-  return new Map([...rowsOf(state, answer)].map(([key, row]) => [key, stored(row)]));
+  return new Map([...partitionsIn(state, answer)].map(([key, row]) => [key, stored(row)]));
 }
 
 /** Compares all offsets of the group with the model. A `requirement` names the step that is to blame. */
-async function verify(state: State, at: number, wanted: number, all: boolean, requirement?: RequirementId) {
-  const { stage, topics, groups } = state;
-  const version = stage.version('OffsetFetch', wanted);
-  const isAll = all && version >= 2;
-  const found = await fetchOffsets(state, at, version, isAll);
+async function verify(
+  state: State,
+  at: number,
+  requirement?: RequirementId,
+  { version = newest, all = false } = {},
+): Promise<void> {
+  const { stage, groups } = state;
+  const common = stage.version('OffsetFetch', version);
+  const isAll = all && common >= 2;
+  const found = await fetchOffsets(state, at, common, isAll);
   const { offsets } = groups[at]!;
   if (isAll)
     stage.check(
-      requirement ?? 'GOF-002',
+      'GOF-002',
       'the partitions with offsets',
       [...found.keys()].sort(),
       [...offsets.keys()].sort(),
     );
-  for (const topic of topics.keys())
-    for (const partition of partitions) {
-      const key = keyOf({ topic, partition });
-      const stored = offsets.get(key);
-      if (isAll && stored === undefined) continue;
-      const expected = { ...(stored ?? none), ...(version < 5 ? { leaderEpoch: -1 } : {}) };
-      const blamed = requirement ?? (stored ? 'GOF-004' : 'GOF-002');
-      stage.check(blamed, `the offset of group ${at} for ${key}`, found.get(key), expected);
-    }
+  for (const key of isAll ? offsets.keys() : allPlaces.map(keyOf)) {
+    const expected = { ...(offsets.get(key) ?? none), ...(common < 5 ? { leaderEpoch: -1 } : {}) };
+    const blamed = requirement ?? (offsets.has(key) ? 'GOF-004' : 'GOF-002');
+    stage.check(blamed, `the offset of group ${at} for ${key}`, found.get(key), expected);
+  }
 }
 
-const newest = 9;
+async function commitOffsets(
+  state: State,
+  at: number,
+  offsets: readonly Offset[],
+  wanted: number,
+): Promise<void> {
+  const { client, check } = state.stage;
+  const version = state.stage.version('OffsetCommit', wanted);
+  const known = offsets.filter(({ partition }) => partitions.includes(partition));
+  let rows = new Map<string, Tree>();
+  await untilCommitted(client, async () => {
+    rows = partitionsIn(state, await client.request(...commitRequest(state, at, offsets, version)));
+    return known.map((each) => rows.get(keyOf(each))?.errorCode ?? -1);
+  });
+  for (const each of offsets)
+    if (known.includes(each)) state.groups[at]!.offsets.set(keyOf(each), storedBy(each, version));
+    else check('GOF-007', `the error code for ${keyOf(each)}`, rows.get(keyOf(each))?.errorCode, 3);
+}
 
 const commit = stepKind(
   14,
+  { group, version: commitVersion, offsets: listOf(recordOf({ ...offset, partition: between(0, 2) }), 1, 4) },
+  async (state: State, step) =>
+    await commitOffsets(state, step.group, distinct(step.offsets, keyOf), step.version),
+);
+
+/** Takes over the offset that the broker has if it is one of these. */
+async function acceptOneOf(
+  state: State,
+  at: number,
+  key: string,
+  possible: readonly Stored[],
+): Promise<void> {
+  const now = await state.stage.eventually(
+    async () => (await fetchOffsets(state, at)).get(key),
+    (found) => found !== undefined,
+  );
+  if (possible.some((each) => isDeepStrictEqual(each, now))) state.groups[at]!.offsets.set(key, now!);
+}
+
+/** Of the commits on one connection the last counts; of those on several connections any. */
+const commitTogether = stepKind(
+  3,
   {
     group,
-    version: between(2, newest),
-    offsets: listOf(recordOf({ ...offset, partition: between(0, 2) }), 1, 4),
+    ...place,
+    contents: listOf(recordOf(content), 2, 4),
+    connections: oneOf('one', 'several'),
+    version: commitVersion,
   },
   async (state: State, step) => {
-    const { client, check } = state.stage;
-    const version = state.stage.version('OffsetCommit', step.version);
-    const offsets = distinct(step.offsets, keyOf);
-    const existing = offsets.filter(({ partition }) => partitions.includes(partition));
-    let rows = new Map<string, Tree>();
-    await untilCommitted(client, async () => {
-      rows = rowsOf(
-        state,
-        await client.request('OffsetCommit', version, commitBody(state, step.group, offsets, version)),
-      );
-      return existing.map((each) => rows.get(keyOf(each))?.errorCode ?? -1);
-    });
-    for (const each of offsets)
-      if (existing.includes(each))
-        state.groups[step.group]!.offsets.set(keyOf(each), storedBy(each, version));
-      else check('GOF-007', `the error code for ${keyOf(each)}`, rows.get(keyOf(each))?.errorCode, 3);
+    const { stage, groups } = state;
+    const { id, offsets } = groups[step.group]!;
+    const version = stage.version('OffsetCommit', step.version);
+    const sent = step.contents.map((each) => ({ ...each, topic: step.topic, partition: step.partition }));
+    const send = step.connections === 'one' ? sendInOrder : sendAtOnce;
+    const requests = sent.map((each) => commitRequest(state, step.group, [each], version));
+    const answers = await answersTo(
+      await send(stage, await stage.client.coordinatorOf('group', id), requests),
+    );
+    if (answers.some((answer) => partitionsIn(state, answer).get(keyOf(step))?.errorCode !== 0))
+      await commitOffsets(state, step.group, sent.slice(-1), version);
+    const stored = sent.map((each) => storedBy(each, version));
+    offsets.set(keyOf(step), stored.at(-1)!);
+    if (step.connections === 'several') await acceptOneOf(state, step.group, keyOf(step), stored);
+    await verify(state, step.group);
   },
 );
 
 const fetch = stepKind(
   10,
-  { group, version: between(1, newest), all: oneOf(true, false) },
-  async (state: State, step) => await verify(state, step.group, step.version, step.all),
+  { group, version: between(1, newest), all: oneOf(false, true) },
+  async (state: State, step) => await verify(state, step.group, undefined, step),
 );
 
 const deleteOffsets = stepKind(
@@ -160,12 +226,12 @@ const deleteOffsets = stepKind(
     const { id, offsets } = state.groups[step.group]!;
     // A broker may forget a group that has neither members nor offsets.
     if (offsets.size === 0 || client.versions('OffsetDelete') === undefined) return;
-    await verify(state, step.group, newest, false);
+    await verify(state, step.group);
     const places = distinct(step.places, keyOf);
-    const topics = byTopic(state, places, ({ partition }) => ({ partitionIndex: partition }));
+    const topics = byTopic(state, 0, places, ({ partition }) => ({ partitionIndex: partition }));
     await client.request('OffsetDelete', 0, { groupId: id, topics });
     for (const each of places) offsets.delete(keyOf(each));
-    await verify(state, step.group, newest, false, 'GOF-012');
+    await verify(state, step.group, 'GOF-012');
   },
 );
 
@@ -175,47 +241,64 @@ const deleteGroup = stepKind(2, { group, version: between(0, 2) }, async (state:
   if (offsets.size === 0 || client.versions('DeleteGroups') === undefined) return;
   await client.request('DeleteGroups', version('DeleteGroups', step.version), { groupsNames: [id] });
   offsets.clear();
-  await verify(state, step.group, newest, false, 'GRP-021');
+  await verify(state, step.group, 'GRP-021');
 });
 
-/** The offset of the unanswered commit is the new one or the one before; all others are as they were. */
-const killDuringCommit = stepKind(
-  1,
-  { group, ...offset, delayMs: delayField },
-  async (state: State, step) => {
-    const { stage, groups, topics } = state;
-    const { client } = stage;
-    for (const at of groups.keys()) await verify(state, at, newest, false);
-    const version = stage.version('OffsetCommit', newest);
-    const node = await client.coordinatorOf('group', groups[step.group]!.id);
-    const body = commitBody(state, step.group, [step], version);
-    await killDuring(stage, { node, api: 'OffsetCommit', version, body, delayMs: step.delayMs });
-    // A coordinator refuses the offsets of topics that it has not heard of yet.
-    for (const topic of topics) await client.leaderOf(topic);
-    const found = await eventually(
-      client,
-      async () => await fetchOffsets(state, step.group, stage.version('OffsetFetch', newest), false),
-      ({ size }) => size > 0,
-    );
-    const sent = storedBy(step, version);
-    const now = found.get(keyOf(step));
-    if (now?.offset === sent.offset && now.metadata === sent.metadata && now.leaderEpoch === sent.leaderEpoch)
-      groups[step.group]!.offsets.set(keyOf(step), sent);
-    for (const at of groups.keys()) await verify(state, at, newest, false, 'GOF-001');
-  },
-);
+async function newTopic({ client }: Stage, name: string): Promise<State['topics'][number]> {
+  return { name, ...(await client.createTopic(name, { partitions: partitions.length })) };
+}
+
+/** Coordinators learn of a deletion with a delay. Each group has an offset of the topic, so that this can be seen. */
+const replaceTopic = stepKind(1, { topic: place.topic }, async (state: State, { topic }) => {
+  const { stage, topics, groups } = state;
+  const { name } = topics[topic]!;
+  if (stage.client.versions('DeleteTopics') === undefined) return;
+  const witness: Offset = { topic, partition: 0, offset: 1, metadata: '', leaderEpoch: -1 };
+  for (const at of groups.keys()) await commitOffsets(state, at, [witness], newest);
+  await stage.client.deleteTopic(name);
+  await existing(stage.client, [name], 0);
+  topics[topic] = await newTopic(stage, name);
+  for (const [at, { offsets }] of groups.entries()) {
+    for (const partition of partitions) offsets.delete(keyOf({ topic, partition }));
+    const look = async (): Promise<unknown> => (await fetchOffsets(state, at, 7)).get(keyOf(witness));
+    await stage.reaches('GOF-009', `the offset of group ${at} for ${keyOf(witness)}`, look, none);
+    await verify(state, at, 'GOF-009');
+  }
+});
+
+/** The offset of a commit without success is the new one or the one before; all others are as they were. */
+const duringCommit = interruptions('commit', { group, ...offset }, async (state: State, step, fault) => {
+  const { stage, groups, topics } = state;
+  const { id, offsets } = groups[step.group]!;
+  for (const at of groups.keys()) await verify(state, at);
+  const version = stage.version('OffsetCommit', newest);
+  const node = await stage.client.coordinatorOf('group', id);
+  const [answer] = await interrupt(stage, fault, node, [commitRequest(state, step.group, [step], version)]);
+  // A coordinator refuses the offsets of topics that it has not heard of yet.
+  for (const { name } of topics) await stage.client.leaderOf(name);
+  if (partitionsIn(state, answer).get(keyOf(step))?.errorCode === 0)
+    offsets.set(keyOf(step), storedBy(step, version));
+  await acceptOneOf(state, step.group, keyOf(step), [storedBy(step, version)]);
+  for (const at of groups.keys()) await verify(state, at, 'GOF-001');
+});
 
 export const committedOffsets: Model<State> = {
   name: 'committed-offsets',
   why: 'A consumer continues at the offset that its group committed last, whatever was committed and deleted before.',
-  checks: ['GOF-002', 'GOF-004', 'GOF-007', 'GOF-012', 'GRP-021'],
+  checks: ['GOF-004', 'GOF-002', 'GOF-007', 'GOF-009', 'GOF-012', 'GRP-021'],
   apis: { FindCoordinator: 0, OffsetCommit: 2, OffsetFetch: 5 },
-  steps: { commit, fetch, 'delete-offsets': deleteOffsets, 'delete-group': deleteGroup },
-  faults: { checks: ['GOF-001'], steps: { 'kill-during-commit': killDuringCommit } },
+  steps: {
+    commit,
+    'commit-together': racing(commitTogether),
+    fetch,
+    'delete-offsets': deleteOffsets,
+    'delete-group': deleteGroup,
+    'replace-topic': replaceTopic,
+  },
+  faults: { checks: ['GOF-001'], steps: duringCommit },
 
   async begin(stage) {
-    const topics = [stage.topicName('a'), stage.topicName('b')];
-    for (const topic of topics) await stage.client.createTopic(topic, { partitions: partitions.length });
+    const topics = [await newTopic(stage, stage.topicName('a')), await newTopic(stage, stage.topicName('b'))];
     const groups = [];
     for (const suffix of ['g', 'h'])
       groups.push({ id: (await findGroup(stage, suffix)).id, offsets: new Map() });
@@ -223,6 +306,6 @@ export const committedOffsets: Model<State> = {
   },
 
   async end(state) {
-    for (const at of state.groups.keys()) await verify(state, at, newest, true);
+    for (const at of state.groups.keys()) await verify(state, at, undefined, { all: true });
   },
 };

@@ -1,23 +1,29 @@
 /**
- * Three members of a group with the consumer protocol join, leave and change their topics. As clients do, they leave out what has not
- * changed, and give up partitions later than they are told to.
+ * Three members of a group with the consumer protocol join, leave, change their topics and commit. As clients do, they leave out what has
+ * not changed, and give up partitions later than they are told to.
  *
- * Shape   a partition is `<topic id> <number>`.
+ * Shape   a partition is `<number of its topic>-<its number>`.
  */
+import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { consumerApis, consumersSince } from '../../suites/consumer-groups/consumers.ts';
-import { findGroup } from '../../suites/groups/members.ts';
-import { eventually } from '../../suites/support/replicas.ts';
+import { growResults } from '../../suites/controller/growing.ts';
+import { findGroup, notReady } from '../../suites/groups/members.ts';
+import { onlyRow, rowsOf } from '../../suites/guarantees/brokers.ts';
+import { offsetsOf } from '../../suites/guarantees/commits.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { between, oneOf } from '../scenarios/fields.ts';
+import { answersTo, type Request, sendAtOnce } from '../scenarios/concurrent-requests.ts';
+import { between, listOf, oneOf } from '../scenarios/fields.ts';
+import { interrupt, interruptions } from '../scenarios/interruptions.ts';
 import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
 
-const partitions = [0, 1, 2];
 const member = between(0, 2);
-const subscriptions = { first: [0], second: [1], both: [0, 1] } as const;
-const subscription = oneOf('first', 'second', 'both', 'both');
+const subscriptions = { both: [0, 1], first: [0], second: [1] } as const;
+const subscription = oneOf('both', 'both', 'first', 'second');
+const says = oneOf('nothing', 'nothing', 'its-partitions', 'gave-up');
 
 interface Member {
   readonly id: string;
+  readonly version: number;
   epoch: number;
   topics: readonly number[];
   /** What the broker told it last. */
@@ -29,142 +35,264 @@ interface Member {
 interface State {
   readonly stage: Stage;
   readonly groupId: string;
-  readonly topics: readonly { readonly name: string; readonly id: string }[];
+  readonly topics: readonly { readonly name: string; readonly id: string; partitions: number }[];
   readonly members: Map<number, Member>;
   joined: number;
+  /** The requirement that a partition without a member violates. */
+  unassigned: RequirementId;
 }
 
-const subscribed = ({ topics }: State, { topics: own }: Member): Tree => ({
-  subscribedTopicNames: own.map((at) => topics[at]!.name),
+const subscribed = ({ topics }: State, one: Member): Tree => ({
+  subscribedTopicNames: one.topics.map((at) => topics[at]!.name),
 });
+
+const numbersIn = (partition: string): number[] => partition.split('-').map(Number);
 
 const listed = ({ topics }: State, { owned }: Member): Tree => ({
   topicPartitions: topics
-    .map(({ id }) => ({
+    .map(({ id }, at) => ({
       topicId: id,
-      partitions: partitions.filter((each) => owned.includes(`${id} ${each}`)),
+      partitions: owned.map(numbersIn).flatMap(([topic, number]) => (topic === at ? number! : [])),
     }))
     .filter((each) => each.partitions.length > 0),
 });
 
-/** The partitions with the number of their topic, for a report. */
-const named = ({ topics }: State, some: readonly string[]): string[] =>
-  some
-    .map((each) =>
-      topics.reduce((text, { id }, at) => text.replace(`${id} `, `topic ${at}, partition `), each),
+const partitionsIn = ({ topics }: State, assignment: unknown): string[] =>
+  rowsOf((assignment as Tree | undefined)?.topicPartitions)
+    .flatMap(({ topicId, partitions }) =>
+      rowsOf(partitions).map((each) => `${topics.findIndex(({ id }) => id === topicId)}-${each}`),
     )
     .sort();
 
 /** A heartbeat with these fields; all others say "unchanged". */
-async function heartbeat(state: State, one: Member, fields: Tree): Promise<void> {
-  const { client, check } = state.stage;
-  const body = { groupId: state.groupId, memberId: one.id, memberEpoch: one.epoch, ...fields };
-  const answer = await client.request(
-    'ConsumerGroupHeartbeat',
-    client.version('ConsumerGroupHeartbeat'),
-    body,
-  );
-  check(
-    one.epoch === 0 ? 'CGP-001' : one.epoch < 0 ? 'CGP-005' : 'CGP-003',
-    'the error code',
-    answer.errorCode,
-    0,
-  );
+const requestOf = ({ groupId }: State, one: Member, fields: Tree): Request => [
+  'ConsumerGroupHeartbeat',
+  one.version,
+  { groupId, memberId: one.id, memberEpoch: one.epoch, ...fields },
+];
+
+function take(state: State, one: Member, answer: Tree, requirement: RequirementId): void {
+  const { check } = state.stage;
+  check(requirement, 'the error code of a heartbeat', answer.errorCode, 0);
   one.epoch = answer.memberEpoch as number;
-  const assignment = answer.assignment as Tree | null | undefined;
-  if (!assignment) return;
-  one.assigned = (assignment.topicPartitions as readonly Tree[]).flatMap(({ topicId, partitions: numbers }) =>
-    (numbers as readonly number[]).map((each) => `${topicId} ${each}`),
-  );
+  if (!answer.assignment) return;
+  one.assigned = partitionsIn(state, answer.assignment);
   const ofOthers = [...state.members.values()].flatMap((other) => (other === one ? [] : other.owned));
-  const twice = one.assigned.filter((each) => ofOthers.includes(each));
-  check('CGP-002', 'assigned partitions that another member has', named(state, twice), []);
+  check(
+    'CGP-002',
+    'assigned partitions that another member has',
+    one.assigned.filter((each) => ofOthers.includes(each)),
+    [],
+  );
   one.owned = [...new Set([...one.owned, ...one.assigned])];
 }
 
-async function giveUp(state: State, one: Member): Promise<void> {
-  one.owned = one.assigned;
-  await heartbeat(state, one, listed(state, one));
+async function heartbeat(
+  state: State,
+  one: Member,
+  fields: Tree,
+  requirement: RequirementId = 'CGP-003',
+): Promise<void> {
+  take(state, one, await state.stage.client.request(...requestOf(state, one, fields)), requirement);
+}
+
+function fieldsFor(state: State, one: Member, what: 'nothing' | 'its-partitions' | 'gave-up'): Tree {
+  if (what === 'gave-up') one.owned = one.assigned;
+  return what === 'nothing' ? {} : listed(state, one);
 }
 
 async function leaveGroup(state: State, at: number): Promise<void> {
   const one = state.members.get(at);
   if (one === undefined) return;
   state.members.delete(at);
-  await heartbeat(state, { ...one, epoch: -1 }, {});
+  await heartbeat(state, { ...one, epoch: -1 }, {}, 'CGP-005');
 }
 
 /** Joins, or changes the topics of a member. */
-const subscribe = stepKind(8, { member, subscription }, async (state: State, step) => {
-  const topics = subscriptions[step.subscription];
-  const known = state.members.get(step.member);
-  if (known) {
-    known.topics = topics;
-    await heartbeat(state, known, subscribed(state, known));
-    return;
-  }
-  const one: Member = { id: `member-${state.joined++}`, epoch: 0, topics, assigned: [], owned: [] };
-  state.members.set(step.member, one);
-  await heartbeat(state, one, {
-    ...subscribed(state, one),
-    topicPartitions: [],
-    rebalanceTimeoutMs: 300_000,
-  });
-});
-
-const beat = stepKind(
-  30,
-  { member, says: oneOf('nothing', 'nothing', 'its-partitions', 'gave-up') },
+const subscribe = stepKind(
+  8,
+  { member, subscription, version: between(0, 1) },
   async (state: State, step) => {
-    const one = state.members.get(step.member);
-    if (one === undefined) return;
-    if (step.says === 'gave-up') await giveUp(state, one);
-    else await heartbeat(state, one, step.says === 'nothing' ? {} : listed(state, one));
+    const topics = subscriptions[step.subscription];
+    const known = state.members.get(step.member);
+    if (known) {
+      known.topics = topics;
+      await heartbeat(state, known, subscribed(state, known));
+      return;
+    }
+    const version = state.stage.version('ConsumerGroupHeartbeat', step.version);
+    const one: Member = {
+      id: `member-${state.joined++}`,
+      version,
+      epoch: 0,
+      topics,
+      assigned: [],
+      owned: [],
+    };
+    state.members.set(step.member, one);
+    await heartbeat(
+      state,
+      one,
+      { ...subscribed(state, one), topicPartitions: [], rebalanceTimeoutMs: 300_000 },
+      'CGP-001',
+    );
   },
 );
+
+const beat = stepKind(24, { member, says }, async (state: State, step) => {
+  const one = state.members.get(step.member);
+  if (one)
+    await heartbeat(
+      state,
+      one,
+      fieldsFor(state, one, step.says),
+      step.says === 'nothing' ? 'CGP-021' : 'CGP-003',
+    );
+});
+
+/** Each member says what stands at its place in the list. */
+const beatAtOnce = stepKind(6, { says: listOf(says, 3, 3) }, async (state: State, step) => {
+  const { stage, members, groupId } = state;
+  const all = [...members.values()];
+  const requests = [...members].map(([at, one]) =>
+    requestOf(state, one, fieldsFor(state, one, step.says[at]!)),
+  );
+  const answers = await answersTo(
+    await sendAtOnce(stage, await stage.client.coordinatorOf('group', groupId), requests),
+  );
+  for (const [at, answer] of answers.entries())
+    if (!notReady.has(answer.errorCode)) take(state, all[at]!, answer, 'CGP-003');
+});
+
+/** A request with an epoch that the member does not have yet, or of a stranger, is refused. */
+const commit = stepKind(
+  4,
+  { member, flaw: oneOf('none', 'later-epoch', 'unknown-member') },
+  async (state: State, step) => {
+    const {
+      stage: { client, check },
+      groupId,
+      topics,
+    } = state;
+    const one = state.members.get(step.member);
+    if (one?.assigned[0] === undefined || (client.versions('OffsetCommit')?.max ?? 0) < 9) return;
+    const [topic, partition] = numbersIn(one.assigned[0]);
+    const answer = await client.request('OffsetCommit', 9, {
+      groupId,
+      memberId: step.flaw === 'unknown-member' ? 'stranger' : one.id,
+      generationIdOrMemberEpoch: one.epoch + (step.flaw === 'later-epoch' ? 1 : 0),
+      topics: offsetsOf(topics[topic!]!.name, partition!, 0n),
+    });
+    const expected = { none: 0, 'later-epoch': 113, 'unknown-member': 25 }[step.flaw];
+    check('CGP-010', 'the error code of OffsetCommit', onlyRow(answer.topics)?.errorCode, expected);
+  },
+);
+
+const grow = stepKind(1, { topic: between(0, 1) }, async (state: State, step) => {
+  const { client } = state.stage;
+  const topic = state.topics[step.topic]!;
+  if (client.versions('CreatePartitions') === undefined) return;
+  await settleGroup(state);
+  if ((await growResults(client, [[topic.name, topic.partitions + 1]]))[0]?.errorCode !== 0) return;
+  topic.partitions += 1;
+  state.unassigned = 'CGP-012';
+});
+
+async function verifyDescription(state: State, requirement: RequirementId): Promise<void> {
+  const {
+    stage: { client, reaches },
+    groupId,
+    topics,
+    members,
+  } = state;
+  if (members.size === 0 || client.versions('ConsumerGroupDescribe') === undefined) return;
+  const look = async (): Promise<string[]> => {
+    const answer = await client.request('ConsumerGroupDescribe', client.version('ConsumerGroupDescribe'), {
+      groupIds: [groupId],
+    });
+    return rowsOf(rowsOf(answer.groups)[0]?.members)
+      .map(
+        (each) =>
+          `${each.memberId} in epoch ${each.memberEpoch} has ${partitionsIn(state, each.assignment)} of ${rowsOf(each.subscribedTopicNames).toSorted()}`,
+      )
+      .sort();
+  };
+  const expected = [...members.values()].map(
+    (one) =>
+      `${one.id} in epoch ${one.epoch} has ${one.assigned} of ${one.topics.map((at) => topics[at]!.name)}`,
+  );
+  await reaches(requirement, 'the members in ConsumerGroupDescribe', look, expected.sort());
+}
 
 /** All members do what they are told until each partition has its member. A broker may compute assignments with a delay. */
 async function settleGroup(state: State): Promise<void> {
   const { stage, topics, members } = state;
   const all = [...members.values()];
-  const idsOf = (one: Member): string[] => one.topics.map((at) => topics[at]!.id);
-  const wanted = [...new Set(all.flatMap(idsOf))].flatMap((id) => partitions.map((each) => `${id} ${each}`));
+  const expected = [...new Set(all.flatMap((one) => one.topics))].flatMap((at) =>
+    Array.from({ length: topics[at]!.partitions }, (_, number) => `${at}-${number}`),
+  );
   const round = async (): Promise<string[]> => {
-    for (const one of all) await giveUp(state, one);
-    const isRightful = (one: Member, each: string): boolean => idsOf(one).some((id) => each.startsWith(id));
-    return named(
-      state,
-      all.flatMap((one) =>
-        one.owned.map((each) => (isRightful(one, each) ? each : `${each} at a member without this topic`)),
-      ),
-    );
+    for (const one of all) await heartbeat(state, one, fieldsFor(state, one, 'gave-up'));
+    const shown = (one: Member, each: string): string =>
+      one.topics.includes(numbersIn(each)[0]!) && one.assigned.includes(each)
+        ? each
+        : `${each} at a member that must give it up`;
+    return all.flatMap((one) => one.owned.map((each) => shown(one, each))).sort();
   };
-  const expected = named(state, wanted);
-  const found = await eventually(stage.client, round, (now) => now.join() === expected.join());
-  stage.check('CGP-003', 'the partitions of all members', found, expected);
+  await stage.reaches(state.unassigned, 'the partitions of all members', round, expected.sort());
+  state.unassigned = 'CGP-003';
+  await verifyDescription(state, 'CGP-013');
 }
+
+/** The others go on where they were, also in the middle of giving up partitions. A member that gets no answer leaves. */
+const duringHeartbeat = interruptions('heartbeat', { member, says }, async (state: State, step, fault) => {
+  const { stage, groupId, members, topics } = state;
+  const one = members.get(step.member);
+  const requests = one ? [requestOf(state, one, fieldsFor(state, one, step.says))] : [];
+  const [answer] = await interrupt(
+    stage,
+    fault,
+    await stage.client.coordinatorOf('group', groupId),
+    requests,
+  );
+  for (const { name } of topics) await stage.client.leaderOf(name);
+  if (one && answer?.errorCode === 0) take(state, one, answer, 'CGP-003');
+  else await leaveGroup(state, step.member);
+  for (const each of members.values()) await heartbeat(state, each, {}, 'CGP-014');
+});
 
 export const consumerGroups: Model<State> = {
   name: 'consumer-groups',
   why: 'No partition has two members and none stays without one, in whatever order the members send whatever heartbeats.',
-  checks: ['CGP-001', 'CGP-002', 'CGP-003', 'CGP-005'],
+  checks: ['CGP-003', 'CGP-001', 'CGP-002', 'CGP-005', 'CGP-010', 'CGP-012', 'CGP-013', 'CGP-021'],
   apis: consumerApis,
   since: consumersSince,
   hasFreeAnswers: true,
   steps: {
     subscribe,
     beat,
+    'beat-at-once': beatAtOnce,
+    commit,
+    grow,
     leave: stepKind(2, { member }, async (state: State, step) => await leaveGroup(state, step.member)),
     settle: stepKind(2, {}, settleGroup),
   },
+  faults: { checks: ['CGP-014'], steps: duringHeartbeat },
 
   async begin(stage) {
     const topics = [];
     for (const name of [stage.topicName('a'), stage.topicName('b')]) {
-      await stage.client.createTopic(name, { partitions: partitions.length });
-      topics.push({ name, id: await stage.client.topicId(name) });
+      await stage.client.createTopic(name, { partitions: 3 });
+      topics.push({ name, id: await stage.client.topicId(name), partitions: 3 });
     }
-    return { stage, groupId: (await findGroup(stage)).id, topics, members: new Map(), joined: 0 };
+    return {
+      stage,
+      groupId: (await findGroup(stage)).id,
+      topics,
+      members: new Map(),
+      joined: 0,
+      unassigned: 'CGP-003',
+    };
   },
 
   async end(state) {

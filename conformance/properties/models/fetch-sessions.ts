@@ -4,30 +4,44 @@
  * Units   a place in a partition is thousandths of its records; each batch has one record.
  */
 import type { Connection } from '../../driver/client.ts';
-import { fetchWith } from '../../suites/fetch-sessions/session.ts';
+import {
+  readResponse,
+  type SessionRequest,
+  type SessionResponse,
+  sessionBody,
+} from '../../suites/fetch-sessions/session.ts';
+import { onlyRow } from '../../suites/guarantees/brokers.ts';
 import { batch, records } from '../../suites/support/batches.ts';
 import { wallClock } from '../../suites/support/refusal.ts';
 import { between, distinct, listOf, oneOf, recordOf } from '../scenarios/fields.ts';
-import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
+import { type Model, racing, type Stage, stepKind } from '../scenarios/model.ts';
 
 const partition = between(0, 2);
+const place = oneOf(0, 500, 1000, 1000);
+const fetchVersion = between(7, 17);
 /** FETCH_SESSION_ID_NOT_FOUND */
 const evicted = 70;
+const plentyBytes = 1_000_000;
+
+interface InSession {
+  readonly offset: number;
+  readonly partitionMaxBytes: number;
+  /** What the consumer was told last. */
+  told?: string | undefined;
+}
 
 interface Session {
   id: number;
   epoch: number;
   readonly version: number;
-  /** For each of its partitions the fetch offset, and the high watermark that the consumer was told last. */
-  readonly partitions: Map<number, { offset: number; told?: number }>;
+  readonly partitions: Map<number, InSession>;
 }
 
 interface State {
   readonly stage: Stage;
   readonly topic: string;
   readonly connection: Connection;
-  /** The number of records in each partition. */
-  readonly ends: number[];
+  readonly logs: readonly { start: number; end: number }[];
   session: Session;
 }
 
@@ -38,38 +52,112 @@ const newSession = (stage: Stage, version: number): Session => ({
   partitions: new Map(),
 });
 
-async function closeSession({ stage, connection, session: { id, version } }: State): Promise<void> {
-  if (id !== 0) await fetchWith(stage.client, { id, epoch: -1 }, { version }, connection);
+async function fetchIn(state: State, epoch: number, request: SessionRequest = {}): Promise<SessionResponse> {
+  const {
+    stage: { client },
+    topic,
+    connection,
+    session: { id, version },
+  } = state;
+  const names = new Map(version >= 13 ? [[await client.topicId(topic), topic]] : []);
+  const body = await sessionBody(client, { id, epoch }, { ...request, version });
+  return readResponse(await connection.request('Fetch', version, body), names);
 }
 
-const write = stepKind(14, { partition }, async ({ stage: { client }, topic, ends }: State, step) => {
-  await client.store(topic, step.partition, batch(records(1, await wallClock(client))));
-  ends[step.partition]! += 1;
-});
+async function closeSession(state: State): Promise<void> {
+  if (state.session.id !== 0) await fetchIn(state, -1);
+}
+
+/** Returns the size of the batch. */
+async function append({ stage: { client }, topic, logs }: State, at: number): Promise<number> {
+  const bytes = batch(records(1, await wallClock(client)));
+  await client.store(topic, at, bytes);
+  logs[at]!.end += 1;
+  return bytes.length;
+}
+
+const write = stepKind(
+  16,
+  { partition },
+  async (state: State, step) => void (await append(state, step.partition)),
+);
+
+const deleteRecords = stepKind(
+  3,
+  { partition, place },
+  async ({ stage: { client }, topic, logs }: State, step) => {
+    if (client.versions('DeleteRecords') === undefined) return;
+    const log = logs[step.partition]!;
+    const offset = Math.max(log.start, Math.floor((step.place * log.end) / 1000));
+    const topics = [
+      { name: topic, partitions: [{ partitionIndex: step.partition, offset: BigInt(offset) }] },
+    ];
+    const answer = await client.request('DeleteRecords', client.version('DeleteRecords'), {
+      topics,
+      timeoutMs: 15_000,
+    });
+    if (onlyRow(answer.topics)?.errorCode === 0) log.start = offset;
+  },
+);
+
+function expectPartition(
+  { stage: { check }, topic, logs, session }: State,
+  at: number,
+  answer: SessionResponse,
+): void {
+  const found = answer.partitions.get(`${topic}-${at}`);
+  const known = session.partitions.get(at);
+  const { start, end } = logs[at]!;
+  const isThere = [`whether the response has partition ${at}`, found !== undefined] as const;
+  if (known === undefined) {
+    check('FSN-008', ...isThere, false);
+    return;
+  }
+  if (known.offset < start) {
+    check('FSN-006', `the error code of partition ${at}, which is read below its start`, found?.errorCode, 1);
+    known.told = 'an error';
+    return;
+  }
+  // Only the first partition with records may exceed its limit.
+  const hasRecords =
+    known.offset < end && (known.partitionMaxBytes === plentyBytes || Boolean(found?.offsets.length));
+  const range = `${start} to ${end}`;
+  if (known.told === 'an error') check('FSN-006', ...isThere, true);
+  if (hasRecords || (known.told ?? range) !== range) check('FSN-005', ...isThere, true);
+  if (found === undefined) return;
+  known.told = `${found.logStartOffset} to ${found.highWatermark}`;
+  check('FSN-005', `log start offset and high watermark of partition ${at}`, known.told, range);
+  const returned = found.offsets
+    .slice(0, known.partitionMaxBytes === plentyBytes ? 1 : undefined)
+    .map(Number);
+  check('FSN-007', `the first offsets of partition ${at}`, returned, hasRecords ? [known.offset] : []);
+}
 
 const fetch = stepKind(
-  22,
+  24,
   {
-    list: listOf(recordOf({ partition, place: oneOf(0, 500, 1000, 1000) }), 0, 2),
+    list: listOf(recordOf({ partition, place, partitionMaxBytes: oneOf(plentyBytes, plentyBytes, 1) }), 0, 2),
     forget: oneOf(null, null, null, 0, 1, 2),
   },
-  async ({ stage, topic, connection, ends, session }: State, step) => {
-    const { partitions, version } = session;
-    const listed = distinct(step.list, (each) => each.partition);
-    for (const { partition: at, place } of listed)
-      partitions.set(at, { ...partitions.get(at), offset: Math.floor((place * ends[at]!) / 1000) });
+  async (state: State, step) => {
+    const { stage, topic, logs, session } = state;
+    const { partitions } = session;
+    const read = distinct(step.list, (each) => each.partition).map(
+      ({ partition: at, place: where, partitionMaxBytes }) => {
+        const offset = Math.floor((where * logs[at]!.end) / 1000);
+        partitions.set(at, { told: partitions.get(at)?.told, offset, partitionMaxBytes });
+        return { topic, partition: at, offset: BigInt(offset), partitionMaxBytes };
+      },
+    );
     // A broker closes a session without partitions.
     if (partitions.size === 0) return;
     const mayForget =
-      session.id !== 0 && partitions.size > 1 && listed.every((each) => each.partition !== step.forget);
+      session.id !== 0 && partitions.size > 1 && read.every((each) => each.partition !== step.forget);
     const forgets = mayForget && step.forget !== null && partitions.delete(step.forget);
-    const read = listed.map(({ partition: at }) => ({
-      topic,
-      partition: at,
-      offset: BigInt(partitions.get(at)!.offset),
-    }));
-    const forget = forgets ? [{ topic, partition: step.forget! }] : [];
-    const answer = await fetchWith(stage.client, session, { version, read, forget }, connection);
+    const answer = await fetchIn(state, session.epoch, {
+      read,
+      forget: forgets ? [{ topic, partition: step.forget! }] : [],
+    });
     if (answer.errorCode === evicted || (session.id === 0 && answer.sessionId === 0))
       stage.untestable('the broker did not keep the fetch session');
     session.id ||= answer.sessionId;
@@ -80,41 +168,67 @@ const fetch = stepKind(
       [answer.errorCode, answer.sessionId],
       [0, session.id],
     );
-
-    for (const [at, end] of ends.entries()) {
-      const found = answer.partitions.get(`${topic}-${at}`);
-      const known = partitions.get(at);
-      if (known === undefined) {
-        stage.check('FSN-008', `whether the response has partition ${at}`, found !== undefined, false);
-        continue;
-      }
-      const hasNews = known.offset < end || (known.told !== undefined && known.told !== end);
-      if (hasNews)
-        stage.check('FSN-005', `whether the response has partition ${at}`, found !== undefined, true);
-      if (found === undefined) continue;
-      known.told = Number(found.highWatermark);
-      const first = found.offsets.slice(0, 1).map(Number);
-      stage.check(
-        'FSN-007',
-        `the first offset of partition ${at}`,
-        first,
-        known.offset < end ? [known.offset] : [],
-      );
-    }
+    for (const at of logs.keys()) expectPartition(state, at, answer);
   },
 );
 
-const reopen = stepKind(2, { version: between(7, 12) }, async (state: State, step) => {
-  await closeSession(state);
-  state.session = newSession(state.stage, step.version);
-});
+/** Clients begin a new session after a wrong epoch, as after a lost response. */
+const reopen = stepKind(
+  2,
+  { version: fetchVersion, epochOff: oneOf(0, -1, 1) },
+  async (state: State, step) => {
+    const { stage, session } = state;
+    if (step.epochOff !== 0 && session.id !== 0 && session.epoch + step.epochOff > 0) {
+      const { errorCode, sessionId, partitions } = await fetchIn(state, session.epoch + step.epochOff);
+      if (errorCode !== evicted)
+        stage.check(
+          'FSN-002',
+          'error code, session id and number of partitions',
+          [errorCode, sessionId, partitions.size],
+          [71, 0, 0],
+        );
+    }
+    await closeSession(state);
+    state.session = newSession(stage, step.version);
+  },
+);
+
+/** Far longer than the runner waits for an answer. */
+const maxWaitMs = 600_000;
+
+/** Another consumer waits at the end of all partitions for as many bytes as the writes bring together. */
+const wait = stepKind(
+  2,
+  { writes: listOf(partition, 1, 3), version: fetchVersion },
+  async (state: State, step) => {
+    const {
+      stage: { client, check, version: nearest },
+      topic,
+      logs,
+    } = state;
+    const minBytes = (step.writes.length - 1) * (await append(state, step.writes[0]!)) + 1;
+    const version = nearest('Fetch', step.version);
+    const read = logs.map(({ end }, at) => ({ topic, partition: at, offset: BigInt(end) }));
+    const body = await sessionBody(client, { id: 0, epoch: -1 }, { read, maxWaitMs, version });
+    const connection = await client.connect(await client.leaderOf(topic));
+    await connection.send('Fetch', version, { ...body, minBytes });
+    for (const at of step.writes) await append(state, at);
+    check(
+      'FET-021',
+      'the reply to a Fetch that has its min_bytes',
+      (await connection.receive()).kind,
+      'answer',
+    );
+    await connection.close();
+  },
+);
 
 export const fetchSessions: Model<State> = {
   name: 'fetch-sessions',
   why: 'A fetch session returns what the same requests would return without a session, however its partitions come and go.',
-  checks: ['FSN-001', 'FSN-005', 'FSN-007', 'FSN-008'],
+  checks: ['FSN-001', 'FSN-002', 'FSN-005', 'FSN-006', 'FSN-007', 'FSN-008', 'FET-021'],
   apis: { Fetch: 7, Produce: 3 },
-  steps: { write, fetch, reopen },
+  steps: { write, 'delete-records': deleteRecords, fetch, reopen, wait: racing(wait) },
 
   async begin(stage) {
     const { client } = stage;
@@ -127,7 +241,8 @@ export const fetchSessions: Model<State> = {
     ]);
     if (leaders.size > 1) stage.untestable('the partitions of the topic have different leaders');
     const connection = await client.connect([...leaders][0]);
-    return { stage, topic, connection, ends: [0, 0, 0], session: newSession(stage, 12) };
+    const logs = [0, 1, 2].map(() => ({ start: 0, end: 0 }));
+    return { stage, topic, connection, logs, session: newSession(stage, 12) };
   },
 
   end: closeSession,

@@ -1,34 +1,44 @@
-/** Two idempotent producers write to two partitions, send batches again, leave gaps, and change their epochs. */
+/** Two idempotent producers write to two partitions with several batches in flight, send them again, leave gaps, and change their epochs. */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { produceBody } from '../../driver/data-requests.ts';
-import { batch, contents, records } from '../../suites/support/batches.ts';
+import { produceBody, readProduce } from '../../driver/data-requests.ts';
+import { batch, records } from '../../suites/support/batches.ts';
 import { untilServed } from '../../suites/support/offsets.ts';
 import { wallClock } from '../../suites/support/refusal.ts';
-import { between, oneOf, type ValuesOf } from '../scenarios/fields.ts';
-import { delayField, killDuring } from '../scenarios/kill-during.ts';
-import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
+import { isRetriable, valuesOf } from '../../suites/support/replicas.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { answersTo, type Request, sendAtOnce, sendInOrder } from '../scenarios/concurrent-requests.ts';
+import { between, listOf, oneOf, type ValuesOf } from '../scenarios/fields.ts';
+import { interrupt, interruptions } from '../scenarios/interruptions.ts';
+import { type Model, racing, type Stage, stepKind } from '../scenarios/model.ts';
 
-const writer = { producer: between(0, 1), partition: between(0, 1), version: between(3, 12) };
-const count = between(1, 3);
-/** So many batches of a producer a partition recognises. */
+/** So many batches of a producer a partition recognises, and a producer has in flight. */
 const remembered = 5;
+const writer = { producer: between(0, 1), partition: between(0, 1), version: between(3, 13) };
+const size = between(1, 3);
+/** The number of records in each batch. */
+const sizes = listOf(size, 1, remembered);
 
 type Writer = ValuesOf<typeof writer>;
 
-interface Batch {
-  readonly bytes: Uint8Array;
-  readonly values: readonly string[];
+interface Position {
   readonly epoch: number;
   readonly sequence: number;
 }
 
+interface Batch extends Position {
+  readonly bytes: Uint8Array;
+  readonly values: readonly string[];
+}
+
 interface Appended extends Batch {
   readonly baseOffset: number;
+  /** A restart has followed it, and it was not the last one then (IDM-007). */
+  mayBeForgotten?: boolean;
 }
 
 interface Partition {
   readonly values: string[];
-  /** For each producer its last batches in its last epoch. */
+  /** For each producer the batches of its last epoch. */
   readonly batches: Appended[][];
 }
 
@@ -43,63 +53,147 @@ interface State {
 const batchesOf = ({ partitions }: State, { partition, producer }: Writer): Appended[] =>
   partitions[partition]!.batches[producer]!;
 
+const after = ({ epoch, sequence, values }: Batch): Position => ({
+  epoch,
+  sequence: sequence + values.length,
+});
+
 /** Epoch and sequence of the batch that the partition expects. */
-function nextOf(state: State, by: Writer): Pick<Batch, 'epoch' | 'sequence'> {
+function nextOf(state: State, by: Writer): Position {
   const last = batchesOf(state, by).at(-1);
-  return last === undefined
-    ? { epoch: state.producers[by.producer]!.producerEpoch, sequence: 0 }
-    : { epoch: last.epoch, sequence: last.sequence + last.values.length };
+  return last ? after(last) : { epoch: state.producers[by.producer]!.producerEpoch, sequence: 0 };
 }
 
+/** Batches of these sizes that follow each other. */
 async function build(
   state: State,
   by: Writer,
-  size: number,
-  { epoch, sequence } = nextOf(state, by),
-): Promise<Batch> {
-  const content = records(size, await wallClock(state.stage.client), `${state.built++}-`);
+  counts: readonly number[],
+  first = nextOf(state, by),
+): Promise<Batch[]> {
   const { producerId } = state.producers[by.producer]!;
-  const bytes = batch(content, { producerId, producerEpoch: epoch, baseSequence: sequence });
-  return { bytes, values: content.map(({ value }) => value as string), epoch, sequence };
+  const now = await wallClock(state.stage.client);
+  const built: Batch[] = [];
+  for (const count of counts) {
+    const { epoch, sequence } = built.length === 0 ? first : after(built.at(-1)!);
+    const content = records(count, now, `${state.built++}-`);
+    const bytes = batch(content, { producerId, producerEpoch: epoch, baseSequence: sequence });
+    built.push({ bytes, values: content.map(({ value }) => value as string), epoch, sequence });
+  }
+  return built;
 }
 
-/** Error code and base offset. */
-async function send({ stage, topic }: State, by: Writer, { bytes }: Batch): Promise<readonly number[]> {
+async function requestsFor(
+  { stage, topic }: State,
+  by: Writer,
+  batches: readonly Batch[],
+): Promise<Request[]> {
   const version = stage.version('Produce', by.version);
-  const { errorCode, baseOffset } = await stage.client.produce(topic, by.partition, bytes, { version });
+  const place = {
+    topic,
+    id: version >= 13 ? await stage.client.topicId(topic) : '',
+    partition: by.partition,
+  };
+  return batches.map(({ bytes }) => ['Produce', version, produceBody(version, { ...place, records: bytes })]);
+}
+
+/** The error code, and after 0 the base offset. */
+function resultOf(answer: Tree): readonly number[] {
+  const { errorCode, baseOffset } = readProduce(answer);
   return errorCode === 0 ? [0, Number(baseOffset)] : [errorCode];
 }
 
-async function append(state: State, by: Writer, next: Batch, requirement: RequirementId): Promise<void> {
-  const { values, batches } = state.partitions[by.partition]!;
-  const baseOffset = values.length;
-  state.stage.check(requirement, 'error code and base offset', await send(state, by, next), [0, baseOffset]);
-  values.push(...next.values);
-  const earlier = batchesOf(state, by).filter(({ epoch }) => epoch === next.epoch);
-  batches[by.producer] = [...earlier, { ...next, baseOffset }].slice(-remembered);
+/** Sends the batch again after errors that clients retry. */
+async function send(state: State, by: Writer, one: Batch): Promise<readonly number[]> {
+  const { client, eventually } = state.stage;
+  const [request] = await requestsFor(state, by, [one]);
+  const ask = async (): Promise<readonly number[]> => resultOf(await client.request(...request!));
+  return await eventually(ask, ([errorCode]) => !isRetriable(errorCode!));
 }
 
-async function verify({ stage, topic, partitions }: State, partition: number, requirement: RequirementId) {
-  const found = contents(await stage.client.fetchAll(topic, partition)).map(({ value }) => value);
+function expectAppended(
+  state: State,
+  by: Writer,
+  next: Batch,
+  result: unknown,
+  requirement: RequirementId,
+): void {
+  const { values, batches } = state.partitions[by.partition]!;
+  const baseOffset = values.length;
+  state.stage.check(requirement, 'error code and base offset', result, [0, baseOffset]);
+  values.push(...next.values);
+  const earlier = batchesOf(state, by).filter(({ epoch }) => epoch === next.epoch);
+  batches[by.producer] = [...earlier, { ...next, baseOffset }];
+}
+
+async function verify(
+  { stage, topic, partitions }: State,
+  partition: number,
+  requirement: RequirementId,
+): Promise<void> {
+  const found = valuesOf(await stage.client.fetchAll(topic, partition));
   stage.check(requirement, `the records of partition ${partition}`, found, partitions[partition]!.values);
 }
 
-const write = stepKind(18, { ...writer, count }, async (state: State, step) => {
-  await append(state, step, await build(state, step, step.count), 'IDM-017');
+const leaderFor = async ({ stage, topic }: State, by: Writer): Promise<number> =>
+  await stage.client.leaderOf(topic, by.partition);
+
+/** All batches are in flight together. After an error that clients retry, the rest is sent again one by one. */
+const write = stepKind(14, { ...writer, sizes }, async (state: State, step) => {
+  const batches = await build(state, step, step.sizes);
+  const requests = await requestsFor(state, step, batches);
+  const results = (
+    await answersTo(await sendInOrder(state.stage, await leaderFor(state, step), requests))
+  ).map(resultOf);
+  let isRetrying = false;
+  for (const [at, next] of batches.entries()) {
+    isRetrying ||= isRetriable(results[at]![0]!);
+    expectAppended(state, step, next, isRetrying ? await send(state, step, next) : results[at], 'IDM-017');
+  }
 });
 
-const retry = stepKind(8, { ...writer, back: between(1, remembered) }, async (state: State, step) => {
-  const batches = batchesOf(state, step);
-  const earlier = batches.at(-step.back) ?? batches[0];
-  if (earlier === undefined) return;
-  const answer = await send(state, step, earlier);
-  state.stage.check('IDM-001', 'error code and base offset of a retry', answer, [0, earlier.baseOffset]);
+/** A retry on a new connection meets its original. */
+const writeTwice = stepKind(3, { ...writer, size }, async (state: State, step) => {
+  const [next] = (await build(state, step, [step.size])) as [Batch];
+  const requests = await requestsFor(state, step, [next, next]);
+  const results = (
+    await answersTo(await sendAtOnce(state.stage, await leaderFor(state, step), requests))
+  ).map(resultOf);
+  const again = await send(state, step, next);
+  expectAppended(state, step, next, again, 'IDM-001');
+  for (const result of results.filter(([errorCode]) => !isRetriable(errorCode!)))
+    state.stage.check(
+      'IDM-001',
+      'error code and base offset of a batch that was sent twice at once',
+      result,
+      again,
+    );
   await verify(state, step.partition, 'IDM-001');
 });
 
-const newEpoch = stepKind(2, { ...writer, count }, async (state: State, step) => {
-  const epoch = nextOf(state, step).epoch + 1;
-  await append(state, step, await build(state, step, step.count, { epoch, sequence: 0 }), 'IDM-004');
+/** Sends all remembered batches again, and the one before them. */
+const retry = stepKind(5, writer, async (state: State, step) => {
+  const { check } = state.stage;
+  const batches = batchesOf(state, step);
+  for (const earlier of batches.slice(-remembered).filter(({ mayBeForgotten }) => !mayBeForgotten))
+    check('IDM-001', 'error code and base offset of a retry', await send(state, step, earlier), [
+      0,
+      earlier.baseOffset,
+    ]);
+  const tooOld = batches.at(-remembered - 1);
+  if (tooOld) {
+    const [errorCode] = await send(state, step, tooOld);
+    check('IDM-014', 'whether the sixth batch from the end is refused', errorCode !== 0, true);
+  }
+  await verify(state, step.partition, 'IDM-001');
+});
+
+const newEpoch = stepKind(2, { ...writer, size }, async (state: State, step) => {
+  const [next] = (await build(state, step, [step.size], {
+    epoch: nextOf(state, step).epoch + 1,
+    sequence: 0,
+  })) as [Batch];
+  expectAppended(state, step, next, await send(state, step, next), 'IDM-004');
 });
 
 /** What is added to the expected epoch and sequence, and the answer to that. */
@@ -109,54 +203,66 @@ const flaws = {
   'new-epoch-without-sequence-0': { epoch: 1, sequence: 0, errorCode: 45, requirement: 'IDM-004' },
 } as const;
 
-const flaw = oneOf(...(Object.keys(flaws) as (keyof typeof flaws)[]));
+type Flaw = keyof typeof flaws;
 
-const refused = stepKind(8, { ...writer, flaw }, async (state: State, step) => {
-  const { errorCode, requirement, ...added } = flaws[step.flaw];
-  const { epoch, sequence } = nextOf(state, step);
+async function expectRefused(state: State, by: Writer, flaw: Flaw, blamed?: RequirementId): Promise<void> {
+  const { errorCode, requirement, ...added } = flaws[flaw];
+  const { epoch, sequence } = nextOf(state, by);
   // A partition that does not know the producer accepts anything.
   if (sequence === 0 || epoch + added.epoch < 0) return;
-  const wrong = await build(state, step, 1, {
+  const [wrong] = await build(state, by, [1], {
     epoch: epoch + added.epoch,
     sequence: sequence + added.sequence,
   });
-  state.stage.check(requirement, 'the error code', await send(state, step, wrong), [errorCode]);
-  await verify(state, step.partition, requirement);
-});
+  state.stage.check(blamed ?? requirement, `the error code for ${flaw}`, await send(state, by, wrong!), [
+    errorCode,
+  ]);
+  await verify(state, by.partition, blamed ?? requirement);
+}
 
-/** The producer sends the unanswered batch again, and it is stored once. */
-const killDuringWrite = stepKind(1, { ...writer, count, delayMs: delayField }, async (state: State, step) => {
-  const { stage, topic, partitions } = state;
-  const next = await build(state, step, step.count);
-  const version = stage.version('Produce', step.version);
-  const body = produceBody(version, { topic, id: '', partition: step.partition, records: next.bytes });
-  const node = await stage.client.leaderOf(topic, step.partition);
-  await killDuring(stage, { node, api: 'Produce', version, body, delayMs: step.delayMs });
+const refused = stepKind(
+  8,
+  { ...writer, flaw: oneOf(...(Object.keys(flaws) as Flaw[])) },
+  async (state: State, step) => await expectRefused(state, step, step.flaw),
+);
+
+async function expectKnownAfterRestart(state: State, by: Writer): Promise<void> {
+  const own = batchesOf(state, by);
+  const last = own.at(-1);
+  if (last === undefined) return;
+  for (const earlier of own.slice(0, -1)) earlier.mayBeForgotten = true;
+  state.stage.check('IDM-007', 'error code and base offset of a retry', await send(state, by, last), [
+    0,
+    last.baseOffset,
+  ]);
+  await expectRefused(state, by, 'gap', 'IDM-007');
+  await expectRefused(state, by, 'old-epoch');
+}
+
+/** The producer sends the batch again, answered or not, and it is stored once. */
+const duringWrite = interruptions('write', { ...writer, size }, async (state: State, step, fault) => {
+  const { stage, topic, partitions, producers } = state;
+  const [next] = (await build(state, step, [step.size])) as [Batch];
+  await interrupt(stage, fault, await leaderFor(state, step), await requestsFor(state, step, [next]));
   for (const partition of partitions.keys()) await untilServed(stage.client, topic, partition);
-  await append(state, step, next, 'IDM-007');
-  for (const [partition, { batches }] of partitions.entries()) {
-    for (const [producer, own] of batches.entries()) {
-      own.splice(0, own.length - 1); // Only the last batch has to be known after a restart.
-      if (own[0] === undefined) continue;
-      const answer = await send(state, { ...step, partition, producer }, own[0]);
-      stage.check('IDM-007', 'error code and base offset of a retry', answer, [0, own[0].baseOffset]);
-    }
-    await verify(state, partition, 'IDM-007');
-  }
+  expectAppended(state, step, next, await send(state, step, next), 'IDM-007');
+  for (const partition of partitions.keys())
+    for (const producer of producers.keys())
+      await expectKnownAfterRestart(state, { ...step, partition, producer });
 });
 
 export const idempotence: Model<State> = {
   name: 'idempotence',
   why: 'Each batch of an idempotent producer is stored once and in order, whatever other producers and partitions do.',
-  checks: ['IDM-001', 'IDM-002', 'IDM-003', 'IDM-004', 'IDM-017'],
+  checks: ['IDM-001', 'IDM-002', 'IDM-003', 'IDM-004', 'IDM-014', 'IDM-017'],
   apis: { Produce: 3, Fetch: 4, InitProducerId: 0 },
   since: '2.7',
-  steps: { write, retry, refused, 'new-epoch': newEpoch },
-  faults: { checks: ['IDM-007'], steps: { 'kill-during-write': killDuringWrite } },
+  steps: { write, 'write-twice': racing(writeTwice), retry, refused, 'new-epoch': newEpoch },
+  faults: { checks: ['IDM-007'], steps: duringWrite },
 
   async begin(stage) {
     const topic = stage.topicName();
-    await stage.client.createTopic(topic, { partitions: 2 });
+    await stage.client.createTopic(topic, { partitions: 2, configs: stage.durable });
     const producers = [await stage.client.initProducerId(), await stage.client.initProducerId()];
     const partitions = [0, 1].map(() => ({ values: [], batches: [[], []] }));
     return { stage, topic, producers, partitions, built: 0 };

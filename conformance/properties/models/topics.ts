@@ -5,17 +5,19 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { type Change, change, DELETE, described, SET, TOPIC } from '../../suites/config/configs.ts';
+import { DELETE, described, SET, TOPIC } from '../../suites/config/configs.ts';
 import { growResults } from '../../suites/controller/growing.ts';
-import { aTopic, createResults, deleteByName } from '../../suites/controller/topics.ts';
+import { aTopic, deleteByName } from '../../suites/controller/topics.ts';
+import { rowsOf } from '../../suites/guarantees/brokers.ts';
 import { batch, records } from '../../suites/support/batches.ts';
 import { topicNamed } from '../../suites/support/metadata.ts';
 import { untilServed } from '../../suites/support/offsets.ts';
 import { wallClock } from '../../suites/support/refusal.ts';
-import { eventually } from '../../suites/support/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { between, distinct, listOf, oneOf, recordOf } from '../scenarios/fields.ts';
-import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
+import { answersTo, type Request, sendAtOnce } from '../scenarios/concurrent-requests.ts';
+import { between, distinct, listOf, oneOf, recordOf, type ValuesOf } from '../scenarios/fields.ts';
+import { type Interruption, interrupt, interruptions } from '../scenarios/interruptions.ts';
+import { type Model, racing, type Stage, stepKind } from '../scenarios/model.ts';
 
 const names = ['retention.ms', 'retention.bytes', 'delete.retention.ms'] as const;
 /** Valid for each of these settings, the default of none, and too large to make a record expire. */
@@ -25,109 +27,189 @@ const invalid = 'no-number';
 const topic = between(0, 1);
 const validateOnly = oneOf(false, false, false, true);
 const name = oneOf(...names);
+const creation = {
+  topic,
+  partitions: between(1, 2),
+  settings: listOf(recordOf({ name, value: oneOf(...values) }), 0, 2),
+  version: between(2, 7),
+};
+const changing = {
+  topic,
+  /** A null deletes the setting. AlterConfigs deletes those that it does not name. */
+  changes: listOf(recordOf({ name, value: oneOf(...values, ...values, null, null, invalid) }), 1, 3),
+  api: oneOf('IncrementalAlterConfigs', 'IncrementalAlterConfigs', 'AlterConfigs'),
+  version: between(0, 2),
+};
+
+type Creation = ValuesOf<typeof creation>;
+type Changing = ValuesOf<typeof changing>;
+type Settings = Record<string, string>;
 
 interface Topic {
-  partitions: number;
-  readonly settings: Record<string, string>;
-  /** Those of partition 0. */
-  records: number;
+  /** The number of records in each partition. */
+  readonly records: number[];
+  settings: Settings;
+  /** Once Metadata has named it. */
+  id?: unknown;
+}
+
+/** A name, and the topics that have had it. */
+interface Slot {
+  readonly name: string;
+  topic?: Topic | undefined;
+  readonly formerIds: Set<unknown>;
+  /** The settings that any of its topics has had, and those that a deleted one has had. */
+  readonly everSet: Set<string>;
+  readonly ofDeleted: Set<string>;
+  /** Apache Kafka brings the settings of a deleted topic back at a restart (AMB-CFG-6). `config/deleted-topic` is about that. */
+  readonly mayReturn: Set<string>;
 }
 
 interface State {
   readonly stage: Stage;
-  readonly names: string[];
-  /** The names of topics that were deleted. */
-  readonly deleted: Set<string>;
-  readonly topics: (Topic | undefined)[];
+  readonly slots: readonly Slot[];
 }
 
 const absent = 'no such topic';
 
-/** The number of partitions, and the settings that have a value of the model. */
-async function describe({ client }: Stage, topicName: string): Promise<unknown> {
-  const asked = { topics: [{ name: topicName }], allowAutoTopicCreation: false };
+async function describe({ client }: Stage, slot: Slot): Promise<{ id?: unknown; shape: unknown }> {
+  const asked = { topics: [{ name: slot.name }], allowAutoTopicCreation: false };
   const found = topicNamed(
     await client.request('Metadata', client.version('Metadata', 12), asked),
-    topicName,
+    slot.name,
   );
-  if (found === undefined || found.errorCode === 3) return absent;
-  const entries = [...(await described(client, TOPIC, topicName, names))];
-  const own = entries.filter(([, { value }]) => [...values, invalid].includes(value as string));
+  if (found === undefined || found.errorCode === 3) return { shape: absent };
+  const settings = [...(await described(client, TOPIC, slot.name, names))]
+    .filter(
+      ([key, { value }]) =>
+        [...values, invalid].includes(value as string) &&
+        (slot.topic?.settings[key] || !slot.mayReturn.has(key)),
+    )
+    .map(([key, { value }]) => [key, value]);
   return {
-    partitions: (found.partitions as readonly Tree[]).length,
-    settings: Object.fromEntries(own.map(([key, { value }]) => [key, value])),
+    id: found.topicId,
+    shape: { partitions: rowsOf(found.partitions).length, settings: Object.fromEntries(settings) },
   };
 }
 
-async function verify(
-  { stage, names: topicNames, topics }: State,
-  requirement: RequirementId,
-): Promise<void> {
-  for (const [at, topicName] of topicNames.entries()) {
-    const known = topics[at];
-    const expected = known ? { partitions: known.partitions, settings: known.settings } : absent;
-    const look = async (): Promise<unknown> => await describe(stage, topicName);
-    const found = await eventually(stage.client, look, (now) => isDeepStrictEqual(now, expected));
-    stage.check(requirement, `topic ${at}`, found, expected);
+/** The id of a topic where Metadata has none. */
+const noIds: readonly unknown[] = [undefined, 'AAAAAAAAAAAAAAAAAAAAAA'];
+
+async function verify({ stage, slots }: State, requirement: RequirementId): Promise<void> {
+  for (const [at, slot] of slots.entries()) {
+    const known = slot.topic;
+    const expected = known ? { partitions: known.records.length, settings: known.settings } : absent;
+    const { id, shape } = await stage.eventually(
+      async () => await describe(stage, slot),
+      (now) => isDeepStrictEqual(now.shape, expected) && !slot.formerIds.has(now.id),
+    );
+    stage.check(requirement, `topic ${at}`, shape, expected);
+    if (known === undefined || noIds.includes(id)) continue;
+    stage.check('TOP-023', `whether topic ${at} has the id of a deleted one`, slot.formerIds.has(id), false);
+    known.id ??= id;
+    stage.check(requirement, `the id of topic ${at}`, id, known.id);
   }
 }
 
 /** A broker that has not heard of the last creation or deletion answers with one of these; 17 is for a topic that is still being deleted. */
 const outdated: readonly unknown[] = [3, 17, 36];
 
-/** Sends the request until its only result has the expected error code, or one that no delay explains. */
+const errorIn = (answer: Tree | undefined): unknown =>
+  rowsOf(answer?.topics ?? answer?.responses)[0]?.errorCode;
+
+/** Sends the request until it gets the expected error code, or one that no delay explains. */
 async function expectCode(
   { stage }: State,
-  [requirement, expected]: readonly [RequirementId, number],
-  ask: () => Promise<readonly Tree[]>,
+  requirement: RequirementId,
+  expected: number,
+  ask: () => Promise<unknown>,
 ): Promise<void> {
-  const look = async (): Promise<unknown> => (await ask())[0]?.errorCode;
-  const code = await eventually(stage.client, look, (now) => now === expected || !outdated.includes(now));
+  const code = await stage.eventually(ask, (now) => now === expected || !outdated.includes(now));
   stage.check(requirement, 'the error code', code, expected);
 }
 
-const create = stepKind(
-  7,
-  {
-    topic,
-    partitions: between(1, 2),
-    settings: listOf(recordOf({ name, value: oneOf(...values) }), 0, 2),
-    validateOnly,
-    version: between(2, 7),
-  },
-  async (state: State, step) => {
-    const { client, version } = state.stage;
-    const configs = distinct(step.settings, (each) => each.name);
-    const asked = aTopic(state.names[step.topic]!, { numPartitions: step.partitions, configs });
-    const exists = state.topics[step.topic] !== undefined;
-    const requirement = step.validateOnly ? 'TOP-018' : exists ? 'TOP-006' : 'GUA-002';
-    await expectCode(
-      state,
-      [requirement, exists ? 36 : 0],
-      async () =>
-        await createResults(client, version('CreateTopics', step.version), [asked], {
-          validateOnly: step.validateOnly,
-        }),
+const asking =
+  ({ stage }: State, request: Request) =>
+  async (): Promise<unknown> =>
+    errorIn(await stage.client.request(...request));
+
+function setAll(slot: Slot, settings: Settings): void {
+  slot.topic!.settings = settings;
+  for (const key of Object.keys(settings)) slot.everSet.add(key);
+}
+
+function createRequest({ stage, slots }: State, step: Creation, isOnlyValidated = false): Request {
+  const configs = distinct(step.settings, (each) => each.name);
+  const topics = [aTopic(slots[step.topic]!.name, { numPartitions: step.partitions, configs })];
+  return [
+    'CreateTopics',
+    stage.version('CreateTopics', step.version),
+    { topics, timeoutMs: 15_000, validateOnly: isOnlyValidated },
+  ];
+}
+
+async function created(state: State, step: Creation): Promise<void> {
+  const slot = state.slots[step.topic]!;
+  slot.topic = { records: Array.from({ length: step.partitions }, () => 0), settings: {} };
+  setAll(slot, Object.fromEntries(step.settings.map((each) => [each.name, each.value])));
+  const inherited = [...slot.ofDeleted].filter(
+    (key) => !slot.mayReturn.has(key) && !(key in slot.topic!.settings),
+  );
+  // A setting of the deleted topic is a warning. The other checks then leave it out.
+  for (const key of inherited) slot.mayReturn.add(key);
+  await verify(state, 'GUA-002');
+  const entries = await described(state.stage.client, TOPIC, slot.name, names);
+  for (const key of inherited) {
+    const isInherited = values.some((value) => value === entries.get(key)?.value);
+    state.stage.advise(
+      'CFG-038',
+      `whether topic ${step.topic} has ${key} of the deleted one`,
+      isInherited,
+      false,
     );
-    if (!exists && !step.validateOnly) {
-      const settings = Object.fromEntries(configs.map((each) => [each.name, each.value]));
-      state.topics[step.topic] = { partitions: step.partitions, settings, records: 0 };
-    }
-    const isSuccessor = requirement === 'GUA-002' && state.deleted.has(state.names[step.topic]!);
-    await verify(state, isSuccessor ? 'CFG-038' : requirement);
-  },
-);
+    if (!isInherited) slot.mayReturn.delete(key);
+  }
+}
+
+const create = stepKind(7, { ...creation, validateOnly }, async (state: State, step) => {
+  const exists = state.slots[step.topic]!.topic !== undefined;
+  const requirement = step.validateOnly ? 'TOP-018' : exists ? 'TOP-006' : 'GUA-002';
+  await expectCode(
+    state,
+    requirement,
+    exists ? 36 : 0,
+    asking(state, createRequest(state, step, step.validateOnly)),
+  );
+  await (exists || step.validateOnly ? verify(state, requirement) : created(state, step));
+});
+
+async function controllerOf({ client, cluster }: Stage): Promise<number> {
+  const { controllerId } = await client.request('Metadata', client.version('Metadata', 12), { topics: [] });
+  return cluster.nodes.find((node) => node === controllerId) ?? cluster.nodes[0]!;
+}
+
+/** Two administrators create the same topic at once. */
+const createTwice = stepKind(2, creation, async (state: State, step) => {
+  if (state.slots[step.topic]!.topic) return;
+  const request = createRequest(state, step);
+  const answers = await answersTo(
+    await sendAtOnce(state.stage, await controllerOf(state.stage), [request, request]),
+  );
+  const successes = answers.filter((answer) => errorIn(answer) === 0).length;
+  if (successes === 0) await expectCode(state, 'GUA-002', 0, asking(state, request));
+  else state.stage.check('TOP-006', 'the number of creations that succeed', successes, 1);
+  await created(state, step);
+});
 
 const remove = stepKind(3, { topic, version: between(1, 6) }, async (state: State, step) => {
   const { client, version } = state.stage;
-  await expectCode(
-    state,
-    ['TOP-010', state.topics[step.topic] ? 0 : 3],
-    async () => await deleteByName(client, version('DeleteTopics', step.version), [state.names[step.topic]!]),
-  );
-  if (state.topics[step.topic]) state.deleted.add(state.names[step.topic]!);
-  state.topics[step.topic] = undefined;
-
+  const slot = state.slots[step.topic]!;
+  const ask = async (): Promise<unknown> =>
+    (await deleteByName(client, version('DeleteTopics', step.version), [slot.name]))[0]?.errorCode;
+  await expectCode(state, 'TOP-010', slot.topic ? 0 : 3, ask);
+  if (slot.topic?.id !== undefined) slot.formerIds.add(slot.topic.id);
+  for (const key of slot.everSet) slot.ofDeleted.add(key);
+  slot.topic = undefined;
   await verify(state, 'TOP-010');
 });
 
@@ -136,80 +218,118 @@ const grow = stepKind(
   { topic, count: between(1, 4), validateOnly, version: between(0, 3) },
   async (state: State, step) => {
     const { client, version } = state.stage;
-    const known = state.topics[step.topic];
-    const errorCode = known === undefined ? 3 : step.count <= known.partitions ? 37 : 0;
+    const { name: topicName, topic: known } = state.slots[step.topic]!;
+    const errorCode = known === undefined ? 3 : step.count <= known.records.length ? 37 : 0;
     const requirement = step.validateOnly ? 'TOP-033' : errorCode === 0 ? 'TOP-030' : 'TOP-013';
     const options = { version: version('CreatePartitions', step.version), validateOnly: step.validateOnly };
-    await expectCode(
-      state,
-      [requirement, errorCode],
-      async () => await growResults(client, [[state.names[step.topic]!, step.count]], options),
-    );
-    if (known && errorCode === 0 && !step.validateOnly) known.partitions = step.count;
+    const ask = async (): Promise<unknown> =>
+      (await growResults(client, [[topicName, step.count]], options))[0]?.errorCode;
+    await expectCode(state, requirement, errorCode, ask);
+    while (known && !step.validateOnly && known.records.length < step.count) known.records.push(0);
     await verify(state, requirement);
   },
 );
 
-const configure = stepKind(
-  8,
-  {
-    topic,
-    changes: listOf(recordOf({ name, value: oneOf(...values, ...values, null, null, invalid) }), 1, 3),
-    validateOnly,
-  },
-  async (state: State, step) => {
-    const known = state.topics[step.topic];
+/** The request, and the settings after it; none if it has to be refused. */
+function changeOf(
+  { stage, slots }: State,
+  step: Changing,
+  isOnlyValidated = false,
+): [Request, Settings | undefined] {
+  const { name: resourceName, topic: known } = slots[step.topic]!;
+  const replaces = step.api === 'AlterConfigs' && stage.client.versions(step.api) !== undefined;
+  const api = replaces ? step.api : 'IncrementalAlterConfigs';
+  const changes = distinct(step.changes, (each) => each.name);
+  const configs = replaces
+    ? changes.filter(({ value }) => value !== null)
+    : changes.map((each) => ({ ...each, configOperation: each.value === null ? DELETE : SET }));
+  const body = { resources: [{ resourceType: TOPIC, resourceName, configs }], validateOnly: isOnlyValidated };
+  const settings: Settings = replaces ? {} : { ...known?.settings };
+  for (const each of changes)
+    if (each.value === null) delete settings[each.name];
+    else settings[each.name] = each.value;
+  const isValid = changes.every(({ value }) => value !== invalid);
+  return [[api, stage.version(api, step.version), body], isValid ? settings : undefined];
+}
+
+const configure = stepKind(8, { ...changing, validateOnly }, async (state: State, step) => {
+  const slot = state.slots[step.topic]!;
+  if (slot.topic === undefined) return;
+  const [request, settings] = changeOf(state, step, step.validateOnly);
+  const requirement = step.validateOnly ? 'CFG-010' : request[0] === 'AlterConfigs' ? 'CFG-009' : 'CFG-007';
+  await expectCode(state, settings ? requirement : 'CFG-011', settings ? 0 : 40, asking(state, request));
+  if (settings && !step.validateOnly) setAll(slot, settings);
+  await verify(state, settings ? requirement : 'CFG-003');
+});
+
+/** After a restart the number of records is unknown, because these topics are not flushed. */
+const write = stepKind(
+  5,
+  { topic, partition: between(0, 3) },
+  async ({ stage: { client, check }, slots }: State, step) => {
+    const { name: topicName, topic: known, formerIds } = slots[step.topic]!;
     if (known === undefined) return;
-    const changes = distinct(step.changes, (each) => each.name);
-    const isValid = changes.every(({ value }) => value !== invalid);
-    const asked = changes.map((each): Change => [each.name, each.value === null ? DELETE : SET, each.value]);
-    const requirement = step.validateOnly ? 'CFG-010' : 'CFG-007';
-    await expectCode(
-      state,
-      isValid ? [requirement, 0] : ['CFG-011', 40],
-      async () =>
-        await change(state.stage.client, [[TOPIC, state.names[step.topic]!, asked]], {
-          validateOnly: step.validateOnly,
-        }),
+    const partition = step.partition % known.records.length;
+    const { baseOffset } = await client.store(
+      topicName,
+      partition,
+      batch(records(1, await wallClock(client))),
     );
-    for (const each of isValid && !step.validateOnly ? changes : [])
-      if (each.value === null) delete known.settings[each.name];
-      else known.settings[each.name] = each.value;
-    await verify(state, isValid ? requirement : 'CFG-003');
+    const count = known.records[partition]!;
+    if (!Number.isNaN(count))
+      check(
+        formerIds.size > 0 ? 'TOP-023' : 'PRD-007',
+        `the offset of the next record of partition ${partition}`,
+        Number(baseOffset),
+        count,
+      );
+    known.records[partition] = Number(baseOffset) + 1;
   },
 );
 
-const write = stepKind(4, { topic }, async (state: State, step) => {
-  const { client, check } = state.stage;
-  const known = state.topics[step.topic];
-  if (known === undefined) return;
-  const { baseOffset } = await client.store(
-    state.names[step.topic]!,
-    0,
-    batch(records(1, await wallClock(client))),
-  );
-  check('TOP-023', 'the offset of the next record', Number(baseOffset), known.records);
-  known.records += 1;
-});
-
-/** Names of deleted topics are given up before, because Apache Kafka brings their settings back (AMB-CFG-6). */
-const restart = stepKind(1, { how: oneOf('kill', 'kill', 'clean') }, async (state: State, step) => {
-  const { client, cluster } = state.stage;
-  for (const [at, topicName] of state.names.entries()) {
-    if (!state.deleted.has(topicName)) continue;
-    state.names[at] = state.stage.topicName(`${at}-${state.deleted.size}`);
-    state.topics[at] = undefined;
+/** Sends a request that has no success again. A creation may then find its topic. */
+async function interruptAndRepeat(state: State, fault: Interruption, request: Request): Promise<void> {
+  const { stage, slots } = state;
+  const [answer] = await interrupt(stage, fault, await controllerOf(stage), [request]);
+  for (const slot of slots) {
+    for (const key of slot.ofDeleted) slot.mayReturn.add(key);
+    if (slot.topic === undefined) continue;
+    for (const [at, count] of slot.topic.records.entries())
+      if (count > 0) slot.topic.records[at] = Number.NaN;
+    await untilServed(stage.client, slot.name);
   }
-  await cluster.restart(cluster.nodes[0]!, step.how);
-  for (const [at, topicName] of state.names.entries())
-    if (state.topics[at]) await untilServed(client, topicName);
-  await verify(state, 'GUA-010');
-});
+  if (errorIn(answer) === 0) return;
+  const isDone = (code: unknown): boolean => code === 0 || code === 36;
+  const code = await stage.eventually(asking(state, request), isDone);
+  stage.check('GUA-010', `the error code of the repeated ${request[0]}`, isDone(code) ? 0 : code, 0);
+}
+
+/** The change is a creation if the topic does not exist. */
+const duringChange = interruptions(
+  'change',
+  { ...changing, ...creation },
+  async (state: State, step, fault) => {
+    const slot = state.slots[step.topic]!;
+    if (slot.topic === undefined) {
+      await interruptAndRepeat(state, fault, createRequest(state, step));
+      await created(state, step);
+    } else {
+      const [request, settings] = changeOf(state, {
+        ...step,
+        changes: step.changes.filter(({ value }) => value !== invalid),
+      });
+      await interruptAndRepeat(state, fault, request);
+      setAll(slot, settings!);
+    }
+    await verify(state, 'GUA-010');
+  },
+);
 
 export const topics: Model<State> = {
   name: 'topics',
   why: 'A topic has exactly the partitions and settings of the accepted requests since it was created last.',
   checks: [
+    'GUA-002',
     'TOP-006',
     'TOP-010',
     'TOP-013',
@@ -219,10 +339,11 @@ export const topics: Model<State> = {
     'TOP-033',
     'CFG-003',
     'CFG-007',
+    'CFG-009',
     'CFG-010',
     'CFG-011',
     'CFG-038',
-    'GUA-002',
+    'PRD-007',
   ],
   apis: {
     Metadata: 4,
@@ -233,13 +354,19 @@ export const topics: Model<State> = {
     IncrementalAlterConfigs: 0,
   },
   since: '3.3',
-  steps: { create, delete: remove, grow, configure, write },
-  faults: { checks: ['GUA-010'], steps: { restart } },
+  steps: { create, 'create-twice': racing(createTwice), delete: remove, grow, configure, write },
+  faults: { checks: ['GUA-010'], steps: duringChange },
+
   begin: async (stage) => ({
     stage,
-    names: [stage.topicName('a'), stage.topicName('b')],
-    deleted: new Set(),
-    topics: [],
+    slots: ['a', 'b'].map((suffix) => ({
+      name: stage.topicName(suffix),
+      formerIds: new Set(),
+      everSet: new Set(),
+      ofDeleted: new Set(),
+      mayReturn: new Set(),
+    })),
   }),
+
   end: async (state) => await verify(state, 'CFG-007'),
 };

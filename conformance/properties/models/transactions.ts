@@ -1,49 +1,51 @@
 /**
- * Two transactional producers and one without transactions write to two partitions. A READ_COMMITTED consumer reads from any record on.
+ * Two transactional producers and one without transactions write to two partitions, and send offsets of a group. A READ_COMMITTED consumer
+ * reads from any record on.
  *
  * Units   a place in a partition is thousandths of its records.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { batch, records } from '../../suites/support/batches.ts';
+import { readProduce } from '../../driver/data-requests.ts';
+import { findGroup } from '../../suites/groups/members.ts';
+import { onlyRow, rowsOf } from '../../suites/guarantees/brokers.ts';
+import { offsetsOf } from '../../suites/guarantees/commits.ts';
+import { batch } from '../../suites/support/batches.ts';
 import { committedIn } from '../../suites/support/committed.ts';
-import { untilServed } from '../../suites/support/offsets.ts';
+import { special, untilServed } from '../../suites/support/offsets.ts';
 import { wallClock } from '../../suites/support/refusal.ts';
-import { eventually } from '../../suites/support/replicas.ts';
-import {
-  classic,
-  newProducer,
-  openProducer,
-  type Producer,
-  transactionApis,
-} from '../../suites/transactions/producers.ts';
+import { classic, transactionApis } from '../../suites/transactions/producers.ts';
+import type { RecordSpec } from '../../wire/batch.ts';
+import { answersTo, sendInOrder } from '../scenarios/concurrent-requests.ts';
 import { between, oneOf } from '../scenarios/fields.ts';
-import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
+import { interrupt, interruptions } from '../scenarios/interruptions.ts';
+import { type Model, racing, type Stage, stepKind } from '../scenarios/model.ts';
+import {
+  endVersion,
+  errorOfAdd,
+  prepareRestart,
+  produceVersion,
+  type Transaction,
+  TransactionalWriter,
+} from './transactional-writer.ts';
 
 const producer = between(0, 1);
 const partition = between(0, 1);
-/** Longer than any restart. */
-const timeoutMs = 600_000;
+const commit = oneOf(true, false);
 
-interface Transaction {
-  result: 'open' | 'committed' | 'aborted';
-}
-
+/** A record, or an offset of the group. */
 interface Written {
   readonly offset: bigint;
-  readonly value: string;
-  readonly transaction: Transaction;
-}
-
-interface Writer {
-  client: Producer;
-  open?: Transaction;
+  readonly transaction: Pick<Transaction, 'result'>;
 }
 
 interface State {
   readonly stage: Stage;
   readonly topic: string;
-  readonly writers: readonly Writer[];
+  readonly writers: TransactionalWriter[];
   readonly logs: readonly Written[][];
+  /** Each producer sends the offsets of the partition with its number. */
+  readonly sentOffsets: readonly Written[][];
+  groupId?: string;
 }
 
 interface Reading {
@@ -58,7 +60,10 @@ type Blame = Readonly<Record<'open' | 'aborted' | 'lacking', RequirementId>>;
 const usually: Blame = { open: 'MARK-003', aborted: 'MARK-007', lacking: 'TXN-005' };
 const afterRestart: Blame = { open: 'MARK-019', aborted: 'MARK-018', lacking: 'TXN-011' };
 
-async function verify(
+const isOpen = ({ transaction }: Written): boolean => transaction.result === 'open';
+const isCommitted = ({ transaction }: Written): boolean => transaction.result === 'committed';
+
+async function verifyRecords(
   { stage, topic, logs }: State,
   at: number,
   reading: Reading,
@@ -67,140 +72,298 @@ async function verify(
   const { place = 0, version = 12, ...limits } = reading;
   const log = logs[at]!;
   const from = log[Math.floor((place * log.length) / 1000)]?.offset ?? 0n;
-  const firstOpen = log.findIndex(({ transaction }) => transaction.result === 'open');
-  const stable = firstOpen < 0 ? log : log.slice(0, firstOpen);
-  const expected = stable
-    .filter(({ offset, transaction }) => offset >= from && transaction.result === 'committed')
-    .map(({ value }) => value);
+  const firstOpen = log.find(isOpen)?.offset;
+  const isStable = (offset: bigint): boolean => firstOpen === undefined || offset < firstOpen;
+  const expected = log
+    .filter(isCommitted)
+    .map(({ offset }) => offset)
+    .filter((offset) => offset >= from && isStable(offset));
   const options = { from, version: stage.version('Fetch', version), ...limits };
-  const read = async (): Promise<unknown[]> =>
+  const read = async (): Promise<bigint[]> =>
     (await committedIn(stage.client, topic, at, options))
-      .filter(({ offset }) => offset >= from)
-      .map(({ value }) => value);
-  const forbiddenIn = (values: readonly unknown[]): Written | undefined =>
-    log.find(({ value }) => values.includes(value) && !expected.includes(value));
+      .map(({ offset }) => offset)
+      .filter((offset) => offset >= from);
+  const forbiddenIn = (offsets: readonly bigint[]): bigint | undefined =>
+    offsets.find((offset) => !expected.includes(offset));
   // Markers are written after EndTxn is answered: records may come late, but never too early.
-  const found = await eventually(
-    stage.client,
+  const found = await stage.eventually(
     read,
-    (values) => values.length >= expected.length || forbiddenIn(values) !== undefined,
+    (now) => now.length >= expected.length || forbiddenIn(now) !== undefined,
   );
   const forbidden = forbiddenIn(found);
-  const kind = forbidden === undefined ? 'lacking' : stable.includes(forbidden) ? 'aborted' : 'open';
-  stage.check(blame[kind], `the committed records of partition ${at} from offset ${from}`, found, expected);
+  const kind = forbidden === undefined ? 'lacking' : isStable(forbidden) ? 'aborted' : 'open';
+  stage.check(
+    blame[kind],
+    `the offsets that a consumer gets of partition ${at} from ${from} on`,
+    found,
+    expected,
+  );
+}
+
+async function verifyStableOffset({ stage, topic, logs }: State, at: number): Promise<void> {
+  const firstOpen = logs[at]!.find(isOpen)?.offset;
+  const look = async (): Promise<bigint[]> => {
+    const stable = await stage.client.listOffset(topic, at, special.latest, { isolationLevel: 1 });
+    return [stable.offset, firstOpen ?? (await stage.client.listOffset(topic, at, special.latest)).offset];
+  };
+  const [found, expected] = await stage.eventually(look, ([now, wanted]) => now === wanted);
+  stage.check('MARK-006', `the last stable offset of partition ${at}`, found, expected);
+}
+
+async function verifyOffset({ stage, topic, sentOffsets, groupId }: State, at: number): Promise<void> {
+  const sent = sentOffsets[at]!;
+  if (groupId === undefined) return;
+  const version = stage.version('OffsetFetch', 7);
+  const fetch = async (requireStable: boolean): Promise<unknown> => {
+    const body = {
+      groupId,
+      topics: [{ name: topic, partitionIndexes: [at] }],
+      ...(requireStable ? { requireStable } : {}),
+    };
+    const row = onlyRow((await stage.client.request('OffsetFetch', version, body)).topics);
+    return row?.errorCode === 0 ? row.committedOffset : `error ${row?.errorCode}`;
+  };
+  const committed = sent.findLast(isCommitted)?.offset ?? -1n;
+  await stage.reaches(
+    'TXN-012',
+    `the offset of the group for partition ${at}`,
+    async () => await fetch(false),
+    committed,
+  );
+  if (version >= 7)
+    await stage.reaches(
+      'TXN-012',
+      'that offset with require_stable',
+      async () => await fetch(true),
+      sent.some(isOpen) ? 'error 88' : committed,
+    );
 }
 
 async function verifyAll(state: State, blame: Blame): Promise<void> {
-  for (const at of state.logs.keys()) await verify(state, at, {}, blame);
+  for (const at of state.logs.keys()) {
+    await verifyRecords(state, at, {}, blame);
+    await verifyStableOffset(state, at);
+    await verifyOffset(state, at);
+  }
+}
+
+const nextRecord = async ({ stage, logs }: State, at: number): Promise<RecordSpec[]> => [
+  { key: 'k', value: `r${logs[at]!.length}`, timestamp: await wallClock(stage.client) },
+];
+
+async function writeRecord(
+  state: State,
+  writer: TransactionalWriter,
+  at: number,
+  records: RecordSpec[],
+  version: number,
+): Promise<void> {
+  const offset = await writer.write(at, records, version);
+  state.logs[at]!.push({ offset, transaction: writer.begin() });
 }
 
 const write = stepKind(
   16,
-  { producer, partition, version: between(3, classic.Produce) },
+  { producer, partition, version: produceVersion },
+  async (state: State, step) =>
+    await writeRecord(
+      state,
+      state.writers[step.producer]!,
+      step.partition,
+      await nextRecord(state, step.partition),
+      step.version,
+    ),
+);
+
+const writeWithout = stepKind(3, { partition }, async (state: State, step) => {
+  const { baseOffset } = await state.stage.client.store(
+    state.topic,
+    step.partition,
+    batch(await nextRecord(state, step.partition)),
+  );
+  state.logs[step.partition]!.push({ offset: baseOffset, transaction: { result: 'committed' } });
+});
+
+const sendOffset = stepKind(
+  4,
+  { producer, version: between(0, classic.TxnOffsetCommit) },
   async (state: State, step) => {
-    const { stage, topic, writers, logs } = state;
-    const writer = writers[step.producer]!;
-    const log = logs[step.partition]!;
-    writer.open ??= { result: 'open' };
-    await writer.client.add(topic, step.partition);
-    const version = stage.version('Produce', step.version);
-    const { baseOffset } = await writer.client.write(topic, `${log.length}-`, {
-      partition: step.partition,
-      version,
-    });
-    log.push({ offset: baseOffset, value: `${log.length}-0`, transaction: writer.open });
+    const { stage, topic, writers, sentOffsets } = state;
+    if (['AddOffsetsToTxn', 'TxnOffsetCommit', 'OffsetFetch'].some((api) => !stage.client.versions(api)))
+      return;
+    state.groupId ??= (await findGroup(stage)).id;
+    const [writer, sent] = [writers[step.producer]!, sentOffsets[step.producer]!];
+    const offset = BigInt(sent.length + 1);
+    await writer.sendOffsets(state.groupId, offsetsOf(topic, step.producer, offset), step.version);
+    sent.push({ offset, transaction: writer.begin() });
+    await verifyOffset(state, step.producer);
   },
 );
 
-const writeWithout = stepKind(3, { partition }, async ({ stage: { client }, topic, logs }: State, step) => {
-  const log = logs[step.partition]!;
-  const bytes = batch(records(1, await wallClock(client), `${log.length}-`));
-  const { baseOffset } = await client.store(topic, step.partition, bytes);
-  log.push({ offset: baseOffset, value: `${log.length}-0`, transaction: { result: 'committed' } });
-});
+/** With `repeats` the producer waits for the markers, and then tries the other result. */
+const end = stepKind(
+  8,
+  { producer, commit, version: endVersion, repeats: oneOf(false, true) },
+  async ({ stage, writers }: State, step) => {
+    const writer = writers[step.producer]!;
+    if (writer.open === undefined) return;
+    await writer.end(step.commit, step.version);
+    if (!step.repeats) return;
+    await writer.untilCompleted();
+    const { errorCode } = await writer.ask(writer.endRequest(!step.commit, step.version));
+    stage.check('TXN-006', 'the error code of EndTxn with the other result', errorCode, 48);
+  },
+);
 
-function ended(writer: Writer, result: Transaction['result']): void {
-  if (writer.open) writer.open.result = result;
-  delete writer.open;
-}
+/** The next transaction begins right behind EndTxn, before its markers are written. The two must not become one. */
+const endAndBegin = stepKind(
+  4,
+  { producer, partition, commit, version: endVersion },
+  async (state: State, step) => {
+    const { stage, writers } = state;
+    const writer = writers[step.producer]!;
+    const { open } = writer;
+    if (open === undefined) return;
+    const coordinator = await stage.client.coordinatorOf('transaction', writer.transactionalId);
+    const requests = [
+      writer.endRequest(step.commit, step.version),
+      writer.addRequest(step.partition, step.version),
+    ];
+    const [ended, added] = await answersTo(await sendInOrder(stage, coordinator, requests));
+    if (ended!.errorCode === 0) {
+      open.result = step.commit ? 'committed' : 'aborted';
+      if (errorOfAdd(added!) === 0) writer.begin().partitions.add(step.partition);
+    } else await writer.end(step.commit, step.version);
+    await writeRecord(
+      state,
+      writer,
+      step.partition,
+      await nextRecord(state, step.partition),
+      classic.Produce,
+    );
+    await verifyAll(state, usually);
+  },
+);
 
-const end = stepKind(10, { producer, commit: oneOf(true, false) }, async ({ writers }: State, step) => {
-  const writer = writers[step.producer]!;
-  if (writer.open === undefined) return;
-  await writer.client.finish(step.commit);
-  ended(writer, step.commit ? 'committed' : 'aborted');
-});
-
-/** A new instance of the producer aborts the open transaction, and the former one can no longer commit it. */
-const replace = stepKind(2, { producer, version: between(0, classic.EndTxn) }, async (state: State, step) => {
-  const { stage, writers } = state;
-  const writer = writers[step.producer]!;
+/** A new instance of the producer aborts the open transaction, and the former one can no longer add to it or commit it. */
+const replace = stepKind(2, { producer, version: endVersion }, async (state: State, step) => {
+  const { stage, topic, writers } = state;
   await verifyAll(state, usually);
-  const former = writer.client;
-  writer.client = await openProducer(stage, { name: `p${step.producer}`, timeoutMs });
-  ended(writer, 'aborted');
-  const version = stage.version('EndTxn', step.version);
-  const { errorCode } = await former.tryEnd(true, version);
-  stage.check(
-    'TXN-003',
-    'the error code of EndTxn of the former producer',
-    errorCode,
-    version <= 1 ? 47 : 90,
-  );
+  const former = writers[step.producer]!;
+  const { open } = former;
+  writers[step.producer] = await TransactionalWriter.open(stage, topic, `p${step.producer}`, step.version);
+  if (open) open.result = 'aborted';
+  for (const request of [former.addRequest(0, step.version), former.endRequest(true, step.version)]) {
+    const answer = await stage.client.request(...request);
+    const errorCode = request[0] === 'EndTxn' ? answer.errorCode : errorOfAdd(answer);
+    stage.check(
+      'TXN-003',
+      `the error code of ${request[0]} of the former producer`,
+      errorCode,
+      request[1] <= 1 ? 47 : 90,
+    );
+  }
+  for (const at of open?.partitions ?? []) {
+    const answer = await stage.client.request(
+      ...former.produceRequest(at, await nextRecord(state, at), classic.Produce),
+    );
+    stage.check(
+      'TXN-003',
+      'the error code of Produce of the former producer',
+      readProduce(answer).errorCode,
+      47,
+    );
+  }
   await verifyAll(state, { open: 'MARK-003', aborted: 'TXN-004', lacking: 'TXN-004' });
 });
 
 const read = stepKind(
   9,
-  { partition, place: between(0, 999), version: between(4, 12), partitionMaxBytes: oneOf(1, 200, 100_000) },
+  { partition, place: between(0, 999), version: between(4, 17), partitionMaxBytes: oneOf(100_000, 200, 1) },
   async (state: State, { partition: at, place, version, partitionMaxBytes }) =>
-    await verify(state, at, { place, version, partitionMaxBytes }, usually),
+    await verifyRecords(state, at, { place, version, partitionMaxBytes }, usually),
 );
 
-/** Open transactions stay open. No marker is on its way, because Apache Kafka can lose one then (AMB-TXN-1). */
-const restart = stepKind(
-  1,
-  { how: oneOf('kill', 'kill', 'clean'), node: oneOf('leader', 'coordinator') },
-  async (state: State, step) => {
+async function verifyDescription({ stage, topic }: State, writer: TransactionalWriter): Promise<void> {
+  const { client, check } = stage;
+  const { open, transactionalId, identity } = writer;
+  if (open === undefined || client.versions('DescribeTransactions') === undefined) return;
+  const answer = await client.request('DescribeTransactions', 0, { transactionalIds: [transactionalId] });
+  const { transactionState, producerId, producerEpoch, topics } = rowsOf(answer.transactionStates)[0] ?? {};
+  const partitions = rowsOf(rowsOf(topics).find((each) => each.topic === topic)?.partitions).toSorted();
+  check(
+    'TXN-017',
+    'the state of an open transaction',
+    [transactionState, partitions],
+    ['Ongoing', [...open.partitions].sort()],
+  );
+  check('TXN-017', 'its producer id and epoch', { producerId, producerEpoch }, identity);
+}
+
+const describe = stepKind(
+  3,
+  { producer },
+  async (state: State, step) => await verifyDescription(state, state.writers[step.producer]!),
+);
+
+/** Open transactions stay open, and the interrupted record is sent again. */
+const duringWrite = interruptions(
+  'write',
+  { producer, partition, version: produceVersion },
+  async (state: State, step, fault) => {
     const { stage, topic, writers, logs } = state;
-    const { client, cluster } = stage;
+    const writer = writers[step.producer]!;
+    await writer.add(step.partition);
     await verifyAll(state, usually);
-    const node = await (step.node === 'leader'
-      ? client.leaderOf(topic)
-      : client.coordinatorOf('transaction', writers[0]!.client.transactionalId));
-    await cluster.restart(node, step.how);
-    for (const at of logs.keys()) await untilServed(client, topic, at);
-    for (const [at, writer] of writers.entries()) {
-      const next = await newProducer(stage, { name: `p${at}`, timeoutMs });
-      next.goOnAs(writer.client);
-      writer.client = next;
-    }
+    await prepareRestart(writers);
+    const records = await nextRecord(state, step.partition);
+    const leader = await stage.client.leaderOf(topic, step.partition);
+    await interrupt(stage, fault, leader, [writer.produceRequest(step.partition, records, step.version)]);
+    for (const at of logs.keys()) await untilServed(stage.client, topic, at);
+    await writeRecord(state, writer, step.partition, records, step.version);
     await verifyAll(state, afterRestart);
+    for (const each of writers) await verifyDescription(state, each);
   },
 );
 
 export const transactions: Model<State> = {
   name: 'transactions',
-  why: 'A READ_COMMITTED consumer gets exactly the committed records, however the transactions of several producers overlap.',
-  checks: ['TXN-003', 'TXN-004', 'TXN-005', 'MARK-003', 'MARK-007'],
-  apis: { ...transactionApis, Produce: 3, Fetch: 4 },
+  why: 'A READ_COMMITTED consumer gets exactly the committed records and offsets, however the transactions of several producers overlap.',
+  checks: [
+    'TXN-005',
+    'TXN-003',
+    'TXN-004',
+    'TXN-006',
+    'TXN-012',
+    'TXN-017',
+    'MARK-003',
+    'MARK-006',
+    'MARK-007',
+  ],
+  apis: { ...transactionApis, Produce: 3, Fetch: 4, ListOffsets: 2 },
   since: '2.8',
-  steps: { write, 'write-without-transaction': writeWithout, end, replace, read },
-  faults: { checks: ['TXN-011', 'MARK-018', 'MARK-019'], steps: { restart } },
+  steps: {
+    write,
+    'write-without-transaction': writeWithout,
+    'send-offset': sendOffset,
+    end,
+    'end-and-begin': racing(endAndBegin),
+    replace,
+    read,
+    describe,
+  },
+  faults: { checks: ['TXN-011', 'MARK-018', 'MARK-019'], steps: duringWrite },
 
   async begin(stage) {
     const topic = stage.topicName();
-    await stage.client.createTopic(topic, { partitions: 2 });
+    await stage.client.createTopic(topic, { partitions: 2, configs: stage.durable });
     const writers = [];
-    for (const name of ['p0', 'p1']) writers.push({ client: await openProducer(stage, { name, timeoutMs }) });
-    return { stage, topic, writers, logs: [[], []] };
+    for (const name of ['p0', 'p1']) writers.push(await TransactionalWriter.open(stage, topic, name));
+    return { stage, topic, writers, logs: [[], []], sentOffsets: [[], []] };
   },
 
   async end(state) {
-    for (const writer of state.writers) {
-      if (writer.open) await writer.client.finish(true);
-      ended(writer, 'committed');
-    }
+    for (const writer of state.writers) await writer.end(true);
     await verifyAll(state, usually);
   },
 };

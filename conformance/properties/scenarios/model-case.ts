@@ -1,94 +1,102 @@
 /**
  * Makes cases of models: with drawn steps, with drawn steps and faults, and with the steps of a saved scenario.
  *
- * Shape   a drawn scenario that fails is shortened on new topics, shown step by step, and kept as a file that `--cases` plays again.
+ * Shape   a drawn scenario that fails is shrunk on new topics, shown step by step, and kept as a file that `--cases` plays again.
  * Units   milliseconds of the subject's clock.
  */
 import type { CaseContext, CaseDefinition } from '../../case.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import { drawSteps, shrinkSteps } from './draw.ts';
-import { type Model, type Step, stepText } from './model.ts';
-import { playSteps, type Violation } from './play-steps.ts';
+import { hasFaults, type Model, type Step, scenarioOf, stepsText } from './model.ts';
+import { type Failure, type Played, playSteps, Violation } from './play-steps.ts';
 
 const mostAttempts = 150;
-/** On a real clock no attempt begins later: a wrong answer can be waited for, and the case must end within its limit. */
-const lastAttemptMs = 60_000;
+/** On a real clock shrinking ends this long after the case began, because the case must end within its limit. */
+const shrinkingEndsMs = 100_000;
 
-const factsOf = ({ why, checks, apis, since, faults }: Model, withFaults: boolean) => ({
-  why,
-  apis,
-  checks: withFaults ? [...checks, ...faults!.checks] : checks,
-  ...(since === undefined ? {} : { since }),
-  ...(withFaults ? { needs: ['lifecycle', 'crash'] as const, destructive: true } : {}),
-});
+function factsOf(model: Model, withFaults: boolean): Omit<CaseDefinition, 'id' | 'run'> {
+  const { why, checks, apis, since, nodes, waitsFor, faults } = model;
+  return {
+    why,
+    apis,
+    isDrawn: true,
+    checks: withFaults ? [...checks, ...faults!.checks] : checks,
+    ...(since === undefined ? {} : { since }),
+    ...(nodes === undefined ? {} : { nodes }),
+    ...(waitsFor === undefined ? {} : { waitsFor }),
+    ...(withFaults ? { needs: ['lifecycle', 'crash'], destructive: true } : {}),
+  };
+}
 
-export const drawnCase = (model: Model): CaseDefinition => ({
+/** Each history is another scenario. */
+export const drawnCase = (model: Model, histories = 3): CaseDefinition => ({
   ...factsOf(model, false),
   id: `properties/${model.name}`,
-  axes: { history: [1, 2, 3] },
+  axes: { history: Array.from({ length: histories }, (_, at) => at + 1) },
   run: async (context) => await playDrawn(context, model, false),
 });
 
+/** One scenario, because each needs a cluster of its own. */
 export const drawnCaseWithFaults = (model: Model): CaseDefinition => ({
   ...factsOf(model, true),
   id: `properties/${model.name}-with-faults`,
   run: async (context) => await playDrawn(context, model, true),
 });
 
-export function savedCase(id: string, model: Model, steps: readonly Step[]): CaseDefinition {
-  const facts = factsOf(
-    model,
-    steps.some((step) => !(step.do in model.steps)),
-  );
-  return {
-    ...facts,
-    id,
-    why: `A saved scenario: ${steps.map(stepText).join('; ')}.`,
-    run: async (context) =>
-      judge(context, facts.checks, await playSteps(context, { model, steps, attempt: 0 })),
-  };
-}
+export const savedCase = (id: string, model: Model, steps: readonly Step[]): CaseDefinition => ({
+  ...factsOf(model, hasFaults(model, steps)),
+  id,
+  why: `A saved scenario of the model ${model.name}: ${stepsText(steps)}.`,
+  run: async (context) => judge(context, await playSteps(context, { model, steps, attempt: 0 })),
+});
 
 async function playDrawn(context: CaseContext, model: Model, withFaults: boolean): Promise<void> {
   const steps = await drawSteps(model, context.random(2 ** 31), withFaults);
-  const endMs = (await context.client.now()).monotonicMs + lastAttemptMs;
-  const first = await playSteps(context, { model, steps, attempt: 0 });
-  const shortest = first && (await shortened(context, model, first, endMs));
-  if (shortest) context.keepScenario({ schemaVersion: 1, model: model.name, steps: shortest.steps });
-  judge(context, factsOf(model, withFaults).checks, shortest);
+  const endMs = (await context.client.now()).monotonicMs + shrinkingEndsMs;
+  const { held, failure: first } = await playSteps(context, { model, steps, attempt: 0 });
+  const failure = first && (await shrunk(context, model, first, endMs));
+  if (failure) context.keepScenario(scenarioOf(model, failure.steps));
+  judge(context, { held, failure });
 }
 
-async function shortened(
-  context: CaseContext,
-  model: Model,
-  first: Violation,
-  endMs: number,
-): Promise<Violation> {
+/** Failures with the same cause count as the same. One that has ended a broker has none, because no attempt can follow it. */
+function causeOf({ error }: Failure): string | undefined {
+  if (error instanceof Violation) return error.requirement;
+  return error.ending.kind === 'unexpected' ? error.ending.diagnosis : undefined;
+}
+
+async function shrunk(context: CaseContext, model: Model, first: Failure, endMs: number): Promise<Failure> {
   const { client } = context;
+  const beforeStep = async (): Promise<void> => {
+    if (client.clock === 'real' && (await client.now()).monotonicMs > endMs)
+      throw new CaseEnded({ kind: 'inconclusive', reason: 'the time for shrinking is over' });
+  };
   let shortest = first;
   let attempt = 0;
   const stillFails = async (steps: readonly Step[]): Promise<boolean> => {
-    if (client.clock === 'real' && (await client.now()).monotonicMs > endMs) return false;
-    const again = await playSteps(context, { model, steps, attempt: ++attempt });
-    if (again?.requirement !== first.requirement) return false;
-    shortest = again;
+    await beforeStep();
+    const { failure } = await playSteps(context, {
+      model,
+      steps,
+      attempt: ++attempt,
+      isImpatient: true,
+      beforeStep,
+    });
+    if (failure === undefined || causeOf(failure) !== causeOf(first)) return false;
+    shortest = failure;
     return true;
   };
-  await shrinkSteps(model, first.steps, stillFails, mostAttempts).catch((error: unknown) => {
-    // The violation stands, whatever becomes of a later attempt.
-    if (!(error instanceof CaseEnded)) throw error;
-  });
+  // The first failure stands, whatever ends a later attempt.
+  if (causeOf(first) !== undefined)
+    await shrinkSteps(model, first.steps, stillFails, mostAttempts).catch(() => undefined);
   return shortest;
 }
 
-function judge({ expect }: CaseContext, checks: Model['checks'], violation: Violation | undefined): void {
-  if (violation === undefined) {
-    for (const requirement of checks)
-      expect(requirement, 'as the model', 'the answers').equals('as the model');
-    return;
-  }
-  const { requirement, message, actual, expected, steps } = violation;
-  expect(requirement, actual, `${message} after ${steps.map(stepText).join('; ')}`)
-    .equals(expected)
-    .orStop();
+function judge({ expect }: CaseContext, { held, failure }: Played): void {
+  // The runner counts an unexpected ending against the first requirement of the model.
+  if (failure?.error instanceof CaseEnded) throw failure.error;
+  for (const requirement of held) expect(requirement, 'as the model', 'the answer').equals('as the model');
+  if (failure === undefined) return;
+  const { requirement, message, actual, expected } = failure.error;
+  expect(requirement, actual, `${message} after ${stepsText(failure.steps)}`).equals(expected);
 }

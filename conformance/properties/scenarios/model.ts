@@ -2,45 +2,60 @@
  * A model: what a client may expect of one mechanism after any sequence of requests.
  *
  * Shape   `begin` makes the topics and an empty state. Each kind of step sends requests, compares the answers with the state through
- *         `stage.check`, and changes the state. A step that the state does not allow does nothing.
+ *         `stage.check`, and changes the state. A step that the state or the subject does not allow does nothing.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import type { CaseContext } from '../../case.ts';
+import type { CaseContext, CaseDefinition } from '../../case.ts';
 import { type Field, type Fields, oneOf, recordOf, type ValuesOf } from './fields.ts';
 
-/** What a model uses of the subject. */
-export interface Stage extends Pick<CaseContext, 'client' | 'cluster' | 'topicName' | 'untestable'> {
+type Check = (requirement: RequirementId, what: string, actual: unknown, expected: unknown) => void;
+
+/** The context of one play. A model uses `check` in place of `expect`, and its steps in place of `random`. */
+export interface Stage extends CaseContext {
   /** Ends the scenario if the two differ. */
-  check(requirement: RequirementId, what: string, actual: unknown, expected: unknown): void;
+  readonly check: Check;
+  /** For a SHOULD: the scenario goes on, so that a warning hides no failure. */
+  readonly advise: Check;
   /** The common version of the API that is nearest to the wanted one. */
   version(api: string, wanted: number): number;
+  /** Looks again until the value is as wanted, and returns the last one. */
+  eventually<Value>(look: () => Promise<Value>, isWanted: (value: Value) => boolean): Promise<Value>;
+  /** Checks a value that a broker may reach with a delay. */
+  reaches(
+    requirement: RequirementId,
+    what: string,
+    look: () => Promise<unknown>,
+    expected: unknown,
+  ): Promise<void>;
+  /** Settings for a topic with one replica, with which its acknowledged records survive the faults of the scenario (RCV-001). */
+  readonly durable: Readonly<Record<string, string>>;
 }
 
 export interface StepKind<State> {
   /** How many steps of this kind a drawn scenario has. */
   readonly count: number;
   readonly fields: Fields;
+  /** Its requests race with each other, so that `ktck compare` leaves it out. */
+  readonly hasFreeAnswers?: boolean;
   perform(state: State, values: never): Promise<void>;
 }
 
-export interface Model<State = unknown> {
+export type StepKinds<State> = Readonly<Record<string, StepKind<State>>>;
+
+export interface Model<State = unknown>
+  extends Pick<CaseDefinition, 'why' | 'checks' | 'since' | 'nodes' | 'waitsFor'> {
   readonly name: string;
-  /** What it shows, in one sentence. */
-  readonly why: string;
-  readonly checks: readonly RequirementId[];
   readonly apis: Readonly<Record<string, number>>;
-  readonly since?: string;
   /** Two correct brokers may answer the same steps differently, so that `ktck compare` leaves it out. */
   readonly hasFreeAnswers?: boolean;
-  readonly steps: Readonly<Record<string, StepKind<State>>>;
-  /** Steps that stop or kill a broker, and the requirements that only they check. */
-  readonly faults?: {
-    readonly checks: readonly RequirementId[];
-    readonly steps: Readonly<Record<string, StepKind<State>>>;
-  };
+  readonly steps: StepKinds<State>;
+  /** Steps that stop, kill or pause a broker, and the requirements that only they check. */
+  readonly faults?: { readonly checks: readonly RequirementId[]; readonly steps: StepKinds<State> };
   begin(stage: Stage): Promise<State>;
   /** The checks after the last step. */
   end(state: State): Promise<void>;
+  /** Brings back the brokers that a failed scenario has left stopped or paused. */
+  restore?(state: State): Promise<void>;
 }
 
 export const stepKind = <State, Of extends Fields>(
@@ -48,6 +63,8 @@ export const stepKind = <State, Of extends Fields>(
   fields: Of,
   perform: (state: State, values: ValuesOf<Of>) => Promise<void>,
 ): StepKind<State> => ({ count, fields, perform });
+
+export const racing = <State>(kind: StepKind<State>): StepKind<State> => ({ ...kind, hasFreeAnswers: true });
 
 /** `do` names the kind. */
 export type Step = { readonly do: string } & Readonly<Record<string, unknown>>;
@@ -59,13 +76,29 @@ export interface Scenario {
   readonly steps: readonly Step[];
 }
 
+export const scenarioOf = ({ name }: Model, steps: readonly Step[]): Scenario => ({
+  schemaVersion: 1,
+  model: name,
+  steps,
+});
+
 export const kindsOf = ({ steps, faults }: Model): Model['steps'] => ({ ...steps, ...faults?.steps });
+
+export const hasFaults = (model: Model, steps: readonly Step[]): boolean =>
+  steps.some((step) => !Object.hasOwn(model.steps, step.do));
 
 export const stepField = (name: string, { fields }: StepKind<unknown>): Field<Step> =>
   recordOf({ do: oneOf(name), ...fields });
 
-/** A step in a line of a report. */
-export function stepText({ do: kind, ...values }: Step): string {
+function stepText({ do: kind, ...values }: Step): string {
   const shown = JSON.stringify(values).replaceAll('"', '').slice(1, -1);
   return `${kind}(${shown.replaceAll(',', ', ').replaceAll(':', ': ')})`;
+}
+
+const shownSteps = 12;
+
+/** The steps in a line of a report; of many only the last. */
+export function stepsText(steps: readonly Step[]): string {
+  const earlier = steps.length > shownSteps ? [`${steps.length - shownSteps} earlier steps`] : [];
+  return [...earlier, ...steps.slice(-shownSteps).map(stepText)].join('; ') || 'no step';
 }

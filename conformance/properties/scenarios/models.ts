@@ -1,19 +1,34 @@
 /** All models, and the schema of a scenario for any of them. */
+
+import { classicGroups } from '../models/classic-groups.ts';
 import { committedOffsets } from '../models/committed-offsets.ts';
+import { compactedTransactions } from '../models/compacted-transactions.ts';
+import { compaction } from '../models/compaction.ts';
 import { consumerGroups } from '../models/consumer-groups.ts';
 import { fetchSessions } from '../models/fetch-sessions.ts';
 import { idempotence } from '../models/idempotence.ts';
+import { oneGroup } from '../models/one-group.ts';
+import { onePartition } from '../models/one-partition.ts';
+import { replicatedCoordinators } from '../models/replicated-coordinators.ts';
+import { replicatedPartition } from '../models/replicated-partition.ts';
 import { topics } from '../models/topics.ts';
 import { transactions } from '../models/transactions.ts';
 import { kindsOf, type Model, stepField } from './model.ts';
 
 export const models: readonly Model[] = [
   topics,
+  onePartition,
   idempotence,
   transactions,
+  compaction,
+  compactedTransactions,
+  classicGroups,
+  oneGroup,
+  consumerGroups,
   committedOffsets,
   fetchSessions,
-  consumerGroups,
+  replicatedPartition,
+  replicatedCoordinators,
 ];
 
 /** Far more than a shortened scenario has. */

@@ -2,11 +2,13 @@
  * Plays the steps of a scenario on a subject, until an answer differs from the model.
  *
  * Shape   `attempt` is part of all names, so that each attempt has new topics, groups and transactional ids.
+ * Units   waits count answered requests, not time, so that a busy machine gets more of it.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import { kindsOf, type Model, type Stage, type Step } from './model.ts';
+import { CaseEnded } from '../../driver/endings.ts';
+import { hasFaults, kindsOf, type Model, type Stage, type Step } from './model.ts';
 
 /** An answer that the model does not allow. */
 export class Violation extends Error {
@@ -14,8 +16,6 @@ export class Violation extends Error {
   readonly requirement: RequirementId;
   readonly actual: unknown;
   readonly expected: unknown;
-  /** The steps up to the one that got the answer. */
-  steps: readonly Step[] = [];
 
   constructor(requirement: RequirementId, what: string, actual: unknown, expected: unknown) {
     super(what);
@@ -25,44 +25,104 @@ export class Violation extends Error {
   }
 }
 
+export interface Failure {
+  /** Besides a violation: the broker has closed a connection, has not answered, or has ended. */
+  readonly error: Violation | CaseEnded;
+  /** The steps up to the one that failed. */
+  readonly steps: readonly Step[];
+}
+
 export interface Play {
   readonly model: Model;
   readonly steps: readonly Step[];
   readonly attempt: number;
+  /** Waits only briefly for what a broker may do with a delay. */
+  readonly isImpatient?: boolean;
+  /** Goes on after a violation. */
+  readonly ignoresViolations?: boolean;
   /** Called before each step with its index, and before the last checks with the number of steps. */
-  readonly beforeStep?: (index: number) => void;
+  readonly beforeStep?: (index: number) => void | Promise<void>;
 }
 
-type Surroundings = Pick<CaseContext, 'client' | 'cluster' | 'topicName' | 'untestable'>;
+export interface Played {
+  /** The requirement of each check that held. */
+  readonly held: readonly RequirementId[];
+  readonly failure: Failure | undefined;
+}
 
-export async function playSteps(context: Surroundings, play: Play): Promise<Violation | undefined> {
-  const { model, steps, attempt, beforeStep } = play;
+const betweenLooksMs = 100;
+const mostLooks = { patient: 600, impatient: 40 };
+
+const isFailure = (error: unknown): error is Failure['error'] =>
+  error instanceof Violation ||
+  (error instanceof CaseEnded && (error.ending.kind === 'unexpected' || error.ending.kind === 'gone'));
+
+export async function playSteps(context: CaseContext, play: Play): Promise<Played> {
+  const { model, steps, beforeStep } = play;
   const kinds = kindsOf(model);
+  const held: RequirementId[] = [];
   let begun = 0;
+  let warning: Failure | undefined;
+  let state: unknown;
+  const stage = stageOf(context, play, held, (error) => {
+    warning ??= { error, steps: steps.slice(0, begun) };
+  });
   try {
-    const state = await model.begin(stageOf(context, attempt));
+    state = await model.begin(stage);
     for (const step of steps) {
-      beforeStep?.(begun);
+      await beforeStep?.(begun);
       begun += 1;
       await kinds[step.do]!.perform(state, step as never);
     }
-    beforeStep?.(begun);
+    await beforeStep?.(begun);
     await model.end(state);
-    return undefined;
+    return { held, failure: warning };
   } catch (error) {
-    if (!(error instanceof Violation)) throw error;
-    error.steps = steps.slice(0, begun);
-    return error;
+    if (!isFailure(error)) throw error;
+    // The failure stands even if a broker does not come back.
+    if (state !== undefined) await model.restore?.(state).catch(() => undefined);
+    return { held, failure: { error, steps: steps.slice(0, begun) } };
   }
 }
 
-const stageOf = ({ client, cluster, topicName, untestable }: Surroundings, attempt: number): Stage => ({
-  client,
-  cluster,
-  untestable,
-  topicName: (suffix = 't') => topicName(`${attempt}-${suffix}`),
-  check(requirement, what, actual, expected) {
-    if (!isDeepStrictEqual(actual, expected)) throw new Violation(requirement, what, actual, expected);
-  },
-  version: (api, wanted) => client.version(api, Math.max(wanted, client.versions(api)?.min ?? 0)),
-});
+function stageOf(
+  context: CaseContext,
+  play: Play,
+  held: RequirementId[],
+  warn: (violation: Violation) => void,
+): Stage {
+  const { client, topicName } = context;
+  const comparing =
+    (violated: (violation: Violation) => void): Stage['check'] =>
+    (requirement, what, actual, expected) => {
+      if (isDeepStrictEqual(actual, expected)) held.push(requirement);
+      else violated(new Violation(requirement, what, actual, expected));
+    };
+  const check = comparing((violation) => {
+    if (!play.ignoresViolations) throw violation;
+  });
+  const eventually: Stage['eventually'] = async (look, isWanted) => {
+    let value = await look();
+    for (
+      let left = mostLooks[play.isImpatient ? 'impatient' : 'patient'];
+      left > 0 && !isWanted(value);
+      left--
+    ) {
+      await client.sleep(betweenLooksMs);
+      value = await look();
+    }
+    return value;
+  };
+  return {
+    ...context,
+    check,
+    advise: comparing(warn),
+    eventually,
+    async reaches(requirement, what, look, expected) {
+      check(requirement, what, await eventually(look, (now) => isDeepStrictEqual(now, expected)), expected);
+    },
+    topicName: (suffix = 't') => topicName(`${play.attempt}-${suffix}`),
+    version: (api, wanted) => client.version(api, Math.max(wanted, client.versions(api)?.min ?? 0)),
+    durable: hasFaults(play.model, play.steps) ? { 'flush.messages': '1' } : {},
+  };
+}

@@ -1,0 +1,89 @@
+/**
+ * Runs the same cases again and again, each round with another seed, until one fails or the time is up.
+ *
+ * Shape   the first round always runs to its end, so that every case has run once. A later one is cut off when the time is up.
+ * Units   real milliseconds.
+ */
+import { harmlessLines } from '../../conformance/reports/harmless.ts';
+import { Progress, type Screen } from '../../conformance/reports/terminal.ts';
+import { timeIsUp } from '../../conformance/runner/left-out.ts';
+import type { CaseResult } from '../../conformance/runner/result.ts';
+import type { Shard } from '../../conformance/runner/shards.ts';
+import { exitCodeOf } from '../../conformance/runner/verdicts.ts';
+import { endingText } from './run-ending.ts';
+import { type RunRequest, runSubject } from './run-subject.ts';
+
+export interface Fuzzing {
+  readonly request: Omit<RunRequest, 'progress' | 'seed'>;
+  readonly firstSeed: number;
+  readonly shard: Shard;
+  readonly timeMs: number;
+  readonly screen: Screen;
+}
+
+export interface Fuzzed {
+  readonly exitCode: number;
+  /** Cases of the last round are still running, and may wait for minutes. */
+  readonly wasCutOff: boolean;
+}
+
+const undecided = 2;
+/** The exit code of a known failure that did not occur, which says nothing about one seed. */
+const knownFailureGone = 3;
+
+/** Shards take the seeds in turn. */
+const seedOf = ({ firstSeed, shard }: Fuzzing, round: number): number =>
+  firstSeed + shard.index - 1 + (round - 1) * shard.count;
+
+export async function fuzzRounds(fuzzing: Fuzzing): Promise<Fuzzed> {
+  const { request, timeMs, screen } = fuzzing;
+  const endMs = performance.now() + timeMs;
+  const limit = new AbortController();
+  const limited = AbortSignal.any([...(request.signal ? [request.signal] : []), limit.signal]);
+  setTimeout(() => limit.abort(timeIsUp), Math.min(timeMs, 2 ** 31 - 1)).unref();
+  let passed = 0;
+  for (let round = 1; ; round++) {
+    const seed = seedOf(fuzzing, round);
+    const progress = new Progress(screen, request.argv);
+    const outcome = await runSubject({
+      ...request,
+      seed,
+      progress,
+      ...(round > 1 ? { signal: limited } : {}),
+    });
+    const results = outcome.report?.cases ?? [];
+    const wasCutOff = outcome.report?.footer.complete === false;
+    const isTimeUp = round > 1 && limit.signal.aborted && !request.signal?.aborted;
+    const judged = isTimeUp ? exitCodeOf(results, false) : outcome.exitCode;
+    const { pass } = outcome.summary.counts;
+    passed += pass;
+    screen.write(
+      `Round ${round}, seed ${seed}: ${pass} passed${isTimeUp && wasCutOff ? ' until the time was up' : ''}\n`,
+    );
+    if (round === 1) screen.write(notPlayedText(results));
+    if (judged !== 0 && judged !== knownFailureGone) {
+      screen.write(endingText({ ...outcome, summary: { ...outcome.summary, exitCode: judged } }, screen));
+      return { exitCode: judged, wasCutOff };
+    }
+    if (results.every(isNotPlayed) && round === 1) {
+      screen.write(`No selected case can run on this subject; exit ${undecided}\n`);
+      return { exitCode: undecided, wasCutOff };
+    }
+    if (!isTimeUp && performance.now() < endMs) continue;
+    screen.write(`\n${passed} passed in ${round} ${round === 1 ? 'round' : 'rounds'}; exit 0\n`);
+    return { exitCode: 0, wasCutOff };
+  }
+}
+
+const isNotPlayed = ({ verdict }: CaseResult): boolean =>
+  verdict === 'untestable' || verdict === 'inapplicable';
+
+function notPlayedText(results: readonly CaseResult[]): string {
+  const lines = results
+    .filter(isNotPlayed)
+    .map(
+      ({ caseId, verdict, reason }) =>
+        `  ${caseId} is ${verdict}: ${reason ?? 'no requirement of it applies'}\n`,
+    );
+  return harmlessLines([...new Set(lines)].join(''));
+}

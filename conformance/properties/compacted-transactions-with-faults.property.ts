@@ -1,0 +1,4 @@
+import { compactedTransactions } from './models/compacted-transactions.ts';
+import { drawnCaseWithFaults } from './scenarios/model-case.ts';
+
+export default drawnCaseWithFaults(compactedTransactions);

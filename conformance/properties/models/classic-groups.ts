@@ -1,0 +1,292 @@
+/**
+ * Three members of a group with the classic protocol join, sync, send heartbeats, commit and leave, also in the middle of a rebalance. The
+ * third is a static member where the subject has them.
+ */
+import { fetchOffset } from '../../suites/committed-offsets/offsets.ts';
+import { findGroup, groupApis, text } from '../../suites/groups/members.ts';
+import { rowsOf } from '../../suites/guarantees/brokers.ts';
+import { between, oneOf } from '../scenarios/fields.ts';
+import { interrupt, interruptions } from '../scenarios/interruptions.ts';
+import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
+import { ClassicMember, type Flaw } from './classic-member.ts';
+import { ClassicGroup, rebalanceInProgress } from './classic-rebalance.ts';
+
+const staticMember = 2;
+const member = between(0, staticMember);
+const joinVersion = between(0, 9);
+const flaw = oneOf<Flaw>('none', 'none', 'generation', 'member');
+const refusals = { none: 0, generation: 22, member: 25 } as const;
+
+interface State {
+  readonly stage: Stage;
+  readonly group: ClassicGroup;
+  readonly topic: string;
+  committed: bigint;
+  /** Makes metadata and offsets unique. */
+  counter: number;
+}
+
+/** The member, if it is one and waits for no answer. */
+function idle({ group }: State, at: number): ClassicMember | undefined {
+  const one = group.members.get(at);
+  return one?.waiting ? undefined : one;
+}
+
+async function joinAsNew(
+  state: State,
+  at: number,
+  protocols: readonly string[],
+  version: number,
+): Promise<void> {
+  const { stage, group } = state;
+  const isStatic = at === staticMember && stage.version('JoinGroup', 5) >= 5;
+  const one = new ClassicMember(stage, group.id, {
+    protocols,
+    topic: `t${state.counter++}`,
+    instanceId: isStatic ? 'static' : undefined,
+  });
+  if (group.common(protocols).length > 0) return await group.admit(at, one, version);
+  let answer = await stage.client.request(...one.joinRequest(version));
+  if (answer.errorCode === 79) {
+    one.id = answer.memberId as string;
+    answer = await stage.client.request(...one.joinRequest(version));
+    // A rebalance would wait for the client that has got this id.
+    await one.leave(0);
+  }
+  stage.check('GRP-008', 'the error code of JoinGroup without a common protocol', answer.errorCode, 23);
+}
+
+/** A follower of a stable group that changes nothing gets its generation again. */
+async function joinUnchanged({ stage, group }: State, one: ClassicMember, version: number): Promise<void> {
+  const { errorCode, generationId } = await stage.client.request(...one.joinRequest(version));
+  stage.check('GRP-005', 'error code and generation', [errorCode, generationId], [0, one.generation]);
+  group.expectAssignment('GRP-005', one, await stage.client.request(...one.syncRequest(version)));
+}
+
+const protocols = oneOf('range', 'range sticky', 'sticky range', 'range sticky', 'sticky range', 'sticky');
+
+const join = stepKind(
+  18,
+  { member, protocols, changes: oneOf(false, true), version: joinVersion },
+  async (state: State, step) => {
+    const { group } = state;
+    const wanted = step.protocols.split(' ');
+    if (!group.members.has(step.member)) return await joinAsNew(state, step.member, wanted, step.version);
+    const one = idle(state, step.member);
+    if (one === undefined) return;
+    if (group.phase === 'PreparingRebalance') return await group.rejoin(one, step.version);
+    if (step.changes) {
+      one.topic = `t${state.counter++}`;
+      if (group.common(wanted).length > 0) one.protocols = wanted;
+    } else if (group.phase === 'CompletingRebalance') return;
+    else if (one !== group.leader) return await joinUnchanged(state, one, step.version);
+    await group.rejoin(one, step.version);
+  },
+);
+
+const sync = stepKind(
+  12,
+  { member, flaw, leavesOut: oneOf(null, null, 0, 1, 2), version: between(0, 5) },
+  async (state: State, step) => {
+    const { stage, group } = state;
+    const one = idle(state, step.member);
+    if (one === undefined) return;
+    const isJoining = group.phase === 'PreparingRebalance';
+    if (!isJoining && step.flaw === 'none')
+      return await group.sync(one, step.version, group.members.get(step.leavesOut ?? -1));
+    const { errorCode } = await stage.client.request(
+      ...one.syncRequest(step.version, [], isJoining ? 'none' : step.flaw),
+    );
+    stage.check(
+      'GRP-014',
+      'the error code of SyncGroup',
+      errorCode,
+      isJoining ? rebalanceInProgress : refusals[step.flaw],
+    );
+  },
+);
+
+const heartbeat = stepKind(8, { member, flaw, version: between(0, 4) }, async (state: State, step) => {
+  const one = idle(state, step.member);
+  if (one === undefined) return;
+  const isJoining = state.group.phase === 'PreparingRebalance';
+  const errorCode = await one.heartbeat(step.version, isJoining ? 'none' : step.flaw);
+  state.stage.check(
+    'GRP-006',
+    'the error code of Heartbeat',
+    errorCode,
+    isJoining ? rebalanceInProgress : refusals[step.flaw],
+  );
+});
+
+/** While the members are joining, a broker may accept a commit or not. */
+const commit = stepKind(8, { member, flaw, version: between(2, 9) }, async (state: State, step) => {
+  const { stage, group, topic } = state;
+  const one = idle(state, step.member);
+  if (one === undefined) return;
+  const offset = BigInt(state.counter++);
+  const used = group.phase === 'Stable' ? step.flaw : 'none';
+  const errorCode = await one.commit(topic, offset, step.version, used);
+  if (group.phase !== 'PreparingRebalance')
+    stage.check(
+      'GOF-005',
+      'the error code of OffsetCommit',
+      errorCode,
+      group.phase === 'Stable' ? refusals[used] : rebalanceInProgress,
+    );
+  if (errorCode === 0) state.committed = offset;
+  const { committedOffset } = await fetchOffset(stage.client, group.id, topic);
+  stage.check(
+    errorCode === 0 ? 'GOF-004' : 'GOF-005',
+    'the committed offset',
+    committedOffset,
+    state.committed,
+  );
+});
+
+/** The last member stays, because a broker may wait for seconds before the first rebalance of an empty group. */
+const leave = stepKind(3, { member, version: between(0, 5) }, async (state: State, step) => {
+  const { stage, group } = state;
+  const one = idle(state, step.member);
+  if (one === undefined || group.members.size === 1) return;
+  stage.check('GRP-016', 'the error code of LeaveGroup', await one.leave(step.version), 0);
+  group.members.delete(step.member);
+  await group.rebalanceBegins('GRP-016');
+  stage.check(
+    'GRP-006',
+    'the error code of a Heartbeat after LeaveGroup',
+    await one.heartbeat(0),
+    refusals.member,
+  );
+});
+
+/** A new process of the static member takes its place, and the others see nothing of it. */
+const replace = stepKind(2, { version: joinVersion }, async ({ stage, group }: State, step) => {
+  await group.settle();
+  const one = group.members.get(staticMember);
+  // With several favourites the coordinator may choose another protocol, which needs a rebalance.
+  if (one?.instanceId === undefined || group.favourites.length > 1) return;
+  const asFormer = one.heartbeatRequest();
+  one.id = '';
+  const { errorCode, generationId, memberId } = await stage.client.request(...one.joinRequest(step.version));
+  stage.check('GRP-013', 'error code and generation', [errorCode, generationId], [0, one.generation]);
+  one.id = memberId as string;
+  group.expectAssignment('GRP-013', one, await stage.client.request(...one.syncRequest(step.version)));
+  for (const each of group.all)
+    stage.check('GRP-013', 'the error code of Heartbeat', await each.heartbeat(), 0);
+  stage.check(
+    'GRP-012',
+    'the error code of a Heartbeat of the former process',
+    (await stage.client.request(...asFormer)).errorCode,
+    82,
+  );
+});
+
+async function verifyDescription({ stage, group }: State, version?: number): Promise<void> {
+  if (group.phase === 'Empty') return;
+  const { groupState, protocolData, members } = await group.describe(version);
+  stage.check(
+    'GRP-022',
+    'the state and the number of members',
+    [groupState, rowsOf(members).length],
+    [group.phase, group.members.size],
+  );
+  if (group.phase !== 'Stable') return;
+  const found = rowsOf(members).map(
+    (each) => `${each.memberId} ${text(each.memberMetadata)} ${text(each.memberAssignment)}`,
+  );
+  const expected = group.all.map(
+    (one) => `${one.id} ${text(one.metadataFor(group.protocol))} ${one.assignment}`,
+  );
+  stage.check(
+    'GRP-022',
+    'the protocol and the members',
+    [protocolData, found.sort()],
+    [group.protocol, expected.sort()],
+  );
+}
+
+const duringHeartbeat = interruptions('heartbeat', {}, async (state: State, _, fault) => {
+  const { stage, group, topic } = state;
+  await group.settle();
+  const node = await stage.client.coordinatorOf('group', group.id);
+  await interrupt(
+    stage,
+    fault,
+    node,
+    group.all.map((one) => one.heartbeatRequest()),
+  );
+  await stage.client.leaderOf(topic);
+  stage.check(
+    'GOF-001',
+    'the committed offset',
+    (await fetchOffset(stage.client, group.id, topic)).committedOffset,
+    state.committed,
+  );
+  for (const one of group.all) {
+    group.expectAssignment('GRP-017', one, await stage.client.request(...one.syncRequest(5)));
+    stage.check('GRP-017', 'the error code of Heartbeat', await one.heartbeat(), 0);
+  }
+  if (group.leader === undefined) return;
+  await verifyDescription(state);
+  // A coordinator may store only the chosen protocol of its members. It learns their others when they join again.
+  await group.rejoin(group.leader);
+  await group.settle();
+});
+
+export const classicGroups: Model<State> = {
+  name: 'classic-groups',
+  why: 'Each request of a member gets the answer that belongs to the phase of the rebalance, in whatever order the members send them.',
+  checks: [
+    'GRP-004',
+    'GRP-003',
+    'GRP-005',
+    'GRP-006',
+    'GRP-008',
+    'GRP-009',
+    'GRP-012',
+    'GRP-013',
+    'GRP-014',
+    'GRP-015',
+    'GRP-016',
+    'GRP-022',
+    'GOF-004',
+    'GOF-005',
+  ],
+  apis: { ...groupApis, DescribeGroups: 0, OffsetCommit: 2 },
+  since: '2.8',
+  hasFreeAnswers: true,
+  steps: {
+    join,
+    sync,
+    heartbeat,
+    commit,
+    leave,
+    'replace-static-member': replace,
+    describe: stepKind(
+      4,
+      { version: between(0, 5) },
+      async (state: State, step) => await verifyDescription(state, step.version),
+    ),
+    settle: stepKind(3, {}, async ({ group }: State) => await group.settle()),
+  },
+  faults: { checks: ['GRP-017', 'GOF-001'], steps: duringHeartbeat },
+
+  async begin(stage) {
+    const topic = stage.topicName();
+    await stage.client.createTopic(topic);
+    return {
+      stage,
+      group: new ClassicGroup(stage, (await findGroup(stage)).id),
+      topic,
+      committed: -1n,
+      counter: 0,
+    };
+  },
+
+  async end(state) {
+    await state.group.settle();
+    await verifyDescription(state);
+    for (const one of state.group.all) await one.leave(3);
+  },
+};

@@ -1,0 +1,207 @@
+/**
+ * A group with the classic protocol as a state machine, which checks each answer of a rebalance.
+ *
+ * Shape   a member that sends JoinGroup or SyncGroup waits until the model knows that its answer is due.
+ */
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import { bytes, text } from '../../suites/groups/members.ts';
+import { rowsOf } from '../../suites/guarantees/brokers.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { answersTo, type Request, sendInOrder } from '../scenarios/concurrent-requests.ts';
+import type { Stage } from '../scenarios/model.ts';
+import type { ClassicMember } from './classic-member.ts';
+
+export const rebalanceInProgress = 27;
+const [unknownMember, memberIdRequired] = [25, 79];
+const newestJoin = 9;
+const newestSync = 5;
+const mostJoins = 10;
+
+/** The states of DescribeGroups. */
+export type Phase = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable';
+
+export class ClassicGroup {
+  readonly id: string;
+  /** By their numbers in the steps. */
+  readonly members = new Map<number, ClassicMember>();
+  phase: Phase = 'Empty';
+  leader: ClassicMember | undefined;
+  protocol = '';
+  readonly #stage: Stage;
+
+  constructor(stage: Stage, id: string) {
+    this.#stage = stage;
+    this.id = id;
+  }
+
+  get all(): ClassicMember[] {
+    return [...this.members.values()];
+  }
+
+  /** Those of these protocols that all members support. */
+  common(protocols: readonly string[]): string[] {
+    return protocols.filter((name) => this.all.every((one) => one.protocols.includes(name)));
+  }
+
+  /** The protocols that may be chosen: those that most members list before the other common ones. */
+  get favourites(): string[] {
+    const votes = this.all.map((one) => this.common(one.protocols)[0]!);
+    const count = (name: string): number => votes.filter((vote) => vote === name).length;
+    return [...new Set(votes)].filter((name) => count(name) === Math.max(...votes.map(count)));
+  }
+
+  /** Gets a member id where one is needed, and joins. */
+  async admit(at: number, one: ClassicMember, version: number): Promise<void> {
+    // A coordinator may delete a group without members between the two requests. Clients then ask for another id.
+    for (let attempt = 1; ; attempt++) {
+      await this.#takeId(one, version);
+      this.members.set(at, one);
+      await this.#send(one, one.joinRequest(version));
+      if (this.members.size > 1) break;
+      const answer = await this.#answer(one);
+      if (answer.errorCode !== unknownMember || attempt === mostJoins) return this.#joined([answer]);
+      one.id = '';
+    }
+    // Requests on different connections have no order, so the next step must not begin before this one has its effect.
+    const count = async (): Promise<number> => rowsOf((await this.describe()).members).length;
+    await this.#stage.reaches('GRP-022', 'the number of members', count, this.members.size);
+    await this.rebalanceBegins('GRP-006');
+  }
+
+  /** A JoinGroup of a member that starts a rebalance or takes part in it. */
+  async rejoin(one: ClassicMember, version = newestJoin): Promise<void> {
+    await this.#send(one, one.joinRequest(version));
+    await this.rebalanceBegins('GRP-005');
+  }
+
+  /** The members learn of the rebalance, and it completes if all of them have joined. */
+  async rebalanceBegins(requirement: RequirementId): Promise<void> {
+    const { check, reaches } = this.#stage;
+    const isNew = this.phase !== 'PreparingRebalance';
+    this.phase = this.members.size === 0 ? 'Empty' : 'PreparingRebalance';
+    for (const one of this.all.filter(({ waiting }) => waiting?.[0]?.request[0] === 'SyncGroup'))
+      check(
+        'GRP-009',
+        'the error code of a SyncGroup that waited',
+        (await this.#answer(one)).errorCode,
+        rebalanceInProgress,
+      );
+    const idle = this.all.filter(({ waiting }) => waiting === undefined);
+    for (const one of isNew ? idle : [])
+      await reaches(
+        requirement,
+        'the error code of a Heartbeat',
+        async () => await one.heartbeat(),
+        rebalanceInProgress,
+      );
+    if (idle.length > 0 || this.phase === 'Empty') return;
+    const answers: Tree[] = [];
+    for (const one of this.all) answers.push(await this.#answer(one));
+    this.#joined(answers);
+  }
+
+  /** A SyncGroup after the members have joined. The leader gives nothing to the member `leftOut`. */
+  async sync(one: ClassicMember, version = newestSync, leftOut?: ClassicMember): Promise<void> {
+    const assigns = one === this.leader && this.phase === 'CompletingRebalance';
+    if (assigns)
+      for (const each of this.all)
+        each.assignment = each === leftOut ? '' : `${each.topic} in ${each.generation}`;
+    const assignments = this.all
+      .filter((each) => assigns && each !== leftOut)
+      .map(({ id, assignment }) => ({ memberId: id, assignment: bytes(assignment) }));
+    await this.#send(one, one.syncRequest(version, assignments));
+    if (assigns) this.phase = 'Stable';
+    if (this.phase !== 'Stable') return;
+    for (const each of this.all.filter(({ waiting }) => waiting !== undefined))
+      this.expectAssignment('GRP-015', each, await this.#answer(each));
+  }
+
+  expectAssignment(requirement: RequirementId, one: ClassicMember, { errorCode, assignment }: Tree): void {
+    this.#stage.check(
+      requirement,
+      'error code and assignment of SyncGroup',
+      [errorCode, text(assignment ?? bytes(''))],
+      [0, one.assignment],
+    );
+  }
+
+  /** All members do what is left to make the group stable. */
+  async settle(): Promise<void> {
+    for (const one of this.all)
+      if (this.phase === 'PreparingRebalance' && !one.waiting) await this.rejoin(one);
+    if (this.phase === 'CompletingRebalance') await this.sync(this.leader!);
+  }
+
+  async describe(wanted = 5): Promise<Tree> {
+    const { client, version } = this.#stage;
+    return (
+      rowsOf(
+        (await client.request('DescribeGroups', version('DescribeGroups', wanted), { groups: [this.id] }))
+          .groups,
+      )[0] ?? {}
+    );
+  }
+
+  async #takeId(one: ClassicMember, wanted: number): Promise<void> {
+    const request = one.joinRequest(wanted);
+    if (request[1] < 4 || one.instanceId !== undefined) return;
+    const { errorCode, memberId } = await this.#stage.client.request(...request);
+    this.#stage.check(
+      'GRP-003',
+      'the error code of JoinGroup without member id',
+      errorCode,
+      memberIdRequired,
+    );
+    one.id = memberId as string;
+  }
+
+  async #send(one: ClassicMember, request: Request): Promise<void> {
+    one.waiting = await sendInOrder(this.#stage, await this.#stage.client.coordinatorOf('group', this.id), [
+      request,
+    ]);
+  }
+
+  async #answer(one: ClassicMember): Promise<Tree> {
+    const [answer] = await answersTo(one.waiting!);
+    one.waiting = undefined;
+    return answer!;
+  }
+
+  /** The answers to JoinGroup, in the order of the members. */
+  #joined(answers: readonly Tree[]): void {
+    const { check } = this.#stage;
+    const { all } = this;
+    const { generationId, protocolName, leader } = answers[0]!;
+    for (const [at, answer] of answers.entries()) {
+      const found = [answer.errorCode, answer.generationId, answer.protocolName, answer.leader];
+      check('GRP-004', 'error code, generation, protocol and leader', found, [
+        0,
+        generationId,
+        protocolName,
+        leader,
+      ]);
+      Object.assign(all[at]!, { id: answer.memberId, generation: generationId, protocol: protocolName });
+    }
+    this.phase = 'CompletingRebalance';
+    this.protocol = protocolName as string;
+    this.leader = all.find(({ id }) => id === leader);
+    check('GRP-004', 'whether the leader is a member', this.leader !== undefined, true);
+    const { favourites } = this;
+    check(
+      'GRP-008',
+      'the protocol',
+      this.protocol,
+      favourites.includes(this.protocol) ? this.protocol : favourites[0],
+    );
+    const expected = all.map((one) => `${one.id}: ${text(one.metadataFor(this.protocol))}`).sort();
+    for (const [at, answer] of answers.entries()) {
+      const found = rowsOf(answer.members).map(({ memberId, metadata }) => `${memberId}: ${text(metadata)}`);
+      check(
+        'GRP-004',
+        'the members and their metadata',
+        found.sort(),
+        all[at] === this.leader ? expected : [],
+      );
+    }
+  }
+}

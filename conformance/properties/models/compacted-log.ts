@@ -1,0 +1,47 @@
+/** What the models of compaction share: drawn rows, and the checks of a log that the cleaner may be working on. */
+import { dataOf, type Row, type Table } from '../../suites/compaction/table.ts';
+import type { Content } from '../../suites/support/batches.ts';
+import { between, listOf, oneOf, recordOf } from '../scenarios/fields.ts';
+import type { Stage } from '../scenarios/model.ts';
+
+/** A row without a size is a tombstone. */
+export const rowsField = (keys: number, mostRows: number) =>
+  listOf(recordOf({ key: between(0, keys - 1), size: oneOf(1, 20, 60, 120, null) }), 1, mostRows);
+
+/** Each value differs from all that the table has. */
+export const rowsFor = (table: Table, drawn: readonly { key: number; size: number | null }[]): Row[] =>
+  drawn.map(({ key, size }, at) => [
+    `k${key}`,
+    size === null ? null : `${table.sent.length + at}-`.padEnd(size, 'v'),
+  ]);
+
+export const offsetsOf = (records: readonly Pick<Content, 'offset'>[]): bigint[] =>
+  records.map(({ offset }) => offset);
+
+/** Each record that was found is one that was sent, unchanged and in order. */
+export function expectUnchanged({ check }: Stage, { sent }: Table, found: readonly Content[]): void {
+  const offsets = new Set(offsetsOf(found));
+  check(
+    'CMP-002',
+    'the remaining records, against those that were sent',
+    found,
+    sent.filter(({ offset }) => offsets.has(offset)),
+  );
+}
+
+/** The offsets of the last record of each key that were not found. */
+export function lastOfKeysLacking(records: readonly Content[], found: readonly Content[]): bigint[] {
+  const offsets = new Set(offsetsOf(found));
+  return [...new Map(records.map(({ key, offset }) => [key, offset])).values()].filter(
+    (offset) => !offsets.has(offset),
+  );
+}
+
+/** Closes the active segment and waits for the cleaner. Returns the records that are left although they should be gone. */
+export async function leftAfterCleaning(table: Table): Promise<bigint[]> {
+  await table.close();
+  const survivors = new Set(offsetsOf(table.survivors));
+  const superfluous = (found: readonly Content[]): bigint[] =>
+    offsetsOf(found).filter((offset) => !survivors.has(offset));
+  return superfluous(dataOf(await table.readUntil((found) => superfluous(found).length === 0)));
+}

@@ -1,0 +1,144 @@
+/** Two transactional producers and one without transactions overwrite a few keys of a compacted topic, while the cleaner works. */
+import { Table } from '../../suites/compaction/table.ts';
+import type { Content } from '../../suites/support/batches.ts';
+import { committedIn } from '../../suites/support/committed.ts';
+import { untilServed } from '../../suites/support/offsets.ts';
+import { wallClock } from '../../suites/support/refusal.ts';
+import { transactionApis } from '../../suites/transactions/producers.ts';
+import { between, oneOf } from '../scenarios/fields.ts';
+import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
+import {
+  expectUnchanged,
+  lastOfKeysLacking,
+  leftAfterCleaning,
+  offsetsOf,
+  rowsField,
+  rowsFor,
+} from './compacted-log.ts';
+import {
+  endVersion,
+  prepareRestart,
+  produceVersion,
+  type Transaction,
+  TransactionalWriter,
+} from './transactional-writer.ts';
+
+const producer = between(0, 1);
+const rows = rowsField(8, 3);
+const waitMs = oneOf(0, 120, 400);
+
+interface State {
+  readonly stage: Stage;
+  readonly table: Table;
+  readonly writers: readonly TransactionalWriter[];
+  /** By offset; a record outside transactions has none. */
+  readonly transactions: Map<bigint, Transaction>;
+}
+
+/** A READ_COMMITTED consumer finds the last committed record of each key below the first open transaction, and no other kind. */
+async function verify({ stage, table, transactions }: State): Promise<void> {
+  const resultOf = ({ offset }: Content): Transaction['result'] =>
+    transactions.get(offset)?.result ?? 'committed';
+  const firstOpen = table.sent.findIndex((record) => resultOf(record) === 'open');
+  const visible = table.sent
+    .slice(0, firstOpen < 0 ? undefined : firstOpen)
+    .filter((record) => resultOf(record) === 'committed');
+  const allowed = new Set(offsetsOf(visible));
+  const forbiddenIn = (found: readonly Content[]): bigint[] =>
+    offsetsOf(found).filter((offset) => !allowed.has(offset));
+  // Markers are written after EndTxn is answered: records may come late, but never too early.
+  const found = await stage.eventually(
+    async () => await committedIn(stage.client, table.topic),
+    (now) => lastOfKeysLacking(visible, now).length === 0 || forbiddenIn(now).length > 0,
+  );
+  stage.check('CMP-006', 'the offsets of uncommitted records that a consumer gets', forbiddenIn(found), []);
+  stage.check(
+    'CMP-006',
+    'the offsets of last committed values that are missing',
+    lastOfKeysLacking(visible, found),
+    [],
+  );
+  expectUnchanged(stage, table, found);
+}
+
+const write = stepKind(16, { producer, rows, version: produceVersion }, async (state: State, step) => {
+  const { stage, table, writers, transactions } = state;
+  const writer = writers[step.producer]!;
+  const timestamp = await wallClock(stage.client);
+  const records = rowsFor(table, step.rows).map(([key, value]) => ({ key, value, timestamp }));
+  const baseOffset = await writer.write(0, records, step.version);
+  table.noteSent(records, baseOffset);
+  for (const at of records.keys()) transactions.set(baseOffset + BigInt(at), writer.begin());
+});
+
+const writeWithout = stepKind(
+  3,
+  { rows },
+  async ({ table }: State, step) => await table.send(rowsFor(table, step.rows)),
+);
+
+const end = stepKind(
+  12,
+  { producer, commit: oneOf(true, false), version: endVersion },
+  async ({ writers }: State, step) => await writers[step.producer]!.end(step.commit, step.version),
+);
+
+/** The cleaner may begin while transactions are open. */
+const roll = stepKind(4, { waitMs }, async (state: State, step) => {
+  await state.table.close();
+  await state.stage.client.sleep(step.waitMs);
+  await verify(state);
+});
+
+async function cleanAll(state: State): Promise<void> {
+  const { stage, table, writers, transactions } = state;
+  for (const writer of writers) {
+    await writer.end(true);
+    await writer.untilCompleted();
+  }
+  for (const [offset, { result }] of transactions) if (result === 'aborted') table.aborted.add(offset);
+  const left = await leftAfterCleaning(table);
+  stage.check(
+    'CMP-006',
+    'the offsets of aborted records that remain',
+    left.filter((offset) => table.aborted.has(offset)),
+    [],
+  );
+  stage.check('CMP-019', 'the offsets of overwritten records that remain', left, []);
+  await verify(state);
+}
+
+const stop = stepKind(2, { how: oneOf('kill', 'clean'), waitMs }, async (state: State, step) => {
+  const {
+    stage: { client, cluster },
+    table,
+    writers,
+  } = state;
+  await prepareRestart(writers);
+  await table.close();
+  await client.sleep(step.waitMs);
+  await cluster.restart(await client.leaderOf(table.topic), step.how);
+  await untilServed(client, table.topic);
+  await verify(state);
+});
+
+export const compactedTransactions: Model<State> = {
+  name: 'compacted-transactions',
+  why: 'Cleaning never changes which value a READ_COMMITTED consumer finds for a key, however transactions overlap and end.',
+  checks: ['CMP-006', 'CMP-002', 'CMP-019', 'TXN-005', 'TXN-006'],
+  apis: { ...transactionApis, Produce: 3, Fetch: 4 },
+  since: '2.8',
+  waitsFor: ['compaction'],
+  hasFreeAnswers: true,
+  steps: { write, 'write-without-transaction': writeWithout, end, roll, clean: stepKind(1, {}, cleanAll) },
+  faults: { checks: ['TXN-011'], steps: { 'stop-during-cleaning': stop } },
+
+  async begin(stage) {
+    const table = await Table.create(stage, stage.topicName(), stage.durable);
+    const writers = [];
+    for (const name of ['p0', 'p1']) writers.push(await TransactionalWriter.open(stage, table.topic, name));
+    return { stage, table, writers, transactions: new Map() };
+  },
+
+  end: cleanAll,
+};

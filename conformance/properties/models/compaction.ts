@@ -1,0 +1,83 @@
+/** A producer writes, overwrites and deletes the rows of a compacted topic, and the broker is stopped while its cleaner may be at work. */
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import { dataOf, Table } from '../../suites/compaction/table.ts';
+import { codecs } from '../../suites/support/batches.ts';
+import { special, untilServed } from '../../suites/support/offsets.ts';
+import { oneOf } from '../scenarios/fields.ts';
+import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
+import {
+  expectUnchanged,
+  lastOfKeysLacking,
+  leftAfterCleaning,
+  rowsField,
+  rowsFor,
+} from './compacted-log.ts';
+
+interface State {
+  readonly stage: Stage;
+  readonly table: Table;
+}
+
+/** The time that the cleaner gets after a step. */
+const waitMs = oneOf(0, 0, 50, 120, 400);
+
+async function verify({ stage, table }: State, lacking: RequirementId): Promise<void> {
+  const found = dataOf(await table.read());
+  expectUnchanged(stage, table, found);
+  stage.check(
+    lacking,
+    'the offsets of last values that are missing',
+    lastOfKeysLacking(table.sent, found),
+    [],
+  );
+  const { offset } = await stage.client.listOffset(table.topic, 0, special.latest);
+  stage.check(
+    lacking === 'CMP-010' ? lacking : 'CMP-002',
+    'the log end offset',
+    offset,
+    BigInt(table.sent.length),
+  );
+}
+
+const write = stepKind(
+  20,
+  { rows: rowsField(12, 12), codec: oneOf(...codecs) },
+  async ({ table }: State, step) => await table.send(rowsFor(table, step.rows), { codec: step.codec }),
+);
+
+const roll = stepKind(3, { waitMs }, async ({ stage, table }: State, step) => {
+  await table.close();
+  await stage.client.sleep(step.waitMs);
+});
+
+const stop = stepKind(2, { how: oneOf('kill', 'clean'), waitMs }, async (state: State, step) => {
+  const { client, cluster } = state.stage;
+  const { table } = state;
+  await table.close();
+  await client.sleep(step.waitMs);
+  await cluster.restart(await client.leaderOf(table.topic), step.how);
+  await untilServed(client, table.topic);
+  await verify(state, 'CMP-010');
+});
+
+export const compaction: Model<State> = {
+  name: 'compaction',
+  why: 'A consumer always finds the last record of every key unchanged, and in the end no other one below the active segment.',
+  checks: ['CMP-001', 'CMP-002', 'CMP-019'],
+  apis: {},
+  waitsFor: ['compaction'],
+  hasFreeAnswers: true,
+  steps: { write, roll, read: stepKind(4, {}, async (state: State) => await verify(state, 'CMP-001')) },
+  faults: { checks: ['CMP-010'], steps: { 'stop-during-cleaning': stop } },
+  begin: async (stage) => ({ stage, table: await Table.create(stage, stage.topicName(), stage.durable) }),
+
+  async end(state) {
+    state.stage.check(
+      'CMP-019',
+      'the offsets of overwritten records that remain',
+      await leftAfterCleaning(state.table),
+      [],
+    );
+    await verify(state, 'CMP-001');
+  },
+};

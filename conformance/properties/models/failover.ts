@@ -1,0 +1,99 @@
+/**
+ * Takes the lead of a partition from a broker of three: by an election while the broker runs, or by killing or pausing it.
+ *
+ * Shape   one broker at most is lost at a time, and all replicas are in sync before.
+ */
+import { Brokers } from '../../suites/guarantees/brokers.ts';
+import { isInSync, untilInSync, viewOf } from '../../suites/guarantees/durable-topics.ts';
+import type { Partition } from '../../suites/guarantees/partition-requests.ts';
+import { oneOf } from '../scenarios/fields.ts';
+import type { Stage } from '../scenarios/model.ts';
+
+export const lossField = oneOf('kill', 'pause');
+
+/** A cluster may elect whom it likes, so a move is given up after this time. */
+const moveMs = 5_000;
+
+export class Failover {
+  readonly brokers: Brokers;
+  /** Whether a broker has been lost in this scenario. */
+  hasLost = false;
+  lost: { readonly node: number; readonly how: 'kill' | 'pause' } | undefined;
+  readonly #stage: Stage;
+  readonly #topics: readonly string[];
+  #movesLeaders: boolean;
+
+  constructor(stage: Stage, topics: readonly string[]) {
+    this.#stage = stage;
+    this.#topics = topics;
+    this.brokers = new Brokers(stage);
+    this.#movesLeaders = ['AlterPartitionReassignments', 'ElectLeaders'].every((api) =>
+      stage.client.versions(api),
+    );
+  }
+
+  /** A subject that cannot be paused is killed. */
+  async lose(node: number, wanted: 'kill' | 'pause'): Promise<void> {
+    const how = this.#stage.offers('pause') ? wanted : 'kill';
+    this.lost = { node, how };
+    this.hasLost = true;
+    await this.brokers[how](node);
+  }
+
+  /** Brings the lost broker back, and waits until all replicas are in sync. */
+  async regain(): Promise<void> {
+    const { brokers, lost } = this;
+    if (lost === undefined) return;
+    this.lost = undefined;
+    await (lost.how === 'kill' ? brokers.start(lost.node) : brokers.resume(lost.node));
+    for (const topic of this.#topics) {
+      const view = await brokers.settled(async () => await viewOf(brokers, topic), isInSync);
+      if (lost.how === 'kill')
+        this.#stage.check(
+          'GUA-009',
+          'whether all replicas come to be in sync',
+          view !== undefined && isInSync(view),
+          true,
+        );
+      await untilInSync(brokers, topic);
+    }
+  }
+
+  /** Makes this replica the preferred one, calls `meanwhile`, and asks for its election. Does nothing while a broker is lost. */
+  async move(
+    partition: Partition,
+    replica: (leader: number, replicas: readonly number[]) => number | undefined,
+    meanwhile?: (leader: number) => Promise<void>,
+  ): Promise<void> {
+    if (!this.#movesLeaders || this.lost) return;
+    const { brokers } = this;
+    const { client } = brokers;
+    const { topic, index: partitionIndex } = partition;
+    const { leader, replicas } = await brokers.needed('a leader', async () => await partition.led());
+    const next = replica(leader, replicas);
+    if (next === undefined || next === leader) return;
+    const timeoutMs = 15_000;
+    await client.request('AlterPartitionReassignments', client.version('AlterPartitionReassignments', 0), {
+      timeoutMs,
+      topics: [
+        {
+          name: topic,
+          partitions: [{ partitionIndex, replicas: [next, ...replicas.filter((node) => node !== next)] }],
+        },
+      ],
+    });
+    await meanwhile?.(leader);
+    const moved = await brokers.within(moveMs, async () => {
+      const topicPartitions = [{ topic, partitions: [partitionIndex] }];
+      await client.request('ElectLeaders', client.version('ElectLeaders'), { topicPartitions, timeoutMs });
+      return (await partition.led(next))?.leader === next || undefined;
+    });
+    this.#movesLeaders = moved ?? false;
+  }
+}
+
+/** Chooses the first or the second follower, by their ids. */
+export const follower =
+  (which: number) =>
+  (leader: number, replicas: readonly number[]): number | undefined =>
+    replicas.filter((node) => node !== leader).sort((a, b) => a - b)[which];

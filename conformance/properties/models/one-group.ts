@@ -1,0 +1,211 @@
+/**
+ * Consumers of one group with the classic protocol: each does what a client would do next, and now and then one leaves, crashes or hangs.
+ *
+ * Shape   timeouts decide who is in a generation, so the model predicts no answer. It checks that the consumers never contradict each other.
+ * Units   milliseconds; offsets are bigint.
+ */
+import { fetchOffset } from '../../suites/committed-offsets/offsets.ts';
+import { bytes, findGroup, type Group, groupApis, type Member, text } from '../../suites/groups/members.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { between, listOf, oneOf } from '../scenarios/fields.ts';
+import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
+
+const size = 4;
+const consumerField = between(0, size - 1);
+const times = { sessionTimeoutMs: 30_000, rebalanceTimeoutMs: 2_000 };
+/** How long one move waits for the response to JoinGroup or SyncGroup. */
+const patienceMs = 20;
+/** Most rounds only look whether a response has come. */
+const mostRounds = 1_500;
+
+/** Longer than the others wait for a consumer that hangs. */
+const hangsMs = 5_000;
+
+interface Consumer {
+  member: Member;
+  /** It does nothing before this time. */
+  hangsUntil: number;
+  phase: 'new' | 'joining' | 'joined' | 'syncing' | 'stable';
+}
+
+/** What the members of one generation were told. */
+interface Generation {
+  readonly common: string;
+  readonly members: Set<string>;
+  assigned?: readonly string[];
+}
+
+class GroupHistory {
+  readonly #stage: Stage;
+  readonly #group: Group;
+  readonly #topic: string;
+  readonly #consumers: Consumer[] = [];
+  readonly #generations = new Map<number, Generation>();
+  #committed = 0n;
+
+  private constructor(stage: Stage, group: Group, topic: string) {
+    this.#stage = stage;
+    this.#group = group;
+    this.#topic = topic;
+  }
+
+  static async begin(stage: Stage): Promise<GroupHistory> {
+    const topic = stage.topicName();
+    await stage.client.createTopic(topic);
+    const group = await findGroup(stage);
+    const history = new GroupHistory(stage, group, topic);
+    for (let i = 0; i < size; i++)
+      history.#consumers.push({ member: await group.member(times), phase: 'new', hangsUntil: 0 });
+    return history;
+  }
+
+  /** Moves all consumers in turn, until they are stable in the newest generation. */
+  async settle(): Promise<void> {
+    const isSettled = (): boolean => {
+      const newest = Math.max(...this.#generations.keys());
+      return this.#consumers.every(({ member, phase }) => phase === 'stable' && member.generation === newest);
+    };
+    for (let round = 0; round < mostRounds && !isSettled(); round++)
+      for (const at of this.#consumers.keys()) await this.move(at);
+    this.#stage.check('GRP-004', 'whether all consumers come to be in one generation', isSettled(), true);
+  }
+
+  async move(at: number): Promise<void> {
+    const { client } = this.#stage;
+    const consumer = this.#consumers[at]!;
+    const { member, phase } = consumer;
+    if (consumer.hangsUntil > (await client.now()).monotonicMs) await client.sleep(patienceMs);
+    else if (phase === 'new' || phase === 'joined') await this.#ask(consumer);
+    else if (phase === 'stable') await this.#work(consumer);
+    else {
+      const answer = await member.poll(patienceMs);
+      if (answer !== undefined) this.#answered(consumer, answer);
+    }
+  }
+
+  /** After a consumer has left or crashed, another one takes its place. */
+  async end(at: number, how: 'leave' | 'crash' | 'hang'): Promise<void> {
+    const consumer = this.#consumers[at]!;
+    if (consumer.phase !== 'stable') return;
+    if (how === 'hang') {
+      consumer.hangsUntil = (await this.#stage.client.now()).monotonicMs + hangsMs;
+      return;
+    }
+    if (how === 'leave') await consumer.member.leave();
+    await consumer.member.connection.close();
+    consumer.member = await this.#group.member(times);
+    consumer.phase = 'new';
+  }
+
+  async #ask(consumer: Consumer): Promise<void> {
+    const { member } = consumer;
+    if (consumer.phase === 'new') {
+      await member.sendJoin();
+      consumer.phase = 'joining';
+      return;
+    }
+    const ids = ((member.joined.members ?? []) as readonly Tree[]).map(({ memberId }) => memberId as string);
+    const share = (id: string): Uint8Array => bytes(`${member.generation} ${id}`);
+    await member.sendSync(Object.fromEntries(ids.map((id) => [id, share(id)])));
+    consumer.phase = 'syncing';
+  }
+
+  #answered(consumer: Consumer, answer: Tree): void {
+    const { member, phase } = consumer;
+    if (answer.errorCode !== 0) this.#again(consumer, answer.errorCode);
+    else if (phase === 'joining') {
+      member.took(answer);
+      this.#compare(member);
+      consumer.phase = 'joined';
+    } else {
+      const wanted = `${member.generation} ${member.id}`;
+      this.#stage.check('GRP-015', 'the assignment of a member', text(answer.assignment), wanted);
+      consumer.phase = 'stable';
+    }
+  }
+
+  /** All members of a generation agree, and its leader knows them all. */
+  #compare({ id, generation, joined }: Member): void {
+    const common = `protocol ${joined.protocolName}, leader ${joined.leader}`;
+    const known = this.#generations.get(generation) ?? { common, members: new Set<string>() };
+    this.#generations.set(generation, known);
+    known.members.add(id);
+    this.#stage.check('GRP-004', `protocol and leader of generation ${generation}`, common, known.common);
+    if (joined.leader === id)
+      known.assigned = (joined.members as readonly Tree[]).map(({ memberId }) => memberId as string);
+    const missing =
+      known.assigned === undefined
+        ? []
+        : [...known.members].filter((each) => !known.assigned!.includes(each));
+    this.#stage.check(
+      'GRP-004',
+      `the members that the leader of generation ${generation} does not know`,
+      missing,
+      [],
+    );
+  }
+
+  async #work(consumer: Consumer): Promise<void> {
+    const { client, check } = this.#stage;
+    const { member } = consumer;
+    const newest = Math.max(...this.#generations.keys());
+    const code = await member.heartbeat();
+    if (code === 0) check('GRP-006', 'the generation of an accepted Heartbeat', member.generation, newest);
+    const offset = this.#committed + 1n;
+    const isCommitted = (await member.commit(this.#topic, offset)) === 0;
+    if (isCommitted) this.#committed = offset;
+    // While the others join, a member may still commit what it has read.
+    if (code !== 0 && code !== 27)
+      check(
+        'GOF-005',
+        `whether a commit is accepted after a Heartbeat with error ${code}`,
+        isCommitted,
+        false,
+      );
+    if (code !== 0) {
+      this.#again(consumer, code);
+      return;
+    }
+    const { committedOffset } = await fetchOffset(client, this.#group.id, this.#topic);
+    check('GOF-004', 'the committed offset', committedOffset, this.#committed === 0n ? -1n : this.#committed);
+  }
+
+  /** A client joins again with its id if only the generation has ended, and as a new member otherwise. */
+  #again(consumer: Consumer, code: unknown): void {
+    if (code !== 27) consumer.member.id = '';
+    consumer.phase = 'new';
+  }
+}
+
+const settle = async (history: GroupHistory): Promise<void> => await history.settle();
+
+const move = stepKind(
+  20,
+  { consumers: listOf(consumerField, 1, 12) },
+  async (history: GroupHistory, step) => {
+    for (const at of step.consumers) await history.move(at);
+  },
+);
+
+const end = stepKind(
+  10,
+  { consumer: consumerField, how: oneOf('leave', 'crash', 'hang') },
+  async (history: GroupHistory, step) => await history.end(step.consumer, step.how),
+);
+
+export const oneGroup: Model<GroupHistory> = {
+  name: 'one-group',
+  why: 'Consumers join, leave, hang and crash in every order, and must never disagree about their group.',
+  checks: ['GRP-004', 'GRP-006', 'GRP-015', 'GOF-004', 'GOF-005'],
+  apis: { ...groupApis, OffsetCommit: 2 },
+  hasFreeAnswers: true,
+  steps: { move, end, settle: stepKind(3, {}, settle) },
+
+  async begin(stage) {
+    const history = await GroupHistory.begin(stage);
+    await history.settle();
+    return history;
+  },
+
+  end: settle,
+};

@@ -1,0 +1,278 @@
+/**
+ * Producers write valid and damaged batches with any codec to one partition, and consumers read it by offset and by time.
+ *
+ * Units   a place in the partition is thousandths of its records. An age is milliseconds before the newest time of the scenario.
+ */
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import { produceBody, readProduce } from '../../driver/data-requests.ts';
+import { batch, codecs, contents, flipBit } from '../../suites/support/batches.ts';
+import { firstAtOrAfter, special } from '../../suites/support/offsets.ts';
+import { wallClock } from '../../suites/support/refusal.ts';
+import { answersTo, type Request, sendAtOnce } from '../scenarios/concurrent-requests.ts';
+import { between, listOf, oneOf } from '../scenarios/fields.ts';
+import { type Model, racing, type Stage, stepKind } from '../scenarios/model.ts';
+
+const oldestMs = 2_000;
+/** From these versions on a batch may use zstd. */
+const produceVersion = between(7, 13);
+const fetchVersion = between(10, 17);
+const listVersion = between(1, 9);
+const content = {
+  size: oneOf(1, 2, 3, 4, 1, 2, 17, 40),
+  ageMs: between(0, oldestMs),
+  codec: oneOf('none', ...codecs),
+  version: produceVersion,
+};
+
+interface Stored {
+  readonly value: string;
+  readonly timestamp: bigint;
+}
+
+interface Producer {
+  readonly identity: { readonly producerId: bigint; readonly producerEpoch: number };
+  readonly batches: { readonly bytes: Uint8Array; readonly baseOffset: bigint }[];
+  sequence: number;
+}
+
+interface State {
+  readonly stage: Stage;
+  readonly topic: string;
+  readonly newest: bigint;
+  readonly log: Stored[];
+  readonly producers: readonly Producer[];
+  built: number;
+}
+
+const endOf = ({ log }: State): bigint => BigInt(log.length);
+
+/** Their timestamps are not in order. */
+function newRecords(state: State, size: number, ageMs: number): Stored[] {
+  const prefix = `b${state.built++}`;
+  return Array.from({ length: size }, (_, at) => ({
+    value: `${prefix}-${at}`,
+    timestamp: state.newest - BigInt(Math.max(0, ageMs - (at % 3) * 7)),
+  }));
+}
+
+async function produce(
+  { stage, topic }: State,
+  bytes: Uint8Array,
+  wanted: number,
+): Promise<[number, bigint]> {
+  const version = stage.version('Produce', wanted);
+  const { errorCode, baseOffset } = await stage.client.produce(topic, 0, bytes, { version });
+  return [errorCode, baseOffset];
+}
+
+/** `errorCode` is absent where any error will do. */
+function expectRefused(
+  { stage }: State,
+  [found, baseOffset]: [number, bigint],
+  requirement: RequirementId,
+  errorCode?: number,
+): void {
+  if (errorCode === undefined) stage.check(requirement, 'whether the batch is refused', found !== 0, true);
+  else stage.check(requirement, 'the error code', found, errorCode);
+  stage.advise('PRD-029', 'the base offset of a refused batch', baseOffset, -1n);
+}
+
+const producerField = oneOf(null, 0, 1, 2);
+
+const write = stepKind(16, { ...content, producer: producerField }, async (state: State, step) => {
+  const producer = step.producer === null ? undefined : state.producers[step.producer]!;
+  const records = newRecords(state, step.size, step.ageMs);
+  const numbered = producer && { ...producer.identity, baseSequence: producer.sequence };
+  const bytes = batch(records, { codec: step.codec, ...numbered });
+  const baseOffset = endOf(state);
+  state.stage.check('PRD-007', 'error code and base offset', await produce(state, bytes, step.version), [
+    0,
+    baseOffset,
+  ]);
+  state.log.push(...records);
+  if (producer === undefined) return;
+  producer.batches.push({ bytes, baseOffset });
+  producer.sequence += records.length;
+});
+
+const writeAtOnce = stepKind(2, { sizes: listOf(between(1, 4), 2, 4) }, async (state: State, step) => {
+  const { stage, topic, log } = state;
+  const version = stage.version('Produce', 12);
+  const all = step.sizes.map((size) => newRecords(state, size, 0));
+  const requests = all.map(
+    (records): Request => [
+      'Produce',
+      version,
+      produceBody(version, { topic, id: '', partition: 0, records: batch(records) }),
+    ],
+  );
+  const answers = await answersTo(await sendAtOnce(stage, await stage.client.leaderOf(topic), requests));
+  const results = answers.map((answer, at) => ({ ...readProduce(answer), records: all[at]! }));
+  for (const { errorCode, baseOffset, records } of results.sort((a, b) =>
+    Number(a.baseOffset - b.baseOffset),
+  )) {
+    stage.check(
+      'PRD-007',
+      'error code and base offset of a concurrent write',
+      [errorCode, baseOffset],
+      [0, endOf(state)],
+    );
+    log.push(...records);
+  }
+});
+
+const flaw = oneOf('checksum', 'count', 'gap');
+
+const writeFlawed = stepKind(5, { ...content, producer: between(0, 2), flaw }, async (state: State, step) => {
+  const { identity, sequence } = state.producers[step.producer]!;
+  // A partition that does not know the producer accepts any sequence.
+  if (step.flaw === 'gap' && sequence === 0) return;
+  const bytes = batch(newRecords(state, step.size, step.ageMs), {
+    ...identity,
+    codec: step.codec,
+    baseSequence: sequence + (step.flaw === 'gap' ? 3 : 0),
+    ...(step.flaw === 'count' ? { recordsCount: step.size + 1 } : {}),
+  });
+  const result = await produce(
+    state,
+    step.flaw === 'checksum' ? flipBit(bytes, bytes.length - 1, 0) : bytes,
+    step.version,
+  );
+  if (step.flaw === 'checksum') expectRefused(state, result, 'PRD-010', 2);
+  else if (step.flaw === 'gap') expectRefused(state, result, 'IDM-002', 45);
+  else expectRefused(state, result, 'VAL-004');
+});
+
+const retry = stepKind(
+  5,
+  { producer: between(0, 2), back: between(1, 7), version: produceVersion },
+  async (state: State, step) => {
+    const { batches } = state.producers[step.producer]!;
+    const back = Math.min(step.back, batches.length);
+    if (back === 0) return;
+    const { bytes, baseOffset } = batches.at(-back)!;
+    const result = await produce(state, bytes, step.version);
+    if (back > 5) expectRefused(state, result, 'IDM-014');
+    else state.stage.check('IDM-001', 'error code and base offset of a retry', result, [0, baseOffset]);
+  },
+);
+
+const fetch = stepKind(
+  8,
+  { place: between(0, 1_000), maxBytes: oneOf(1, 1, 100, 700, 4_000), version: fetchVersion },
+  async (state: State, { place, maxBytes, version }) => {
+    const { stage, topic, log } = state;
+    const from = Math.floor((log.length * place) / 1_000);
+    const options = {
+      maxWaitMs: 0,
+      partitionMaxBytes: maxBytes,
+      maxBytes,
+      version: stage.version('Fetch', version),
+    };
+    const { errorCode, highWatermark, batches } = await stage.client.fetch(topic, 0, BigInt(from), options);
+    stage.check('FET-001', 'error code and high watermark', [errorCode, highWatermark], [0, endOf(state)]);
+    const found = contents(batches)
+      .filter(({ offset }) => offset >= from)
+      .map(({ offset, value, timestamp }) => ({ offset: Number(offset), value, timestamp }));
+    stage.check('FET-004', `whether offset ${from} is returned`, found.length > 0, from < log.length);
+    const expected = log
+      .slice(from, from + found.length)
+      .map((record, at) => ({ offset: from + at, ...record }));
+    stage.check('PRD-009', `the records from offset ${from}`, found, expected);
+  },
+);
+
+const fetchBeyond = stepKind(2, { by: between(1, 3), version: fetchVersion }, async (state: State, step) => {
+  const { client, check, version } = state.stage;
+  const options = { maxWaitMs: 0, version: version('Fetch', step.version) };
+  const { errorCode } = await client.fetch(state.topic, 0, endOf(state) + BigInt(step.by), options);
+  check('FET-001', 'the error code beyond the end', errorCode, 1);
+});
+
+const listEnd = stepKind(
+  3,
+  { end: oneOf('earliest', 'latest'), version: listVersion },
+  async (state: State, step) => {
+    const { client, check, version } = state.stage;
+    const { errorCode, offset } = await client.listOffset(state.topic, 0, special[step.end], {
+      version: version('ListOffsets', step.version),
+    });
+    if (step.end === 'earliest') check('LOF-002', 'error code and offset', [errorCode, offset], [0, 0n]);
+    else check('LOF-001', 'error code and offset', [errorCode, offset], [0, endOf(state)]);
+  },
+);
+
+/** Asks for the time of a record, or for one just beside it. */
+const listTime = stepKind(
+  6,
+  { place: between(0, 999), laterMs: oneOf(0, 1, -1, oldestMs), version: listVersion },
+  async (state: State, step) => {
+    const { stage, topic, log, newest } = state;
+    const time =
+      (log[Math.floor((log.length * step.place) / 1_000)]?.timestamp ?? newest) + BigInt(step.laterMs);
+    const { errorCode, offset, timestamp } = await stage.client.listOffset(topic, 0, time, {
+      version: stage.version('ListOffsets', step.version),
+    });
+    const expected = firstAtOrAfter(
+      log.map((record) => record.timestamp),
+      time,
+    );
+    stage.check(
+      expected.offset < 0n ? 'LOF-004' : 'LOF-003',
+      `the answer for time ${time}`,
+      { errorCode, offset, timestamp },
+      { errorCode: 0, ...expected },
+    );
+  },
+);
+
+export const onePartition: Model<State> = {
+  name: 'one-partition',
+  why: 'A partition returns exactly the accepted records, by offset and by time, whatever was sent and refused in between.',
+  checks: [
+    'PRD-007',
+    'PRD-009',
+    'PRD-010',
+    'IDM-001',
+    'IDM-002',
+    'IDM-014',
+    'PRD-029',
+    'VAL-004',
+    'FET-001',
+    'FET-004',
+    'LOF-001',
+    'LOF-002',
+    'LOF-003',
+    'LOF-004',
+  ],
+  apis: { Produce: 7, Fetch: 10, ListOffsets: 1, InitProducerId: 0 },
+  steps: {
+    write,
+    'write-at-once': racing(writeAtOnce),
+    'write-flawed': writeFlawed,
+    retry,
+    fetch,
+    'fetch-beyond': fetchBeyond,
+    'list-end': listEnd,
+    'list-time': listTime,
+  },
+
+  async begin(stage) {
+    const { client } = stage;
+    const topic = stage.topicName();
+    await client.createTopic(topic);
+    const producers: Producer[] = [];
+    while (producers.length < 3)
+      producers.push({ identity: await client.initProducerId(), batches: [], sequence: 0 });
+    const newest = (await wallClock(client)) - BigInt(oldestMs / 2);
+    return { stage, topic, newest, log: [], producers, built: 0 };
+  },
+
+  async end({ stage, topic, log }) {
+    const found = contents(await stage.client.fetchAll(topic, 0)).map(({ value, timestamp }) => ({
+      value,
+      timestamp,
+    }));
+    stage.check('PRD-009', 'all records', found, log);
+  },
+};

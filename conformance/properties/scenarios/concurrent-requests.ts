@@ -1,0 +1,68 @@
+/** Sends several requests before any of them is answered. */
+import type { Connection } from '../../driver/client.ts';
+import { unexpected } from '../../driver/endings.ts';
+import type { Tree } from '../../wire/tree.ts';
+import type { Stage } from './model.ts';
+
+export type Request = readonly [api: string, version: number, body: Tree];
+
+/** A request that waits for its answer. */
+export interface Sent {
+  readonly connection: Connection;
+  readonly request: Request;
+}
+
+/** On one connection, where the broker must keep their order. */
+export async function sendInOrder(
+  { client }: Stage,
+  node: number,
+  requests: readonly Request[],
+): Promise<Sent[]> {
+  const connection = await client.connect(node);
+  for (const request of requests) await connection.send(...request);
+  return requests.map((request) => ({ connection, request }));
+}
+
+/** Each on a connection of its own, so that they race. */
+export async function sendAtOnce(
+  { client }: Stage,
+  node: number,
+  requests: readonly Request[],
+): Promise<Sent[]> {
+  const sent: Sent[] = [];
+  for (const request of requests) sent.push({ connection: await client.connect(node), request });
+  for (const { connection, request } of sent) await connection.send(...request);
+  return sent;
+}
+
+/** Closes the connections afterwards. A request without an answer ends the scenario. */
+export async function answersTo(sent: readonly Sent[]): Promise<Tree[]> {
+  const answers: Tree[] = [];
+  for (const { connection, request } of sent) {
+    const reply = await connection.receive();
+    const name = `${request[0]} v${request[1]}`;
+    if (reply.kind === 'closed')
+      unexpected('closed', `the connection was closed instead of answering ${name}`);
+    if (reply.kind === 'timeout') unexpected('no-answer', `${name} was not answered`);
+    answers.push(reply.body);
+  }
+  await closeAll(sent);
+  return answers;
+}
+
+/** Like `answersTo` after a fault, when a request may have none. */
+export async function answersIfAny(sent: readonly Sent[], timeoutMs?: number): Promise<(Tree | undefined)[]> {
+  const answers: (Tree | undefined)[] = [];
+  const silent = new Set<Connection>();
+  for (const { connection } of sent) {
+    const reply = silent.has(connection) ? undefined : await connection.receive(timeoutMs);
+    if (reply?.kind !== 'answer') silent.add(connection);
+    answers.push(reply?.kind === 'answer' ? reply.body : undefined);
+  }
+  await closeAll(sent);
+  return answers;
+}
+
+async function closeAll(sent: readonly Sent[]): Promise<void> {
+  for (const connection of new Set(sent.map((each) => each.connection))) await connection.close();
+}

@@ -1,0 +1,61 @@
+/**
+ * Kills, stops or pauses a broker while requests are on their way to it or in its hands, and brings it back.
+ *
+ * Shape   a request with an answer must keep its effect. Nobody knows whether one without an answer has had it.
+ */
+import type { Tree } from '../../wire/tree.ts';
+import { answersIfAny, type Request, sendInOrder } from './concurrent-requests.ts';
+import { type Fields, oneOf, type ValuesOf } from './fields.ts';
+import { type Stage, type StepKinds, stepKind } from './model.ts';
+
+/** Milliseconds between the requests and the fault. After the longest they are usually answered. */
+export const delayField = oneOf(0, 1, 2, 5, 100);
+
+const pauseMs = 200;
+/** Answers that a stopped broker has sent are in the socket already. */
+const lastAnswersMs = 1_000;
+
+export interface Interruption {
+  readonly how: 'kill' | 'clean' | 'pause';
+  readonly delayMs: number;
+}
+
+/** The kinds `stop-during-<name>` and `pause-during-<name>`. */
+export const interruptions = <State, Of extends Fields>(
+  name: string,
+  fields: Of,
+  perform: (state: State, values: ValuesOf<Of>, interruption: Interruption) => Promise<void>,
+): StepKinds<State> => {
+  const kind = (count: number, ...ways: Interruption['how'][]) =>
+    stepKind(count, { ...fields, how: oneOf(...ways), delayMs: delayField }, async (state: State, step) =>
+      perform(state, step as ValuesOf<Of>, step as Interruption),
+    );
+  return {
+    [`stop-during-${name}`]: kind(2, 'kill', 'kill', 'clean'),
+    [`pause-during-${name}`]: kind(1, 'pause'),
+  };
+};
+
+/** Returns the answers that came. A subject that cannot be paused only gets the requests. */
+export async function interrupt(
+  stage: Stage,
+  { how, delayMs }: Interruption,
+  node: number,
+  requests: readonly Request[],
+): Promise<(Tree | undefined)[]> {
+  const { client, cluster, offers } = stage;
+  const sent = await sendInOrder(stage, node, requests);
+  await client.sleep(delayMs);
+  if (how !== 'pause') {
+    await cluster.stop(node, how);
+    const answers = await answersIfAny(sent, lastAnswersMs);
+    await cluster.start(node);
+    return answers;
+  }
+  if (offers('pause')) {
+    await cluster.pause(node);
+    await client.sleep(pauseMs);
+    await cluster.resume(node);
+  }
+  return await answersIfAny(sent);
+}

@@ -1,0 +1,88 @@
+/**
+ * Each model must find known bugs within a few seeds, shrink them to a few steps, and save a scenario that fails again.
+ *
+ * Shape   part of `npm run test:external`: the last line on standard error is the verdict. An argument is a regular expression that
+ *         selects cases or mutants.
+ */
+import { loadMutants, openMutant } from '../../adapters/reference/mutant-adapter.ts';
+import type { CaseDefinition } from '../../conformance/case.ts';
+import type { Scenario } from '../../conformance/properties/scenarios/model.ts';
+import { savedCase } from '../../conformance/properties/scenarios/model-case.ts';
+import { models } from '../../conformance/properties/scenarios/models.ts';
+import { loadSuite } from '../../conformance/runner/suite.ts';
+import { simRun } from '../support/sim-run.ts';
+
+/** By the name of the case. */
+const bugs: Readonly<Record<string, readonly string[]>> = {
+  topics: ['CFG-010-a'],
+  'topics-with-faults': ['CFG-015-a'],
+  'one-partition': ['LOF-003-a'],
+  idempotence: ['IDM-001-a'],
+  'idempotence-with-faults': ['IDM-007-a'],
+  transactions: ['MARK-007-a', 'TXN-012-a'],
+  'transactions-with-faults': ['MARK-019-a'],
+  compaction: ['CMP-001-a'],
+  'compacted-transactions': ['CMP-006-c'],
+  'classic-groups': ['GRP-009-a'],
+  'classic-groups-with-faults': ['GRP-017-a'],
+  'one-group': ['GRP-010-a'],
+  'consumer-groups': ['CGP-002-c'],
+  'consumer-groups-with-faults': ['CGP-014-a'],
+  'committed-offsets': ['GOF-004-a'],
+  'committed-offsets-with-faults': ['GOF-001-a'],
+  'fetch-sessions': ['FSN-005-a', 'FET-021-b'],
+  'replicated-partition': ['GUA-020-a'],
+  'replicated-partition-with-faults': ['GUA-017-a', 'GUA-019-a'],
+  'replicated-coordinators-with-faults': ['GUA-036-a'],
+};
+const mostSeeds = 6;
+const mostSteps = 12;
+
+const [suite, mutants] = [await loadSuite(), await loadMutants()];
+const say = (line: string): void => void process.stderr.write(`${line}\n`);
+
+/** The requirement that fails first, and the scenario that is saved for it. */
+async function failureOf(id: string, definition: CaseDefinition, seed: number) {
+  const subject = await openMutant(mutants.find((each) => each.id === id)!, `builtin:mutant/${id}`, seed);
+  let scenario: Scenario | undefined;
+  const keepEvidence = ({ executed }: { executed: { scenario?: unknown } }): never[] => {
+    scenario ??= executed.scenario as Scenario | undefined;
+    return [];
+  };
+  const { results } = await simRun(subject, [definition], { keepEvidence }, { seed, failFast: true });
+  await subject.stop();
+  return {
+    requirement: results.flatMap(({ checks }) => checks).find(({ verdict }) => verdict === 'fail')?.req,
+    scenario,
+  };
+}
+
+async function isFound(name: string, id: string): Promise<boolean> {
+  const definition = suite.find((each) => each.id === `properties/${name}`)!;
+  for (let seed = 1; seed <= mostSeeds; seed++) {
+    const { requirement, scenario } = await failureOf(id, definition, seed);
+    if (requirement === undefined || scenario === undefined) continue;
+    const saved = savedCase(
+      'own/saved',
+      models.find((model) => model.name === scenario.model)!,
+      scenario.steps,
+    );
+    const again = (await failureOf(id, saved, seed)).requirement;
+    say(
+      `${name} finds ${id} with seed ${seed}: ${requirement} after ${scenario.steps.length} steps, and ${again ?? 'nothing'} in their replay`,
+    );
+    return scenario.steps.length <= mostSteps && again === requirement;
+  }
+  say(
+    `${name} does not find ${id}: npm run ktck -- fuzz builtin:mutant/${id} --select ${definition.id} --seed 1`,
+  );
+  return false;
+}
+
+const selected = Object.entries(bugs)
+  .flatMap(([name, ids]) => ids.map((id) => [name, id] as const))
+  .filter((pair) => new RegExp(process.argv[2] ?? '').test(pair.join(' ')));
+let found = 0;
+for (const [name, id] of selected) if (await isFound(name, id)) found++;
+say(`${found} of ${selected.length} bugs were found, shrunk and replayed`);
+process.exitCode = found === selected.length && found > 0 ? 0 : 1;
