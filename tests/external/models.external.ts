@@ -15,7 +15,7 @@ import { simRun } from '../support/sim-run.ts';
 /** By the name of the case. */
 const bugs: Readonly<Record<string, readonly string[]>> = {
   topics: ['CFG-010-a'],
-  'topics-with-faults': ['CFG-015-a'],
+  'topics-with-faults': ['GUA-010-a'],
   'one-partition': ['LOF-003-a'],
   idempotence: ['IDM-001-a'],
   'idempotence-with-faults': ['IDM-007-a'],
@@ -25,7 +25,7 @@ const bugs: Readonly<Record<string, readonly string[]>> = {
   'compacted-transactions': ['CMP-006-c'],
   'classic-groups': ['GRP-009-a'],
   'classic-groups-with-faults': ['GRP-017-a'],
-  'one-group': ['GRP-010-a'],
+  'one-group': ['GOF-005-a'],
   'consumer-groups': ['CGP-002-c'],
   'consumer-groups-with-faults': ['CGP-014-a'],
   'committed-offsets': ['GOF-004-a'],

@@ -12,7 +12,7 @@ import { onlyRow, rowsOf } from '../../suites/guarantees/brokers.ts';
 import { offsetsOf } from '../../suites/guarantees/commits.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { answersTo, type Request, sendAtOnce } from '../scenarios/concurrent-requests.ts';
-import { between, listOf, oneOf } from '../scenarios/fields.ts';
+import { between, listOf, oneOf, recordOf } from '../scenarios/fields.ts';
 import { interrupt, interruptions } from '../scenarios/interruptions.ts';
 import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
 
@@ -139,16 +139,15 @@ const subscribe = stepKind(
   },
 );
 
-const beat = stepKind(24, { member, says }, async (state: State, step) => {
-  const one = state.members.get(step.member);
-  if (one)
-    await heartbeat(
-      state,
-      one,
-      fieldsFor(state, one, step.says),
-      step.says === 'nothing' ? 'CGP-021' : 'CGP-003',
-    );
+const beat = stepKind(20, { beats: listOf(recordOf({ member, says }), 1, 4) }, async (state: State, step) => {
+  for (const each of step.beats) {
+    const one = state.members.get(each.member);
+    if (one) await heartbeat(state, one, fieldsFor(state, one, each.says), each.says === 'nothing' ? 'CGP-021' : 'CGP-003');
+  }
 });
+
+/** Apache Kafka computes one assignment in a second at most. */
+const wait = stepKind(8, {}, async ({ stage }: State) => await stage.client.sleep(1_100));
 
 /** Each member says what stands at its place in the list. */
 const beatAtOnce = stepKind(6, { says: listOf(says, 3, 3) }, async (state: State, step) => {
@@ -272,6 +271,7 @@ export const consumerGroups: Model<State> = {
     subscribe,
     beat,
     'beat-at-once': beatAtOnce,
+    wait,
     commit,
     grow,
     leave: stepKind(2, { member }, async (state: State, step) => await leaveGroup(state, step.member)),

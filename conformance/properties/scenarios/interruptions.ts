@@ -20,21 +20,22 @@ export interface Interruption {
   readonly delayMs: number;
 }
 
-/** The kinds `stop-during-<name>` and `pause-during-<name>`. */
-export const interruptions = <State, Of extends Fields>(
+/** The kinds `kill-during-<name>`, `stop-during-<name>` and `pause-during-<name>`. */
+export function interruptions<State, Of extends Fields>(
   name: string,
   fields: Of,
   perform: (state: State, values: ValuesOf<Of>, interruption: Interruption) => Promise<void>,
-): StepKinds<State> => {
-  const kind = (count: number, ...ways: Interruption['how'][]) =>
-    stepKind(count, { ...fields, how: oneOf(...ways), delayMs: delayField }, async (state: State, step) =>
-      perform(state, step as ValuesOf<Of>, step as Interruption),
-    );
+): StepKinds<State> {
+  const kind = (how: Interruption['how']) =>
+    stepKind(1, { ...fields, delayMs: delayField }, async (state: State, step) => {
+      await perform(state, step as ValuesOf<Of>, { how, delayMs: step.delayMs as number });
+    });
   return {
-    [`stop-during-${name}`]: kind(2, 'kill', 'kill', 'clean'),
-    [`pause-during-${name}`]: kind(1, 'pause'),
+    [`kill-during-${name}`]: kind('kill'),
+    [`stop-during-${name}`]: kind('clean'),
+    [`pause-during-${name}`]: kind('pause'),
   };
-};
+}
 
 /** Returns the answers that came. A subject that cannot be paused only gets the requests. */
 export async function interrupt(
