@@ -142,7 +142,13 @@ const subscribe = stepKind(
 const beat = stepKind(20, { beats: listOf(recordOf({ member, says }), 1, 4) }, async (state: State, step) => {
   for (const each of step.beats) {
     const one = state.members.get(each.member);
-    if (one) await heartbeat(state, one, fieldsFor(state, one, each.says), each.says === 'nothing' ? 'CGP-021' : 'CGP-003');
+    if (one)
+      await heartbeat(
+        state,
+        one,
+        fieldsFor(state, one, each.says),
+        each.says === 'nothing' ? 'CGP-021' : 'CGP-003',
+      );
   }
 });
 

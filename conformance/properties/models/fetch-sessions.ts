@@ -13,7 +13,7 @@ import {
 import { onlyRow } from '../../suites/guarantees/brokers.ts';
 import { batch, records } from '../../suites/support/batches.ts';
 import { wallClock } from '../../suites/support/refusal.ts';
-import { between, distinct, listOf, oneOf, recordOf } from '../scenarios/fields.ts';
+import { between, distinct, listOf, oneOf, recordOf, type ValuesOf } from '../scenarios/fields.ts';
 import { type Model, racing, type Stage, stepKind } from '../scenarios/model.ts';
 
 const partition = between(0, 2);
@@ -82,23 +82,20 @@ const write = stepKind(
   async (state: State, step) => void (await append(state, step.partition)),
 );
 
-const deleteRecords = stepKind(
-  3,
-  { partition, place },
-  async ({ stage: { client }, topic, logs }: State, step) => {
-    if (client.versions('DeleteRecords') === undefined) return;
-    const log = logs[step.partition]!;
-    const offset = Math.max(log.start, Math.floor((step.place * log.end) / 1000));
-    const topics = [
-      { name: topic, partitions: [{ partitionIndex: step.partition, offset: BigInt(offset) }] },
-    ];
-    const answer = await client.request('DeleteRecords', client.version('DeleteRecords'), {
-      topics,
-      timeoutMs: 15_000,
-    });
-    if (onlyRow(answer.topics)?.errorCode === 0) log.start = offset;
-  },
-);
+async function deleteRecords(
+  { stage: { client }, topic, logs }: State,
+  step: { partition: number; place: number },
+): Promise<void> {
+  if (client.versions('DeleteRecords') === undefined) return;
+  const log = logs[step.partition]!;
+  const offset = Math.max(log.start, Math.floor((step.place * log.end) / 1000));
+  const topics = [{ name: topic, partitions: [{ partitionIndex: step.partition, offset: BigInt(offset) }] }];
+  const answer = await client.request('DeleteRecords', client.version('DeleteRecords'), {
+    topics,
+    timeoutMs: 15_000,
+  });
+  if (onlyRow(answer.topics)?.errorCode === 0) log.start = offset;
+}
 
 function expectPartition(
   { stage: { check }, topic, logs, session }: State,
@@ -133,44 +130,45 @@ function expectPartition(
   check('FSN-007', `the first offsets of partition ${at}`, returned, hasRecords ? [known.offset] : []);
 }
 
-const fetch = stepKind(
-  24,
-  {
-    list: listOf(recordOf({ partition, place, partitionMaxBytes: oneOf(plentyBytes, plentyBytes, 1) }), 0, 2),
-    forget: oneOf(null, null, null, 0, 1, 2),
-  },
-  async (state: State, step) => {
-    const { stage, topic, logs, session } = state;
-    const { partitions } = session;
-    const read = distinct(step.list, (each) => each.partition).map(
-      ({ partition: at, place: where, partitionMaxBytes }) => {
-        const offset = Math.floor((where * logs[at]!.end) / 1000);
-        partitions.set(at, { told: partitions.get(at)?.told, offset, partitionMaxBytes });
-        return { topic, partition: at, offset: BigInt(offset), partitionMaxBytes };
-      },
-    );
-    // A broker closes a session without partitions.
-    if (partitions.size === 0) return;
-    const mayForget =
-      session.id !== 0 && partitions.size > 1 && read.every((each) => each.partition !== step.forget);
-    const forgets = mayForget && step.forget !== null && partitions.delete(step.forget);
-    const answer = await fetchIn(state, session.epoch, {
-      read,
-      forget: forgets ? [{ topic, partition: step.forget! }] : [],
-    });
-    if (answer.errorCode === evicted || (session.id === 0 && answer.sessionId === 0))
-      stage.untestable('the broker did not keep the fetch session');
-    session.id ||= answer.sessionId;
-    session.epoch += 1;
-    stage.check(
-      'FSN-001',
-      'error code and session id',
-      [answer.errorCode, answer.sessionId],
-      [0, session.id],
-    );
-    for (const at of logs.keys()) expectPartition(state, at, answer);
-  },
-);
+const changes = {
+  list: listOf(recordOf({ partition, place, partitionMaxBytes: oneOf(plentyBytes, plentyBytes, 1) }), 0, 2),
+  forget: oneOf(null, null, null, 0, 1, 2),
+};
+
+async function fetchNext(state: State, step: ValuesOf<typeof changes>): Promise<void> {
+  const { stage, topic, logs, session } = state;
+  const { partitions } = session;
+  const read = distinct(step.list, (each) => each.partition).map(
+    ({ partition: at, place: where, partitionMaxBytes }) => {
+      const offset = Math.floor((where * logs[at]!.end) / 1000);
+      partitions.set(at, { told: partitions.get(at)?.told, offset, partitionMaxBytes });
+      return { topic, partition: at, offset: BigInt(offset), partitionMaxBytes };
+    },
+  );
+  // A broker closes a session without partitions.
+  if (partitions.size === 0) return;
+  const mayForget =
+    session.id !== 0 && partitions.size > 1 && read.every((each) => each.partition !== step.forget);
+  const forgets = mayForget && step.forget !== null && partitions.delete(step.forget);
+  const answer = await fetchIn(state, session.epoch, {
+    read,
+    forget: forgets ? [{ topic, partition: step.forget! }] : [],
+  });
+  if (answer.errorCode === evicted || (session.id === 0 && answer.sessionId === 0))
+    stage.untestable('the broker did not keep the fetch session');
+  session.id ||= answer.sessionId;
+  session.epoch += 1;
+  stage.check('FSN-001', 'error code and session id', [answer.errorCode, answer.sessionId], [0, session.id]);
+  for (const at of logs.keys()) expectPartition(state, at, answer);
+}
+
+/** The consumer has read the partition to its end, so that the new log start offset is the only news. */
+const deleteBehind = stepKind(2, { partition, place }, async (state: State, step) => {
+  const list = [{ partition: step.partition, place: 1000, partitionMaxBytes: plentyBytes }] as const;
+  await fetchNext(state, { list: [...list], forget: null });
+  await deleteRecords(state, step);
+  await fetchNext(state, { list: [], forget: null });
+});
 
 /** Clients begin a new session after a wrong epoch, as after a lost response. */
 const reopen = stepKind(
@@ -228,7 +226,14 @@ export const fetchSessions: Model<State> = {
   why: 'A fetch session returns what the same requests would return without a session, however its partitions come and go.',
   checks: ['FSN-001', 'FSN-002', 'FSN-005', 'FSN-006', 'FSN-007', 'FSN-008', 'FET-021'],
   apis: { Fetch: 7, Produce: 3 },
-  steps: { write, 'delete-records': deleteRecords, fetch, reopen, wait: racing(wait) },
+  steps: {
+    write,
+    'delete-records': stepKind(2, { partition, place }, deleteRecords),
+    'delete-behind-consumer': deleteBehind,
+    fetch: stepKind(22, changes, fetchNext),
+    reopen,
+    wait: racing(wait),
+  },
 
   async begin(stage) {
     const { client } = stage;
