@@ -125,4 +125,13 @@ export const isrMutants: readonly Mutant[] = [
     to: 'else if (fetchOffset > this.#leaderEndOffset)',
     killedBy: 'isr/busy-partition',
   },
+  {
+    id: 'ISR-006-a',
+    requirement: 'ISR-006',
+    file: 'reference/partitions/isr/partition-leader.ts',
+    from: 'port === undefined || this.#pending !== undefined',
+    to: 'port === undefined',
+    killedBy: 'leader-and-isr/one-proposal-at-a-time',
+    mode: 'zk',
+  },
 ];

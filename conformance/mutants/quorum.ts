@@ -314,4 +314,28 @@ export const quorumMutants: readonly Mutant[] = [
     to: "this.#feed.appended(this.log.appendControl([{ type: 'KRAFT_VOTERS', value: voters.toRecord() }], this.epoch, now));",
     killedBy: 'quorum/changed-voters',
   },
+  {
+    id: 'QUO-079-a',
+    requirement: 'QUO-079',
+    file: 'reference/cluster/quorum/role-requests.ts',
+    from: 'lastOffset: log.endOffset,',
+    to: 'lastOffset: log.endOffset + 1,',
+    killedBy: 'quorum/new-leader',
+  },
+  {
+    id: 'QUO-005-a',
+    requirement: 'QUO-005',
+    file: 'reference/cluster/quorum/leader-state.ts',
+    from: 'replicated <= this.epochStartOffset',
+    to: 'replicated < this.epochStartOffset',
+    killedBy: 'quorum/new-leader',
+  },
+  {
+    id: 'QUO-006-a',
+    requirement: 'QUO-006',
+    file: 'reference/cluster/quorum/raft-node.ts',
+    from: 'highWatermark: () => this.#committedOffset,',
+    to: 'highWatermark: () => undefined,',
+    killedBy: 'quorum/new-leader',
+  },
 ];

@@ -382,6 +382,7 @@ import leaderAndIsrFollowsTheLeader from './leader-and-isr/follows-the-leader.ca
 import leaderAndIsrLeaderEpochs from './leader-and-isr/leader-epochs.case.ts';
 import leaderAndIsrNewPartition from './leader-and-isr/new-partition.case.ts';
 import leaderAndIsrNewerController from './leader-and-isr/newer-controller.case.ts';
+import leaderAndIsrOneProposalAtATime from './leader-and-isr/one-proposal-at-a-time.case.ts';
 import leaderAndIsrOneRequestAtATime from './leader-and-isr/one-request-at-a-time.case.ts';
 import leaderAndIsrSilentBroker from './leader-and-isr/silent-broker.case.ts';
 import leaderAndIsrStaleEpochs from './leader-and-isr/stale-epochs.case.ts';
@@ -617,6 +618,7 @@ import quorumKilledLeader from './quorum/killed-leader.case.ts';
 import quorumLaterEpoch from './quorum/later-epoch.case.ts';
 import quorumListedControllers from './quorum/listed-controllers.case.ts';
 import quorumLostMajority from './quorum/lost-majority.case.ts';
+import quorumNewLeader from './quorum/new-leader.case.ts';
 import quorumObservers from './quorum/observers.case.ts';
 import quorumOneVote from './quorum/one-vote.case.ts';
 import quorumRefusedCandidate from './quorum/refused-candidate.case.ts';
@@ -1168,6 +1170,7 @@ export const cases: readonly CaseDefinition[] = [
   leaderAndIsrLeaderEpochs,
   leaderAndIsrNewPartition,
   leaderAndIsrNewerController,
+  leaderAndIsrOneProposalAtATime,
   leaderAndIsrOneRequestAtATime,
   leaderAndIsrSilentBroker,
   leaderAndIsrStaleEpochs,
@@ -1403,6 +1406,7 @@ export const cases: readonly CaseDefinition[] = [
   quorumLaterEpoch,
   quorumListedControllers,
   quorumLostMajority,
+  quorumNewLeader,
   quorumObservers,
   quorumOneVote,
   quorumRefusedCandidate,

@@ -503,4 +503,15 @@ export const quo = area('QUO', {
     seenBy: ['wire'],
     source: [`${ADD_VOTER}#handleAddVoterRequest`, 'KIP-853'],
   }),
+  'QUO-079': must({
+    title: 'A candidate names the end of its log, and announces its epoch',
+    text: `A Vote MUST name the log end offset of the candidate and the epoch of its last record. The elected leader MUST send
+      BeginQuorumEpoch for the epoch of this Vote to the other voters, and MUST append a batch of that epoch.`,
+    why: 'Voters compare this log with their own, and learn of the leader only from it or from each other.',
+    profile: 'internal',
+    harm: 'data',
+    applies: kraft,
+    seenBy: ['wire', 'lifecycle'],
+    source: [`${RAFT}#buildVoteRequest`, 'KIP-595'],
+  }),
 });

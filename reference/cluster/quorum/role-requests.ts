@@ -61,7 +61,7 @@ export function askForVote(
     replicaDirectoryId: self.directoryId,
     voterDirectoryId: voter.directoryId,
     lastOffsetEpoch: log.epoch,
-    lastOffset: log.endOffset,
+    lastOffset: log.endOffset, // QUO-079
     preVote: role.name === 'Prospective',
   };
   const topics = [{ topicName: CLUSTER_METADATA_TOPIC, partitions: [partition] }];

@@ -1,0 +1,94 @@
+import { defineCase } from '../../case.ts';
+import type { NodeRequest } from '../../driver/client.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { onlyRow, rowsOf } from '../guarantees/brokers.ts';
+import { fetchAsFollower } from '../support/follower-fetch.ts';
+import { ForgedController } from '../support/forged-controller.ts';
+import { eventually, sorted } from '../support/replicas.ts';
+import { withoutController } from '../support/zk-controller.ts';
+import { goodAnswer, silence, ZkPuppet } from '../support/zk-puppet.ts';
+
+const [first, second] = [901, 902];
+const ineligible = 107;
+
+/** The partition epoch and the ISR of a proposal. */
+function proposed(request: NodeRequest | undefined): unknown {
+  const { partitionEpoch, newIsrWithEpochs } = onlyRow(request?.body.topics) ?? {};
+  return [partitionEpoch, sorted(rowsOf(newIsrWithEpochs).map(({ brokerId }) => brokerId))];
+}
+
+export default defineCase({
+  id: 'leader-and-isr/one-proposal-at-a-time',
+  why: 'A second proposal would be based on an ISR that the controller may have replaced.',
+  checks: ['ISR-006'],
+  needs: ['zookeeper', 'listen'],
+  apis: { AlterPartition: 3, Fetch: 15 },
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const [node] = cluster.nodes as [number];
+    const topic = topicName();
+    const { topicId } = await client.createTopic(topic, { replicas: [node] });
+    const [controller, other] = [
+      await ZkPuppet.register(context, first),
+      await ZkPuppet.register(context, second),
+    ];
+    const { zookeeper } = controller;
+    await withoutController(
+      { client, zookeeper },
+      [node],
+      JSON.stringify({ version: 2, brokerid: first, timestamp: '0', kraftControllerEpoch: -1 }),
+    );
+    const forged = await ForgedController.open(context, node);
+    const state = { leaderEpoch: 5, replicas: [node, first, second], isr: [node] };
+    await forged.updateMetadata(topic, state, { controllerId: first });
+    await forged.leaderAndIsr(topic, { ...state, partitionEpoch: 7 }, { controllerId: first });
+
+    const { apiKeys } = await client.request('ApiVersions', 0, {});
+    controller.answerTo = (request) => {
+      if (request.api === 'ApiVersions') return { errorCode: 0, apiKeys: apiKeys! };
+      return request.api === 'AlterPartition' ? silence : goodAnswer(request);
+    };
+    const catchUp = async ({ id }: ZkPuppet): Promise<unknown> =>
+      await fetchAsFollower(context, { id, epoch: -1n }, { node, topic });
+    /** The next proposal, while this follower shows that it is in sync. */
+    const proposalFor = async (follower: ZkPuppet): Promise<NodeRequest | undefined> =>
+      await eventually(
+        client,
+        async () => {
+          await catchUp(follower);
+          await controller.look();
+          return controller.waiting;
+        },
+        (request) => request !== undefined,
+      );
+    const answer = async (request: NodeRequest, result: Tree): Promise<void> =>
+      await controller.answer(request, {
+        errorCode: 0,
+        topics: [{ topicId, partitions: [{ partitionIndex: 0, ...result }] }],
+      });
+
+    const one = await proposalFor(controller);
+    expect('ISR-006', proposed(one), 'partition epoch and ISR of the first proposal')
+      .equals([7, [node, first]])
+      .orStop();
+    await catchUp(other);
+    await answer(one!, {
+      errorCode: 0,
+      leaderId: node,
+      leaderEpoch: 5,
+      isr: [node, first],
+      leaderRecoveryState: 0,
+      partitionEpoch: 8,
+    });
+    const two = await proposalFor(other);
+    expect('ISR-006', proposed(two), 'the proposal after the response')
+      .equals([8, [node, first, second]])
+      .orStop();
+    await answer(two!, { errorCode: ineligible });
+    expect('ISR-006', proposed(await proposalFor(other)), 'the proposal after INELIGIBLE_REPLICA').equals(
+      proposed(two),
+    );
+  },
+});

@@ -1,0 +1,69 @@
+import { defineCase } from '../../case.ts';
+import { parseBatches } from '../../wire/batch.ts';
+import { eventually } from '../support/replicas.ts';
+import { ListeningVoter } from './listening-voter.ts';
+import { patient } from './voters.ts';
+
+export default defineCase({
+  id: 'quorum/new-leader',
+  why: 'Between its election and the first commit of its epoch, a leader does not know what is committed.',
+  checks: ['QUO-079', 'QUO-005', 'QUO-006'],
+  since: '4.1',
+  controllers: 3,
+  needs: ['crash', 'listen', 'config'],
+  config: patient,
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect } = context;
+    const voter = await ListeningVoter.open(context);
+    const begun = await voter.until('BeginQuorumEpoch');
+    expect('QUO-079', begun?.leaderId, 'leader in BeginQuorumEpoch after the vote was granted')
+      .equals(voter.node)
+      .orStop();
+    const epoch = Number(begun?.leaderEpoch);
+    const vote = voter.received.findLast(({ api }) => api === 'Vote')?.partition ?? {};
+    expect(
+      'QUO-079',
+      [vote.preVote, vote.replicaEpoch, vote.replicaId],
+      'pre_vote, epoch and candidate of the last Vote',
+    )
+      .equals([false, epoch, voter.node])
+      .orStop();
+
+    // This voter has all records of earlier epochs, and so has a majority.
+    const [end, lastEpoch] = [vote.lastOffset as bigint, vote.lastOffsetEpoch as number];
+    await voter.fetch(epoch, end, lastEpoch);
+    const { records, highWatermark } = await voter.fetch(epoch, end, lastEpoch);
+    const [first] = parseBatches((records ?? new Uint8Array(0)) as Uint8Array, { tolerant: true });
+    expect(
+      'QUO-079',
+      [first?.baseOffset, first?.partitionLeaderEpoch],
+      'offset and epoch of the batch behind the log that the Vote names',
+    )
+      .equals([end, epoch])
+      .orStop();
+    expect('QUO-005', highWatermark, 'high watermark without a record of the new epoch').equals(-1n);
+    const committed = end + BigInt(first?.records.length ?? 0);
+    const after = await eventually(
+      client,
+      async () => (await voter.fetch(epoch, committed, epoch)).highWatermark,
+      (found) => found !== -1n,
+    );
+    expect('QUO-005', after, 'high watermark with its first batch').equals(committed).orStop();
+
+    // The next leader claims to lack that batch.
+    await voter.lead(epoch + 1, { errorCode: 0, divergingEpoch: { epoch: lastEpoch, endOffset: end } });
+    const hasEnded = async (): Promise<boolean> => !(await cluster.isAlive(voter.node));
+    await voter.until('Fetch', hasEnded);
+    const next = await voter.until('Fetch', hasEnded);
+    expect('QUO-006', next?.fetchOffset ?? committed, 'offset of the next Fetch, if there is one')
+      .atLeast(committed)
+      .orStop();
+    expect(
+      'QUO-006',
+      await eventually(client, hasEnded, (ended) => ended),
+      'the controller has ended',
+    ).equals(true);
+  },
+});
