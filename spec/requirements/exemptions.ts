@@ -140,4 +140,10 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
   'MIG-019': notSetUp(
     'No adapter operation changes the setting of a cluster in KRaft mode. A unit test covers it.',
   ),
+  'AUN-024': notSetUp(
+    'No operation gives a subject the keys of an issuer. A test of the reference signs tokens and checks each condition.',
+  ),
+  'AUN-039': notSetUp(
+    'The nodes of a secured subject reach each other as its adapter has set them up. Tests of the reference run clusters with each mechanism.',
+  ),
 };
