@@ -22,6 +22,7 @@ import {
 import { pictureFiles } from '../docs/pictures/index.ts';
 import { clientsPage } from './clients/clients-page.ts';
 import { killMatrixPage } from './mutants/kill-matrix.ts';
+import { scorePages } from './mutants/score/pages.ts';
 import { libraryExamples, libraryLineSchema, operationsPage, requirementsJson } from './operations-page.ts';
 
 export interface Generator {
@@ -83,7 +84,9 @@ const killMatrix: Generator = {
   generate: async () => new Map([['docs/generated/kill-matrix.md', killMatrixPage(await loadMutants())]]),
 };
 
-export const generators: readonly Generator[] = [ledger, operations, recordings, pictures, killMatrix];
+const score: Generator = { name: 'mutation score', generate: async () => scorePages() };
+
+export const generators: readonly Generator[] = [ledger, operations, recordings, pictures, killMatrix, score];
 
 /** Generators that are programs of their own; each writes its files, or with `--check` ends with 1 when they are out of date. */
 export const generatorPrograms: readonly string[] = [

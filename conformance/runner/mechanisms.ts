@@ -1,6 +1,6 @@
 /** The mechanisms in the order of the chapters. Chapter, reference folder and suite of a mechanism have the same slug. */
 export const mechanisms = [
-  { slug: 'protocol', title: 'Protocol', areas: ['WIRE'] },
+  { slug: 'protocol', title: 'Protocol', areas: ['WIRE', 'RSP'] },
   { slug: 'requests', title: 'Requests', areas: ['PIPE'] },
   { slug: 'purgatory', title: 'Purgatory', areas: ['PURG'] },
   { slug: 'records', title: 'Records', areas: ['BAT'] },

@@ -46,6 +46,7 @@ import { rcv } from './rcv.ts';
 import { reg } from './reg.ts';
 import { rep } from './rep.ts';
 import { ret } from './ret.ts';
+import { rsp } from './rsp.ts';
 import { shd } from './shd.ts';
 import { snp } from './snp.ts';
 import { stm } from './stm.ts';
@@ -109,6 +110,7 @@ const byId = {
   ...aun,
   ...acl,
   ...qta,
+  ...rsp,
 };
 
 export type RequirementId = keyof typeof byId;
