@@ -124,6 +124,12 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
   'STM-001': hidden('Only the controller knows these states. A unit test covers the table.'),
   'STM-002': hidden('Only the controller knows these states. A unit test covers the table.'),
   'SNP-003': notSetUp('Only a power failure shows it. A unit test cuts the power at every disk operation.'),
+  'ACL-026': hidden(
+    'A case cannot hold a node in the middle of its start. Unit tests and the intruder of the simulator check it.',
+  ),
+  'ACL-032': hidden(
+    'Accounts reach only the listeners of brokers. A unit test sends each request to a controller.',
+  ),
   'MIG-001': hidden(
     'Responses do not name the state. A unit test compares the table of the reference with that of the chapter.',
   ),
