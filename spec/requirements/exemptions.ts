@@ -66,8 +66,6 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
     'Responses do not name the role. A unit test compares the table of the reference with that of the chapter.',
   ),
   'QUO-004': notSetUp('The runner starts no cluster that cannot work. A unit test covers it.'),
-  'QUO-005': notSetUp('It takes two lost leaders between two fetches. The simulator covers them.'),
-  'QUO-006': notSetUp('It takes a quorum that has lost a majority of its disks. A unit test covers it.'),
   'FSN-020': {
     missing: ['case', 'mutant'],
     reason: 'environment',
@@ -96,7 +94,6 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
     reason: 'environment',
     why: 'No adapter operation makes a single disk call fail. The crash-point tests do so at every call of the reference.',
   },
-  'ISR-006': notSetUp('Only the controller sees what a leader proposes. A unit test plays the controller.'),
   'ISR-007': {
     missing: ['mutant'],
     reason: 'not-observable',
