@@ -24,6 +24,7 @@ import { clientsPage } from './clients/clients-page.ts';
 import { killMatrixPage } from './mutants/kill-matrix.ts';
 import { scorePages } from './mutants/score/pages.ts';
 import { libraryExamples, libraryLineSchema, operationsPage, requirementsJson } from './operations-page.ts';
+import { schemaFiles } from './schemas/index.ts';
 
 export interface Generator {
   readonly name: string;
@@ -86,7 +87,17 @@ const killMatrix: Generator = {
 
 const score: Generator = { name: 'mutation score', generate: async () => scorePages() };
 
-export const generators: readonly Generator[] = [ledger, operations, recordings, pictures, killMatrix, score];
+const schemas: Generator = { name: 'schemas', generate: async () => schemaFiles() };
+
+export const generators: readonly Generator[] = [
+  ledger,
+  operations,
+  schemas,
+  recordings,
+  pictures,
+  killMatrix,
+  score,
+];
 
 /** Generators that are programs of their own; each writes its files, or with `--check` ends with 1 when they are out of date. */
 export const generatorPrograms: readonly string[] = [
