@@ -8,6 +8,7 @@ export const countNames = {
   groupsChecked: 'offsets of former groups checked',
   assignments: 'assignments of consumers',
   settingChanges: 'changes of settings',
+  refusals: 'requests of the intruder refused',
   cancellations: 'reassignments cancelled',
   committed: 'records committed',
   leaders: 'leaders elected',

@@ -61,3 +61,10 @@ test(`acknowledged records survive with the default timeouts, seed ${seed}`, LON
   expect(violation).toBeUndefined();
   expect(counts.acknowledged).toBeGreaterThan(20);
 });
+
+test(`a user with a Deny changes nothing during a migration, seed ${seed}`, LONG, () => {
+  const plan = planRun({ mode: 'migration', brokers: 3, seed, durationMs: 5_000, kinds: ['crash', 'cut'] });
+  const { violation, counts } = simulate({ ...plan, clients: ['administrator', 'intruder'] });
+  expect(violation).toBeUndefined();
+  expect(counts.refusals).toBeGreaterThan(20);
+});

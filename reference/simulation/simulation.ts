@@ -8,11 +8,13 @@
  * Units   virtual milliseconds.
  * Errors  a violation is part of the result; an exception is a bug of the simulation.
  */
+
 import { InvariantBroken } from '../core/base/assert.ts';
 import { nodeCompression } from '../hosts/node/ports/compression.ts';
 import { nodeDigest } from '../hosts/node/ports/digest.ts';
 import { SimCluster } from '../hosts/sim/sim-cluster.ts';
 import { BrokerScenario } from './broker-scenario.ts';
+import { clientKinds } from './clients/client-node.ts';
 import { type Counts, noCounts } from './counts.ts';
 import { Faults } from './faults.ts';
 import { Journal, type JournalEntry } from './journal.ts';
@@ -61,7 +63,8 @@ const SETTLE_CHECK_MS = 500;
 const LONGEST_WAIT_MS = 600_000;
 
 export function simulate(plan: RunPlan, options: SimulationOptions = {}): SimulationResult {
-  const simulation = new Simulation(plan, options);
+  const config = Object.assign({}, plan.config, ...plan.clients.map((name) => clientKinds[name].settings));
+  const simulation = new Simulation({ ...plan, config }, options);
   try {
     simulation.run();
     simulation.settle();

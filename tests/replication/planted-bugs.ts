@@ -281,7 +281,9 @@ async function main(name = '', first?: string): Promise<void> {
     const nodes = mode === 'quorum' ? { brokers: 0, controllers: 3 } : { brokers: 3 };
     const plan = planRun({ ...nodes, seed, durationMs: DURATION_MS, kinds, mode });
     if (client !== undefined && !plan.clients.includes(client)) continue;
-    const clients = plan.clients.filter((one) => client !== undefined || !OF_GROUPS.test(one));
+    const clients = plan.clients.filter((one) =>
+      one === 'intruder' ? one === client : client !== undefined || !OF_GROUPS.test(one),
+    );
     const { violation } = simulate({ ...plan, clients });
     if (violation === undefined) continue;
     process.stdout.write(`Seed ${seed}: ${violation.message}\n`);

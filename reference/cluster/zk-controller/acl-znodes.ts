@@ -2,13 +2,14 @@
  * Reads and changes the ACLs in ZooKeeper. Any broker may change them.
  *
  * Shape   steps. A change is written with the version that was read, and begun again if another broker was quicker.
- * Errors  42 for a name that no znode can have and for too many ACLs on one pattern; −1 if ZooKeeper refuses the write.
+ * Errors  42 for a name that no znode can have and for too many ACLs on one pattern; 41 once a migration has taken over; −1 if ZooKeeper refuses the write.
  * Source  kafka@3.9:core/src/main/scala/kafka/security/authorizer/AclAuthorizer.scala#updateResourceAcls, #loadAllAcls
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { type Acl, aclKey, type ResourcePattern } from '../../security/authorization/acl.ts';
 import { type AclResult, SUCCESS } from '../../security/authorization/acl-store.ts';
-import { isZkFailure, type ZkErrorName, type ZkWrite } from '../../zookeeper/api/zookeeper.ts';
+import { isZkFailure, type ZkCheck, type ZkErrorName, type ZkWrite } from '../../zookeeper/api/zookeeper.ts';
 import {
   ACL_FOLDERS,
   aclChange,
@@ -18,6 +19,8 @@ import {
   encodeAcls,
   isZnodeName,
 } from '../../zookeeper/znodes/acls.ts';
+import { decodeController } from '../../zookeeper/znodes/controller.ts';
+import { CONTROLLER_EPOCH_PATH, CONTROLLER_PATH } from '../../zookeeper/znodes/paths.ts';
 import { topicFault } from '../controller/topic-fault.ts';
 import { ask, askAll, type Steps } from './steps.ts';
 import { MAX_ZNODE_BYTES } from './znode-bounds.ts';
@@ -74,6 +77,19 @@ export const isTooLarge = (write: ZkWrite): boolean =>
 const CONFLICTS: ReadonlySet<ZkErrorName> = new Set(['bad-version', 'node-exists', 'no-node']);
 const MOST_ATTEMPTS = 10;
 
+/**
+ * A migration that takes over the cluster raises the controller epoch. An ACL that is written later would be missing in its copy.
+ * `undefined` if it has taken over.
+ */
+function* migrationFence(): Steps<readonly ZkCheck[] | undefined> {
+  const epoch = yield* ask({ op: 'getData', path: CONTROLLER_EPOCH_PATH });
+  const controller = yield* ask({ op: 'getData', path: CONTROLLER_PATH });
+  if (!isZkFailure(controller) && (decodeController(controller.data)?.kraftEpoch ?? 0) > 0) return undefined;
+  return isZkFailure(epoch)
+    ? []
+    : [{ op: 'check', path: CONTROLLER_EPOCH_PATH, version: epoch.stat.version }];
+}
+
 /** Adds and removes ACLs of one pattern. */
 export function* changeAcls(
   pattern: ResourcePattern,
@@ -82,6 +98,9 @@ export function* changeAcls(
   if (!isZnodeName(pattern.resourceName))
     return topicFault(errorCodes.INVALID_REQUEST, 'ZooKeeper cannot store a resource with this name.');
   for (let attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
+    const fence = yield* migrationFence();
+    if (fence === undefined)
+      return topicFault(errorCodes.NOT_CONTROLLER, 'The KRaft controllers decide ACLs now.');
     const [znode] = yield* readAclZnodes([pattern]);
     const acls = new Map([...znode!.acls, ...added].map((acl) => [aclKey(acl), acl]));
     for (const acl of removed) acls.delete(aclKey(acl));
@@ -92,7 +111,8 @@ export function* changeAcls(
         `The ACLs of a resource take at most ${MAX_ZNODE_BYTES} bytes.`,
       );
     // The notification is written with the change, so that no broker misses a change whose writer has crashed.
-    const answer = write && (yield* ask({ op: 'multi', operations: [write, aclNotification(pattern)] }));
+    const answer =
+      write && (yield* ask({ op: 'multi', operations: [...fence, write, aclNotification(pattern)] }));
     if (answer === undefined || !isZkFailure(answer)) return SUCCESS;
     if (!CONFLICTS.has(answer.failed)) break;
   }

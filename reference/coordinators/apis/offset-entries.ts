@@ -11,7 +11,7 @@ import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { MetadataImage, TopicImage } from '../../cluster/metadata/image.ts';
 import type { Int64 } from '../../core/protocol/int64.ts';
-import { type Access, UNRESTRICTED } from '../../security/authorization/access.ts';
+import type { Access } from '../../security/authorization/access.ts';
 import { offsetKey, offsetValue } from '../committed-offsets/offset-records.ts';
 import type { CommittedPartition } from '../consumer-groups/offset-rules.ts';
 import type { CoordinatorRecord } from '../log/partition-writer.ts';
@@ -44,12 +44,7 @@ export interface Entry {
 }
 
 /** Every partition has a verdict; those that exist may still get a better one. */
-export function entriesOf(
-  asked: readonly TopicAsked[],
-  image: MetadataImage,
-  access: Access = UNRESTRICTED,
-  byId = false,
-) {
+export function entriesOf(asked: readonly TopicAsked[], image: MetadataImage, access: Access, byId = false) {
   const known: Entry[] = [];
   const topics = asked.map(({ name, topicId = '', partitions }) => {
     const topic = byId ? image.topicsById.get(topicId) : image.topics.get(name);

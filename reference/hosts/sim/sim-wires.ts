@@ -119,8 +119,12 @@ export class SimWires {
     if (line !== undefined) line.paused = paused;
   }
 
-  /** Opens a connection between two nodes. */
-  #connect(from: number, address: NodeAddress, listener: PeerListener): number {
+  /** Opens a connection between two nodes. All listeners of a broker have one port, so the address may name one. */
+  #connect(
+    from: number,
+    address: NodeAddress & { readonly listenerName?: string },
+    listener: PeerListener,
+  ): number {
     const { links, nowMs, hasNode } = this.#context;
     const line = this.newLine(from, listener);
     const accepted = this.#accepted.get(address.port);
@@ -136,6 +140,7 @@ export class SimWires {
     line.nextStateMs = Number.POSITIVE_INFINITY;
     line.peer = this.newLine(to);
     line.peer.peer = line;
+    line.peer.listenerName = address.listenerName;
     line.peer.isForController = isControllerPort(address.port);
     line.peer.nextStateMs = links.arrival(from, to, nowMs());
     return line.id;

@@ -29,7 +29,7 @@ export interface BrokerContext {
   readonly config: () => BrokerConfig;
   readonly ports: { readonly random: Random; readonly digest: Digest };
   /** Absent without `authorizer.class.name`. */
-  readonly authorizer?: Authorizer | undefined;
+  readonly authorizer: Authorizer | undefined;
   readonly security: Pick<NodeSecurity, 'tokens' | 'cryptography'>;
   /** Absent in KRaft mode. */
   readonly zookeeperMode?: { readonly controllerId: () => number };

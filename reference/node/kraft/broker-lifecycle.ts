@@ -73,7 +73,8 @@ export class BrokerLifecycle implements Actor {
   #follows = false;
   #hasBegun = false;
   /** Why the last attempt to register has failed. */
-  #obstacle = 'no active controller has answered. Start the controllers, and check their addresses';
+  #obstacle =
+    'no active controller has answered. Start the controllers, and check their addresses. With an authorizer, super.users must have the principals of all nodes';
   /** When the state cannot go on any longer. */
   #endsAt: MonotonicMs | undefined;
 

@@ -3,6 +3,7 @@
  *
  * Errors  a client that finds a violation throws, which ends the node; `SimCluster.alive` has the message.
  */
+
 import type { Actor, Now } from '../../core/base/actor.ts';
 import { type MonotonicMs, monotonicMs } from '../../core/base/ids.ts';
 import { Channels } from '../../network/channels/channels.ts';
@@ -13,6 +14,7 @@ import type { Client, ClientContext } from './client.ts';
 import { Committer } from './committer.ts';
 import { Configurer } from './configurer.ts';
 import { Consumer } from './consumer.ts';
+import { Intruder, SETTINGS_WITH_INTRUDER } from './intruder.ts';
 import { Member, type Owners } from './member.ts';
 import { MinIsrOperator } from './min-isr-operator.ts';
 import { OffsetKeeper } from './offset-keeper.ts';
@@ -35,6 +37,8 @@ interface ClientKind {
   readonly onlyIn?: Mode;
   /** It can leave a committed record on one broker alone, which then must not lose what it has written. */
   readonly leavesOneCopy?: boolean;
+  /** Of all nodes, in a run with this client. */
+  readonly settings?: Readonly<Record<string, string>>;
 }
 
 const simply = (Kind: new (name: string, context: ClientContext) => Client): ClientKind => ({
@@ -73,6 +77,7 @@ const KINDS = {
   configurer: { ...simply(Configurer), percent: 60 },
   'min-isr-operator': { ...simply(MinIsrOperator), percent: 30, leavesOneCopy: true },
   reassigner: { ...simply(Reassigner), percent: 25, leavesOneCopy: true },
+  intruder: { ...simply(Intruder), percent: 25, settings: SETTINGS_WITH_INTRUDER },
   'zookeeper-shell': { ...simply(ZooKeeperShell), onlyIn: 'zk' },
 } as const satisfies Record<string, ClientKind>;
 
@@ -91,7 +96,13 @@ export class ClientNode implements Actor {
     const groups: Groups = { owners: new Map(), consumers: [] };
     this.#clients = names.map((name) => clientKinds[name].make(name, { ...given, channels }, groups));
     const shells = this.#clients.filter((client) => client instanceof ZooKeeperShell);
-    this.actors = [channels, this, ...shells.map(({ zookeeper }) => zookeeper)];
+    const intruders = this.#clients.filter((client) => client instanceof Intruder);
+    this.actors = [
+      channels,
+      this,
+      ...shells.map(({ zookeeper }) => zookeeper),
+      ...intruders.map((one) => one.channels),
+    ];
   }
 
   /** What has not ended yet. */
