@@ -319,15 +319,17 @@ export const quotasMutants: readonly Mutant[] = [
     to: "/[!'()~]/g",
     killedBy: 'quotas/znodes',
     mode: 'zk',
+    release: '3.9.2',
   },
   {
     id: 'QTA-033-a',
     requirement: 'QTA-033',
     file: 'reference/cluster/migration/read-cluster.ts',
-    from: '...(yield* readQuotaRecords()), ',
+    from: '...(yield* readQuotaRecords()),',
     to: '',
     killedBy: 'quotas/migration',
     mode: 'zk',
+    release: '3.9.2',
   },
   {
     id: 'QTA-033-b',
@@ -337,6 +339,7 @@ export const quotasMutants: readonly Mutant[] = [
     to: 'quotas: [],',
     killedBy: 'quotas/migration',
     mode: 'zk',
+    release: '3.9.2',
   },
   {
     id: 'QTA-034-a',

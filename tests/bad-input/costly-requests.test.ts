@@ -8,7 +8,7 @@ import { encodedAnswer } from '../../reference/network/requests/response.ts';
 import { ask } from '../../reference/testing/sim-client.ts';
 import { apiKeys } from '../../spec/protocol/api-keys.ts';
 import { watched } from '../support/campaign-process.ts';
-import { UsedCluster } from './used-cluster.ts';
+import { shapes, UsedCluster } from './used-cluster.ts';
 
 const SEED = Number(process.env.KTCK_SEED ?? 1);
 const times = (count, value) => new Array(count).fill(value);
@@ -74,6 +74,6 @@ test.each([
 
 test(`every kind of cluster survives extreme requests, seed ${SEED}`, { timeout: 180_000 }, async () => {
   vi.stubEnv('NODE_OPTIONS', '--max-old-space-size=768');
-  const counts = await watched('bad-input/extreme-requests.ts', ['--clusters', '3', '--seed', `${SEED}`]);
+  const counts = await watched('bad-input/extreme-requests.ts', ['--clusters', `${shapes.length}`, '--seed', `${SEED}`]);
   expect(counts.accepted).toBeGreaterThan(30);
 });

@@ -2,7 +2,7 @@
  * Sends valid requests with extreme values, of every API and version that a node advertises, to simulated clusters. No node may end, and
  * each must start again on what the requests have stored.
  *
- *     npm run fuzz -- --clusters 300 --seed 7 [--shape single|kraft|zk] [--shrink]
+ *     npm run fuzz -- --clusters 300 --seed 7 [--shape single|kraft|zk|secured|secured-zk] [--shrink]
  *
  * Shape   each cluster has its own seed. The program prints one line for each, and its counts at the end.
  * Units   waits are virtual milliseconds.
@@ -10,8 +10,6 @@
  */
 import { inspect, parseArgs } from 'node:util';
 import { shrink } from '../../conformance/properties/shrink.ts';
-import { codec } from '../../reference/core/protocol/codec.ts';
-import { decodeResponseHeader, encodeRequest } from '../../reference/core/protocol/headers.ts';
 import { planMessage } from '../../reference/core/protocol/schema.ts';
 import { seededRandom } from '../../reference/testing/disk-random.ts';
 import { ask } from '../../reference/testing/sim-client.ts';
@@ -19,6 +17,8 @@ import { type ApiName, apiKeys } from '../../spec/protocol/api-keys.ts';
 import { hasError } from '../support/has-error.ts';
 import { boundaryValues } from './boundary-values.ts';
 import { ExtremeValues, type Vocabulary } from './extreme-values.ts';
+import { SECURITY_APIS, SECURITY_SAMPLES, USER } from './security-samples.ts';
+import { askOn } from './sim-login.ts';
 import { GROUPS, type Shape, shapes, TOPICS, TRANSACTIONAL_ID, UsedCluster } from './used-cluster.ts';
 
 const REQUESTS_A_CLUSTER = 200;
@@ -34,6 +34,8 @@ interface Step {
   readonly api: ApiName;
   readonly version: number;
   readonly clientId: string;
+  /** The request comes after a login. */
+  readonly user: string | undefined;
   readonly body: unknown;
 }
 
@@ -66,22 +68,21 @@ const vocabularyOf = (shape: Shape, { nodes }: UsedCluster): Vocabulary => ({
     clientSoftwareName: ['a'],
     clientSoftwareVersion: ['1'],
   },
+  samples: SECURITY_SAMPLES,
   // A limit of 0 connections is honoured, and would lock the next requests out.
   settings: (['topic', 'topic', 'topic', 'topic', 'broker'] as const)
-    .flatMap((scope) => boundaryValues(shape === 'zk' ? '3.9.2' : '4.3.1', scope))
+    .flatMap((scope) => boundaryValues(shape.endsWith('zk') ? '3.9.2' : '4.3.1', scope))
     .filter(({ name }) => !name.startsWith('max.connections')),
 });
 
 /** The response, or `undefined` if the connection was closed or the request waits. */
-function send({ sim }: UsedCluster, { node, api, version, clientId, body }: Step): unknown {
+function send(cluster: UsedCluster, { node, api, version, clientId, user, body }: Step): unknown {
+  const { sim } = cluster;
   if (!sim.node(node).accepts) return undefined;
-  const line = sim.open(node);
-  sim.send(line, encodeRequest(api as never, version, { correlationId: 1, clientId }, body as never));
-  const received = sim.receive(line, ANSWER_WAIT_MS);
+  const line = cluster.open(node, user);
+  const response = askOn(sim, line, [api as never, version, body as never], { clientId, waitMs: ANSWER_WAIT_MS });
   sim.close(line);
-  if (!('frame' in received)) return undefined;
-  const { end } = decodeResponseHeader(apiKeys[api], version, received.frame);
-  return codec(`${api}Response` as never, version).decode(received.frame, end).value;
+  return response;
 }
 
 /** Draws and sends the requests of one cluster; `steps` receives each before it is sent. */
@@ -97,6 +98,8 @@ function explore(shape: Shape, seed: number, steps: Step[], counts: Counts): voi
   );
   // Some of the APIs only, so that they meet each other more often, and most clusters keep their topics and brokers.
   const keys = new Set(Array.from({ length: 3 + draw(20) }, () => served[draw(served.length)]!.apiKey));
+  if (cluster.isSecured) for (const name of SECURITY_APIS) if (draw(2) === 0) keys.add(apiKeys[name]);
+  const users = cluster.isSecured ? [undefined, 'admin', USER] : [undefined];
   const chosen = served.filter(({ apiKey }) => keys.has(apiKey));
   while (steps.length < REQUESTS_A_CLUSTER) {
     const { node, apiKey, minVersion, maxVersion } = chosen[draw(chosen.length)]!;
@@ -108,6 +111,7 @@ function explore(shape: Shape, seed: number, steps: Step[], counts: Counts): voi
       api,
       version,
       clientId,
+      user: users[draw(users.length)],
       body: values.message(planMessage(`${api}Request`, version)!),
     };
     steps.push(step);

@@ -47,6 +47,8 @@ export interface Vocabulary {
   /** Values that make sense, by the meaning of the field. */
   readonly usual: Readonly<Record<string, readonly unknown[]>>;
   readonly settings: readonly Setting[];
+  /** Fields whose values make sense only together. */
+  readonly samples: readonly Readonly<Record<string, unknown>>[];
 }
 
 export class ExtremeValues {
@@ -57,6 +59,8 @@ export class ExtremeValues {
   /** In the present request one value in so many is extreme. */
   #extremeOneIn = 1;
   #elementsLeft = 0;
+  /** Of the latest delegation token. */
+  #hmac: Uint8Array | undefined;
 
   constructor(draw: (bound: number) => number, vocabulary: Vocabulary) {
     this.#draw = draw;
@@ -73,6 +77,7 @@ export class ExtremeValues {
   /** Remembers the latest ids and epochs in a response. */
   learn(value: unknown, field = ''): void {
     if (Array.isArray(value)) for (const element of value.slice(0, REMEMBERED)) this.learn(element, field);
+    else if (field === 'hmac' && value instanceof Uint8Array && value.length > 0) this.#hmac = value.slice();
     else if (typeof value === 'object' && value !== null && !(value instanceof Uint8Array))
       for (const [name, inner] of Object.entries(value)) this.learn(inner, name);
     else if (/(Id|Epoch|logDir)$/.test(field) && ![null, '', -1, UUIDS[0]].includes(value as never)) {
@@ -93,10 +98,22 @@ export class ExtremeValues {
   #struct(plan: StructPlan): Struct {
     const present = plan.fields.filter(({ place }) => place !== 'absent');
     const struct: Struct = Object.fromEntries(present.map((field) => [field.name, this.#field(field)]));
+    this.#applySample(struct);
     const isSetting = 'name' in struct && 'value' in struct;
     return isSetting && !this.#isExtreme()
       ? { ...struct, ...this.#oneOf(this.#vocabulary.settings) }
       : struct;
+  }
+
+  /** The sample with the most fields that the struct has; each of its values may stay a drawn one. */
+  #applySample(struct: Struct): void {
+    const fitting = this.#vocabulary.samples.filter((sample) =>
+      Object.entries(sample).every(([name, value]) => name in struct && (value === null || struct[name] === null || typeof value === typeof struct[name])),
+    );
+    const most = Math.max(0, ...fitting.map((sample) => Object.keys(sample).length));
+    if (most === 0) return;
+    const sample = this.#oneOf(fitting.filter((each) => Object.keys(each).length === most));
+    for (const [name, value] of Object.entries(sample)) if (!this.#isExtreme()) struct[name] = value;
   }
 
   #field({ name, type, nullable, place, fallback }: FieldPlan): unknown {
@@ -110,6 +127,7 @@ export class ExtremeValues {
     if (type.kind === 'array') return this.#array(name, type.element);
     if (type.scalar === 'bool') return this.#draw(2) === 0;
     if (type.scalar === 'records') return this.#bytes.records();
+    if (name === 'hmac' && this.#hmac !== undefined && !this.#isExtreme()) return this.#hmac;
     if (type.scalar === 'bytes') return this.#bytes.opaque(name);
     return this.#isExtreme() ? this.#extreme(type.scalar) : this.#usual(name, type.scalar);
   }

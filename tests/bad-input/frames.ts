@@ -18,6 +18,7 @@ import { nodeDigest } from '../../reference/hosts/node/ports/digest.ts';
 import { messageSet } from '../../reference/storage/legacy/write-messages.ts';
 import { seededRandom } from '../../reference/testing/disk-random.ts';
 import { advertisedVersions, type ReleaseName } from '../../spec/protocol/api-keys.ts';
+import { SECURITY_APIS } from './security-samples.ts';
 
 /** The topic that exists before the requests are sent. */
 export const TOPIC = 'orders';
@@ -27,6 +28,7 @@ const SERVED = new Set<string>([
   ...['Produce', 'Fetch', 'ListOffsets', 'OffsetForLeaderEpoch', 'DeleteRecords', 'CreatePartitions'],
   ...['DescribeConfigs', 'AlterConfigs', 'IncrementalAlterConfigs', 'DescribeLogDirs', 'AlterReplicaLogDirs'],
   ...['WriteTxnMarkers', 'DescribeProducers'],
+  ...SECURITY_APIS,
 ]);
 const SIZE_BYTES = 4;
 const PLACES = 65_536;

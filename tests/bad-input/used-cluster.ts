@@ -1,24 +1,29 @@
 /**
  * A simulated cluster that clients have used: topics with records, a classic group, a consumer group, offsets and an open transaction.
+ * A secured one also has ACLs, quotas, a SCRAM credential and a delegation token.
  *
  * Errors  a node that has ended, or that does not start again, throws.
  */
+import { mechanismOf } from '../../adapters/common/secured-cluster.ts';
 import { assert } from '../../reference/core/base/assert.ts';
 import type { Draft, Messages } from '../../reference/core/protocol/codec.ts';
 import type { SimCluster } from '../../reference/hosts/sim/sim-cluster.ts';
 import { simulated, startSimulated } from '../../reference/hosts/sim/start-simulated.ts';
 import type { PeerApi } from '../../reference/network/channels/channel.ts';
 import { ask, produce } from '../../reference/testing/sim-client.ts';
+import { hasError } from '../support/has-error.ts';
+import { ACLS, CREDENTIAL, QUOTAS, USER } from './security-samples.ts';
+import { askOn, logIn, SASL_LISTENER, securedConfig } from './sim-login.ts';
 
-/** One node that is broker and controller; two brokers and a controller; two brokers and ZooKeeper. */
-export const shapes = ['single', 'kraft', 'zk'] as const;
+/** One node that is broker and controller; two brokers and a controller; two brokers and ZooKeeper; the first and the last with SASL and ACLs. */
+export const shapes = ['single', 'kraft', 'zk', 'secured', 'secured-zk'] as const;
 export type Shape = (typeof shapes)[number];
 
 export const TOPICS = ['orders', 'tables'];
 export const GROUPS = ['classic', 'consumer'];
 export const TRANSACTIONAL_ID = 'open';
 
-const config = {
+const usualConfig = {
   'group.initial.rebalance.delay.ms': '0',
   'offsets.topic.num.partitions': '1',
   'offsets.topic.replication.factor': '1',
@@ -41,23 +46,38 @@ export class UsedCluster {
   /** The responses that made its state. */
   readonly responses: unknown[] = [];
 
+  readonly isSecured: boolean;
+  readonly #config: Readonly<Record<string, string>>;
+
   constructor(shape: Shape, seed: number) {
-    this.brokers = shape === 'single' ? [1] : [1, 2];
+    const [isSingle, isZk] = [shape === 'single' || shape === 'secured', shape.endsWith('zk')];
+    this.isSecured = shape.startsWith('secured');
+    const config = { ...usualConfig, ...(this.isSecured && securedConfig(isZk)) };
+    this.#config = config;
+    this.brokers = isSingle ? [1] : [1, 2];
     this.nodes = shape === 'kraft' ? [...this.brokers, THIRD_NODE] : this.brokers;
-    if (shape === 'single') {
+    if (isSingle) {
       this.sim = simulated({ brokers: 1 }, { seed });
       this.sim.startNode(1, config);
     } else
       this.sim = startSimulated(
-        shape === 'zk' ? { brokers: 2, hasZooKeeper: true } : { brokers: 2, controllers: 1 },
+        isZk ? { brokers: 2, hasZooKeeper: true } : { brokers: 2, controllers: 1 },
         { seed, config },
       );
     this.sim.advance(SETTLE_MS);
     this.#createTopics();
     this.#joinGroups();
     this.#openTransaction();
+    if (this.isSecured) this.#secure();
     this.#askAll('Metadata', 12, { topics: null });
     this.#askAll('DescribeLogDirs', 2, { topics: null });
+  }
+
+  /** A new connection; with a user, one that is logged in with PLAIN. */
+  open(node: number, user?: string): number {
+    const line = this.sim.open(node, user === undefined ? undefined : SASL_LISTENER);
+    if (user !== undefined) logIn(this.sim, line, mechanismOf(user));
+    return line;
   }
 
   expectAlive(): void {
@@ -72,7 +92,7 @@ export class UsedCluster {
     for (const node of this.nodes) this.sim.stopNode(node, 'kill');
     this.sim.advance(SESSION_END_MS);
     for (const node of this.nodes) {
-      const refused = this.sim.startNode(node, config);
+      const refused = this.sim.startNode(node, this.#config);
       if (refused !== undefined) throw new Error(`node ${node} does not start again: ${refused}`);
     }
   }
@@ -86,6 +106,21 @@ export class UsedCluster {
     const answers = this.brokers.flatMap((node) => ask(this.sim, node, name, version, body) ?? []);
     this.responses.push(...answers);
     return answers as Messages[`${Name}Response`][];
+  }
+
+  #secure(): void {
+    const entity = [{ entityType: 'user', entityName: USER }];
+    const line = this.open(1, USER);
+    const answers = [
+      ask(this.sim, 1, 'CreateAcls', 3, { creations: ACLS }),
+      ask(this.sim, 1, 'AlterUserScramCredentials', 0, { upsertions: [CREDENTIAL] }),
+      askOn(this.sim, line, ['CreateDelegationToken', 2, { maxLifetimeMs: -1 }]),
+      ask(this.sim, 1, 'AlterClientQuotas', 1, { entries: [{ entity, ops: QUOTAS }] }),
+    ];
+    this.sim.close(line);
+    assert(answers.every((answer) => answer !== undefined && !hasError(answer)), 'the cluster accepts ACLs, credentials, tokens and quotas');
+    this.responses.push(...answers);
+    this.sim.advance(SETTLE_MS);
   }
 
   #createTopics(): void {
