@@ -19,8 +19,8 @@ import { createPortable } from './load.ts';
 import { nameOf, Partner, type Stop } from './partner.ts';
 
 /** A directory then has snapshots of the metadata. */
-const manySnapshots = { 'metadata.log.max.record.bytes.between.snapshots': '2000' };
-const SNAPSHOT = /^__cluster_metadata-0\/0*[1-9]\d*-\d{10}\.checkpoint$/;
+export const manySnapshots = { 'metadata.log.max.record.bytes.between.snapshots': '2000' };
+export const SNAPSHOT = /^__cluster_metadata-0\/0*[1-9]\d*-\d{10}\.checkpoint$/;
 
 /** The directory of a writer. */
 interface Left {
@@ -124,7 +124,7 @@ async function readOne(partner: Partner, { files, topics, members }: Left, cell:
 }
 
 /** Replaces all files of the reader by those of the writer. */
-async function replace(disk: NodeDisk, files: MemoryDisk): Promise<void> {
+export async function replace(disk: NodeDisk, files: MemoryDisk): Promise<void> {
   for (const { name } of await disk.list('.')) if (name !== '.lock') await disk.remove(name);
   for (const [path, bytes] of files.entries()) await disk.write(path, bytes);
 }

@@ -315,8 +315,8 @@ export const qta = area('QTA', {
   }),
   'QTA-026': must({
     title: 'An entry with an unknown key or entity type is refused, and the others are carried out',
-    text: `AlterClientQuotas MUST return an error for an entry that sets an unknown key, or whose entity is empty or
-      has an unknown type, and MUST NOT set any of its keys. It MUST carry out the valid entries of the same request.`,
+    text: `AlterClientQuotas MUST return an error for an entry that sets an unknown key, or whose entity has
+      an unknown type, and MUST NOT set any of its keys. It MUST carry out the valid entries of the same request.`,
     why: `A misspelt key that is accepted leaves a client without the limit that its operator believes it has.`,
     profile: 'protocol',
     harm: 'other',
@@ -327,7 +327,7 @@ export const qta = area('QTA', {
   'QTA-027': must({
     title: 'Invalid values and entities get INVALID_REQUEST',
     text: `An Apache controller MUST return INVALID_REQUEST (42) for an entry with a value of 0 or less, a byte rate
-      with a fraction, an unknown key, a key of another entity type, a key twice, an empty name, or an \`ip\` together
+      with a fraction, an unknown key, a key of another entity type, a key twice, an empty name or entity, or an \`ip\` together
       with another type. For an entity that a request has twice it MUST return one entry, with this error.`,
     why: `A rate of 0 would mute a connection for ever.`,
     profile: 'apache',

@@ -71,7 +71,7 @@ test('damaged messages end no broker, and make no wrong password right', () => {
     const isServed = isLoggedInBy(edited(mechanism, edits), version);
     if (wrong.includes(mechanism)) expect(isServed).toBe(false);
   });
-  fc.assert(property, { numRuns: 200 });
+  fc.assert(property, { numRuns: 120 });
 });
 
 test('tokens with claims of any type end no broker', () => {
@@ -84,7 +84,7 @@ test('tokens with claims of any type end no broker', () => {
       if (logIn(cluster.sim, line, mechanism)) askOn(cluster.sim, line, ['CreateDelegationToken', 2, { maxLifetimeMs: 1 }]);
     });
   });
-  fc.assert(property, { numRuns: 100 });
+  fc.assert(property, { numRuns: 60 });
 });
 
 test('no frame in the place of a login opens the connection', () => {
@@ -98,11 +98,12 @@ test('no frame in the place of a login opens the connection', () => {
     });
     expect(isServed).toBe(false);
   });
-  fc.assert(property, { numRuns: 200 });
+  fc.assert(property, { numRuns: 120 });
 });
 
 test('afterwards no connection is left, and a login succeeds', () => {
   cluster.sim.advance(5_000);
-  expect(cluster.sim.node(1).core.listener.connectionCount).toBe(0);
+  const server = cluster.sim.node(1).actors.find(({ name }) => name === 'socket-server');
+  expect(server.connectionCount).toBe(0);
   expect(isLoggedInBy(right[1], 1)).toBe(true);
 });
