@@ -1,7 +1,6 @@
 /** Broker CPU for a login: the connection, its TLS handshake if it has one, ApiVersions and SASL. A refused login ends the benchmark. */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
-import { createSecureContext } from 'node:tls';
 import type { Endpoint } from '../../adapters/common/endpoint.ts';
 import { mechanismOf } from '../../adapters/common/secured-cluster.ts';
 import { socketOperations } from '../../adapters/common/sockets.ts';
@@ -44,7 +43,7 @@ function endpointOf({ securedPorts }: BenchBroker, kind: LoginKind, ca: string):
     return { host, port, sasl: async () => scram({ ...account, nonce: randomUUID() }) };
   const sasl = async () => mechanismOf(benchUser);
   if (kind === 'PLAIN') return { host, port, sasl };
-  return { host, port: securedPorts.SASL_SSL!, sasl, tls: { secureContext: createSecureContext({ ca }) } };
+  return { host, port: securedPorts.SASL_SSL!, sasl, tls: { ca } };
 }
 
 /** Microseconds for each of `count` logins. `ca` is the certificate of the authority. */

@@ -131,7 +131,7 @@ test('a broker setting with an invalid value is refused', () => {
 });
 
 test.each([
-  ['super.users', 'Kafka 4.3.1 defines no setting super.users; it has no effect.'],
+  ['my.plug.in', 'Kafka 4.3.1 defines no setting my.plug.in; it has no effect.'],
   [
     'socket.request.max.byte',
     'Kafka 4.3.1 defines no setting socket.request.max.byte; it has no effect. Did you mean socket.request.max.bytes?',

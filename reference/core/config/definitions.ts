@@ -24,12 +24,19 @@ const THROTTLED_RATES: ReadonlyMap<string, ConfigDefinition> = new Map(
   ]),
 );
 
+/** The same holds for the limit of one listener (KIP-612). */
+const LISTENER_RATE = /^listener\.name\.[a-z\d_-]+\.(max\.connection\.creation\.rate)$/;
+
 /** The definition of a broker configuration, or `undefined`. */
 export function brokerDefinition(
   name: string,
   release: ReleaseName = CONFIG_RELEASE,
 ): ConfigDefinition | undefined {
-  return configDefinitions(release).scopes.broker?.get(name) ?? THROTTLED_RATES.get(name);
+  const listed = configDefinitions(release).scopes.broker;
+  const definition = listed?.get(name) ?? THROTTLED_RATES.get(name);
+  if (definition !== undefined) return definition;
+  const ofAllListeners = listed?.get(LISTENER_RATE.exec(name)?.[1] ?? '');
+  return ofAllListeners && { ...ofAllListeners, name };
 }
 
 /** The names of all broker configurations that DescribeConfigs lists. */

@@ -8,9 +8,10 @@
  */
 import type { Now } from '../../core/base/actor.ts';
 import type { BrokerConfig } from '../../core/config/broker-values.ts';
+import { hostText } from '../authorization/client-host.ts';
 import { quotaWindows } from './client-quotas.ts';
 import { Meters } from './meters.ts';
-import { CONNECTION_RATE, IP, partKey, type QuotaTable } from './quota-table.ts';
+import { CONNECTION_RATE, IP, nameIn, partKey, type QuotaTable } from './quota-table.ts';
 import { SampledRate, type Windows } from './sampled-rate.ts';
 
 const NODE_RATE = 'max.connection.creation.rate';
@@ -74,15 +75,25 @@ export class ConnectionRates {
     const table = this.#options.table();
     if (table.size === 0) return undefined;
     const limitOf = (name: string | null) => table.get(partKey(IP, name))?.values.get(CONNECTION_RATE);
-    return limitOf(address) ?? limitOf(null);
+    return limitOf(address.includes(':') ? storedSpelling(table, address) : address) ?? limitOf(null);
   }
 
   /** The settings that limit the listener, with their values. */
   #settingsOf(listener: string): [name: string, limit: number][] {
-    const { config, protectedListener } = this.#options;
-    const { texts } = config();
+    const config = this.#options.config();
     const own = `listener.name.${listener.toLowerCase()}.${NODE_RATE}`;
-    const names = listener === protectedListener ? [own] : [own, NODE_RATE];
-    return names.flatMap((name) => (texts.has(name) ? [[name, Number(texts.get(name))]] : []));
+    const names = listener === this.#options.protectedListener ? [own] : [own, NODE_RATE];
+    const isSet = (name: string): boolean => config.texts.has(name) && config.definition(name) !== undefined;
+    return names.filter(isSet).map((name) => [name, config.number(name)]);
   }
+}
+
+/** An IPv6 address can be written in several ways. */
+function storedSpelling(table: QuotaTable, address: string): string {
+  const host = hostText(address);
+  for (const { entity } of table.values()) {
+    const name = nameIn(entity, IP);
+    if (name && hostText(name) === host) return name;
+  }
+  return address;
 }

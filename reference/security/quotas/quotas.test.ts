@@ -77,13 +77,13 @@ test('meters of clients that have gone are removed, and those in use are kept', 
 
 test('an address has its own quota before the default, and refused connections do not count', () => {
   const key = 'connection_creation_rate';
-  const table = tableOf([{ ip: null }, key, 1], [{ ip: '10.0.0.2' }, key, 2]);
+  const table = tableOf([{ ip: null }, key, 1], [{ ip: '10.0.0.2' }, key, 2], [{ ip: '0:0::1' }, key, 3]);
   const rates = new ConnectionRates({ table, config: () => defaults });
   const served = (address, now) =>
     Array.from({ length: 50 }, () => rates.opened(address, 'A', at(now))).filter(
       ({ isRefused }) => !isRefused,
     ).length;
-  expect([served('10.0.0.1', 0), served('10.0.0.2', 0), served('10.0.0.3', 0)]).toEqual([10, 20, 10]);
+  expect([served('10.0.0.1', 0), served('10.0.0.2', 0), served('::1', 0)]).toEqual([10, 20, 30]);
   expect([served('10.0.0.1', 5_000), served('10.0.0.1', 11_000 + 5_000)]).toEqual([0, 10]);
 });
 
@@ -98,4 +98,9 @@ test('the listener for other brokers has only its own limit', () => {
   expect(waitsOn('INNER', { 'listener.name.inner.max.connection.creation.rate': '1' })).toEqual([
     0, 1_000, 2_000,
   ]);
+});
+
+test('the limit of a listener is checked like that of the broker', () => {
+  const name = 'listener.name.outer.max.connection.creation.rate';
+  expect(parseBrokerConfig({ [name]: 'many' })).toMatchObject({ message: expect.stringContaining(name) });
 });
