@@ -74,6 +74,11 @@ test.each([
 
 test(`every kind of cluster survives extreme requests, seed ${SEED}`, { timeout: 180_000 }, async () => {
   vi.stubEnv('NODE_OPTIONS', '--max-old-space-size=768');
-  const counts = await watched('bad-input/extreme-requests.ts', ['--clusters', `${shapes.length}`, '--seed', `${SEED}`]);
+  const counts = await watched('bad-input/extreme-requests.ts', [
+    '--clusters',
+    `${shapes.length}`,
+    '--seed',
+    `${SEED}`,
+  ]);
   expect(counts.accepted).toBeGreaterThan(30);
 });

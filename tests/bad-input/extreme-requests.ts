@@ -80,7 +80,10 @@ function send(cluster: UsedCluster, { node, api, version, clientId, user, body }
   const { sim } = cluster;
   if (!sim.node(node).accepts) return undefined;
   const line = cluster.open(node, user);
-  const response = askOn(sim, line, [api as never, version, body as never], { clientId, waitMs: ANSWER_WAIT_MS });
+  const response = askOn(sim, line, [api as never, version, body as never], {
+    clientId,
+    waitMs: ANSWER_WAIT_MS,
+  });
   sim.close(line);
   return response;
 }

@@ -108,7 +108,10 @@ export class ExtremeValues {
   /** The sample with the most fields that the struct has; each of its values may stay a drawn one. */
   #applySample(struct: Struct): void {
     const fitting = this.#vocabulary.samples.filter((sample) =>
-      Object.entries(sample).every(([name, value]) => name in struct && (value === null || struct[name] === null || typeof value === typeof struct[name])),
+      Object.entries(sample).every(
+        ([name, value]) =>
+          name in struct && (value === null || struct[name] === null || typeof value === typeof struct[name]),
+      ),
     );
     const most = Math.max(0, ...fitting.map((sample) => Object.keys(sample).length));
     if (most === 0) return;

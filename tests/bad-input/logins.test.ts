@@ -18,13 +18,33 @@ beforeAll(() => {
   cluster = new UsedCluster('secured', 1);
 });
 
-const scramWith = (password, extensions = {}) => scram({ name: 'SCRAM-SHA-256', user: USER, password, nonce: 'abc', extensions });
+const scramWith = (password, extensions = {}) =>
+  scram({ name: 'SCRAM-SHA-256', user: USER, password, nonce: 'abc', extensions });
 const FAR_SECONDS = 4e9;
-const right = [mechanismOf(USER), scramWith(SCRAM_PASSWORD), oauthBearer(unsecuredToken({ sub: USER, exp: FAR_SECONDS }))];
+const right = [
+  mechanismOf(USER),
+  scramWith(SCRAM_PASSWORD),
+  oauthBearer(unsecuredToken({ sub: USER, exp: FAR_SECONDS })),
+];
 const wrong = [plain(USER, 'wrong'), scramWith('wrong'), scramWith(SCRAM_PASSWORD, { tokenauth: 'true' })];
 
 /** What the grammars of the mechanisms give a meaning. */
-const WORDS = ['', '\0', '\x01', ',', '=', '=2', '.', 'a=admin', 'n=admin', 'p=', 'r=', '__proto__=a,', '\xff', 'A'.repeat(100_000)];
+const WORDS = [
+  '',
+  '\0',
+  '\x01',
+  ',',
+  '=',
+  '=2',
+  '.',
+  'a=admin',
+  'n=admin',
+  'p=',
+  'r=',
+  '__proto__=a,',
+  '\xff',
+  'A'.repeat(100_000),
+];
 const edit = fc.record({
   message: fc.nat(1),
   at: fc.nat(1_000),
@@ -59,14 +79,26 @@ function isServedAfter(before): boolean {
   return frame.length >= 8 && frame.readInt32BE(0) === 7 && frame.readInt32BE(4) === 1; // It lists the broker.
 }
 
-const isLoggedInBy = (mechanism, version) => isServedAfter((line) => logIn(cluster.sim, line, mechanism, version));
+const isLoggedInBy = (mechanism, version) =>
+  isServedAfter((line) => logIn(cluster.sim, line, mechanism, version));
 
 test.each([0, 1])('undamaged logins succeed after handshake v%i', (version) => {
-  expect([...right, ...wrong].map((mechanism) => isLoggedInBy(mechanism, version))).toEqual([true, true, true, false, false, false]);
+  expect([...right, ...wrong].map((mechanism) => isLoggedInBy(mechanism, version))).toEqual([
+    true,
+    true,
+    true,
+    false,
+    false,
+    false,
+  ]);
 });
 
 test('damaged messages end no broker, and make no wrong password right', () => {
-  const logins = [fc.constantFrom(...right, ...wrong), fc.array(edit, { minLength: 1, maxLength: 3 }), fc.nat(1)] as const;
+  const logins = [
+    fc.constantFrom(...right, ...wrong),
+    fc.array(edit, { minLength: 1, maxLength: 3 }),
+    fc.nat(1),
+  ] as const;
   const property = fc.property(...logins, (mechanism, edits, version) => {
     const isServed = isLoggedInBy(edited(mechanism, edits), version);
     if (wrong.includes(mechanism)) expect(isServed).toBe(false);
@@ -75,13 +107,17 @@ test('damaged messages end no broker, and make no wrong password right', () => {
 });
 
 test('tokens with claims of any type end no broker', () => {
-  const claim = fc.oneof(fc.jsonValue({ maxDepth: 1 }), fc.constantFrom(1e308, -1e308, 2 ** 53, FAR_SECONDS + 0.5, 'x'.repeat(40_000)));
+  const claim = fc.oneof(
+    fc.jsonValue({ maxDepth: 1 }),
+    fc.constantFrom(1e308, -1e308, 2 ** 53, FAR_SECONDS + 0.5, 'x'.repeat(40_000)),
+  );
   const claims = fc.dictionary(fc.constantFrom('sub', 'exp', 'iat', 'nbf', 'scope'), claim, { maxKeys: 2 });
   const property = fc.property(claims, (some) => {
     const mechanism = oauthBearer(unsecuredToken({ sub: USER, exp: FAR_SECONDS, ...some }));
     isServedAfter((line) => {
       // The principal is forwarded to the controller, and stored.
-      if (logIn(cluster.sim, line, mechanism)) askOn(cluster.sim, line, ['CreateDelegationToken', 2, { maxLifetimeMs: 1 }]);
+      if (logIn(cluster.sim, line, mechanism))
+        askOn(cluster.sim, line, ['CreateDelegationToken', 2, { maxLifetimeMs: 1 }]);
     });
   });
   fc.assert(property, { numRuns: 60 });
@@ -92,7 +128,8 @@ test('no frame in the place of a login opens the connection', () => {
   const property = fc.property(someDamage, fc.constantFrom(undefined, 0, 1), (damage, handshakeVersion) => {
     const { sim } = cluster;
     const isServed = isServedAfter((line) => {
-      if (handshakeVersion !== undefined) askOn(sim, line, ['SaslHandshake', handshakeVersion, { mechanism: 'PLAIN' }]);
+      if (handshakeVersion !== undefined)
+        askOn(sim, line, ['SaslHandshake', handshakeVersion, { mechanism: 'PLAIN' }]);
       sim.send(line, damaged(requests, damage));
       sim.receive(line, 200);
     });

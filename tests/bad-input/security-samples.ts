@@ -8,8 +8,18 @@ export const SCRAM_PASSWORD = 'secret';
 
 export const SECURITY_APIS: readonly ApiName[] = [
   ...(['CreateAcls', 'DeleteAcls', 'DescribeAcls', 'AlterClientQuotas', 'DescribeClientQuotas'] as const),
-  ...(['AlterUserScramCredentials', 'DescribeUserScramCredentials', 'SaslHandshake', 'SaslAuthenticate'] as const),
-  ...(['CreateDelegationToken', 'RenewDelegationToken', 'ExpireDelegationToken', 'DescribeDelegationToken'] as const),
+  ...([
+    'AlterUserScramCredentials',
+    'DescribeUserScramCredentials',
+    'SaslHandshake',
+    'SaslAuthenticate',
+  ] as const),
+  ...([
+    'CreateDelegationToken',
+    'RenewDelegationToken',
+    'ExpireDelegationToken',
+    'DescribeDelegationToken',
+  ] as const),
 ];
 
 const [topic, group, cluster, transactionalId] = [2, 3, 4, 5];
@@ -46,9 +56,12 @@ export const CREDENTIAL = {
   saltedPassword: saltedPassword('SCRAM-SHA-256', SCRAM_PASSWORD, salt, 4_096),
 };
 
-export const QUOTAS = ['producer_byte_rate', 'consumer_byte_rate', 'request_percentage', 'controller_mutation_rate'].map(
-  (key) => ({ key, value: key.endsWith('byte_rate') ? 100 : 0.01, remove: false }),
-);
+export const QUOTAS = [
+  'producer_byte_rate',
+  'consumer_byte_rate',
+  'request_percentage',
+  'controller_mutation_rate',
+].map((key) => ({ key, value: key.endsWith('byte_rate') ? 100 : 0.01, remove: false }));
 
 /** A struct that has all fields of a sample takes their values. */
 export const SECURITY_SAMPLES: readonly Readonly<Record<string, unknown>>[] = [
@@ -62,7 +75,9 @@ export const SECURITY_SAMPLES: readonly Readonly<Record<string, unknown>>[] = [
     operation: any,
     permissionType: any,
   })),
-  ...[USER, 'extreme', null].flatMap((entityName) => ['user', 'client-id'].map((entityType) => ({ entityType, entityName }))),
+  ...[USER, 'extreme', null].flatMap((entityName) =>
+    ['user', 'client-id'].map((entityType) => ({ entityType, entityName })),
+  ),
   { entityType: 'ip', entityName: '10.0.0.1' },
   ...[...QUOTAS, { key: 'connection_creation_rate', value: 1 }].map(({ key, value }) => ({ key, value })),
   ...[USER, null].map((name) => ({ entityType: 'user', matchType: name === null ? 2 : 0, match: name })),

@@ -60,10 +60,10 @@ export class UsedCluster {
       this.sim = simulated({ brokers: 1 }, { seed });
       this.sim.startNode(1, config);
     } else
-      this.sim = startSimulated(
-        isZk ? { brokers: 2, hasZooKeeper: true } : { brokers: 2, controllers: 1 },
-        { seed, config },
-      );
+      this.sim = startSimulated(isZk ? { brokers: 2, hasZooKeeper: true } : { brokers: 2, controllers: 1 }, {
+        seed,
+        config,
+      });
     this.sim.advance(SETTLE_MS);
     this.#createTopics();
     this.#joinGroups();
@@ -118,7 +118,10 @@ export class UsedCluster {
       ask(this.sim, 1, 'AlterClientQuotas', 1, { entries: [{ entity, ops: QUOTAS }] }),
     ];
     this.sim.close(line);
-    assert(answers.every((answer) => answer !== undefined && !hasError(answer)), 'the cluster accepts ACLs, credentials, tokens and quotas');
+    assert(
+      answers.every((answer) => answer !== undefined && !hasError(answer)),
+      'the cluster accepts ACLs, credentials, tokens and quotas',
+    );
     this.responses.push(...answers);
     this.sim.advance(SETTLE_MS);
   }

@@ -65,7 +65,8 @@ async function textsOn(partner: Partner): Promise<ReadonlyMap<string, string>> {
     }
     const [command, printed] = step;
     const text = await kafkaConfigs(`${broker!.host}:${broker!.port}`, command);
-    if (!text.includes(printed)) throw new Error(`${command}: ${partner.name} prints no ${printed}, but:\n${text}`);
+    if (!text.includes(printed))
+      throw new Error(`${command}: ${partner.name} prints no ${printed}, but:\n${text}`);
     texts.set(command, text);
   }
   return texts;

@@ -11,7 +11,13 @@ import { MemoryDisk } from '../../conformance/corruption/memory-disk.ts';
 import type { Requester } from '../../conformance/driver/client.ts';
 import { saltedPassword, scramCodes } from '../../conformance/driver/sasl/scram.ts';
 import { ofClient, set } from '../../conformance/suites/quotas/quotas.ts';
-import { burstBytes, firstPartition, isThrottled, rate, Traffic } from '../../conformance/suites/quotas/traffic.ts';
+import {
+  burstBytes,
+  firstPartition,
+  isThrottled,
+  rate,
+  Traffic,
+} from '../../conformance/suites/quotas/traffic.ts';
 import { untilServed } from '../../conformance/suites/support/offsets.ts';
 import { eventually } from '../../conformance/suites/support/replicas.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
@@ -38,7 +44,13 @@ const acl = (resourceName: string, resourcePatternType: number, permissionType: 
 
 function credential({ name, user, password }: Login): Tree {
   const [salt, iterations] = [new TextEncoder().encode(`salt of ${user}`), 4_096];
-  return { name: user, mechanism: scramCodes[name], iterations, salt, saltedPassword: saltedPassword(name, password, salt, iterations) };
+  return {
+    name: user,
+    mechanism: scramCodes[name],
+    iterations,
+    salt,
+    saltedPassword: saltedPassword(name, password, salt, iterations),
+  };
 }
 
 async function succeeded(over: Requester, api: string, version: number, body: Tree): Promise<Tree> {
@@ -57,19 +69,32 @@ async function writeDirectory(partner: Partner): Promise<Written> {
   const quota = { producer_byte_rate: rate };
   const creations = [acl('team.', prefixed, allow), acl(denied, literal, deny), acl(revoked, literal, allow)];
   await succeeded(client, 'CreateAcls', 3, { creations });
-  await succeeded(client, 'AlterUserScramCredentials', 0, { deletions: [], upsertions: [ann, bob, deleted].map(credential) });
-  const entries = [{ user: 'ann', ...ofClient('limited') }, ofClient('freed')].map((entity) => set(entity, quota));
+  await succeeded(client, 'AlterUserScramCredentials', 0, {
+    deletions: [],
+    upsertions: [ann, bob, deleted].map(credential),
+  });
+  const entries = [{ user: 'ann', ...ofClient('limited') }, ofClient('freed')].map((entity) =>
+    set(entity, quota),
+  );
   await succeeded(client, 'AlterClientQuotas', 1, { entries, validateOnly: false });
   const asAnn = await eventually(client, () => loggedIn(partner, ann), Boolean);
-  const { tokenId, hmac } = await succeeded(asAnn!, 'CreateDelegationToken', 2, { renewers: [], maxLifetimeMs: -1n });
+  const { tokenId, hmac } = await succeeded(asAnn!, 'CreateDelegationToken', 2, {
+    renewers: [],
+    maxLifetimeMs: -1n,
+  });
   await untilSnapshot(partner);
 
   const filter = { resourceTypeFilter: topicType, resourceNameFilter: revoked, patternTypeFilter: literal };
-  const filters = [{ ...filter, principalFilter: null, hostFilter: null, operation: write, permissionType: allow }];
+  const filters = [
+    { ...filter, principalFilter: null, hostFilter: null, operation: write, permissionType: allow },
+  ];
   await succeeded(client, 'DeleteAcls', 3, { filters });
   const deletions = [{ name: deleted.user, mechanism: scramCodes[deleted.name] }];
   await succeeded(client, 'AlterUserScramCredentials', 0, { deletions, upsertions: [] });
-  await succeeded(client, 'AlterClientQuotas', 1, { entries: [set(ofClient('freed'), { producer_byte_rate: null })], validateOnly: false });
+  await succeeded(client, 'AlterClientQuotas', 1, {
+    entries: [set(ofClient('freed'), { producer_byte_rate: null })],
+    validateOnly: false,
+  });
   await partner.down('clean');
   const password = Buffer.from(hmac as Uint8Array).toString('base64');
   const token = { name: ann.name, user: String(tokenId), password, extensions: { tokenauth: 'true' } };
@@ -80,11 +105,18 @@ async function writeDirectory(partner: Partner): Promise<Written> {
 async function untilSnapshot({ client, disk }: Partner): Promise<void> {
   const folder = '__cluster_metadata-0';
   const newest = async (): Promise<string | undefined> =>
-    (await disk.list(folder)).map(({ name }) => `${folder}/${name}`).filter((path) => SNAPSHOT.test(path)).sort().at(-1);
+    (await disk.list(folder))
+      .map(({ name }) => `${folder}/${name}`)
+      .filter((path) => SNAPSHOT.test(path))
+      .sort()
+      .at(-1);
   const before = await newest();
-  const configs = { 'leader.replication.throttled.replicas': Array.from({ length: 200 }, (_, at) => `${at}:9`).join() };
+  const configs = {
+    'leader.replication.throttled.replicas': Array.from({ length: 200 }, (_, at) => `${at}:9`).join(),
+  };
   for (const topic of [allowed, denied, revoked]) await client.createTopic(topic, { configs });
-  if ((await eventually(client, newest, (path) => path !== before)) === before) throw new Error('no snapshot of the metadata was written');
+  if ((await eventually(client, newest, (path) => path !== before)) === before)
+    throw new Error('no snapshot of the metadata was written');
 }
 
 /** What a large Produce of this login gets. */
@@ -103,17 +135,18 @@ async function findingsOf(partner: Partner, { files, token }: Written): Promise<
   await replace(partner.disk, files);
   await partner.up();
   await untilServed(partner.client, allowed);
-  const checks: readonly (readonly [what: string, Login, topic: string, clientId: string, wanted: string])[] = [
-    ['a prefixed Allow', ann, allowed, 'any', 'stored'],
-    ['a Deny', ann, denied, 'any', 'refused'],
-    ['a deleted ACL', ann, revoked, 'any', 'refused'],
-    ['a user without ACLs', bob, allowed, 'any', 'refused'],
-    ['a wrong password', { ...ann, password: 'wrong' }, allowed, 'any', 'no login'],
-    ['a deleted credential', deleted, allowed, 'any', 'no login'],
-    ['a delegation token', token, allowed, 'any', 'stored'],
-    ['a quota', ann, allowed, 'limited', 'throttled'],
-    ['a deleted quota', ann, allowed, 'freed', 'stored'],
-  ];
+  const checks: readonly (readonly [what: string, Login, topic: string, clientId: string, wanted: string])[] =
+    [
+      ['a prefixed Allow', ann, allowed, 'any', 'stored'],
+      ['a Deny', ann, denied, 'any', 'refused'],
+      ['a deleted ACL', ann, revoked, 'any', 'refused'],
+      ['a user without ACLs', bob, allowed, 'any', 'refused'],
+      ['a wrong password', { ...ann, password: 'wrong' }, allowed, 'any', 'no login'],
+      ['a deleted credential', deleted, allowed, 'any', 'no login'],
+      ['a delegation token', token, allowed, 'any', 'stored'],
+      ['a quota', ann, allowed, 'limited', 'throttled'],
+      ['a deleted quota', ann, allowed, 'freed', 'stored'],
+    ];
   const findings: string[] = [];
   for (const [what, login, topic, clientId, wanted] of checks) {
     const found = await outcomeOf(partner, login, topic, clientId);
@@ -126,7 +159,10 @@ await conclude(() =>
   withSecuredPartner('reference-process', manySnapshots, (reference) =>
     withSecuredPartner('apache-kafka@4.3.1', manySnapshots, async (apache) => {
       const [ofReference, ofApache] = [await writeDirectory(reference), await writeDirectory(apache)];
-      const findings = [...(await findingsOf(reference, ofApache)), ...(await findingsOf(apache, ofReference))];
+      const findings = [
+        ...(await findingsOf(reference, ofApache)),
+        ...(await findingsOf(apache, ofReference)),
+      ];
       if (findings.length > 0) throw new Error(findings.join('\n'));
       return 'each product enforces the ACLs, credentials, token and quotas in the directory of the other';
     }),

@@ -14,7 +14,6 @@ export default defineCase({
     const invalid = {
       'an unknown key': set(misspelt, { ...values, producer_bytes_rate: 1_000_000 }),
       'an unknown entity type': set({ 'no-such-type': topicName() }, values),
-      
     };
     const codes = await alterQuotas(client, [...Object.values(invalid), set(valid, values)]);
     for (const [at, name] of Object.keys(invalid).entries())

@@ -24,9 +24,9 @@ export default defineCase({
       'a fraction of a byte': [set(entity, { producer_byte_rate: 1_000_000.5 })],
       'an unknown key': [set(entity, { no_such_rate: 1 })],
       'a key of addresses': [set(entity, { connection_creation_rate: 1 })],
-      
+
       'a key twice': [{ ...valid, ops: [...rowsOf(valid.ops), ...rowsOf(valid.ops)] }],
-      
+
       'an address with a client id': [set({ ...address, ...entity }, { connection_creation_rate: 1 })],
       'an entity twice': [valid, valid],
     };
@@ -35,13 +35,17 @@ export default defineCase({
         invalidRequest,
       ]);
     // These entities are not the case's own.
-const foreign = {
-  'a key of clients': set(address, { producer_byte_rate: 1 }),
-  'an empty name': set(ofClient(''), { producer_byte_rate: 1 }),
-  'an empty entity': set({}, { producer_byte_rate: 1 }),
-};
-for (const [name, entry] of Object.entries(foreign))
-  expect('QTA-027', await alterQuotas(client, [entry], { validateOnly: true }), `error codes for ${name}`).equals([[invalidRequest]]);
-await client.expectAlive();
+    const foreign = {
+      'a key of clients': set(address, { producer_byte_rate: 1 }),
+      'an empty name': set(ofClient(''), { producer_byte_rate: 1 }),
+      'an empty entity': set({}, { producer_byte_rate: 1 }),
+    };
+    for (const [name, entry] of Object.entries(foreign))
+      expect(
+        'QTA-027',
+        await alterQuotas(client, [entry], { validateOnly: true }),
+        `error codes for ${name}`,
+      ).equals([[invalidRequest]]);
+    await client.expectAlive();
   },
 });
