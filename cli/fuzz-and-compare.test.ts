@@ -1,0 +1,64 @@
+/**
+ * Goal    `ktck fuzz` and `ktck compare` find a bug, and save steps that `ktck run` replays.
+ * Method  real processes with a mutant that forgets the leader epoch of a commit.
+ */
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+
+const folder = mkdtempSync(join(tmpdir(), 'ktck-fuzz-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const limits = { timeout: 300_000 };
+const mutant = 'builtin:mutant/GOF-004-a';
+
+function ktck(line) {
+  const words = [join(import.meta.dirname, 'ktck.ts'), ...line.split(' ')];
+  const { status, stdout, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8', cwd: folder });
+  return { status, output: `${stdout}${stderr}` };
+}
+const stepsIn = (path) => JSON.parse(readFileSync(join(folder, path), 'utf8')).steps;
+
+test(
+  'fuzz ends at the first failure with the seed of its shard, and run replays the saved steps',
+  limits,
+  () => {
+    const found = ktck(
+      `fuzz ${mutant} --select properties/committed-offsets --time 1h --seed 10 --shard 2/3`,
+    );
+    expect(found.status, found.output).toBe(1);
+    expect(found.output).toContain('Round 1, seed 11');
+    const [, path] = /Saved (\S+\.json)/.exec(found.output);
+    expect(stepsIn(path).length).toBeLessThan(3);
+    const replayed = ktck(`run ${mutant} --cases ${path} --select own/*`);
+    expect(replayed.status, replayed.output).toBe(1);
+    expect(replayed.output).toMatch(/fail own\/committed-offsets-\w+\n +GOF-004/);
+  },
+);
+
+test('compare names the field that differs, unless it is accepted', limits, () => {
+  const cause = 'OffsetFetch.groups.topics.partitions.committedLeaderEpoch';
+  writeFileSync(
+    join(folder, 'accepted.txt'),
+    'OffsetFetch.topics.partitions.committedLeaderEpoch # up to version 7\n',
+  );
+  const { status, output } = ktck(
+    `compare ${mutant} builtin:reference --model committed-offsets --sequences 1 --seed 1 --accepted accepted.txt`,
+  );
+  expect(status, output).toBe(1);
+  expect(output).toContain(`${cause} differs`);
+  expect(output).toContain('Fields that differ: 1, and 1 accepted.');
+  expect(stepsIn(`.ktck/compare/${cause}.json`).length).toBeLessThan(4);
+});
+
+test('a scenario with a wrong step is refused before anything starts', limits, () => {
+  const steps = [{ do: 'write', partition: 7 }];
+  writeFileSync(
+    join(folder, 'wrong.json'),
+    JSON.stringify({ schemaVersion: 1, model: 'fetch-sessions', steps }),
+  );
+  const { status, output } = ktck('run builtin:reference --cases wrong.json');
+  expect(status).toBe(65);
+  expect(output).toMatch(/wrong\.json is no scenario: .*partition/);
+});

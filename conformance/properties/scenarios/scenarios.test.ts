@@ -1,0 +1,99 @@
+/**
+ * Goal    drawn steps can be repeated, saved and shrunk, and a scenario gives verdicts only for what it has checked.
+ * Method  the real models for drawing; a model without requests for the rest. tests/external/models.external.ts runs them on mutants.
+ */
+import { Ajv2020 } from 'ajv/dist/2020.js';
+import { expect, test } from 'vitest';
+import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
+import { allProfiles, simRun } from '../../../tests/support/sim-run.ts';
+import { unexpected } from '../../driver/endings.ts';
+import { drawSteps, shrinkSteps } from './draw.ts';
+import { between, listOf } from './fields.ts';
+import { hasFaults, kindsOf, scenarioOf, stepKind } from './model.ts';
+import { drawnCase, savedCase } from './model-case.ts';
+import { models, scenarioSchema } from './models.ts';
+
+const isScenario = new Ajv2020().compile(scenarioSchema());
+
+test.each(models)(
+  '$name draws every kind of step, the same for a seed, in the form of the schema',
+  async (model) => {
+    const steps = await drawSteps(model, 1, true);
+    expect(new Set(steps.map((step) => step.do))).toEqual(new Set(Object.keys(kindsOf(model))));
+    expect(await drawSteps(model, 1, true)).toEqual(steps);
+    expect(await drawSteps(model, 2, true)).not.toEqual(steps);
+    expect(hasFaults(model, await drawSteps(model, 1, false))).toBe(false);
+    expect(
+      isScenario(JSON.parse(JSON.stringify(scenarioOf(model, steps)))),
+      JSON.stringify(isScenario.errors),
+    ).toBe(true);
+    expect(isScenario(scenarioOf(model, [{ ...steps[0], banana: 1 }]))).toBe(false);
+  },
+);
+
+/** Its only state is the stage. */
+const modelWith = (steps) => ({
+  name: 'numbers',
+  why: 'for this test',
+  checks: ['PRD-007', 'PRD-009', 'PRD-029'],
+  apis: {},
+  steps,
+  begin: async (stage) => stage,
+  end: async () => undefined,
+});
+
+async function played(definition) {
+  const scenarios = [];
+  const keepEvidence = ({ executed }) => {
+    scenarios.push(executed.scenario);
+    return [];
+  };
+  const { results } = await simRun(await openSimulated(allProfiles), [definition], { keepEvidence });
+  const { verdict, checks } = results[0];
+  return {
+    verdict,
+    checks: checks.map((check) => `${check.req} ${check.verdict}`),
+    steps: scenarios[0]?.steps,
+  };
+}
+
+const numbers = { numbers: listOf(between(0, 100), 1, 5) };
+const isSmall = (step) => step.numbers.every((number) => number < 50);
+
+test('a failure shrinks to one step with the simplest values', async () => {
+  const add = stepKind(30, numbers, async (stage, step) => stage.check('PRD-007', 'it', isSmall(step), true));
+  const { verdict, steps } = await played(drawnCase(modelWith({ add }), 1));
+  expect([verdict, steps]).toEqual(['fail', [{ do: 'add', numbers: [50] }]]);
+});
+
+test('a closed connection is shrunk and saved like a wrong answer', async () => {
+  const add = stepKind(
+    30,
+    numbers,
+    async (_, step) => isSmall(step) || unexpected('closed', 'it was closed'),
+  );
+  const { verdict, steps } = await played(drawnCase(modelWith({ add }), 1));
+  expect([verdict, steps]).toEqual(['fail', [{ do: 'add', numbers: [50] }]]);
+});
+
+test('shrinking makes no more attempts than its budget', async () => {
+  let attempts = 0;
+  const [model] = models;
+  await shrinkSteps(model, await drawSteps(model, 1, false), async () => ++attempts < 0, 7);
+  expect(attempts).toBe(7);
+});
+
+const checking = modelWith({
+  holds: stepKind(1, {}, async (stage) => stage.check('PRD-007', 'it', 1, 1)),
+  fails: stepKind(1, {}, async (stage) => stage.check('PRD-009', 'it', 1, 2)),
+  warns: stepKind(1, {}, async (stage) => stage.advise('PRD-029', 'it', 1, 2)),
+});
+
+test.each([
+  ['holds', 'pass', ['PRD-007 pass']],
+  ['warns holds', 'warn', ['PRD-007 pass', 'PRD-029 warn']],
+  ['warns fails holds', 'fail', ['PRD-009 fail']],
+])('the steps "%s" give %s, and no verdict for what they do not check', async (kinds, verdict, checks) => {
+  const steps = kinds.split(' ').map((kind) => ({ do: kind }));
+  expect(await played(savedCase('own/x', checking, steps))).toMatchObject({ verdict, checks });
+});
