@@ -4,7 +4,7 @@
  * Shape   `locate` returns the address of a node, and how to secure a connection to it.
  * Units   frames are payloads without their four bytes of length.
  * Errors  `CONNECTION_REFUSED`; `CONNECTION_SLOW` if connecting times out; `BAD_FRAME` for an invalid frame
- *         length; `TLS_REFUSED` and `LOGIN_REFUSED`. A closed connection is a value.
+ *         length; those of tls.ts and login.ts. A closed connection is a value.
  */
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -15,6 +15,7 @@ import { LoggedInLine } from './logged-in-line.ts';
 import { type Handlers, Refused } from './subject.ts';
 
 const connectTimeoutMs = 10_000;
+const betweenAttemptsMs = 1_000;
 const loopback = '127.0.0.1';
 
 /** A port of the runner, and the connections to it that the case has not accepted yet. */
@@ -123,15 +124,22 @@ export function socketOperations(locate: Locate): SocketOperations {
 }
 
 /** Connects, and does TLS and the login. With `mayBeRefused` a refused TLS handshake gives a line that is closed. */
-async function openLine(endpoint: Endpoint, mayBeRefused: boolean): Promise<Channel> {
-  const socket = await connected(endpoint.host, endpoint.port);
-  if (!endpoint.tls && !endpoint.sasl) return new Line(socket);
+async function openLine(endpoint: Endpoint, mayBeRefused: boolean, attempt = 1): Promise<Channel> {
+  const { host, port, tls, sasl, isPaused, attempts } = endpoint;
+  const socket = await connected(host, port);
+  if (!tls && !sasl) return new Line(socket);
   const line = new LoggedInLine(socket, endpoint);
-  if (endpoint.isPaused) return line;
-  await line.ready.catch((error: unknown) => {
-    if (!(mayBeRefused && error instanceof Refused && error.code === 'TLS_REFUSED')) throw error;
-  });
-  return line;
+  try {
+    if (!isPaused) await line.ready;
+    return line;
+  } catch (error) {
+    const code = error instanceof Refused ? error.code : '';
+    if (mayBeRefused && code.startsWith('TLS_')) return line;
+    if (attempts === undefined || !code.endsWith('_CLOSED')) throw error;
+    if (attempt >= attempts) return line;
+    await sleep(betweenAttemptsMs);
+    return await openLine(endpoint, mayBeRefused, attempt + 1);
+  }
 }
 
 /** Connects to a node, or throws `CONNECTION_REFUSED` or `CONNECTION_SLOW`. */

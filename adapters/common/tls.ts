@@ -1,7 +1,7 @@
 /**
  * The TLS handshake of a client.
  *
- * Errors  `TLS_REFUSED`, with the setting that helps; `CONNECTION_SLOW` if the server does not answer.
+ * Errors  `TLS_REFUSED` or `TLS_CLOSED`, with the setting that helps; `CONNECTION_SLOW` if the server does not answer.
  */
 import { isIP, type Socket } from 'node:net';
 import { connect, createSecureContext, type SecureContext } from 'node:tls';
@@ -53,7 +53,7 @@ export async function withTls(
     );
     const failed = ({ code = 'an unknown error' }: Partial<NodeJS.ErrnoException>): void => {
       const reason = reasons.find(([form]) => form.test(code))?.[1];
-      fail('TLS_REFUSED', reason ? `${reason} (${code})` : code);
+      fail(code === 'ECONNRESET' ? 'TLS_CLOSED' : 'TLS_REFUSED', reason ? `${reason} (${code})` : code);
     };
     secured.on('error', failed);
     secured.once('close', () => failed({ code: 'ECONNRESET' }));

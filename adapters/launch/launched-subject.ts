@@ -42,7 +42,7 @@ export async function openLaunched(launch: Launch, adapterOptions: AdapterOption
     access,
     (node) => {
       const member = clusters.current.members.find((each) => each.address.id === node);
-      return { namedPorts: member?.plan.ports ?? {}, isPaused: member?.state === 'paused' };
+      return { namedPorts: member?.plan.ports ?? {}, isPaused: member?.state === 'paused', attempts: 1 };
     },
   );
   const stop = async (): Promise<void> => {

@@ -23,6 +23,9 @@ import {
   tcpAddressFault,
 } from './tcp-address.ts';
 
+/** A service may limit the new connections per second. */
+const connectionAttempts = 8;
+
 /** Reads the bootstrap list and checks that the run may talk to its hosts. */
 export function permittedAddresses(address: string, allowRemote: readonly string[]): TcpAddress[] {
   const fault = tcpAddressFault(address);
@@ -39,14 +42,14 @@ export function permittedAddresses(address: string, allowRemote: readonly string
 export const operationsOn = (
   nodes: () => readonly NodeAddress[],
   access: StatedAccess,
-  detailsOf: (node: number) => Pick<PlacedNode, 'namedPorts'> & Pick<Endpoint, 'isPaused'> = () => ({}),
+  detailsOf: (node: number) => Pick<PlacedNode, 'namedPorts'> & Pick<Endpoint, 'isPaused' | 'attempts'>,
 ): SocketOperations =>
   socketOperations(async (node, opening) => {
     const position = nodes().findIndex((each) => each.id === node);
     if (position < 0) throw new Refused('NO_SUCH_NODE', `there is no node ${node}`);
-    const details = detailsOf(node);
-    const endpoint = await access.endpoint({ ...nodes()[position]!, ...details, position }, opening);
-    return { ...endpoint, isPaused: details.isPaused ?? false };
+    const { namedPorts = {}, ...patience } = detailsOf(node);
+    const endpoint = await access.endpoint({ ...nodes()[position]!, namedPorts, position }, opening);
+    return { ...endpoint, ...patience };
   });
 
 export const tcpAdapter: Adapter = {
@@ -56,7 +59,7 @@ export const tcpAdapter: Adapter = {
     const access = new StatedAccess(options.access);
     const endpoints = bootstrap.map((each) => ({ ...each, ...options.access?.login }));
     const nodes = await discoverNodes(endpoints, options.allowRemote);
-    const sockets = operationsOn(() => nodes, access);
+    const sockets = operationsOn(() => nodes, access, () => ({ attempts: connectionAttempts }));
     return subjectOf({
       name: bootstrap.map(hostAndPort).join(),
       version: 'unknown',

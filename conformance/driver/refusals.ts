@@ -6,6 +6,7 @@
  */
 import { errorName } from '../../spec/protocol/errors.ts';
 import type { Tree, Value } from '../wire/tree.ts';
+import { rowsOf } from './destinations.ts';
 
 type Resource = 'topic' | 'group' | 'transactional id' | 'cluster';
 
@@ -17,6 +18,7 @@ const resources: ReadonlyMap<unknown, Resource> = new Map([
 ]);
 /** How the reason begins for POLICY_VIOLATION. */
 export const policyForbids = 'a policy of the cluster forbids what the case needs';
+const lacks = 'the account lacks the permission';
 const policyViolation = 44;
 /** For DeleteRecords the same code means a compacted topic. */
 const withPolicy = /^(CreateTopics|CreatePartitions|DeleteTopics|(Incremental)?AlterConfigs)$/;
@@ -64,7 +66,17 @@ function find(
   return undefined;
 }
 
-export function refusalIn(api: string, request: Tree, response: Tree): string | undefined {
+/** A request as it was sent. */
+export interface Sent {
+  readonly api: string;
+  readonly version: number;
+  readonly body: Tree;
+}
+
+export function refusalIn({ api, version, body: request }: Sent, response: Tree): string | undefined {
+  // These versions have no error code for a refusal.
+  if (api === 'DescribeLogDirs' && version < 3 && rowsOf(response.results).length === 0)
+    return `${lacks} Describe on the cluster, or the broker has no log directory: ${api} v${version} listed none`;
   const found = find(
     response,
     (code) => resources.has(code) || (code === policyViolation && withPolicy.test(api)),
@@ -77,7 +89,6 @@ export function refusalIn(api: string, request: Tree, response: Tree): string | 
   // Every account gets this for transactional records without a transactional id.
   if (resource === 'transactional id' && api === 'Produce' && (request.transactionalId ?? null) === null)
     return undefined;
-  const lacks = 'the account lacks the permission';
   if (api === 'Fetch' && isOfReplica(request)) return `${lacks} ClusterAction on the cluster: ${answered}`;
   const [, operation] = operations.find(([form, , only = resource]) => form.test(api) && only === resource)!;
   const named = {

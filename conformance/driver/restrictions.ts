@@ -10,7 +10,7 @@ import { rowsOf } from './destinations.ts';
 import { type Ending, untestable } from './endings.ts';
 import { foreignChangeIn, type Ownership } from './foreign-changes.ts';
 import { type Account, prefixOf } from './operations.ts';
-import { refusalIn } from './refusals.ts';
+import { refusalIn, type Sent } from './refusals.ts';
 import { isScram, scramCodes } from './sasl/scram.ts';
 import { SecurityChanges } from './security-changes.ts';
 import type { Session } from './session.ts';
@@ -88,9 +88,10 @@ export class Restrictions {
   }
 
   /** Returns how long the connection must be silent. */
-  afterResponse(api: string, request: Tree, response: Tree): number {
+  afterResponse(sent: Sent, response: Tree): number {
+    const { api } = sent;
     if (!this.#hasOperator) return 0;
-    const refusal = refusalIn(api, request, response);
+    const refusal = refusalIn(sent, response);
     if (refusal !== undefined) untestable('permission', refusal);
     this.#hidesConfigs ||=
       api === 'CreateTopics' &&

@@ -133,6 +133,9 @@ export type Liveness =
       readonly node: number;
     };
 
+/** The account was locked, or the token endpoint is down. That is no crash of the broker. */
+const loginRefused = 'LOGIN_REFUSED';
+
 /** How often a silent subject is asked before it counts as gone: a long pause is no crash. */
 const questions = 3;
 
@@ -173,7 +176,7 @@ async function absenceOf({ subject }: Session, node: number): Promise<string | u
     return undefined;
   } catch (error) {
     if (!(error instanceof OperationFailed)) throw error;
-    return error.error.code === 'CONNECTION_SLOW' ? undefined : error.error.message;
+    return ['CONNECTION_SLOW', loginRefused].includes(error.error.code) ? undefined : error.error.message;
   }
 }
 
@@ -206,6 +209,7 @@ async function probeOnce(session: Session, node: number): Promise<Liveness> {
     return { alive: true };
   } catch (error) {
     if (!(error instanceof OperationFailed)) throw error;
+    if (error.error.code === loginRefused) return { alive: true };
     const how = error.error.code === 'CONNECTION_SLOW' ? 'timeout' : 'crash';
     return { alive: false, how, message: error.error.message, node };
   }

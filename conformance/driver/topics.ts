@@ -43,8 +43,16 @@ export async function createTopic(
     if (name === session.existingTopic?.name) return await topicIdOf(session, connection, name);
     return await create(session, connection, name, options);
   } catch (error) {
-    if (!(error instanceof CaseEnded) || error.ending.kind !== 'unexpected') throw error;
+    if (!(error instanceof CaseEnded)) throw error;
+    const { ending } = error;
     const isPlain = (options.partitions ?? 1) === 1 && !options.configs && !options.replicas;
+    // An account that gets no topic at all can test almost nothing, so its run must not end with 0.
+    if (isPlain && ending.kind === 'untestable' && ending.cause === 'permission') {
+      const key = isPolicyRefusal(error) ? 'replicationFactor' : 'prefix';
+      const reason = `${ending.reason}; limits.${key} in a subject file may help`;
+      throw new CaseEnded({ kind: 'untestable', cause: 'evidence', reason, refusedTopic: name });
+    }
+    if (ending.kind !== 'unexpected') throw error;
     throw new CaseEnded({
       kind: 'inconclusive',
       reason: `${noTopic}: ${error.message}`,

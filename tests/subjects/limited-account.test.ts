@@ -81,7 +81,7 @@ async function run(
   ]).toEqual([[], ['orders']]);
   return results
     .toSorted((a, b) => (a.caseId < b.caseId ? -1 : 1))
-    .map(({ verdict, reason }) => (reason ? `${verdict}: ${reason}` : verdict));
+    .map(({ verdict, reason, claimedNotExercised }) => (reason ? `${claimedNotExercised ? 'undecided' : verdict}: ${reason}` : verdict));
 }
 
 const records = (size: number) => buildBatch({ records: [{ value: new Uint8Array(size) }] });
@@ -107,6 +107,7 @@ test('a missing permission is named, a change to the topic of another is not sen
       asks('ListPartitionReassignments', 0, { timeoutMs: 1000, topics: null }),
       asks('DeleteTopics', 5, { topicNames: ['orders'], timeoutMs: 1000 }),
       asks('ApiVersions', 0, {}),
+      asks('DescribeLogDirs', 1, { topics: null }),
     ]),
   ).toEqual([
     'pass',
@@ -115,6 +116,13 @@ test('a missing permission is named, a change to the topic of another is not sen
     expect.stringMatching(/^untestable: .* Describe on the cluster/),
     expect.stringMatching(/^untestable: the case would change the topic orders/),
     'fail',
+    expect.stringMatching(/^untestable: .* Describe on the cluster/),
+  ]);
+});
+
+test('an account that may create no topic is told about the prefix, and its run is undecided', async () => {
+  expect(await run([writesAndReads], { limits: { prefix: 'other.' } })).toEqual([
+    expect.stringMatching(/^undecided: .* Create on the topic "other\..*limits.prefix/),
   ]);
 });
 
@@ -139,7 +147,7 @@ test('throttled fetches and creations are repeated, and a throttled case that fa
   expect(await run([createsThree, writesAndReads, isSlow], { quotas })).toEqual([
     'pass',
     'pass',
-    expect.stringMatching(/^untestable: the account was throttled for/),
+    expect.stringMatching(/^undecided: the account was throttled for/),
   ]);
 });
 

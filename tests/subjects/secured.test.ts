@@ -1,10 +1,16 @@
 /** Tests the runner on a broker with TLS and SASL: what it says when it cannot get in, and that no output has a credential. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer } from 'node:net';
+import { pipeline } from 'node:stream';
+import { subjectOf } from '../../adapters/common/subject.ts';
+import { deadlinesOf } from '../../conformance/driver/deadlines.ts';
+import { probe } from '../../conformance/driver/session.ts';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { SecuredSockets } from '../../adapters/common/secured-cluster.ts';
+import { mechanismOf, SecuredSockets } from '../../adapters/common/secured-cluster.ts';
 import { socketOperations } from '../../adapters/common/sockets.ts';
 import { tcpAdapter } from '../../adapters/tcp/tcp-adapter.ts';
 import { readCommandConfig } from '../../cli/login/command-config.ts';
@@ -106,6 +112,25 @@ test('a connection logs in again after half of its session, and the caller sees 
   expect([logins(), Buffer.from((answer as { frame: string }).frame, 'base64').readInt32BE(0)]).toEqual([
     2, 7,
   ]);
+});
+
+test('a connection that is closed before the login is opened again, and a refused login is no crash', async () => {
+  const [host, port] = listeners.SASL_PLAINTEXT!.split(':');
+  let accepted = 0;
+  const limiter = createServer((socket) => {
+    if (++accepted === 1) socket.destroy();
+    else pipeline(socket, connect(Number(port), host), socket, () => undefined);
+  });
+  await once(limiter.listen(0, '127.0.0.1'), 'listening');
+  const at = { host: host!, port: (limiter.address() as AddressInfo).port, attempts: 2 };
+  let user = 'admin';
+  const { handlers, closeAll } = socketOperations(() => ({ ...at, sasl: async () => mechanismOf(user) }));
+  const session = { subject: subjectOf({ capabilities: [], handlers } as never), deadlines: deadlinesOf('real', 4, 0) };
+  expect([await probe(session as never, 1), accepted]).toEqual([{ alive: true }, 2]);
+  user = 'locked';
+  expect(await probe(session as never, 1)).toEqual({ alive: true });
+  closeAll();
+  limiter.close();
 });
 
 /** Each case fails, so that its frames and messages are kept. The credentials that they make go to the file `made`. */
