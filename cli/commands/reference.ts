@@ -46,7 +46,8 @@ Examples:
 A server.properties of Apache Kafka gives the settings, and with log.dirs, node.id, process.roles, controller.quorum.voters
 and zookeeper.connect also the options; the command line counts before it. A node listens on 127.0.0.1, unless listeners names other
 addresses; it can have several, and advertised.listeners says how clients reach each.
-An authorizer, SASL, TLS, stored ACLs or credentials, and tiered topics stop the start. Other settings without effect get a warning.
+TLS, SASL, ACLs and quotas have Kafka's settings. Kerberos, Java plug-ins, stored ACLs without an authorizer, and tiered topics stop
+the start. Other settings without effect get a warning.
 
 Prints one line of JSON when it is ready, that is when there is a controller and all brokers know each other:
   {"ready":true,"bootstrap":["127.0.0.1:9092"],"nodes":[{"id":1,"port":9092,"pid":4711,"dataDir":"/tmp/kafka"}]}

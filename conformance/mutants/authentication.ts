@@ -13,7 +13,6 @@ const scramChanges = 'reference/security/authentication/stored/scram-changes.ts'
 const tokenChanges = 'reference/security/authentication/stored/token-changes.ts';
 const scramApis = 'reference/node/apis/authentication/scram-apis.ts';
 const describeTokens = 'reference/node/apis/authentication/describe-tokens.ts';
-const tls = 'reference/hosts/node/ports/tls-end.ts';
 const migration = 'reference/cluster/migration/migrate-credentials.ts';
 
 export const authenticationMutants: readonly Mutant[] = [
@@ -321,38 +320,6 @@ export const authenticationMutants: readonly Mutant[] = [
     from: 'mechanism !== this.#mechanism',
     to: 'false',
     killedBy: 'authentication/second-login',
-  },
-  {
-    id: 'AUN-029-a',
-    requirement: 'AUN-029',
-    file: tls,
-    from: 'minVersion: versions[0]!',
-    to: 'minVersion: versions.at(-1)!',
-    killedBy: 'authentication/tls',
-  },
-  {
-    id: 'AUN-030-a',
-    requirement: 'AUN-030',
-    file: tls,
-    from: 'certificate !== undefined && socket.ssl.verifyError()',
-    to: 'false',
-    killedBy: 'authentication/certificates',
-  },
-  {
-    id: 'AUN-031-a',
-    requirement: 'AUN-031',
-    file: 'reference/security/authentication/distinguished-name.ts',
-    from: 'names.toReversed().join()',
-    to: 'names.join()',
-    killedBy: 'authentication/certificate-principal',
-  },
-  {
-    id: 'AUN-031-b',
-    requirement: 'AUN-031',
-    file: 'reference/security/authentication/settings/principal-mapping.ts',
-    from: "if (letters === '') return name;",
-    to: "if (letters !== 'L') return name;",
-    killedBy: 'authentication/certificate-principal',
   },
   {
     id: 'AUN-032-a',

@@ -28,6 +28,7 @@ import { SIM_LOG_DIRECTORY } from '../../reference/hosts/sim/start-simulated.ts'
 import { KRaftBroker } from '../../reference/node/kraft/kraft-broker.ts';
 import { nodeSecurity } from '../../reference/security/authentication/settings/node-security.ts';
 import { batchOf, record } from '../../reference/testing/disk-log.ts';
+import { seededRandom } from '../../reference/testing/disk-random.ts';
 import { type ApiName, apiKeys, type ReleaseName } from '../../spec/protocol/api-keys.ts';
 import { boundaryValues, type Setting } from './boundary-values.ts';
 
@@ -38,6 +39,13 @@ const WORK_MS = 400;
 const TRIALS = 60;
 const TOPIC = 2;
 const BROKER = 4;
+
+const securityOf = (config: BrokerConfig): ReturnType<typeof nodeSecurity> =>
+  nodeSecurity(
+    config,
+    { listeners: ['PLAINTEXT'], isController: false, reachesBrokers: false, reachesControllers: false },
+    { cryptography: nodeCryptography, random: seededRandom(1) },
+  );
 
 /** A broker that did what it must not do. */
 class Broken extends Error {
@@ -70,16 +78,7 @@ class Life {
         if (isConfigError(config)) return { refused: config.message };
         look?.(config);
         const listeners = [{ name: 'PLAINTEXT', host: SIM_HOST, port: simPort(node) }] as const;
-        const roles = {
-          listeners: ['PLAINTEXT'],
-          isController: false,
-          reachesBrokers: false,
-          reachesControllers: false,
-        };
-        const security = nodeSecurity(config, roles, {
-          cryptography: nodeCryptography,
-          random: ports.random,
-        });
+        const security = securityOf(config);
         if ('refused' in security) return security;
         return KRaftBroker.start(
           { nodeId: node, ports, config, security, listeners, directories: [SIM_LOG_DIRECTORY] },
@@ -94,9 +93,9 @@ class Life {
     for (const { name, value } of settings) {
       const file = { ...this.#file, [name]: value };
       const parsed = parseBrokerConfig(file, this.#release);
-      if (!isConfigError(parsed)) this.#file = file;
-      else if (parsed.error !== 40 || parsed.message === '')
+      if (isConfigError(parsed) && (parsed.error !== 40 || parsed.message === ''))
         throw new Broken(`${name}=${value} was refused at the start without a reason`);
+      if (!isConfigError(parsed) && !('refused' in securityOf(parsed))) this.#file = file;
     }
     this.#begin();
   }

@@ -4,7 +4,6 @@ import type { Connection, Reply } from '../../driver/client.ts';
 import { type LoginOutcome, type LoginVersions, logIn } from '../../driver/sasl/log-in.ts';
 import type { Mechanism } from '../../driver/sasl/mechanism.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually } from '../support/replicas.ts';
 
 export type Context = Pick<CaseContext, 'client' | 'cluster' | 'security'>;
 
@@ -48,6 +47,9 @@ export async function attempt(
   return found;
 }
 
+/** All pauses together take about a minute. */
+const longestPauseMs = 20_000;
+
 /** The last result on each broker, after each has had time to learn of a change. */
 export async function onAllBrokers(
   context: Context,
@@ -56,8 +58,13 @@ export async function onAllBrokers(
 ): Promise<string[]> {
   const results = new Set<string>();
   for (const node of context.cluster.nodes) {
-    const look = async (): Promise<string> => (await attempt(context, mechanism, { node })).result;
-    results.add(await eventually(context.client, look, (result) => result === wanted));
+    let { result } = await attempt(context, mechanism, { node });
+    // Each look costs both sides 4,096 hashes, so the pauses grow.
+    for (let pauseMs = 25; result !== wanted && pauseMs < longestPauseMs; pauseMs *= 1.5) {
+      await context.client.sleep(Math.round(pauseMs));
+      ({ result } = await attempt(context, mechanism, { node }));
+    }
+    results.add(result);
   }
   return [...results];
 }

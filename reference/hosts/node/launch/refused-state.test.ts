@@ -85,6 +85,26 @@ test.each([
   await startAndStop();
 });
 
+test('a stored setting of a secured listener is refused, and one of a PLAINTEXT listener is not', async () => {
+  await startAndStop();
+  const setting = {
+    resourceType: 4,
+    resourceName: '',
+    name: 'listener.name.plaintext.connections.max.reauth.ms',
+    value: '1',
+  };
+  append({ type: 'ConfigRecord', version: 0, value: setting });
+  await startAndStop();
+  const config = {
+    'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT',
+    'sasl.enabled.mechanisms': 'SCRAM-SHA-256',
+  };
+  await expectRefusal(
+    () => startCluster({ dataDirectory: root, config }),
+    /has stored the setting listener.name.plaintext/,
+  );
+});
+
 test('a tiered topic is refused once the directory has run with tiered storage', async () => {
   await startAndStop();
   const setting = { resourceType: 2, resourceName: 't', name: 'remote.storage.enable', value: 'True' };
