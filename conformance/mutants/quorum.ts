@@ -255,7 +255,7 @@ export const quorumMutants: readonly Mutant[] = [
     requirement: 'QUO-073',
     file: 'reference/cluster/quorum/log-fetcher.ts',
     from: 'log.truncate(end, now);',
-    to: '',
+    to: 'this.#askAt = later(now.monotonicMs, MAX_WAIT_MS);',
     killedBy: 'quorum/uncommitted-records',
   },
   {
