@@ -43,10 +43,6 @@ export const freeFields: readonly FreeFields[] = [
     fields: ['DescribeConfigs.results.configs.isDefault'],
     why: 'Only version 0 has it, which was removed in release 4.0. Apache Kafka 3.9 never sets it.',
   },
-  {
-    fields: ['*DelegationToken.*'],
-    why: 'The specification does not cover delegation tokens. The reference announces these APIs and refuses their requests.',
-  },
 ];
 
 export const isNamedBy = (pattern: string, field: string): boolean =>

@@ -162,4 +162,15 @@ export const rsp = area('RSP', {
     seenBy: ['wire'],
     source: [`${CONTROLLER}#alterPartition`, 'KIP-704'],
   }),
+  'RSP-014': must({
+    title: 'An unfenced broker is told that it has caught up',
+    text: `To a heartbeat of an unfenced broker that has applied the record of its registration, the controller MUST answer with error
+      code 0 and is_caught_up=true.`,
+    why: 'A starting broker does not open its logs for clients before it gets this answer.',
+    profile: 'internal',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '3.3' },
+    seenBy: ['wire'],
+    source: [`${CONTROLLER}#processBrokerHeartbeat`, 'KIP-631'],
+  }),
 });

@@ -79,7 +79,7 @@ export function decideHeartbeat(
   const next = nextState(stateOf(broker), input);
   const answer = {
     errorCode,
-    isCaughtUp,
+    isCaughtUp, // RSP-014
     isFenced: next === 'FENCED' || next === 'SHUTDOWN_NOW',
     shouldShutDown: next === 'SHUTDOWN_NOW',
   };

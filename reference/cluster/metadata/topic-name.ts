@@ -34,6 +34,6 @@ export function topicNameFault(name: string): string | undefined {
 /** What two colliding names have in common: a metric's name cannot tell '.' from '_'. */
 export const collisionKey = (name: string): string => name.replaceAll('.', '_');
 
-/** Internal topics are flagged in Metadata answers. */
+/** Internal topics are flagged in Metadata answers. @requirement RSP-004 */
 export const isInternalTopic = (name: string): boolean =>
   name === '__consumer_offsets' || name === '__transaction_state' || name === '__share_group_state';

@@ -60,8 +60,8 @@ function answerOf<More extends object>(parts: ElectionRequestParts, apiVersion: 
   const isNamed = apiVersion > 0 && leader !== undefined && address !== undefined;
   return {
     errorCode: errorCodes.NONE,
-    topics: [{ topicName: CLUSTER_METADATA_TOPIC, partitions: [partition] }],
-    nodeEndpoints: isNamed ? [{ nodeId: leader.id, host: address.host, port: address.port }] : [],
+    topics: [{ topicName: CLUSTER_METADATA_TOPIC, partitions: [partition] }], // RSP-010
+    nodeEndpoints: isNamed ? [{ nodeId: leader.id, host: address.host, port: address.port }] : [], // RSP-011
   };
 }
 

@@ -158,7 +158,7 @@ export class Group {
   joinedMembers(): JoinedMember[] {
     return [...this.members.values()].map((member) => ({
       memberId: member.id,
-      groupInstanceId: member.instanceId,
+      groupInstanceId: member.instanceId, // RSP-003
       metadata: metadataFor(member, this.protocolName),
     }));
   }

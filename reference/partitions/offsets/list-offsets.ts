@@ -109,7 +109,7 @@ function recordAnswer(
   if (isLogError(found)) return offsetError(found.error);
   if (found.offset >= boundOf(partition, query)) return NOTHING; // MARK-005: consumers cannot read it yet.
   const { timestamp, offset, leaderEpoch } = found;
-  return { errorCode: errorCodes.NONE, timestamp, offset, leaderEpoch }; // LOF-008
+  return { errorCode: errorCodes.NONE, timestamp, offset, leaderEpoch }; // LOF-008, RSP-002
 }
 
 /**

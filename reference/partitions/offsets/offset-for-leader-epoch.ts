@@ -40,7 +40,7 @@ export function offsetForLeaderEpoch(replicas: ReplicaManager, query: EpochQuery
   const end = partition.log.endOffsetForEpoch(leaderEpoch(query.leaderEpoch));
   return {
     errorCode: errorCodes.NONE,
-    partition: query.partition,
+    partition: query.partition, // RSP-001
     // OLE-002: the epoch that is answered for, which need not be the one asked for.
     leaderEpoch: end.leaderEpoch,
     endOffset: end.endOffset, // GUA-025

@@ -1,0 +1,27 @@
+/** Questions to one controller, in the newest version that it serves. */
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import type { CaseContext } from '../../case.ts';
+import type { Tree, Value } from '../../wire/tree.ts';
+import { type ControllerConnection, metadataTopic } from '../support/controllers.ts';
+import { inVersion, type Question, valuesAt } from './response-fields.ts';
+
+export const metadataLog = { topics: [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }] };
+
+/** Host and port that the leader gives for itself in DescribeQuorum. */
+export async function addressOf(leader: ControllerConnection): Promise<[host: Value[], port: Value[]]> {
+  const nodes = valuesAt(await leader.request('DescribeQuorum', metadataLog), 'nodes') as Tree[];
+  const own = { nodes: nodes.filter((node) => node?.nodeId === leader.node) };
+  return [valuesAt(own, 'nodes.listeners.host'), valuesAt(own, 'nodes.listeners.port')];
+}
+
+export async function askController(
+  context: CaseContext,
+  requirement: RequirementId,
+  [controller, api]: readonly [Pick<ControllerConnection, 'request' | 'version'>, string],
+  question: Question,
+): Promise<Tree> {
+  const via = {
+    request: async (_api: string, _version: number, body: Tree) => await controller.request(api, body),
+  };
+  return await inVersion(context, requirement, [api, controller.version(api)], { ...question, via });
+}

@@ -1,0 +1,64 @@
+import { defineCase } from '../../case.ts';
+import { bytes, findGroup, groupApis, subscription } from '../groups/members.ts';
+import { expectFields, inEachVersion, inVersion, only } from './response-fields.ts';
+
+const instanceId = 'instance-1';
+
+export default defineCase({
+  id: 'protocol/fields-classic-member',
+  why: 'The leader assigns partitions by what JoinGroup says of the members, and clients end when the protocol is not theirs.',
+  checks: ['RSP-001', 'RSP-002', 'RSP-003', 'RSP-007'],
+  apis: { ...groupApis, JoinGroup: 5, LeaveGroup: 3, DescribeGroups: 0 },
+
+  async run(context) {
+    const { client, untestable } = context;
+    const group = await findGroup(context);
+    const member = await group.member({ instanceId });
+    const joined = await member.join();
+    if (joined.errorCode !== 0) untestable('a static member cannot join (GRP-017)');
+    expectFields(context, 'RSP-003', ['JoinGroup', client.version('JoinGroup')], joined, {
+      protocolType: only('consumer', null),
+      skipAssignment: [false],
+      'members.memberId': [member.id],
+      'members.groupInstanceId': [instanceId],
+      'members.metadata': [subscription('ktck')],
+    });
+    const synced = await member.sync({ [member.id]: bytes('a') });
+    expectFields(context, 'RSP-003', ['SyncGroup', client.version('SyncGroup')], synced, {
+      protocolType: only('consumer', null),
+      protocolName: only('range', null),
+    });
+
+    const body = { groups: [group.id] };
+    await inEachVersion(context, 'RSP-001', 'DescribeGroups', {
+      body,
+      expected: { 'groups.groupId': [group.id] },
+    });
+    await inEachVersion(context, 'RSP-002', 'DescribeGroups', {
+      body,
+      expected: { 'groups.errorCode': [0] },
+    });
+
+    // What only informs comes last, because a difference ends the case.
+    const described = await group.describe();
+    const leaving = { groupId: group.id, members: [{ memberId: member.id, groupInstanceId: instanceId }] };
+    const leaveGroup = ['LeaveGroup', client.version('LeaveGroup')] as const;
+    const left = await inVersion(context, 'RSP-001', leaveGroup, {
+      isOnce: true,
+      body: leaving,
+      expected: { 'members.memberId': [member.id], 'members.groupInstanceId': [instanceId] },
+    });
+    expectFields(context, 'RSP-002', leaveGroup, left, { errorCode: [0], 'members.errorCode': [0] });
+    expectFields(
+      context,
+      'RSP-007',
+      ['DescribeGroups', client.version('DescribeGroups')],
+      { groups: [described] },
+      {
+        'groups.members.clientId': ['ktck'],
+        'groups.members.groupInstanceId': [instanceId],
+        'groups.authorizedOperations': [-(2 ** 31)],
+      },
+    );
+  },
+});

@@ -1,0 +1,55 @@
+import { defineCase } from '../../case.ts';
+import { offsetApis, storeOffsets } from '../committed-offsets/offsets.ts';
+import { findGroup } from '../groups/members.ts';
+import { type Expected, inEachVersion, inVersion } from './response-fields.ts';
+
+/** From version 8 on the same fields are inside `groups`. */
+const inBothForms = (expected: Expected): Expected =>
+  Object.fromEntries(
+    Object.entries(expected).flatMap(([path, values]) => [
+      [path, values],
+      [`groups.${path}`, values],
+    ]),
+  );
+
+export default defineCase({
+  id: 'protocol/fields-committed-offset',
+  why: 'OffsetFetch has two forms, and a broker can fill in one and forget the other.',
+  checks: ['GOF-004', 'RSP-001', 'RSP-002'],
+  apis: offsetApis,
+
+  async run(context) {
+    const { client, topicName } = context;
+    const topic = topicName();
+    const { topicId } = await client.createTopic(topic, { partitions: 2 });
+    const { id: groupId } = await findGroup(context);
+    await storeOffsets(client, groupId, [
+      { topic, partition: 1, offset: 7n, metadata: 'note', leaderEpoch: 0 },
+    ]);
+    const topics = [{ name: topic, topicId, partitionIndexes: [1] }];
+    const ask = { from: 1, body: { groupId, topics, groups: [{ groupId, topics }] } };
+    const names = inBothForms({ 'topics.name': [topic], 'topics.partitions.partitionIndex': [1] });
+    await inEachVersion(context, 'RSP-001', 'OffsetFetch', {
+      ...ask,
+      expected: { ...names, 'groups.groupId': [groupId], 'groups.topics.topicId': [topicId] },
+    });
+    await inEachVersion(context, 'RSP-002', 'OffsetFetch', {
+      ...ask,
+      expected: inBothForms({ errorCode: [0], 'topics.partitions.errorCode': [0] }),
+    });
+    await inEachVersion(context, 'GOF-004', 'OffsetFetch', {
+      ...ask,
+      expected: inBothForms({
+        'topics.partitions.committedOffset': [7n],
+        'topics.partitions.metadata': ['note'],
+        'topics.partitions.committedLeaderEpoch': [client.version('OffsetCommit') >= 6 ? 0 : -1],
+      }),
+    });
+    if (client.versions('OffsetDelete'))
+      await inVersion(context, 'RSP-001', ['OffsetDelete', 0], {
+        isOnce: true,
+        body: { groupId, topics: [{ name: topic, partitions: [{ partitionIndex: 1 }] }] },
+        expected: { 'topics.name': [topic], 'topics.partitions.partitionIndex': [1] },
+      });
+  },
+});

@@ -1,0 +1,56 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { consumerApis, consumersSince, openOnTopic, untilAssigned } from '../consumer-groups/consumers.ts';
+import { expectFields, inEachVersion, only } from './response-fields.ts';
+
+export default defineCase({
+  id: 'protocol/fields-consumer-member',
+  why: 'Operators find a consumer by its client id, instance id and rack, and see by the epochs whether its group has come to rest.',
+  checks: ['CGP-013', 'RSP-001', 'RSP-003', 'RSP-007'],
+  since: consumersSince,
+  apis: { ...consumerApis, ConsumerGroupDescribe: 0, ListGroups: 5 },
+
+  async run(context) {
+    const { client } = context;
+    const [topic, member] = await openOnTopic(context, 1, 1, { instanceId: 'instance-1', assignor: 'range' });
+    const { id, groupId } = member!;
+    const joined = await member!.beat({ rackId: 'rack-1' });
+    const heartbeat = ['ConsumerGroupHeartbeat', client.version('ConsumerGroupHeartbeat')] as const;
+    expectFields(context, 'RSP-003', heartbeat, joined, { memberId: only(id, null) });
+    await untilAssigned(context, [member!], 1);
+
+    const body = { groupIds: [groupId] };
+    await inEachVersion(context, 'RSP-001', 'ConsumerGroupDescribe', {
+      body,
+      expected: { 'groups.groupId': [groupId] },
+    });
+    const listed = await client.request('ListGroups', 5, {});
+    const own = (listed.groups as readonly Tree[]).filter((group) => group.groupId === groupId);
+    expectFields(
+      context,
+      'CGP-013',
+      ['ListGroups', 5],
+      { groups: own },
+      {
+        'groups.groupType': { because: 'consumer', holds: (types) => /^consumer$/i.test(types.join()) },
+      },
+    );
+    const topicId = await client.topicId(topic);
+    await inEachVersion(context, 'RSP-007', 'ConsumerGroupDescribe', {
+      body,
+      expected: {
+        'groups.groupEpoch': [member!.epoch],
+        'groups.assignmentEpoch': [member!.epoch],
+        'groups.assignorName': ['range'],
+        'groups.authorizedOperations': [-(2 ** 31)],
+        'groups.members.clientId': ['ktck'],
+        'groups.members.instanceId': ['instance-1'],
+        'groups.members.rackId': ['rack-1'],
+        'groups.members.memberType': [1],
+        'groups.members.subscribedTopicRegex': only('', null),
+        'groups.members.assignment.topicPartitions.topicId': [topicId],
+        'groups.members.targetAssignment.topicPartitions.topicId': [topicId],
+      },
+    });
+  },
+});

@@ -1,0 +1,60 @@
+import { defineCase } from '../../case.ts';
+import { ForgedController } from '../support/forged-controller.ts';
+import { inEachVersion } from './response-fields.ts';
+
+export default defineCase({
+  id: 'protocol/fields-control-requests',
+  why: 'The controller marks a replica as offline or deleted by the partition that the result names.',
+  checks: ['RSP-010'],
+  needs: ['zookeeper'],
+  until: '4.0',
+
+  async run(context) {
+    const { client, topicName } = context;
+    const topic = topicName();
+    const { topicId } = await client.createTopic(topic, { partitions: 2 });
+    const forged = await ForgedController.open(context);
+    const { node, epoch: controllerEpoch, brokerEpoch } = forged;
+    const via = await client.connect(node);
+    const header = { controllerId: node, controllerEpoch, brokerEpoch };
+
+    // The state is the one that the broker has, so nothing changes.
+    const [state, partitionEpoch] = await forged.stateOf(topic, 1);
+    const partitionStates = [{ ...state, topicName: topic, partitionEpoch }];
+    const topicStates = [{ topicName: topic, topicId, partitionStates }];
+    await inEachVersion(context, 'RSP-010', 'LeaderAndIsr', {
+      via,
+      body: { ...header, ungroupedPartitionStates: partitionStates, topicStates },
+      expected: {
+        'partitionErrors.topicName': [topic],
+        'partitionErrors.partitionIndex': [1],
+        'partitionErrors.errorCode': [11],
+        'topics.topicId': [topicId],
+        'topics.partitionErrors.partitionIndex': [1],
+      },
+    });
+
+    const absent = topicName('absent');
+    await inEachVersion(context, 'RSP-010', 'StopReplica', {
+      via,
+      body: {
+        ...header,
+        ungroupedPartitions: [{ topicName: absent, partitionIndex: 1 }],
+        topics: [{ name: absent, partitionIndexes: [1] }],
+        topicStates: [{ topicName: absent, partitionStates: [{ partitionIndex: 1 }] }],
+      },
+      expected: { 'partitionErrors.topicName': [absent], 'partitionErrors.partitionIndex': [1] },
+    });
+
+    const stale = { partitionIndex: 1, leaderEpoch: -1, partitionEpoch };
+    await inEachVersion(context, 'RSP-010', 'AlterPartition', {
+      via,
+      body: { brokerId: node, brokerEpoch, topics: [{ topicName: topic, topicId, partitions: [stale] }] },
+      expected: {
+        'topics.topicName': [topic],
+        'topics.topicId': [topicId],
+        'topics.partitions.partitionIndex': [1],
+      },
+    });
+  },
+});

@@ -1,0 +1,25 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { eventually } from '../support/replicas.ts';
+
+export default defineCase({
+  id: 'protocol/fields-coordinator',
+  why: 'Up to version 3 FindCoordinator has other fields for the address than later, and many clients still use them.',
+  checks: ['TOP-026'],
+  axes: { version: { api: 'FindCoordinator', to: 3 } },
+
+  async run({ client, expect, axis, topicName }) {
+    const found = await eventually(
+      client,
+      async () => await client.request('FindCoordinator', Number(axis.version), { key: topicName('group') }),
+      ({ errorCode }) => errorCode === 0,
+    );
+    if (found.errorCode !== 0) {
+      expect('TOP-026', found.errorCode, 'error code').isError('COORDINATOR_NOT_AVAILABLE');
+      return;
+    }
+    const { brokers } = await client.request('Metadata', client.version('Metadata', 12), { topics: [] });
+    const addressOf = ({ nodeId, host, port }: Tree): string => `${nodeId} at ${host}:${port}`;
+    expect('TOP-026', addressOf(found), 'the coordinator').oneOf((brokers as readonly Tree[]).map(addressOf));
+  },
+});

@@ -1,0 +1,51 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { eventually } from '../support/replicas.ts';
+import { expectFields, valuesAt } from './response-fields.ts';
+
+export default defineCase({
+  id: 'protocol/fields-created-topic',
+  why: 'Tools show what they have created from the response, without a second request.',
+  checks: ['RSP-006'],
+  apis: { DescribeConfigs: 1 },
+  axes: { version: { api: 'CreateTopics', from: 5 } },
+
+  async run(context) {
+    const { client, axis, topicName, untestable } = context;
+    const version = Number(axis.version);
+    const name = topicName();
+    const configs = [{ name: 'retention.ms', value: '123456789' }];
+    const topics = [{ name, numPartitions: 3, replicationFactor: 1, configs }];
+    const created = await client.request('CreateTopics', version, { topics, timeoutMs: 30_000 });
+    if (valuesAt(created, 'topics.errorCode')[0] !== 0)
+      untestable('the subject creates no topic with one replica');
+    const resources = [{ resourceType: 2, resourceName: name, configurationKeys: null }];
+    const described = await eventually(
+      client,
+      async () => await client.request('DescribeConfigs', client.version('DescribeConfigs'), { resources }),
+      (answer) => valuesAt(answer, 'results.configs.value').includes('123456789'),
+    );
+    const own = (valuesAt(created, 'topics.configs') as (Tree | null)[]).filter(
+      (row) => row?.name === 'retention.ms',
+    );
+    const subject = ['CreateTopics', version] as const;
+    expectFields(context, 'RSP-006', subject, created, {
+      'topics.numPartitions': [3],
+      'topics.replicationFactor': [1],
+      'topics.topicConfigErrorCode': [0],
+      'topics.configs.name': valuesAt(described, 'results.configs.name'),
+    });
+    expectFields(
+      context,
+      'RSP-006',
+      subject,
+      { topics: [{ configs: own }] },
+      {
+        'topics.configs.value': ['123456789'],
+        'topics.configs.configSource': [1],
+        'topics.configs.readOnly': [false],
+        'topics.configs.isSensitive': [false],
+      },
+    );
+  },
+});

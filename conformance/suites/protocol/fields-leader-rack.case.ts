@@ -1,0 +1,43 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { batch, records } from '../support/batches.ts';
+import { wallClock } from '../support/refusal.ts';
+import { expectFields, only } from './response-fields.ts';
+
+export default defineCase({
+  id: 'protocol/fields-leader-rack',
+  why: 'A client replaces what it knows of a broker by the leader hint, including the rack by which it chooses replicas.',
+  checks: ['RSP-009'],
+  nodes: 2,
+  apis: { Produce: 10, Fetch: 16 },
+
+  async run(context) {
+    const { client, cluster, topicName } = context;
+    const [leader, follower] = cluster.nodes as [number, number];
+    const topic = topicName();
+    await client.createTopic(topic, { replicas: [leader, follower] });
+    const { brokers } = await client.request('Metadata', client.version('Metadata', 12), { topics: [] });
+    const rack = (brokers as readonly Tree[]).find(({ nodeId }) => nodeId === leader)?.rack ?? null;
+    const expected = { 'nodeEndpoints.rack': only(rack) };
+
+    const connection = await client.connect(follower);
+    const partitionData = [{ index: 0, records: batch(records(1, await wallClock(client))) }];
+    const body = { acks: -1, timeoutMs: 30_000, topicData: [{ name: topic, partitionData }] };
+    const version = client.version('Produce', 12);
+    expectFields(
+      context,
+      'RSP-009',
+      ['Produce', version],
+      await connection.request('Produce', version, body),
+      expected,
+    );
+
+    // A follower serves consumers, and refuses replicas.
+    const partitions = [{ partition: 0, fetchOffset: 0n, partitionMaxBytes: 1_024 }];
+    const fetch = {
+      replicaState: { replicaId: leader, replicaEpoch: -1n },
+      topics: [{ topicId: await client.topicId(topic), partitions }],
+    };
+    expectFields(context, 'RSP-009', ['Fetch', 16], await connection.request('Fetch', 16, fetch), expected);
+  },
+});

@@ -1,0 +1,127 @@
+import { defineCase } from '../../case.ts';
+import { batch, records } from '../support/batches.ts';
+import { wallClock } from '../support/refusal.ts';
+import { inEachVersion, type Question } from './response-fields.ts';
+
+interface Scene {
+  readonly topic: string;
+  readonly topicId: string;
+  readonly groupId: string;
+  readonly bytes: Uint8Array;
+}
+
+/** Not the first, so that a broker that always answers 0 is noticed. */
+const partition = 1;
+const timeoutMs = 30_000;
+const byIndex = (topic: string): Question['expected'] => ({
+  'topics.name': [topic],
+  'topics.partitions.partitionIndex': [partition],
+});
+
+/** Whether a request is carried out does not matter here: a refusal names its partition too. */
+const questions: Readonly<Record<string, (scene: Scene) => Question>> = {
+  Produce: ({ topic, topicId, bytes }) => ({
+    from: 3,
+    body: {
+      acks: -1,
+      timeoutMs,
+      topicData: [{ name: topic, topicId, partitionData: [{ index: partition, records: bytes }] }],
+    },
+    expected: {
+      'responses.name': [topic],
+      'responses.topicId': [topicId],
+      'responses.partitionResponses.index': [partition],
+    },
+  }),
+  Fetch: ({ topic, topicId }) => ({
+    from: 4,
+    body: {
+      replicaId: -1,
+      maxBytes: 1_024,
+      topics: [{ topic, topicId, partitions: [{ partition, fetchOffset: 0n, partitionMaxBytes: 1_024 }] }],
+    },
+    expected: {
+      'responses.topic': [topic],
+      'responses.topicId': [topicId],
+      'responses.partitions.partitionIndex': [partition],
+    },
+  }),
+  ListOffsets: ({ topic }) => ({
+    body: {
+      replicaId: -1,
+      timeoutMs,
+      topics: [{ name: topic, partitions: [{ partitionIndex: partition, timestamp: -1n }] }],
+    },
+    expected: byIndex(topic),
+  }),
+  OffsetForLeaderEpoch: ({ topic }) => ({
+    body: { replicaId: -1, topics: [{ topic, partitions: [{ partition, leaderEpoch: 0 }] }] },
+    expected: { 'topics.topic': [topic], 'topics.partitions.partition': [partition] },
+  }),
+  DeleteRecords: ({ topic }) => ({
+    body: { timeoutMs, topics: [{ name: topic, partitions: [{ partitionIndex: partition, offset: 0n }] }] },
+    expected: byIndex(topic),
+  }),
+  DescribeProducers: ({ topic }) => ({
+    body: { topics: [{ name: topic, partitionIndexes: [partition] }] },
+    expected: byIndex(topic),
+  }),
+  ElectLeaders: ({ topic }) => ({
+    body: { timeoutMs, topicPartitions: [{ topic, partitions: [partition] }] },
+    expected: {
+      'replicaElectionResults.topic': [topic],
+      'replicaElectionResults.partitionResult.partitionId': [partition],
+    },
+  }),
+  AlterPartitionReassignments: ({ topic }) => ({
+    body: {
+      timeoutMs,
+      topics: [{ name: topic, partitions: [{ partitionIndex: partition, replicas: null }] }],
+    },
+    expected: { 'responses.name': [topic], 'responses.partitions.partitionIndex': [partition] },
+  }),
+  AlterReplicaLogDirs: ({ topic }) => ({
+    body: { dirs: [{ path: '/ktck-no-such-directory', topics: [{ name: topic, partitions: [partition] }] }] },
+    expected: { 'results.topicName': [topic], 'results.partitions.partitionIndex': [partition] },
+  }),
+  OffsetCommit: ({ topic, topicId, groupId }) => ({
+    from: 2,
+    body: {
+      groupId,
+      topics: [{ name: topic, topicId, partitions: [{ partitionIndex: partition, committedOffset: 1n }] }],
+    },
+    expected: { ...byIndex(topic), 'topics.topicId': [topicId] },
+  }),
+  TxnOffsetCommit: ({ topic, groupId }) => ({
+    // From version 3 on the coordinator refuses an unknown member, so no transaction begins.
+    from: 3,
+    to: 4,
+    body: {
+      transactionalId: groupId,
+      groupId,
+      generationId: 5,
+      memberId: 'unknown',
+      topics: [{ name: topic, partitions: [{ partitionIndex: partition, committedOffset: 1n }] }],
+    },
+    expected: byIndex(topic),
+  }),
+};
+
+export default defineCase({
+  id: 'protocol/fields-named-partitions',
+  why: 'Clients find the result for a partition by its topic and number, not by its position in the response.',
+  checks: ['RSP-001'],
+  axes: { api: Object.keys(questions) },
+
+  async run(context) {
+    const { client, axis, topicName } = context;
+    const api = String(axis.api);
+    const topic = topicName();
+    const { topicId } = await client.createTopic(topic, { partitions: 2 });
+    const bytes = batch(records(1, await wallClock(client)));
+    const question = questions[api]!({ topic, topicId, groupId: topicName('group'), bytes });
+    if (client.version(api) < (question.from ?? 0))
+      context.untestable(`the subject offers ${api} only before version ${question.from}`);
+    await inEachVersion(context, 'RSP-001', api, question);
+  },
+});

@@ -1,0 +1,46 @@
+import { defineCase } from '../../case.ts';
+import { ControllerConnection } from '../support/controllers.ts';
+import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
+import { askController, metadataLog } from './controller-questions.ts';
+import { expectFields } from './response-fields.ts';
+
+export default defineCase({
+  id: 'protocol/fields-of-the-controller',
+  why: 'A broker begins to serve, and takes the new state of its partitions, by the responses of the controller.',
+  checks: ['RSP-010', 'RSP-013', 'RSP-014'],
+  controllers: 1,
+  config: puppetConfig,
+
+  async run(context) {
+    const { client, cluster, topicName } = context;
+    const leader = await PuppetBroker.join(context, unusedId(context));
+    const topic = topicName();
+    const { leaderEpoch } = await createOn(context, topic, [leader.id, cluster.nodes[0]!]);
+    const topicId = await client.topicId(topic);
+    const controller = await ControllerConnection.open(context, cluster.controllers[0]!);
+    await askController(context, 'RSP-010', [controller, 'DescribeQuorum'], {
+      body: metadataLog,
+      expected: { errorCode: [0] },
+    });
+    const heartbeat = ['BrokerHeartbeat', controller.version('BrokerHeartbeat')] as const;
+    expectFields(context, 'RSP-014', heartbeat, await leader.heartbeat(), {
+      errorCode: [0],
+      isCaughtUp: [true],
+    });
+    const change = {
+      partitionIndex: 0,
+      leaderEpoch,
+      partitionEpoch: 0,
+      newIsr: [leader.id],
+      newIsrWithEpochs: [{ brokerId: leader.id, brokerEpoch: leader.epoch }],
+    };
+    const answer = await askController(context, 'RSP-010', [controller, 'AlterPartition'], {
+      isOnce: true,
+      body: { brokerId: leader.id, brokerEpoch: leader.epoch, topics: [{ topicId, partitions: [change] }] },
+      expected: { 'topics.topicId': [topicId], 'topics.partitions.partitionIndex': [0] },
+    });
+    expectFields(context, 'RSP-013', ['AlterPartition', controller.version('AlterPartition')], answer, {
+      'topics.partitions.leaderRecoveryState': [0],
+    });
+  },
+});

@@ -1,0 +1,40 @@
+import { defineCase } from '../../case.ts';
+import { wallClock } from '../support/refusal.ts';
+import { openProducer, transactionApis } from '../transactions/producers.ts';
+import { inEachVersion, near } from './response-fields.ts';
+
+export default defineCase({
+  id: 'protocol/fields-open-transaction',
+  why: 'An operator finds a hanging transaction by its state, its producer and the time at which it began.',
+  checks: ['RSP-001', 'RSP-008'],
+  apis: { ...transactionApis, DescribeTransactions: 0, ListTransactions: 0 },
+
+  async run(context) {
+    const { client, topicName } = context;
+    const topic = topicName();
+    await client.createTopic(topic);
+    const producer = await openProducer(context);
+    const { transactionalId, producerId } = producer;
+    await producer.add(topic);
+
+    const body = { transactionalIds: [transactionalId] };
+    await inEachVersion(context, 'RSP-001', 'DescribeTransactions', {
+      body,
+      expected: { 'transactionStates.transactionalId': [transactionalId] },
+    });
+    await inEachVersion(context, 'RSP-008', 'DescribeTransactions', {
+      body,
+      expected: { 'transactionStates.transactionStartTimeMs': near(Number(await wallClock(client))) },
+    });
+    await inEachVersion(context, 'RSP-008', 'ListTransactions', {
+      via: producer.connection,
+      body: { stateFilters: ['Ongoing', 'NoSuchState'], producerIdFilters: [producerId] },
+      expected: {
+        unknownStateFilters: ['NoSuchState'],
+        'transactionStates.producerId': [producerId],
+        'transactionStates.transactionState': ['Ongoing'],
+      },
+    });
+    await producer.finish(false);
+  },
+});

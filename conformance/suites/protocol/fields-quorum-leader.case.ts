@@ -1,0 +1,65 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { followersOf, patient } from '../quorum/voters.ts';
+import { ControllerConnection, metadataTopic, untilLed } from '../support/controllers.ts';
+import { addressOf, askController } from './controller-questions.ts';
+import { type Expected, expectFields } from './response-fields.ts';
+
+/** Requests of a voter from epoch 0, which is before every election. They are refused and change nothing. */
+function staleRequests(sender: number, voterId: number): Readonly<Record<string, Tree>> {
+  const about = (partition: Tree): Tree => ({
+    voterId,
+    topics: [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0, ...partition }] }],
+  });
+  return {
+    Vote: about({ replicaId: sender, replicaEpoch: 0 }),
+    BeginQuorumEpoch: about({ leaderId: sender, leaderEpoch: 0 }),
+    EndQuorumEpoch: about({ leaderId: sender, leaderEpoch: 0 }),
+  };
+}
+
+export default defineCase({
+  id: 'protocol/fields-quorum-leader',
+  why: 'A controller that is behind learns from any refusal who leads the quorum, and where to reach it.',
+  checks: ['RSP-010', 'RSP-011'],
+  since: '3.9',
+  controllers: 3,
+  config: patient,
+
+  async run(context) {
+    const quorum = await untilLed(context);
+    const { leader, epoch } = quorum;
+    const [sender] = followersOf(context, quorum);
+    const controller = await ControllerConnection.open(context, leader);
+    const [host, port] = await addressOf(controller);
+    const endpoint = {
+      'nodeEndpoints.nodeId': [leader],
+      'nodeEndpoints.host': host,
+      'nodeEndpoints.port': port,
+    };
+    const check = async (api: string, body: Tree, names: Expected, leadership: Expected): Promise<void> => {
+      const answer = await askController(context, 'RSP-010', [controller, api], { body, expected: names });
+      expectFields(context, 'RSP-011', [api, controller.version(api)], answer, leadership);
+    };
+
+    for (const [api, body] of Object.entries(staleRequests(sender, leader)))
+      await check(
+        api,
+        body,
+        { 'topics.topicName': [metadataTopic], 'topics.partitions.partitionIndex': [0] },
+        { ...endpoint, 'topics.partitions.leaderId': [leader], 'topics.partitions.leaderEpoch': [epoch] },
+      );
+    await check(
+      'UpdateRaftVoter',
+      { clusterId: null, currentLeaderEpoch: 0, voterId: sender },
+      {},
+      {
+        errorCode: [74],
+        'currentLeader.leaderId': [leader],
+        'currentLeader.leaderEpoch': [epoch],
+        'currentLeader.host': host,
+        'currentLeader.port': port,
+      },
+    );
+  },
+});

@@ -1,0 +1,53 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { ControllerConnection, metadataTopic, untilLed } from '../support/controllers.ts';
+import { PuppetVoter } from '../support/puppet-voter.ts';
+import { eventually } from '../support/replicas.ts';
+import { addressOf, askController } from './controller-questions.ts';
+import { expectFields } from './response-fields.ts';
+
+/** The id of a node that is no voter. */
+const observer = 99;
+const topics = 10;
+
+export default defineCase({
+  id: 'protocol/fields-snapshot',
+  why: 'A node appends a piece of a snapshot only if it has the id and the position that the node asked for.',
+  checks: ['RSP-010', 'RSP-011'],
+  since: '3.9',
+  controllers: 1,
+  config: { 'metadata.log.max.record.bytes.between.snapshots': '2000' },
+
+  async run(context) {
+    const { client, topicName, untestable } = context;
+    for (let count = 0; count < topics; count++) await client.createTopic(topicName(String(count)));
+    const { leader, epoch: currentLeaderEpoch } = await untilLed(context);
+    const voter = await PuppetVoter.open(context, { id: observer, node: leader });
+    const snapshotId = await eventually(
+      client,
+      async () => (await voter.fetch({ currentLeaderEpoch, fetchOffset: 0n })).partition.snapshotId as Tree,
+      (id) => (id?.endOffset as bigint) > 0n,
+    );
+    if (!((snapshotId?.endOffset as bigint) > 0n)) untestable('the controller offers no snapshot');
+    const partitions = [{ partition: 0, currentLeaderEpoch, snapshotId, position: 10n }];
+    const controller = await ControllerConnection.open(context, leader);
+    const answer = await askController(context, 'RSP-010', [controller, 'FetchSnapshot'], {
+      body: { replicaId: observer, maxBytes: 100, topics: [{ name: metadataTopic, partitions }] },
+      expected: {
+        'topics.name': [metadataTopic],
+        'topics.partitions.index': [0],
+        'topics.partitions.position': [10n],
+        'topics.partitions.snapshotId.endOffset': [snapshotId.endOffset!],
+        'topics.partitions.snapshotId.epoch': [snapshotId.epoch!],
+      },
+    });
+    const [host, port] = await addressOf(controller);
+    expectFields(context, 'RSP-011', ['FetchSnapshot', controller.version('FetchSnapshot')], answer, {
+      'topics.partitions.currentLeader.leaderId': [leader],
+      'topics.partitions.currentLeader.leaderEpoch': [currentLeaderEpoch],
+      'nodeEndpoints.nodeId': [leader],
+      'nodeEndpoints.host': host,
+      'nodeEndpoints.port': port,
+    });
+  },
+});

@@ -1,0 +1,29 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { expectFields, inVersion } from './response-fields.ts';
+
+export default defineCase({
+  id: 'protocol/fields-updated-feature',
+  why: 'Up to version 1 an administrator waits for a result for each feature that it has named.',
+  checks: ['RSP-001', 'RSP-002'],
+  apis: { ApiVersions: 3 },
+  axes: { version: { api: 'UpdateFeatures', from: 1, to: 1 } },
+
+  async run(context) {
+    const { client, untestable } = context;
+    const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
+    const { finalizedFeatures = [] } = await client.request('ApiVersions', 3, software);
+    const feature = 'metadata.version';
+    const current = (finalizedFeatures as readonly Tree[]).find(({ name }) => name === feature);
+    const { maxVersionLevel } = current ?? untestable(`the subject has no feature ${feature}`);
+    const featureUpdates = [{ feature, maxVersionLevel: maxVersionLevel!, upgradeType: 1 }];
+    const answer = await inVersion(context, 'RSP-001', ['UpdateFeatures', 1], {
+      body: { timeoutMs: 30_000, validateOnly: true, featureUpdates },
+      expected: { 'results.feature': [feature] },
+    });
+    expectFields(context, 'RSP-002', ['UpdateFeatures', 1], answer, {
+      errorCode: [0],
+      'results.errorCode': [0],
+    });
+  },
+});

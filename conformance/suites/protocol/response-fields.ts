@@ -1,0 +1,137 @@
+/**
+ * Compares fields of responses with expected values, in every version of an API.
+ *
+ *     await inEachVersion(context, 'RSP-001', 'DeleteRecords', { body, expected: { 'topics.name': [topic] } });
+ *
+ * Shape   a path such as `topics.partitions.errorCode` stands for its values in all entries, in any order. Fields that a version lacks are
+ *         left out, in the request and in the comparison. A request is repeated until its response is as expected, because a broker may
+ *         learn of a change a moment later. The first version with a difference ends the case.
+ */
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import type { CaseContext } from '../../case.ts';
+import type { Requester } from '../../driver/client.ts';
+import { type Field, messageOf } from '../../wire/schema.ts';
+import { sameValue, type Tree, type Value } from '../../wire/tree.ts';
+
+/** Each wait is twice as long as the one before, about 25 s in all. */
+const [firstWaitMs, lastWaitMs] = [50, 12_800];
+
+/** A rule for the values of a path, where they are not known exactly. */
+export interface Rule {
+  readonly because: string;
+  holds(values: readonly Value[]): boolean;
+}
+
+export type Expected = Readonly<Record<string, readonly Value[] | Rule>>;
+
+export interface Question {
+  readonly body: Tree;
+  readonly expected: Expected;
+  readonly from?: number;
+  readonly to?: number;
+  /** By default the client, which chooses the broker. */
+  readonly via?: Requester;
+  /** The request has an effect, so it is not repeated. */
+  readonly isOnce?: boolean;
+}
+
+/** No value is another than these; there may be none. */
+export const only = (...permitted: readonly Value[]): Rule => ({
+  because: `only ${permitted.map(String).join(' or ')}`,
+  holds: (values) => values.every((value) => permitted.includes(value)),
+});
+
+/** Within an hour of this time, which allows for the clock of another machine. */
+export const near = (wallMs: number): Rule => ({
+  because: `a time near ${wallMs}`,
+  holds: (values) => values.length > 0 && values.every((time) => Math.abs(Number(time) - wallMs) < 3_600_000),
+});
+
+export function valuesAt(tree: Tree, path: string): Value[] {
+  const step = (values: Value[], key: string): Value[] =>
+    values.flatMap((value) =>
+      value === null ? [] : (((value as Tree)[key] as Value[] | undefined) ?? [null]),
+    );
+  return path.split('.').reduce(step, [tree]);
+}
+
+export async function inEachVersion(
+  context: CaseContext,
+  requirement: RequirementId,
+  api: string,
+  question: Question,
+): Promise<void> {
+  const { from = 0, to = Number.POSITIVE_INFINITY } = question;
+  const newest = context.client.version(api, to);
+  for (let version = Math.max(from, context.client.versions(api)!.min); version <= newest; version++)
+    await inVersion(context, requirement, [api, version], question);
+}
+
+/** Returns the response. */
+export async function inVersion(
+  context: CaseContext,
+  requirement: RequirementId,
+  [api, version]: readonly [string, number],
+  { body, expected, via = context.client, isOnce = false }: Question,
+): Promise<Tree> {
+  const fitting = fitted(messageOf(`${api}Request`).fields, body, version);
+  const rules = rulesFor(api, version, expected);
+  const isExpected = (tree: Tree): boolean => rules.every(([path, rule]) => rule.holds(valuesAt(tree, path)));
+  let answer = await via.request(api, version, fitting);
+  for (let waitMs = firstWaitMs; !isOnce && !isExpected(answer) && waitMs <= lastWaitMs; waitMs *= 2) {
+    await context.client.sleep(waitMs);
+    answer = await via.request(api, version, fitting);
+  }
+  expectFields(context, requirement, [api, version], answer, expected);
+  return answer;
+}
+
+/** The same for a response that the case already has. */
+export function expectFields(
+  { expect }: CaseContext,
+  requirement: RequirementId,
+  [api, version]: readonly [string, number],
+  answer: Tree,
+  expected: Expected,
+): void {
+  const outcomes = rulesFor(api, version, expected).map(([path, { holds, because }]) =>
+    expect(requirement, valuesAt(answer, path), `${path} of ${api} v${version}`).holds(holds, because),
+  );
+  for (const outcome of outcomes) outcome.orStop();
+}
+
+function rulesFor(api: string, version: number, expected: Expected): [string, Rule][] {
+  return Object.entries(expected)
+    .filter(([path]) => fieldsAlong(`${api}Response`, path).every((field) => field.inVersion(version)))
+    .map(([path, wanted]) => [path, 'holds' in wanted ? wanted : exactly(wanted)]);
+}
+
+function fieldsAlong(message: string, path: string): Field[] {
+  const along: Field[] = [];
+  for (const key of path.split('.')) {
+    const field = (along.at(-1) ?? messageOf(message)).fields?.find((each) => each.key === key);
+    if (!field) throw new Error(`${message} has no field ${path}`);
+    along.push(field);
+  }
+  return along;
+}
+
+function exactly(wanted: readonly Value[]): Rule {
+  const sorted = (values: readonly Value[]): Value[] =>
+    values.toSorted((a, b) => (String(a) < String(b) ? -1 : 1));
+  return {
+    because: `[${wanted.map(String).join(', ')}]`,
+    holds: (values) => sameValue(sorted(values), sorted(wanted)),
+  };
+}
+
+function fitted(fields: readonly Field[], body: Tree, version: number): Tree {
+  const fitValue = (inner: readonly Field[] | undefined, value: Value): Value => {
+    if (inner === undefined || value === null) return value;
+    return Array.isArray(value)
+      ? value.map((row) => fitValue(inner, row))
+      : fitted(inner, value as Tree, version);
+  };
+  const present = fields.filter((field) => field.inVersion(version) && field.key in body);
+  return Object.fromEntries(present.map(({ key, fields: inner }) => [key, fitValue(inner, body[key]!)]));
+}
