@@ -43,6 +43,10 @@ export const freeFields: readonly FreeFields[] = [
     fields: ['DescribeConfigs.results.configs.isDefault'],
     why: 'Only version 0 has it, which was removed in release 4.0. Apache Kafka 3.9 never sets it.',
   },
+  {
+    fields: ['AllocateProducerIds.producerIdStart'],
+    why: 'A block may begin anywhere behind the earlier ones.',
+  },
 ];
 
 export const isNamedBy = (pattern: string, field: string): boolean =>

@@ -1,0 +1,22 @@
+import { defineCase } from '../../case.ts';
+import { saslApis } from '../authentication/logins.ts';
+
+const known = ['GSSAPI', 'PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'];
+
+export default defineCase({
+  id: 'protocol/fields-mechanisms',
+  why: 'A user does not try a mechanism that the broker leaves out of its list.',
+  checks: ['AUN-002'],
+  needs: ['sasl'],
+  apis: saslApis,
+
+  async run({ security, expect }) {
+    for (const mechanism of known) {
+      const connection = await security.connect();
+      const { errorCode, mechanisms } = await connection.request('SaslHandshake', 1, { mechanism });
+      await connection.close();
+      const isListed = (mechanisms as readonly string[]).includes(mechanism);
+      expect('AUN-002', isListed, `whether ${mechanism} is listed`).equals(errorCode === 0);
+    }
+  },
+});

@@ -1,0 +1,44 @@
+import { defineCase } from '../../case.ts';
+import { aclApis, allow, everyAcl } from '../authorization/acls.ts';
+import { inEachVersion, inVersion, only, valuesAt } from './response-fields.ts';
+
+export default defineCase({
+  id: 'protocol/fields-permissions',
+  why: 'Tools that list or delete permissions stop at the first error code, and show what a user may do with a topic.',
+  checks: ['RSP-002', 'RSP-016'],
+  needs: ['acls'],
+  apis: { ...aclApis, Metadata: 8, DescribeTopicPartitions: 0 },
+
+  async run(context) {
+    const { client, topicName } = context;
+    const name = topicName();
+    await client.createTopic(name);
+    const creations = [allow({ principal: `User:${name}` }, 'Read', 'Topic', name)];
+    await client.request('CreateAcls', client.version('CreateAcls'), { creations });
+    const filter = { ...everyAcl, resourceNameFilter: name };
+    await inEachVersion(context, 'RSP-002', 'DescribeAcls', {
+      from: 1,
+      body: filter,
+      expected: { errorCode: [0] },
+    });
+    await inVersion(context, 'RSP-002', ['DeleteAcls', client.version('DeleteAcls')], {
+      isOnce: true,
+      body: { filters: [filter] },
+      expected: { 'filterResults.matchingAcls.errorCode': only(0) },
+    });
+    if (client.versions('DescribeUserScramCredentials'))
+      await inEachVersion(context, 'RSP-002', 'DescribeUserScramCredentials', {
+        body: { users: null },
+        expected: { errorCode: [0] },
+      });
+
+    const topics = [{ name }];
+    const path = 'topics.topicAuthorizedOperations';
+    const asked = { topics, allowAutoTopicCreation: false, includeTopicAuthorizedOperations: true };
+    const metadata = await client.request('Metadata', client.version('Metadata', 9), asked);
+    await inEachVersion(context, 'RSP-016', 'DescribeTopicPartitions', {
+      body: { topics },
+      expected: { [path]: valuesAt(metadata, path) },
+    });
+  },
+});

@@ -1,0 +1,53 @@
+import { defineCase } from '../../case.ts';
+import { askForToken, expire, principalOf, tokenApis, whenKnown } from '../authentication/tokens.ts';
+import { wallClock } from '../support/refusal.ts';
+import { expectFields, inEachVersion, near } from './response-fields.ts';
+
+export default defineCase({
+  id: 'protocol/fields-token',
+  why: 'A service renews tokens in time, and only its own, by what the broker says about them.',
+  checks: ['RSP-002', 'RSP-015'],
+  needs: ['sasl', 'accounts'],
+  apis: tokenApis,
+  since: '3.6',
+
+  async run(context) {
+    const { client, security, untestable } = context;
+    const [owner, renewer] = [await security.user(), await security.user()];
+    const [name, renewerName] = [principalOf(owner).principalName!, principalOf(renewer).principalName!];
+    const via = security.as(owner);
+    const version = client.version('CreateDelegationToken');
+    const token = await askForToken(via, { renewers: [principalOf(renewer)] }, version);
+    if (token.errorCode !== 0) untestable('the subject creates no token (AUN-033)');
+
+    const body = { owners: [principalOf(owner)] };
+    await inEachVersion(context, 'RSP-002', 'DescribeDelegationToken', {
+      via,
+      body,
+      expected: { errorCode: [0] },
+    });
+    expectFields(context, 'RSP-015', ['CreateDelegationToken', version], token, {
+      tokenRequesterPrincipalType: ['User'],
+      tokenRequesterPrincipalName: [name],
+    });
+    await inEachVersion(context, 'RSP-015', 'DescribeDelegationToken', {
+      via,
+      body,
+      expected: {
+        'tokens.principalType': ['User'],
+        'tokens.principalName': [name],
+        'tokens.tokenRequesterPrincipalType': ['User'],
+        'tokens.tokenRequesterPrincipalName': [name],
+        'tokens.issueTimestamp': [token.issueTimestampMs!],
+        'tokens.expiryTimestamp': [token.expiryTimestampMs!],
+        'tokens.maxTimestamp': [token.maxTimestampMs!],
+        'tokens.renewers.principalType': ['User'],
+        'tokens.renewers.principalName': [renewerName],
+      },
+    });
+    const expired = await whenKnown(context, () => expire(via, token, 1_000n));
+    expectFields(context, 'RSP-015', ['ExpireDelegationToken', 1], expired, {
+      expiryTimestampMs: near(Number(await wallClock(client))),
+    });
+  },
+});
