@@ -586,6 +586,29 @@ import protocolControllerApis from './protocol/controller-apis.case.ts';
 import protocolCorrelationIds from './protocol/correlation-ids.case.ts';
 import protocolCountsBeyondTheFrame from './protocol/counts-beyond-the-frame.case.ts';
 import protocolCutBodies from './protocol/cut-bodies.case.ts';
+import protocolFieldsApiVersions from './protocol/fields-api-versions.case.ts';
+import protocolFieldsClassicMember from './protocol/fields-classic-member.case.ts';
+import protocolFieldsCommittedOffset from './protocol/fields-committed-offset.case.ts';
+import protocolFieldsConsumerMember from './protocol/fields-consumer-member.case.ts';
+import protocolFieldsControlRequests from './protocol/fields-control-requests.case.ts';
+import protocolFieldsControlledShutdown from './protocol/fields-controlled-shutdown.case.ts';
+import protocolFieldsCoordinator from './protocol/fields-coordinator.case.ts';
+import protocolFieldsCreatedTopic from './protocol/fields-created-topic.case.ts';
+import protocolFieldsDeletedTopic from './protocol/fields-deleted-topic.case.ts';
+import protocolFieldsLeaderRack from './protocol/fields-leader-rack.case.ts';
+import protocolFieldsMechanisms from './protocol/fields-mechanisms.case.ts';
+import protocolFieldsNamedPartitions from './protocol/fields-named-partitions.case.ts';
+import protocolFieldsNoErrors from './protocol/fields-no-errors.case.ts';
+import protocolFieldsOfTheController from './protocol/fields-of-the-controller.case.ts';
+import protocolFieldsOpenTransaction from './protocol/fields-open-transaction.case.ts';
+import protocolFieldsPermissions from './protocol/fields-permissions.case.ts';
+import protocolFieldsPlainTopic from './protocol/fields-plain-topic.case.ts';
+import protocolFieldsQuorumLeader from './protocol/fields-quorum-leader.case.ts';
+import protocolFieldsQuorumProgress from './protocol/fields-quorum-progress.case.ts';
+import protocolFieldsSnapshot from './protocol/fields-snapshot.case.ts';
+import protocolFieldsToken from './protocol/fields-token.case.ts';
+import protocolFieldsUpdatedFeature from './protocol/fields-updated-feature.case.ts';
+import protocolFieldsVerifiedPartitions from './protocol/fields-verified-partitions.case.ts';
 import protocolImpossibleLengths from './protocol/impossible-lengths.case.ts';
 import protocolJoinedFrames from './protocol/joined-frames.case.ts';
 import protocolMissingTagCount from './protocol/missing-tag-count.case.ts';
@@ -1374,6 +1397,29 @@ export const cases: readonly CaseDefinition[] = [
   protocolCorrelationIds,
   protocolCountsBeyondTheFrame,
   protocolCutBodies,
+  protocolFieldsApiVersions,
+  protocolFieldsClassicMember,
+  protocolFieldsCommittedOffset,
+  protocolFieldsConsumerMember,
+  protocolFieldsControlRequests,
+  protocolFieldsControlledShutdown,
+  protocolFieldsCoordinator,
+  protocolFieldsCreatedTopic,
+  protocolFieldsDeletedTopic,
+  protocolFieldsLeaderRack,
+  protocolFieldsMechanisms,
+  protocolFieldsNamedPartitions,
+  protocolFieldsNoErrors,
+  protocolFieldsOfTheController,
+  protocolFieldsOpenTransaction,
+  protocolFieldsPermissions,
+  protocolFieldsPlainTopic,
+  protocolFieldsQuorumLeader,
+  protocolFieldsQuorumProgress,
+  protocolFieldsSnapshot,
+  protocolFieldsToken,
+  protocolFieldsUpdatedFeature,
+  protocolFieldsVerifiedPartitions,
   protocolImpossibleLengths,
   protocolJoinedFrames,
   protocolMissingTagCount,
