@@ -336,7 +336,8 @@ export async function findGroup(
 async function isReady(client: Client, groupId: string, node: number): Promise<boolean> {
   const connection = await client.connect(node);
   const version = client.version('OffsetFetch', 7);
-  const topics = [{ name: 'ktck', partitionIndexes: [0] }];
+  // Any topic will do, if the account may ask for it.
+  const topics = [{ name: groupId, partitionIndexes: [0] }];
   const answer = await connection.request('OffsetFetch', version, { groupId, topics });
   await connection.close();
   const [topic] = answer.topics as readonly Tree[];

@@ -1,9 +1,19 @@
 import { defineCase } from '../../case.ts';
+import type { Client } from '../../driver/client.ts';
 import { byName, topicNamed } from '../support/metadata.ts';
 
 const notAsked = -2_147_483_648;
 /** Bits 3 to 14, which stand for the existing operations. */
 const known = 0x7ff8;
+const [allOfTopic, allOfCluster] = [3_576, 8_096];
+
+/** Without one DescribeAcls answers SECURITY_DISABLED. */
+async function hasAuthorizer(client: Client): Promise<boolean> {
+  if (!client.versions('DescribeAcls')) return false;
+  const names = { resourceNameFilter: null, principalFilter: 'User:ktck', hostFilter: null };
+  const filter = { ...names, resourceTypeFilter: 1, operation: 1, permissionType: 1 };
+  return (await client.request('DescribeAcls', client.version('DescribeAcls'), filter)).errorCode === 0;
+}
 
 export default defineCase({
   id: 'metadata/authorized-operations',
@@ -11,7 +21,7 @@ export default defineCase({
   checks: ['META-011', 'META-016'],
   axes: { version: { api: 'Metadata', from: 8 } },
 
-  async run({ client, expect, axis, topicName }) {
+  async run({ client, expect, axis, topicName, untestable }) {
     const version = Number(axis.version);
     const name = topicName();
     await client.createTopic(name);
@@ -28,11 +38,12 @@ export default defineCase({
     const ofTopic = topicNamed(answer, name)?.topicAuthorizedOperations;
     const bits = (value: number): boolean => (value & ~known) === 0;
     expect('META-011', ofTopic, 'topic, asked').holds(bits, 'only bits 3 to 14 are set');
-    expect('META-016', ofTopic, 'topic, without an authorizer').equals(3_576);
-    if (cluster) {
-      const ofCluster = answer.clusterAuthorizedOperations;
-      expect('META-011', ofCluster, 'cluster, asked').holds(bits, 'only bits 3 to 14 are set');
-      expect('META-016', ofCluster, 'cluster, without an authorizer').equals(8_096);
-    }
+    const ofCluster = answer.clusterAuthorizedOperations;
+    if (cluster) expect('META-011', ofCluster, 'cluster, asked').holds(bits, 'only bits 3 to 14 are set');
+
+    const isAll = ofTopic === allOfTopic && (!cluster || ofCluster === allOfCluster);
+    if (!isAll && (await hasAuthorizer(client))) untestable('the subject has an authorizer');
+    expect('META-016', ofTopic, 'topic, without an authorizer').equals(allOfTopic);
+    if (cluster) expect('META-016', ofCluster, 'cluster, without an authorizer').equals(allOfCluster);
   },
 });
