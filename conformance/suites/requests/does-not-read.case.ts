@@ -38,7 +38,8 @@ export default defineCase({
       if (reply.kind !== 'frame') return;
       const answer = decodeResponse('Fetch', version, reply.frame);
       expect('PIPE-008', answer.header.correlationId, 'correlation id of the answer').equals(i).orStop();
-      if (Number(answer.body.throttleTimeMs) > 0) untestable('the account was throttled: the case reads 5 MB at once');
+      if (Number(answer.body.throttleTimeMs) > 0)
+        untestable('the account was throttled: the case reads 5 MB at once');
       const { records } = readFetch(answer.body);
       expect('PIPE-008', records.length, `bytes in answer ${i}`).atLeast(valueBytes);
       evidence('bytesFetched', records.length);

@@ -81,8 +81,8 @@ export async function withApache(
       : ApacheCluster.ofOne(new ApacheBroker(nodes, release, toolchain, [], jvms));
   const security = new SecuredSockets();
   try {
-    // A busy machine must not fence a broker: no case stops one.
-    const patient = { 'broker.session.timeout.ms': '60000' };
+    // A busy machine must not fence a broker, and the connection of the operator is idle during a run.
+    const patient = { 'broker.session.timeout.ms': '60000', 'connections.max.idle.ms': '7200000' };
     await cluster.start({
       ...(await security.settings(home, false)),
       ...patient,

@@ -143,7 +143,7 @@ export async function runAsTenant(secured: Secured, choice: RunChoice): Promise<
   await operator.call('CreateAcls', 2, {
     creations: [topic, group, transactionalId].map((resourceType) => ({ ...allowed, resourceType })),
   });
-  const rates = { producer_byte_rate: 250_000, consumer_byte_rate: 250_000, controller_mutation_rate: 3 };
+  const rates = { producer_byte_rate: 250_000, consumer_byte_rate: 250_000, controller_mutation_rate: 5 };
   const ops = Object.entries(rates).map(([key, value]) => ({ key, value, remove: false }));
   await operator.call('AlterClientQuotas', 1, {
     entries: [{ entity: [{ entityType: 'user', entityName: 'user1' }], ops }],
