@@ -36,6 +36,7 @@ const isLetterOrDigit = (character = ''): boolean => /[A-Za-z0-9]/.test(characte
 export function withoutSecrets(text: string): string {
   let hidden = text;
   for (const form of forms) {
+    if (!hidden.includes(form)) continue;
     hidden = hidden.replaceAll(form, (_, at: number) => {
       const isInWord = isLetterOrDigit(text[at - 1]) || isLetterOrDigit(text[at + form.length]);
       return isInWord && form.length < shortestInWords ? form : '*'.repeat(form.length);

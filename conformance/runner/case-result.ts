@@ -46,7 +46,7 @@ export function caseResult({
     verdict,
     expectation: fine ? 'expected' : 'unexpected',
     ...timing,
-    checks: checks.map(checkWithoutSecrets),
+    checks: checks.map((check) => (check.diag === 'held' ? check : checkWithoutSecrets(check))),
     vacuity: { need: definition.minEvidence ?? {}, got: counters },
     evidence,
     repro: { command: reproCommand(definition, axis, run), env: {} },
