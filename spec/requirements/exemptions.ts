@@ -35,6 +35,12 @@ const notSetUp = (why: string): Exemption => ({
   why,
 });
 
+const overTls: Exemption = {
+  missing: ['mutant'],
+  reason: 'environment',
+  why: 'Mutants run in the simulator, which has no TLS. The case runs on the reference on sockets.',
+};
+
 /** Brokers only pass on what the consumer that leads a group has assigned. */
 const consumersOwn: Exemption = {
   missing: ['code', 'mutant'],
@@ -149,4 +155,7 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
   'AUN-039': notSetUp(
     'The nodes of a secured subject reach each other as its adapter has set them up. Tests of the reference run clusters with each mechanism.',
   ),
+  'AUN-029': overTls,
+  'AUN-030': overTls,
+  'AUN-031': overTls,
 };
