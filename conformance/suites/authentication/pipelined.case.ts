@@ -1,9 +1,16 @@
 import { defineCase } from '../../case.ts';
-import type { Reply } from '../../driver/client.ts';
-import { plainMessage } from '../../driver/sasl/plain.ts';
-import { brokersRequest, listsBrokers, saslApis } from './logins.ts';
+import { bearerMessage, unsecuredToken } from '../../driver/sasl/oauth-bearer.ts';
+import { joinBytes } from '../../wire/bytes.ts';
+import { encodeRequest } from '../../wire/request.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { brokersRequest, saslApis } from './logins.ts';
 
-const errorCodeOf = (reply: Reply): unknown => (reply.kind === 'answer' ? reply.body.errorCode : reply.kind);
+function framed(correlationId: number, api: string, version: number, body: Tree): Uint8Array {
+  const payload = encodeRequest(api, version, body, { correlationId, clientId: 'ktck' });
+  const size = new Uint8Array(4);
+  new DataView(size.buffer).setInt32(0, payload.length);
+  return joinBytes([size, payload]);
+}
 
 export default defineCase({
   id: 'authentication/pipelined',
@@ -12,19 +19,22 @@ export default defineCase({
   needs: ['sasl'],
   apis: saslApis,
 
-  async run({ security, expect }) {
-    const { name, password } = await security.user('PLAIN');
+  async run({ client, security, expect }) {
+    // An unsigned token is no secret, so these bytes may stand in a report.
+    const { name: sub } = await security.user('OAUTHBEARER');
+    const exp = Math.floor((await client.now()).wallMs / 1000) + 3600;
     const connection = await security.connect();
-    await connection.send('SaslHandshake', 1, { mechanism: 'PLAIN' });
-    await connection.send('SaslAuthenticate', 1, { authBytes: plainMessage(name, password!) });
-    await connection.send(...brokersRequest);
+    const frames = [
+      framed(1, 'SaslHandshake', 1, { mechanism: 'OAUTHBEARER' }),
+      framed(2, 'SaslAuthenticate', 1, { authBytes: bearerMessage(unsecuredToken({ sub, exp })) }),
+      framed(3, ...brokersRequest),
+    ];
+    await connection.sendBytes(joinBytes(frames));
 
-    expect('AUN-011', errorCodeOf(await connection.receive()), 'errorCode')
-      .equals(0)
-      .orStop();
-    expect('AUN-011', errorCodeOf(await connection.receive()), 'errorCode')
-      .equals(0)
-      .orStop();
-    expect('AUN-011', listsBrokers(await connection.receive()), 'Metadata is served').equals(true);
+    for (const correlationId of [1, 2, 3]) {
+      const reply = await connection.receiveFrame();
+      const found = reply.kind === 'frame' ? reply.frame[3] : reply.kind;
+      expect('AUN-011', found, 'correlation id of the next answer').equals(correlationId).orStop();
+    }
   },
 });
