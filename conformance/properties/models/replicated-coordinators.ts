@@ -219,7 +219,7 @@ export const replicatedCoordinators: Model<State> = {
     commit: stepKind(6, {}, async ({ commits }: State) => void (await commits.commitAll())),
   },
   // A move changes partitions that other clients use, so it too needs a cluster that ktck has started.
-  faults: { checks: ['GUA-029', 'GUA-034', 'GUA-035'], steps: { move, lose } },
+  faults: { checks: ['GUA-009', 'GUA-029', 'GUA-034', 'GUA-035'], steps: { move, lose } },
 
   async begin(stage) {
     const topic = stage.topicName();

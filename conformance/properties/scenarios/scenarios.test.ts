@@ -2,6 +2,7 @@
  * Goal    drawn steps can be repeated, saved and shrunk, and a scenario gives verdicts only for what it has checked.
  * Method  the real models for drawing; a model without requests for the rest. tests/external/models.external.ts runs them on mutants.
  */
+import { readFileSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
@@ -28,6 +29,20 @@ test.each(models)(
       JSON.stringify(isScenario.errors),
     ).toBe(true);
     expect(isScenario(scenarioOf(model, [{ ...steps[0], banana: 1 }]))).toBe(false);
+  },
+);
+
+/** The requirements in a file of `models`, and in those beside it that it imports. */
+function requirementsIn(file) {
+  const source = readFileSync(new URL(`../models/${file}`, import.meta.url), 'utf8');
+  const imported = [...source.matchAll(/from '\.\/(.+)'/g)].flatMap(([, other]) => requirementsIn(other));
+  return [...imported, ...[...source.matchAll(/'([A-Z]+-\d{3})'/g)].map(([, id]) => id)];
+}
+
+test.each(models)(
+  '$name declares every requirement that a rare step may check',
+  ({ name, checks, faults }) => {
+    expect(new Set(requirementsIn(`${name}.ts`))).toEqual(new Set([...checks, ...(faults?.checks ?? [])]));
   },
 );
 
