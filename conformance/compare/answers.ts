@@ -5,14 +5,16 @@
  *         breaks the model, so that one difference does not hide the later ones.
  */
 import type { CaseDefinition } from '../case.ts';
+import { rowsOf } from '../driver/destinations.ts';
 import { CaseEnded } from '../driver/endings.ts';
 import type { Session } from '../driver/session.ts';
 import type { TranscriptFrame } from '../driver/transcript.ts';
 import { type Play, playSteps } from '../properties/scenarios/play-steps.ts';
 import { execute } from '../runner/execute.ts';
 import { decodeRequest, decodeResponse } from '../wire/request.ts';
+import type { Tree } from '../wire/tree.ts';
 import { WireError } from '../wire/wire-error.ts';
-import { type Normal, normalForm, textOf } from './normal-form.ts';
+import { type Normal, normalForm, type TopicNames, textOf } from './normal-form.ts';
 
 interface Answer {
   readonly api: string;
@@ -46,7 +48,7 @@ export async function answersOf(session: Session, prefix: string, play: Play): P
       const { failure } = await playSteps(context, {
         ...play,
         isImpatient: true,
-        ignoresViolations: true,
+        isCompared: true,
         beforeStep,
       });
       if (failure?.error instanceof CaseEnded) throw failure.error;
@@ -57,12 +59,32 @@ export async function answersOf(session: Session, prefix: string, play: Play): P
   const inSteps = frames.filter(
     ({ ordinal }) => ordinal >= (positions[0] ?? endPosition) && ordinal < endPosition,
   );
-  const answers = answersIn(inSteps, (ordinal) => positions.findLastIndex((at) => at <= ordinal));
+  const answers = answersIn(inSteps, topicNamesIn(frames), (ordinal) =>
+    positions.findLastIndex((at) => at <= ordinal),
+  );
   const interruption = trace.fault?.message ?? (trace.ending && new CaseEnded(trace.ending).message);
   return { answers, ...(interruption === undefined ? {} : { interruption }) };
 }
 
-function answersIn(frames: readonly TranscriptFrame[], stepOf: (ordinal: number) => number): Answers {
+function topicNamesIn(frames: readonly TranscriptFrame[]): TopicNames {
+  const naming = frames.filter(
+    ({ direction, api }) => direction === 'received' && (api === 'Metadata' || api === 'CreateTopics'),
+  );
+  const bodies = naming.map(bodyOf).filter((body) => typeof body !== 'string');
+  return new Map(
+    bodies.flatMap(({ topics }) =>
+      rowsOf(topics)
+        .filter(({ topicId }) => topicId !== undefined)
+        .map(({ topicId, name }) => [topicId, name]),
+    ),
+  );
+}
+
+function answersIn(
+  frames: readonly TranscriptFrame[],
+  names: TopicNames,
+  stepOf: (ordinal: number) => number,
+): Answers {
   const answers = new Map<string, Answer>();
   const unanswered = new Map<number, Uint8Array[]>();
   for (const frame of frames) {
@@ -75,16 +97,17 @@ function answersIn(frames: readonly TranscriptFrame[], stepOf: (ordinal: number)
     // Other topics may exist on a running broker.
     if (api === 'Metadata' && body.topics === null) continue;
     const step = stepOf(frame.ordinal);
-    const key = `${step} ${api} ${version} ${textOf(normalForm(body))}`;
-    answers.set(key, { api, version, step, answer: answerIn(frame, api, version) });
+    const key = `${step} ${api} ${version} ${textOf(normalForm(body, names))}`;
+    answers.set(key, { api, version, step, answer: normalForm(bodyOf(frame), names) });
   }
   return answers;
 }
 
-function answerIn({ what, bytes }: TranscriptFrame, api: string, version: number): Normal {
-  if (what !== 'frame') return what;
+/** The response, or what came in its place. */
+function bodyOf({ what, bytes, api, version }: TranscriptFrame): Tree | string {
+  if (what !== 'frame' || api === undefined || version === undefined) return what;
   try {
-    return normalForm(decodeResponse(api, version, bytes).body);
+    return decodeResponse(api, version, bytes).body;
   } catch (error) {
     if (error instanceof WireError) return 'bytes that cannot be read';
     throw error;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { differencesOf } from './differences.ts';
-import { normalForm } from './normal-form.ts';
+import { normalForm, textOf } from './normal-form.ts';
 
 const answers = (body) =>
   new Map([['request', { api: 'Metadata', version: 12, step: 0, answer: normalForm(body) }]]);
@@ -31,4 +31,16 @@ test('each field is one cause, and one difference hides no other', () => {
 test('a missing or repeated entry is a difference', () => {
   expect(causes({ topics: [a, b] }, { topics: [a] })).toEqual(['Metadata.topics']);
   expect(causes({ topics: [a] }, { topics: [a, a] })).toEqual(['Metadata.topics']);
+});
+
+test('topics that have only an id are matched by their names', () => {
+  const byId = (rows) => {
+    const names = new Map(rows.map(({ topicId, name }) => [topicId, name]));
+    return normalForm({ topics: rows.map(({ name, ...row }) => row) }, names);
+  };
+  const [first, second] = [
+    { ...a, topicId: 'id-1' },
+    { ...b, topicId: 'id-2', errorCode: 3 },
+  ];
+  expect(textOf(byId([first, second]))).toBe(textOf(byId([{ ...second, topicId: 'id-3' }, first])));
 });

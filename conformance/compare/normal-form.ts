@@ -30,6 +30,7 @@ const unsetIds: Readonly<Record<string, string>> = {
   leaderId: '-1',
   logAppendTimeMs: '-1',
   timestamp: '-1',
+  transactionStartTimeMs: '-1',
 };
 
 const namingFields = [
@@ -37,32 +38,39 @@ const namingFields = [
   'topic',
   'resourceName',
   'groupId',
+  'transactionalId',
   'partitionIndex',
   'partition',
   'index',
   'firstOffset',
 ];
 
-export function normalForm(value: unknown, field = ''): Normal {
+/** The names of topics by their ids, which differ between subjects. */
+export type TopicNames = ReadonlyMap<unknown, unknown>;
+
+export function normalForm(value: unknown, names: TopicNames = new Map(), field = ''): Normal {
   if (value === null || value === undefined) return null;
   if (Object.hasOwn(unsetIds, field)) return String(value) === unsetIds[field] ? 'none' : 'set';
   if (value instanceof Uint8Array) return field === 'records' ? recordsIn(value) : `${value.length} bytes`;
   if (Array.isArray(value))
-    return value.some((item) => typeof item === 'object') ? entriesOf(value) : sortedText(value);
+    return value.some((item) => typeof item === 'object') ? entriesOf(value, names) : sortedText(value);
   if (typeof value === 'bigint') return String(value);
   if (typeof value !== 'object') return value as Normal;
   const fields = Object.entries(value).filter(([name]) => !leftOut.has(name));
-  return Object.fromEntries(fields.map(([name, inner]) => [name, normalForm(inner, name)]));
+  return Object.fromEntries(fields.map(([name, inner]) => [name, normalForm(inner, names, name)]));
 }
 
 const sortedText = (items: readonly unknown[]): string => `[${items.map(String).sort().join(', ')}]`;
 
-function entriesOf(items: readonly Readonly<Record<string, unknown>>[]): Entries {
+function entriesOf(items: readonly Readonly<Record<string, unknown>>[], names: TopicNames): Entries {
   const entries = new Map<string, Normal>();
   for (const item of items) {
-    let key = namingFields.flatMap((name) => (item[name] === undefined ? [] : String(item[name]))).join(' ');
+    const named: typeof item = { name: names.get(item.topicId), ...item };
+    let key = namingFields
+      .flatMap((name) => (named[name] === undefined ? [] : String(named[name])))
+      .join(' ');
     while (entries.has(key)) key += ' again';
-    entries.set(key, normalForm(item));
+    entries.set(key, normalForm(item, names));
   }
   return entries;
 }

@@ -25,7 +25,7 @@ const bugs: Readonly<Record<string, readonly string[]>> = {
   'compacted-transactions': ['CMP-006-c'],
   'classic-groups': ['GRP-009-a'],
   'classic-groups-with-faults': ['GRP-017-a'],
-  'one-group': ['GOF-005-a'],
+  'one-group': ['GOF-002-a'],
   'consumer-groups': ['CGP-002-c'],
   'consumer-groups-with-faults': ['CGP-014-a'],
   'committed-offsets': ['GOF-004-a'],

@@ -134,6 +134,7 @@ export class TransactionalWriter {
     if (open === undefined) return;
     await this.#succeed(this.endRequest(committed, version));
     open.result = committed ? 'committed' : 'aborted';
+    if (this.#stage.avoidsRaces) await this.untilCompleted();
   }
 
   /** Repeats the last EndTxn until its markers are written. */

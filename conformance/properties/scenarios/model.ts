@@ -27,6 +27,8 @@ export interface Stage extends CaseContext {
     look: () => Promise<unknown>,
     expected: unknown,
   ): Promise<void>;
+  /** Each step waits for the work that it has begun, so that the answers of two subjects can be compared. */
+  readonly avoidsRaces: boolean;
   /** Settings for a topic with one replica, with which its acknowledged records survive the faults of the scenario (RCV-001). */
   readonly durable: Readonly<Record<string, string>>;
 }

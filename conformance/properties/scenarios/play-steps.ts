@@ -38,8 +38,8 @@ export interface Play {
   readonly attempt: number;
   /** Waits only briefly for what a broker may do with a delay. */
   readonly isImpatient?: boolean;
-  /** Goes on after a violation. */
-  readonly ignoresViolations?: boolean;
+  /** For `ktck compare`: goes on after a violation, and avoids races. */
+  readonly isCompared?: boolean;
   /** Called before each step with its index, and before the last checks with the number of steps. */
   readonly beforeStep?: (index: number) => void | Promise<void>;
 }
@@ -99,7 +99,7 @@ function stageOf(
       else violated(new Violation(requirement, what, actual, expected));
     };
   const check = comparing((violation) => {
-    if (!play.ignoresViolations) throw violation;
+    if (!play.isCompared) throw violation;
   });
   const eventually: Stage['eventually'] = async (look, isWanted) => {
     let value = await look();
@@ -123,6 +123,7 @@ function stageOf(
     },
     topicName: (suffix = 't') => topicName(`${play.attempt}-${suffix}`),
     version: (api, wanted) => client.version(api, Math.max(wanted, client.versions(api)?.min ?? 0)),
+    avoidsRaces: play.isCompared ?? false,
     durable: hasFaults(play.model, play.steps) ? { 'flush.messages': '1' } : {},
   };
 }

@@ -1,0 +1,17 @@
+/**
+ * Apache Kafka and the reference broker must answer the steps of the models alike, apart from `accepted-differences.txt`.
+ *
+ * Shape   part of `npm run test:external`: the last line on standard error is the verdict.
+ * Errors  the exit code of `ktck compare`.
+ */
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+
+const words =
+  'compare apache-kafka@4.3.1 builtin:reference --seed 1 --accepted tests/external/accepted-differences.txt';
+const { status, stdout, stderr } = spawnSync(process.execPath, ['cli/ktck.ts', ...words.split(' ')], {
+  cwd: join(import.meta.dirname, '../..'),
+  encoding: 'utf8',
+});
+process.stderr.write(`${stderr}${stdout}`);
+process.exitCode = status ?? 1;
