@@ -9,7 +9,9 @@ import { decisionCases } from '../../conformance/library/cases/decision-cases.ts
 import { violatedBy } from '../vectors/play-decisions.ts';
 
 /** Mutants whose change no operation can show, with the reason. */
-const outOfReach: Readonly<Record<string, string>> = {};
+const outOfReach: Readonly<Record<string, string>> = {
+  'QUO-007-a': 'it changes the node that asks for votes, and the operations have only the one that answers',
+};
 
 const wanted = process.argv.slice(2);
 const checked = new Set<string>(decisionCases.flatMap(({ checks }) => checks));

@@ -70,6 +70,7 @@ export function tryPackage(spec: string, node: string, flags: readonly string[] 
     run(folder, process.execPath, process.execPath, [typeScript, ...options, '--types', 'node', ...sources]);
     run(folder, node, node, ['use.js']);
     run(folder, node, node, ['-e', programOfJest]);
+    run(folder, node, node, ['-e', "require('kafka-tck/schemas/message-value.schema.json')"]);
 
     run(folder, node, 'npx', ['ktck', 'run', '--adapter', './adapter.js']);
     copyFileSync(join(import.meta.dirname, 'every-command.mjs'), join(folder, 'every-command.mjs'));

@@ -96,7 +96,7 @@ const ofControllers = {
     response: object({}),
   }),
   'controller.alterPartition': decision(
-    'Decides an AlterPartition for the partition. The error code is that of the whole response, or else that of the partition.',
+    'Decides an AlterPartition for the partition. The error code is that of the whole response, or else that of the partition. After an error `accepted` is null.',
     {
       config: object(settings),
       state: cluster,
@@ -108,7 +108,7 @@ const ofControllers = {
         leaderRecoveryState: oneOf(0, 1),
         newIsr: list(object({ brokerId: id, brokerEpoch: int64 })),
       }),
-      response: object({ errorCode }),
+      response: object({ errorCode, accepted: orNull(object({ leader: id, leaderEpoch: epoch, partitionEpoch: epoch, isr: ids })) }),
     },
   ),
   'controller.electLeader': decision('Decides an ElectLeaders for the partition.', {
@@ -207,11 +207,11 @@ const ofReplicas = {
   ),
   'follower.applyFetch': decision(
     'Applies a Fetch response without records at a follower. Its log begins at offset 0, and has one batch for each offset, of these `epochs`. Returns the ' +
-      'position in its next Fetch.',
+      'position in its next Fetch. After OFFSET_OUT_OF_RANGE (1), ListOffsets of the leader returns the `logStartOffset` and `logEndOffset` of the input.',
     {
       config: object({ brokerId: id, leaderEpoch: epoch, epochs }),
       state: object({ logEndOffset: int64, highWatermark: int64 }),
-      input: object({ highWatermark: int64, logStartOffset: int64, divergingEpoch }),
+      input: object({ errorCode, highWatermark: int64, logStartOffset: int64, logEndOffset: int64, divergingEpoch }),
       response: object({
         currentLeaderEpoch: epoch,
         fetchOffset: int64,

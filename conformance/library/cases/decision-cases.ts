@@ -82,7 +82,7 @@ const elections: readonly LibraryCase[] = [
   }),
   decisions('election', 'election-on-request', 'controller.electLeader', {
     why: 'A preferred election must not lose records.',
-    checks: ['ELE-002', 'ELE-005', 'ELE-020', 'ELE-021'],
+    checks: ['ELE-002', 'ELE-005', 'ELE-020', 'ELE-021', 'ELE-026'],
   }),
   decisions('election', 'election-after-reassignment', 'controller.alterPartition', {
     why: 'A leader that a reassignment has removed must learn that it leads no more.',
@@ -108,7 +108,7 @@ const elections: readonly LibraryCase[] = [
 const replication: readonly LibraryCase[] = [
   decisions('isr', 'isr-at-controller', 'controller.alterPartition', {
     why: 'The controller elects leaders from the ISR that it accepts.',
-    checks: ['ELE-006', 'ELE-010', 'ELE-012', 'ELE-013', 'ELE-014'],
+    checks: ['ELE-006', 'ELE-010', 'ELE-012', 'ELE-013', 'ELE-014', 'ELE-025'],
   }),
   decisions('isr', 'isr-at-leader', 'leader.replicate', {
     why: 'A follower that joins too early can be elected without acknowledged records; one that leaves too late blocks producers.',
@@ -128,7 +128,7 @@ const replication: readonly LibraryCase[] = [
   }),
   decisions('truncation', 'truncation', 'follower.applyFetch', {
     why: 'A follower that removes too little diverges; one that removes too much may lose acknowledged records.',
-    checks: ['REP-001', 'REP-011', 'REP-014'],
+    checks: ['REP-001', 'REP-002', 'REP-011', 'REP-014', 'REP-015'],
   }),
 ];
 

@@ -1,6 +1,6 @@
 /** The decisions of the reference's KRaft controller as operations: a state becomes metadata records, and the records of a decision are applied. */
-import type { LibraryArgs } from '../../../conformance/driver/library/operations.ts';
-import { decideAlterPartition } from '../../../reference/cluster/controller/alter-partition.ts';
+import type { LibraryArgs, LibraryOk } from '../../../conformance/driver/library/operations.ts';
+import { type AlterPartitionAnswer, decideAlterPartition } from '../../../reference/cluster/controller/alter-partition.ts';
 import { ClusterView } from '../../../reference/cluster/controller/cluster-view.ts';
 import type { Controller } from '../../../reference/cluster/controller/controller.ts';
 import type { Decide, Decision } from '../../../reference/cluster/controller/decision.ts';
@@ -151,6 +151,13 @@ function membershipOf(instant: InstantController, brokers: ReadonlyMap<number, B
   return membership;
 }
 
+function alteredOf({ errorCode: ofRequest, topics }: AlterPartitionAnswer): LibraryOk<'controller.alterPartition'>['response'] {
+  const partition = topics[0]?.partitions[0];
+  if (partition === undefined) return { errorCode: ofRequest, accepted: null };
+  const { errorCode, leaderId: leader = -1, leaderEpoch = -1, partitionEpoch = -1, isr = [] } = partition;
+  return { errorCode, accepted: errorCode === 0 ? { leader, leaderEpoch, partitionEpoch, isr } : null };
+}
+
 export const controllerDecisions: Handlers = {
   'controller.registerBroker': ({ config, state, input }) => {
     const controller = new InstantController(config, state);
@@ -218,11 +225,8 @@ export const controllerDecisions: Handlers = {
       brokerEpoch: Number(brokerEpoch),
       topics: [{ topicId, topicName: '', partitions }],
     };
-    const { errorCode, topics } = controller.commit(decideAlterPartition(request, controller.view));
-    return {
-      state: controller.state,
-      response: { errorCode: errorCode || topics[0]!.partitions[0]!.errorCode },
-    };
+    const answer = controller.commit(decideAlterPartition(request, controller.view));
+    return { state: controller.state, response: alteredOf(answer) };
   },
   'controller.electLeader': ({ config, state, input }) => {
     const controller = new InstantController(config, state);

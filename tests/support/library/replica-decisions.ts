@@ -14,6 +14,7 @@ type Result = Partial<Pick<Outcome, 'errorCode' | 'divergingEpoch'>>;
 type Log = Pick<LibraryArgs<'follower.applyFetch'>, 'config' | 'state'>;
 
 const topicId = '7'.repeat(32);
+const latestTimestamp = -1;
 const otherBroker = 99;
 
 /** A follower with one batch for each offset. */
@@ -132,7 +133,7 @@ export const replicaDecisions: Handlers = {
     const followed = new FollowedPartition(partition, partition.leaderEpoch, rig.now.monotonicMs);
     followed.begin(rig.now);
     const data: Partial<PartitionData> = {
-      errorCode: 0,
+      errorCode: input.errorCode,
       highWatermark: Number(input.highWatermark),
       logStartOffset: Number(input.logStartOffset),
       records: null,
@@ -142,6 +143,10 @@ export const replicaDecisions: Handlers = {
       },
     };
     followed.fetched(data as PartitionData, followed.position(0).fetchOffset, rig.now);
+    while (followed.missingEnd !== undefined) {
+      const end = followed.missingEnd === latestTimestamp ? input.logEndOffset : input.logStartOffset;
+      followed.foundEnd({ errorCode: 0, offset: Number(end) }, rig.now);
+    }
     const { currentLeaderEpoch, fetchOffset, lastFetchedEpoch, logStartOffset } = followed.position(0);
     return {
       state: endsOf(partition),
