@@ -108,7 +108,10 @@ const ofControllers = {
         leaderRecoveryState: oneOf(0, 1),
         newIsr: list(object({ brokerId: id, brokerEpoch: int64 })),
       }),
-      response: object({ errorCode, accepted: orNull(object({ leader: id, leaderEpoch: epoch, partitionEpoch: epoch, isr: ids })) }),
+      response: object({
+        errorCode,
+        accepted: orNull(object({ leader: id, leaderEpoch: epoch, partitionEpoch: epoch, isr: ids })),
+      }),
     },
   ),
   'controller.electLeader': decision('Decides an ElectLeaders for the partition.', {
@@ -211,7 +214,13 @@ const ofReplicas = {
     {
       config: object({ brokerId: id, leaderEpoch: epoch, epochs }),
       state: object({ logEndOffset: int64, highWatermark: int64 }),
-      input: object({ errorCode, highWatermark: int64, logStartOffset: int64, logEndOffset: int64, divergingEpoch }),
+      input: object({
+        errorCode,
+        highWatermark: int64,
+        logStartOffset: int64,
+        logEndOffset: int64,
+        divergingEpoch,
+      }),
       response: object({
         currentLeaderEpoch: epoch,
         fetchOffset: int64,

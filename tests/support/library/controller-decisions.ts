@@ -1,6 +1,9 @@
 /** The decisions of the reference's KRaft controller as operations: a state becomes metadata records, and the records of a decision are applied. */
 import type { LibraryArgs, LibraryOk } from '../../../conformance/driver/library/operations.ts';
-import { type AlterPartitionAnswer, decideAlterPartition } from '../../../reference/cluster/controller/alter-partition.ts';
+import {
+  type AlterPartitionAnswer,
+  decideAlterPartition,
+} from '../../../reference/cluster/controller/alter-partition.ts';
 import { ClusterView } from '../../../reference/cluster/controller/cluster-view.ts';
 import type { Controller } from '../../../reference/cluster/controller/controller.ts';
 import type { Decide, Decision } from '../../../reference/cluster/controller/decision.ts';
@@ -151,7 +154,10 @@ function membershipOf(instant: InstantController, brokers: ReadonlyMap<number, B
   return membership;
 }
 
-function alteredOf({ errorCode: ofRequest, topics }: AlterPartitionAnswer): LibraryOk<'controller.alterPartition'>['response'] {
+function alteredOf({
+  errorCode: ofRequest,
+  topics,
+}: AlterPartitionAnswer): LibraryOk<'controller.alterPartition'>['response'] {
   const partition = topics[0]?.partitions[0];
   if (partition === undefined) return { errorCode: ofRequest, accepted: null };
   const { errorCode, leaderId: leader = -1, leaderEpoch = -1, partitionEpoch = -1, isr = [] } = partition;
