@@ -216,6 +216,7 @@ export const authorizationMutants: readonly Mutant[] = [
     to: "'StopReplica', { ...BETWEEN_NODES, refusal: () => 0 }",
     killedBy: 'authorization/between-nodes',
     mode: 'zk',
+    release: '3.9.2',
   },
   {
     id: 'ACL-017-a',
@@ -307,6 +308,7 @@ export const authorizationMutants: readonly Mutant[] = [
     to: '=== path)) this.#isOutdated ||= false;',
     killedBy: 'authorization/znodes',
     mode: 'zk',
+    release: '3.9.2',
   },
   {
     id: 'ACL-028-a',
@@ -316,6 +318,7 @@ export const authorizationMutants: readonly Mutant[] = [
     to: '[...acls.values()].slice(1).map(',
     killedBy: 'authorization/migration',
     mode: 'zk',
+    release: '3.9.2',
   },
   {
     id: 'ACL-029-a',

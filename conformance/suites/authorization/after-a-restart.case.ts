@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
 import { byName, topicNamed } from '../support/metadata.ts';
-import { Acls, aclApis, allow, deny, prefixed } from './acls.ts';
+import { Acls, aclApis, allow, deny, describeError, prefixed } from './acls.ts';
 
 export default defineCase({
   id: 'authorization/after-a-restart',
   why: 'A Deny that a restart forgets opens a topic without any sign.',
-  checks: ['ACL-025'],
+  checks: ['ACL-001', 'ACL-025'],
   needs: ['acls', 'lifecycle'],
   apis: aclApis,
   destructive: true,
@@ -16,6 +16,8 @@ export default defineCase({
     const ann = await security.user();
     const acls = new Acls(context);
 
+    const refused = await describeError(security.as(ann), open);
+    expect('ACL-001', refused, 'error code of Metadata without ACLs').equals(29).orStop();
     const kept = [
       prefixed(allow(ann, 'Describe', 'Topic', open.slice(0, -'open'.length))),
       deny(ann, 'Describe', 'Topic', closed),

@@ -34,30 +34,28 @@ export default defineCase({
       async () => await errorOfCreation(client, topicName('probe'), [cluster.nodes]),
       (errorCode) => errorCode !== 41,
     );
-    await acls.set(copied, allow(ann, 'Describe', 'Topic', later));
-    expect(
-      'ACL-028',
-      await describeError(security.as(ann), before),
-      'error code of Metadata with an Allow from before',
-    ).equals(3);
-    expect(
-      'ACL-028',
-      await acls.soon(async () => await describeError(security.as(ann), later), 3),
-      'error code of Metadata with a later Allow',
-    ).equals(3);
+    const errorOf = async (topic: string) => await describeError(security.as(ann), topic);
+    expect('ACL-028', await errorOf(before), 'error code of Metadata with an Allow from before').equals(3);
     const deleted = await client.request('DeleteAcls', client.version('DeleteAcls'), {
       filters: [filterFor(copied)],
     });
-    expect(
-      'ACL-028',
-      valuesAt(deleted, 'filterResults.matchingAcls.resourceName'),
-      'ACLs that the controller deletes',
-    ).equals([before]);
+    const names = valuesAt(deleted, 'filterResults.matchingAcls.resourceName');
+    expect('ACL-028', names, 'ACLs that the controller deletes').equals([before]).orStop();
     const znode = await eventually(
       client,
       async () => await zookeeper.get(`/kafka-acl/Topic/${before}`),
       (found) => found === undefined,
     );
     expect('ACL-028', znode, 'znode of the deleted ACL').equals(undefined);
+
+    await client.request('CreateAcls', client.version('CreateAcls'), {
+      creations: [allow(ann, 'Describe', 'Topic', later)],
+    });
+    const errorCode = await eventually(
+      client,
+      async () => await errorOf(later),
+      (code) => code !== 29,
+    );
+    expect('ACL-028', errorCode, 'error code of Metadata with a later Allow').equals(3);
   },
 });

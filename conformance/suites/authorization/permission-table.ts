@@ -5,10 +5,12 @@
  *         something that does not exist, or only validates.
  * Source  observed on Apache Kafka 4.3.1 and 3.9.2
  */
+
 import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import { batch, records } from '../support/batches.ts';
+import { byName } from '../support/metadata.ts';
 import { wallClock } from '../support/refusal.ts';
 import {
   allow,
@@ -101,7 +103,7 @@ const onTopics: readonly Row[] = [
     api: 'Metadata',
     needs: [['Describe', 'Topic']],
     field: 'topics.errorCode',
-    body: ({ topic }) => ({ topics: [{ name: topic }] }),
+    body: ({ topic }, version) => byName(version, [topic]),
   },
   {
     api: 'Metadata',

@@ -3,13 +3,18 @@
  *         serves nodes only with ClusterAction. @requirement ACL-017 ACL-026 ACL-032
  * Method: random requests that name an existing topic, group and transactional id, on a cluster in the simulator that is otherwise idle.
  */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { apiKeys } from '../../../spec/protocol/api-keys.ts';
+import { ZERO_UUID } from '../../core/base/ids.ts';
 import { AUTHORIZER_CLASSES } from '../../core/config/authorizer-settings.ts';
 import { aMessage } from '../../core/protocol/arbitraries.ts';
 import { encodeRequest } from '../../core/protocol/headers.ts';
 import { planMessage } from '../../core/protocol/schema.ts';
+import { buildBatch } from '../../core/records/build-batch.ts';
+import { nodeCompression } from '../../hosts/node/ports/compression.ts';
+import { nodeDigest } from '../../hosts/node/ports/digest.ts';
 import type { SimCluster } from '../../hosts/sim/sim-cluster.ts';
 import { simulated, startSimulated } from '../../hosts/sim/start-simulated.ts';
 import { SETTINGS_WITH_INTRUDER } from '../../simulation/clients/intruder.ts';
@@ -28,24 +33,45 @@ function files(cluster: SimCluster, node: number, directory = '.'): string[] {
   });
 }
 
-/** Makes a random request likely to be carried out: it names what exists, and has plausible numbers. */
-function aimed(value: unknown, field: string, topicId: string): unknown {
-  if (Array.isArray(value)) return value.slice(0, 1).map((entry) => aimed(entry, field, topicId));
-  if (typeof value === 'string' && value !== '')
-    return value.length === 32 ? topicId : field.endsWith('emberId') ? '' : NAME;
-  if (field === 'resourceType') return 2;
+/** Values with which a request is carried out if it is allowed. */
+const PLAUSIBLE = {
+  validateOnly: false,
+  resourceType: 2,
+  partition: 0,
+  partitionIndex: 0,
+  index: 0,
+  offset: 1,
+  count: 2,
+  acks: 1,
+  memberId: '',
+  groupInstanceId: null,
+  generationIdOrMemberEpoch: -1,
+  configOperation: 0,
+  configs: [{ name: 'flush.ms', value: '5' }],
+  records: buildBatch(
+    { records: [{ timestamp: 0, key: null, value: null }] },
+    { digest: nodeDigest(), compression: nodeCompression() },
+  ),
+  unknownTags: [],
+};
+
+/** Makes a random request name what exists. */
+function aimed(value: unknown, field: string, given: Record<string, unknown>): unknown {
+  if (field in given) return given[field];
   if (/timeoutMs$/i.test(field)) return 10_000;
-  if (/^(partition(s|Index(es)?)?|index|maxWaitMs)$/.test(field) && typeof value === 'number') return 0;
-  if (/^(offset|count|acks)$/.test(field)) return field === 'count' ? 2 : 1;
-  if (/^generation/.test(field) && value !== 0) return -1;
+  if (Array.isArray(value)) return value.slice(0, 1).map((entry) => aimed(entry, '', given));
+  if (typeof value === 'string' && value !== '') return /^[0-9a-f]{32}$/.test(value) ? value : NAME;
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value;
-  return Object.fromEntries(
-    Object.entries(value).map(([name, inner]) => [
-      name,
-      name === 'unknownTags' ? [] : aimed(inner, name, topicId),
-    ]),
-  );
+  return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, aimed(inner, name, given)]));
 }
+
+const OF_API = {
+  CreatePartitions: { assignments: null },
+  CreateTopics: { name: 'new', numPartitions: 1, replicationFactor: 1, assignments: [] },
+  DeleteTopics: { topicId: ZERO_UUID },
+  InitProducerId: { producerId: -1, producerEpoch: -1 },
+  JoinGroup: { groupId: 'new' },
+};
 
 function sendAsIntruder(cluster: SimCluster, name: string, version: number, body: unknown): void {
   const line = cluster.open(1, 'SASL_PLAINTEXT');
@@ -60,7 +86,7 @@ function sendAsIntruder(cluster: SimCluster, name: string, version: number, body
       line,
       encodeRequest(request[0], request[1], { correlationId: at, clientId: '' }, request[2]),
     );
-    const received = cluster.receive(line, 0);
+    const received = cluster.receive(line, 100);
     if (at < 2) expect(received).toHaveProperty('frame');
   }
   cluster.close(line);
@@ -86,6 +112,7 @@ test.each([
       ask(cluster, 1, 'OffsetCommit', 8, { groupId: NAME, topics })?.topics[0]?.partitions[0]?.errorCode,
     ).toBe(0);
     const { topicId } = ask(cluster, 1, 'Metadata', 12, { topics: [{ name: NAME }] })!.topics[0]!;
+    cluster.advance(6_000); // The first checkpoints are written.
     const state = () => [files(cluster, 1), files(cluster, 2), ask(cluster, 1, 'ListGroups', 4, {})];
     const before = state();
     for (const { apiKey, minVersion, maxVersion } of ask(cluster, 1, 'ApiVersions', 0, {})!.apiKeys) {
@@ -95,9 +122,9 @@ test.each([
           seed: seed + version,
           numRuns: version === maxVersion ? 5 : 1,
         });
-        for (const body of bodies) sendAsIntruder(cluster, name, version, aimed(body, '', topicId));
+        for (const body of bodies)
+          sendAsIntruder(cluster, name, version, aimed(body, '', { ...PLAUSIBLE, topicId, ...OF_API[name] }));
       }
-      cluster.advance(1);
       expect(state(), `after ${name}`).toEqual(before);
     }
   },
