@@ -107,7 +107,7 @@ int64 values are decimal strings, because a JSON number cannot hold all of them.
 
 | subject | adapter |
 |---|---|
-| a codec, an index or a log in any language | [\`stdio:COMMAND\`](#operations-on-a-library) |
+| a codec, an index, a log or a controller in any language | [\`stdio:COMMAND\`](#operations-on-a-library) |
 | the same as a JavaScript module | a file with \`defineLibrary\`, for \`--adapter FILE\` |
 | a broker that \`tcp:\` and \`exec:\` cannot start or reach | a file with \`defineAdapter\`, for \`--adapter FILE\`, and the [operations on a broker](#operations-on-a-broker) |
 
