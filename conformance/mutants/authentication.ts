@@ -256,6 +256,7 @@ export const authenticationMutants: readonly Mutant[] = [
     to: "if (type === 'users' && image.brokers.size > 0) putCredentials(",
     killedBy: 'authentication/credentials-restart',
     mode: 'zk',
+    release: '3.9.2',
   },
   {
     id: 'AUN-022-a',
@@ -409,6 +410,7 @@ export const authenticationMutants: readonly Mutant[] = [
     to: 'return [',
     killedBy: 'authentication/migration',
     mode: 'zk',
+    release: '3.9.2',
   },
   {
     id: 'AUN-042-b',
@@ -418,5 +420,6 @@ export const authenticationMutants: readonly Mutant[] = [
     to: '',
     killedBy: 'authentication/migration',
     mode: 'zk',
+    release: '3.9.2',
   },
 ];
