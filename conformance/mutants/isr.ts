@@ -133,5 +133,6 @@ export const isrMutants: readonly Mutant[] = [
     to: 'port === undefined',
     killedBy: 'leader-and-isr/one-proposal-at-a-time',
     mode: 'zk',
+    release: '3.9.2',
   },
 ];

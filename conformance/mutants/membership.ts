@@ -37,7 +37,7 @@ export const membershipMutants: readonly Mutant[] = [
     requirement: 'REG-003',
     file: registration,
     from: 'if (context.hasSession && !isSame) return',
-    to: 'if (context.hasSession && known === undefined) return',
+    to: 'if (context.hasSession && !image.brokers.has(brokerId)) return',
     killedBy: 'membership/registration',
   },
   {

@@ -77,8 +77,8 @@ export const offsetsMutants: readonly Mutant[] = [
     id: 'LOF-008-a',
     requirement: 'LOF-008',
     file: list,
-    from: 'timestamp, offset, leaderEpoch }; // LOF-008',
-    to: 'timestamp: query.timestamp < 0 ? timestamp : query.timestamp, offset, leaderEpoch };',
+    from: 'NONE, timestamp, offset, leaderEpoch };',
+    to: 'NONE, timestamp: query.timestamp < 0 ? timestamp : query.timestamp, offset, leaderEpoch };',
     killedBy: 'offsets/by-time',
   },
   {
