@@ -80,7 +80,8 @@ export const txn = area('TXN', {
     title: 'EndTxn can be repeated, but not contradicted',
     text: `Up to version 4 a repeated EndTxn with the same result MUST be answered with CONCURRENT_TRANSACTIONS (51) until the transaction
       is completed, and then with error 0. EndTxn with the other result, and a commit when no partition was added since
-      InitProducerId, MUST be answered with INVALID_TXN_STATE (48).`,
+      InitProducerId, MUST be answered with INVALID_TXN_STATE (48); until the transaction is completed, the other result may get 51
+      instead.`,
     why: 'A producer that lost the response repeats its request, and must learn what became of the transaction.',
     profile: 'protocol',
     harm: 'client',

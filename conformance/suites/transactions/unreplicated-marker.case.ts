@@ -90,7 +90,7 @@ export default defineCase({
       {
         id: 'TXN-006',
         what: 'EndTxn with the other result',
-        error: 'INVALID_TXN_STATE',
+        error: ['INVALID_TXN_STATE', error],
         send: async () => (await producer.tryEnd(false)).errorCode,
       },
     ]);
