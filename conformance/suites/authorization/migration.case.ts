@@ -5,6 +5,12 @@ import { eventually } from '../support/replicas.ts';
 import { errorOfCreation } from '../support/zk-topics.ts';
 import { Acls, aclApis, allow, describeError, filterFor, valuesAt } from './acls.ts';
 
+/** A controller that the case starts has no settings of the brokers. They reach it without a login. */
+const authorizer = {
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:ANONYMOUS',
+};
+
 export default defineCase({
   id: 'authorization/migration',
   why: 'A migration that loses ACLs locks out every application, or lets in every user.',
@@ -25,9 +31,10 @@ export default defineCase({
     const zookeeper = await ZooKeeper.open(context);
     const copied = allow(ann, 'Describe', 'Topic', before);
     await acls.set(copied);
-    await cluster.start(cluster.controller!, migrates);
+    await cluster.start(cluster.controller!, { ...migrates, ...authorizer });
     for (const node of cluster.nodes) await restartWith(context, node, migrates);
-    await untilCopied({ client, zookeeper });
+    const { offset } = await untilCopied({ client, zookeeper });
+    expect('ACL-028', offset, 'offset in /migration once a cluster with ACLs is copied').atLeast(1).orStop();
     // The controller decides from now on. It can delete only an ACL that it has copied.
     await eventually(
       client,
