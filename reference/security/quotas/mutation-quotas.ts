@@ -23,7 +23,7 @@ export interface MutationQuota {
   readonly throttleTimeMs: number;
 }
 
-export const UNLIMITED: MutationQuota = { admit: () => true, throttleTimeMs: 0 };
+const UNLIMITED: MutationQuota = { admit: () => true, throttleTimeMs: 0 };
 
 /** Earlier versions do not know the error 89. */
 export const FIRST_STRICT_VERSION = { CreateTopics: 6, CreatePartitions: 3, DeleteTopics: 5 } as const;
