@@ -25,7 +25,7 @@ const bugs: Readonly<Record<string, readonly string[]>> = {
   'compacted-transactions': ['CMP-006-c'],
   'classic-groups': ['GRP-009-a'],
   'classic-groups-with-faults': ['GRP-017-a'],
-  'one-group': ['GOF-002-a'],
+  'one-group': ['no-assignments'],
   'consumer-groups': ['CGP-002-c'],
   'consumer-groups-with-faults': ['CGP-014-a'],
   'committed-offsets': ['GOF-004-a'],
@@ -39,6 +39,8 @@ const mostSeeds = 6;
 const mostSteps = 12;
 
 const [suite, mutants] = [await loadSuite(), await loadMutants()];
+// The consumers of `one-group` behave well, and no mutant of the project breaks their usual path.
+mutants.push({ ...mutants.find(({ id }) => id === 'GRP-015-a')!, id: 'no-assignments', to: 'NO_ASSIGNMENT' });
 const say = (line: string): void => void process.stderr.write(`${line}\n`);
 
 /** The requirement that fails first, and the scenario that is saved for it. */
@@ -74,7 +76,7 @@ async function isFound(name: string, id: string): Promise<boolean> {
     return scenario.steps.length <= mostSteps && again === requirement;
   }
   say(
-    `${name} does not find ${id}: npm run ktck -- fuzz builtin:mutant/${id} --select ${definition.id} --seed 1`,
+    `${name} does not find ${id}: node tests/external/models.external.ts ${id}`,
   );
   return false;
 }
