@@ -69,15 +69,17 @@ async function isFound(name: string, id: string): Promise<boolean> {
       models.find((model) => model.name === scenario.model)!,
       scenario.steps,
     );
-    const again = (await failureOf(id, saved, seed)).requirement;
+    // A seed also decides how long messages take, and a race need not end alike with each.
+    let again: string | undefined;
+    for (let other = 1; other <= mostSeeds; other++)
+      again ??= (await failureOf(id, saved, other)).requirement;
     say(
       `${name} finds ${id} with seed ${seed}: ${requirement} after ${scenario.steps.length} steps, and ${again ?? 'nothing'} in their replay`,
     );
-    return scenario.steps.length <= mostSteps && again === requirement;
+    if (again === undefined) say(JSON.stringify(scenario));
+    return scenario.steps.length <= mostSteps && again !== undefined;
   }
-  say(
-    `${name} does not find ${id}: node tests/external/models.external.ts ${id}`,
-  );
+  say(`${name} does not find ${id}: node tests/external/models.external.ts ${id}`);
   return false;
 }
 

@@ -290,6 +290,8 @@ const lose = stepKind(
       'a leader',
       async () => await log.partition.led(),
     );
+    const pausesLeader = step.role === 'leader' && step.how === 'pause' && stage.offers('pause');
+    const connections = await failover.brokers.acceptedConnections(leader, pausesLeader ? 3 : 0);
     await sendTo(state, log, leader);
     await stage.client.sleep(step.delayMs);
     await readAt(state, log, leader);
@@ -297,6 +299,12 @@ const lose = stepKind(
       step.role === 'leader' ? leader : (follower(0)(leader, replicas) ?? leader),
       step.how,
     );
+    for (const connection of connections) {
+      const written = await nextBatch(state, log);
+      const request = produceRequest(state, log, written, 12, longTimeoutMs);
+      await connection.send(...request);
+      state.inFlight.push({ sent: { connection, request }, log, value: written.value });
+    }
     if (failover.lost!.node === leader) {
       const record = await failover.brokers.until(log.traffic.tryWrite);
       stage.check(

@@ -5,14 +5,14 @@
 import { readFileSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { expect, test } from 'vitest';
-import { openSimulated } from '../../../adapters/reference/reference-adapter.ts';
-import { allProfiles, simRun } from '../../../tests/support/sim-run.ts';
-import { unexpected } from '../../driver/endings.ts';
-import { drawSteps, shrinkSteps } from './draw.ts';
-import { between, listOf } from './fields.ts';
-import { hasFaults, kindsOf, scenarioOf, stepKind } from './model.ts';
-import { drawnCase, savedCase } from './model-case.ts';
-import { models, scenarioSchema } from './models.ts';
+import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+import { unexpected } from '../../conformance/driver/endings.ts';
+import { drawSteps, shrinkSteps } from '../../conformance/properties/scenarios/draw.ts';
+import { between, listOf } from '../../conformance/properties/scenarios/fields.ts';
+import { hasFaults, kindsOf, scenarioOf, stepKind } from '../../conformance/properties/scenarios/model.ts';
+import { drawnCase, savedCase } from '../../conformance/properties/scenarios/model-case.ts';
+import { models, scenarioSchema } from '../../conformance/properties/scenarios/models.ts';
+import { allProfiles, simRun } from '../support/sim-run.ts';
 
 const isScenario = new Ajv2020().compile(scenarioSchema());
 
@@ -34,7 +34,10 @@ test.each(models)(
 
 /** The requirements in a file of `models`, and in those beside it that it imports. */
 function requirementsIn(file) {
-  const source = readFileSync(new URL(`../models/${file}`, import.meta.url), 'utf8');
+  const source = readFileSync(
+    new URL(`../../conformance/properties/models/${file}`, import.meta.url),
+    'utf8',
+  );
   const imported = [...source.matchAll(/from '\.\/(.+)'/g)].flatMap(([, other]) => requirementsIn(other));
   return [...imported, ...[...source.matchAll(/'([A-Z]+-\d{3})'/g)].map(([, id]) => id)];
 }
