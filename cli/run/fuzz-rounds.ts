@@ -1,11 +1,13 @@
 /**
  * Runs the same cases again and again, each round with another seed, until one fails or the time is up.
  *
- * Shape   the first round always runs to its end, so that every case has run once. A later one is cut off when the time is up.
+ * Shape   the first round always runs to its end, so that every case has run once. A later one is cut off when the time is up
+ *         and the cases that were running then have their verdicts: one of them may be shrinking a failure.
  * Units   real milliseconds.
  */
 import { harmlessLines } from '../../conformance/reports/harmless.ts';
 import { Progress, type Screen } from '../../conformance/reports/terminal.ts';
+import { caseName } from '../../conformance/runner/case-result.ts';
 import { timeIsUp } from '../../conformance/runner/left-out.ts';
 import type { CaseResult } from '../../conformance/runner/result.ts';
 import type { Shard } from '../../conformance/runner/shards.ts';
@@ -35,16 +37,39 @@ const knownFailureGone = 3;
 const seedOf = ({ firstSeed, shard }: Fuzzing, round: number): number =>
   firstSeed + shard.index - 1 + (round - 1) * shard.count;
 
+/** Calls `end` once the time is up and each case that began before has its verdict. */
+class TimedProgress extends Progress {
+  readonly #begunInTime = new Set<string>();
+  readonly #endMs: number;
+  readonly #end: () => void;
+
+  constructor({ screen, request }: Fuzzing, endMs: number, end: () => void) {
+    super(screen, request.argv);
+    this.#endMs = endMs;
+    this.#end = end;
+  }
+
+  override started(name: string): void {
+    super.started(name);
+    if (performance.now() < this.#endMs) this.#begunInTime.add(name);
+  }
+
+  override judged(result: CaseResult): void {
+    super.judged(result);
+    this.#begunInTime.delete(caseName(result.caseId, result.axes));
+    if (performance.now() >= this.#endMs && this.#begunInTime.size === 0) this.#end();
+  }
+}
+
 export async function fuzzRounds(fuzzing: Fuzzing): Promise<Fuzzed> {
   const { request, timeMs, screen } = fuzzing;
   const endMs = performance.now() + timeMs;
   const limit = new AbortController();
   const limited = AbortSignal.any([...(request.signal ? [request.signal] : []), limit.signal]);
-  setTimeout(() => limit.abort(timeIsUp), Math.min(timeMs, 2 ** 31 - 1)).unref();
   let passed = 0;
   for (let round = 1; ; round++) {
     const seed = seedOf(fuzzing, round);
-    const progress = new Progress(screen, request.argv);
+    const progress = new TimedProgress(fuzzing, endMs, () => limit.abort(timeIsUp));
     const outcome = await runSubject({
       ...request,
       seed,

@@ -152,7 +152,8 @@ function listenerOf(
     note: (line) => progress.note(line),
     keepEvidence: (judged) => {
       const { scenario } = judged.executed;
-      if (scenario)
+      // A case fails if the run is ended under it.
+      if (scenario && !stop.signal.aborted)
         progress.note(
           `Saved ${report.folder.scenario(scenario)}: copy it, and replay it with --cases FILE --select 'own/*'`,
         );

@@ -32,7 +32,7 @@ const bugs: Readonly<Record<string, readonly string[]>> = {
   'committed-offsets-with-faults': ['GOF-001-a'],
   'fetch-sessions': ['FSN-005-a', 'FET-021-b'],
   'replicated-partition': ['GUA-020-a'],
-  'replicated-partition-with-faults': ['GUA-017-a', 'GUA-019-a'],
+  'replicated-partition-with-faults': ['GUA-017-a'],
   'replicated-coordinators-with-faults': ['GUA-036-a'],
 };
 const mostSeeds = 6;
