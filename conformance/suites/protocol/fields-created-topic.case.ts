@@ -31,7 +31,7 @@ export default defineCase({
     const subject = ['CreateTopics', version] as const;
     expectFields(context, 'RSP-006', subject, created, {
       'topics.numPartitions': [3],
-      'topics.replicationFactor': [1],
+      'topics.replicationFactor': [context.client.replicationFactor],
       'topics.topicConfigErrorCode': [0],
       'topics.configs.name': valuesAt(described, 'results.configs.name'),
     });
