@@ -43,7 +43,7 @@ Mutants that a program makes show how many unknown bugs the cases find:
   npm run mutants -- --fields                            one wrong field in one kind of response at a time
   npm run mutants -- --fields --only Fetch.              fields whose name contains it
   npm run mutants -- --fields --changed                  only fields for which no case is recorded
-  npm run mutants -- --fields --own                      only on the recorded cases (about a minute)
+  npm run mutants -- --fields --own                      only on the recorded cases
 
   with both:  --select 'fetch/*'   only these cases; may be repeated
               --jobs 4             four processes side by side instead of two

@@ -28,8 +28,6 @@ export class RecordCursor {
   /** Number of the current record, from 0. */
   index = -1;
 
-  /** First byte of the current record, its length field. */
-  recordStart = 0;
   /** First byte after the current record. */
   recordEnd = 0;
   attributes = 0;
@@ -68,7 +66,6 @@ export class RecordCursor {
   next(): boolean {
     const next = this.index + 1;
     if (next >= this.count || this.damage !== undefined) return false;
-    this.recordStart = this.at;
     this.limit = this.end;
     const length = this.varint();
     const start = this.at;

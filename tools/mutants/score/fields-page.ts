@@ -28,6 +28,7 @@ npm run mutants -- --fields --write
 
 The command changes one field in all responses of the simulated reference, in every version and entry: a number by one, a time by a day, an error code to another, a flag to its
 opposite, a text by one letter. A list loses its last entry. So a case notices a field that is always wrong; that does not show that it is checked in every version and situation.
+With \`--changed\` or \`--select\` it renews only a part of this page, so entries can be older than the commit below; \`--own\` tries them all again.
 
 ## Free fields
 No requirement prescribes their values, except where one names the field for a situation. Clients must not depend on them.
