@@ -17,8 +17,10 @@ function ktck(...args: string[]) {
   const all = [join(import.meta.dirname, 'ktck.ts'), ...args];
   return spawnSync(process.execPath, all, { encoding: 'utf8', cwd: folder });
 }
+/** The cases on fields start clusters of their own. */
+const selected = ['--select', 'protocol/*', '--skip', 'protocol/fields-*'];
 const run = (out: string, ...args: string[]) =>
-  ktck('run', 'builtin:self/out-of-order', '--select', 'protocol/*', '--out', out, ...args);
+  ktck('run', 'builtin:self/out-of-order', ...selected, '--out', out, ...args);
 const verdicts = (path: string): string[] =>
   readReport(join(folder, path))
     .cases.map(({ caseId, axes, verdict }) => `${caseName(caseId, axes)} ${verdict}`)
@@ -57,7 +59,6 @@ test('runs failed cases again, and none if none failed', () => {
 });
 
 test('completes a report with the cases that it lacks', () => {
-  const selected = ['--select', 'protocol/*'];
   ktck('run', 'builtin:reference', ...selected, '--out', 'complete');
   const file = join(folder, 'complete/report.json');
   const report = JSON.parse(readFileSync(file, 'utf8'));
@@ -84,7 +85,7 @@ test('completes a report with the cases that it lacks', () => {
 });
 
 test('completes the report of a run that was killed', () => {
-  ktck('run', 'builtin:reference', '--select', 'protocol/*', '--out', 'killed');
+  ktck('run', 'builtin:reference', ...selected, '--out', 'killed');
   const whole = verdicts('killed');
   rmSync(join(folder, 'killed/report.json'));
   const events = join(folder, 'killed/events.ndjson');
