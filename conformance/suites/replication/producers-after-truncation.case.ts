@@ -36,7 +36,8 @@ export default defineCase({
       untestable('the first replica does not lead the new partition');
 
     for (const other of others) await cluster.cut(old, other);
-    await client.produce(topic, 0, removed!, { timeoutMs: 1_000 });
+    const unreplicated = await client.produce(topic, 0, removed!, { timeoutMs: 1_000 });
+    if (unreplicated.errorCode === 0) untestable('the leader has stored the batch without its followers');
     await cluster.stop(old, 'kill');
     await untilPartition(client, topic, ({ leader }) => others.includes(leader));
     const { baseOffset } = await client.store(topic, 0, batch(records(1, now, 'other')));
