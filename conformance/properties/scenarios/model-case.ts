@@ -11,8 +11,8 @@ import { hasFaults, type Model, type Step, scenarioOf, stepsText } from './model
 import { type Failure, type Played, playSteps, Violation } from './play-steps.ts';
 
 const mostAttempts = 150;
-/** On a real clock shrinking ends this long after the case began, because the case must end within its limit. */
-const shrinkingEndsMs = 100_000;
+/** On a real clock no step begins later than this after the case began, because the case must end within its limit. */
+const lastStepMs = 100_000;
 
 function factsOf(model: Model, withFaults: boolean): Omit<CaseDefinition, 'id' | 'run'> {
   const { why, checks, apis, since, nodes, waitsFor, faults } = model;
@@ -52,9 +52,12 @@ export const savedCase = (id: string, model: Model, steps: readonly Step[]): Cas
 
 async function playDrawn(context: CaseContext, model: Model, withFaults: boolean): Promise<void> {
   const steps = await drawSteps(model, context.random(2 ** 31), withFaults);
-  const endMs = (await context.client.now()).monotonicMs + shrinkingEndsMs;
-  const { held, failure: first } = await playSteps(context, { model, steps, attempt: 0 });
-  const failure = first && (await shrunk(context, model, first, endMs));
+  const { client } = context;
+  const endMs = (await client.now()).monotonicMs + lastStepMs;
+  const isTimeUp = async (): Promise<boolean> =>
+    client.clock === 'real' && (await client.now()).monotonicMs > endMs;
+  const { held, failure: first } = await playSteps(context, { model, steps, attempt: 0, isTimeUp });
+  const failure = first && (await shrunk(context, model, first, isTimeUp));
   if (failure) context.keepScenario(scenarioOf(model, failure.steps));
   judge(context, { held, failure });
 }
@@ -65,10 +68,14 @@ function causeOf({ error }: Failure): string | undefined {
   return error.ending.kind === 'unexpected' ? error.ending.diagnosis : undefined;
 }
 
-async function shrunk(context: CaseContext, model: Model, first: Failure, endMs: number): Promise<Failure> {
-  const { client } = context;
+async function shrunk(
+  context: CaseContext,
+  model: Model,
+  first: Failure,
+  isTimeUp: () => Promise<boolean>,
+): Promise<Failure> {
   const beforeStep = async (): Promise<void> => {
-    if (client.clock === 'real' && (await client.now()).monotonicMs > endMs)
+    if (await isTimeUp())
       throw new CaseEnded({ kind: 'inconclusive', reason: 'the time for shrinking is over' });
   };
   let shortest = first;

@@ -40,6 +40,8 @@ export interface Play {
   readonly isImpatient?: boolean;
   /** For `ktck compare`: goes on after a violation, and avoids races. */
   readonly isCompared?: boolean;
+  /** Asked before each step; the remaining steps are left out, and the last checks are made. */
+  readonly isTimeUp?: () => Promise<boolean>;
   /** Called before each step with its index, and before the last checks with the number of steps. */
   readonly beforeStep?: (index: number) => void | Promise<void>;
 }
@@ -70,6 +72,7 @@ export async function playSteps(context: CaseContext, play: Play): Promise<Playe
   try {
     state = await model.begin(stage);
     for (const step of steps) {
+      if (await play.isTimeUp?.()) break;
       await beforeStep?.(begun);
       begun += 1;
       await kinds[step.do]!.perform(state, step as never);
