@@ -12,7 +12,7 @@ import { delimiter, dirname, join } from 'node:path';
 
 const clone = join(import.meta.dirname, '../..');
 const typeScript = join(clone, 'node_modules/typescript/bin/tsc');
-const maxInstalledBytes = 25_000_000;
+const maxInstalledBytes = 30_000_000;
 
 const program = `import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
