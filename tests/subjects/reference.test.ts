@@ -32,7 +32,9 @@ async function verdictsOf(address) {
 
 test('in KRaft mode every case passes on the reference', limits, async () => {
   const found = await verdictsOf('builtin:reference');
-  expect(found.map(([verdict, reason]) => [verdict, reason])).toEqual([
+  // The simulator has no TLS; `same-verdicts.test.ts` runs these cases on sockets.
+  const others = found.filter(([, reason]) => reason !== 'the subject offers no tls');
+  expect(others.map(([verdict, reason]) => [verdict, reason])).toEqual([
     ['untestable', 'the case may end the process; it needs --allow-crash'],
   ]);
 });

@@ -18,7 +18,8 @@ import {
   simRun,
 } from '../support/sim-run.ts';
 
-const suite = await briefSuite();
+/** The simulator has no TLS. */
+const suite = (await briefSuite()).filter(({ needs = [] }) => !needs.includes('tls'));
 const limits = { timeout: 1_800_000 };
 const command = repeating('tests/subjects/several-brokers.test.ts');
 const isChosen = (definition) =>

@@ -8,8 +8,10 @@ import { parseBrokerConfig } from '../../core/config/broker-config.ts';
 import { isConfigError } from '../../core/config/config-value.ts';
 import { ControllerServer } from '../../node/kraft/controller-server.ts';
 import { KRaftBroker } from '../../node/kraft/kraft-broker.ts';
+import { nodeSecurity } from '../../security/authentication/settings/node-security.ts';
 import { ask, createTopic } from '../../testing/sim-client.ts';
 import { nodeCompression } from '../node/ports/compression.ts';
+import { nodeCryptography } from '../node/ports/cryptography.ts';
 import { nodeDigest } from '../node/ports/digest.ts';
 import { SimCluster } from './sim-cluster.ts';
 import { type NodeMaker, SIM_HOST, simPort } from './sim-node.ts';
@@ -26,10 +28,19 @@ const joining: NodeMaker = (nodeId, ports, settings, now) => {
   const config = parseBrokerConfig({ [BOOTSTRAP_SERVERS]: `${SIM_HOST}:${simPort(1)}`, ...settings });
   if (isConfigError(config)) return { refused: config.message };
   const address = { host: SIM_HOST, port: simPort(nodeId) };
+  const roles = {
+    listeners: nodeId === BROKER ? ['CONTROLLER'] : [],
+    isController: nodeId !== BROKER,
+    reachesBrokers: nodeId === BROKER,
+    reachesControllers: true,
+  };
+  const security = nodeSecurity(config, roles, { cryptography: nodeCryptography, random: ports.random });
+  if ('refused' in security) return security;
   const options = {
     nodeId,
     ports,
     config,
+    security,
     clusterId: CLUSTER_ID,
     listeners: listeners(nodeId),
     directories: ['data'],
