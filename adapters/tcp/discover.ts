@@ -152,7 +152,8 @@ async function askOnce(
     const why = error instanceof Error ? error.message : String(error);
     if (error instanceof Refused && error.code === 'CONNECTION_REFUSED') throw notListening(where, why);
     const sentence = why.includes(where) ? `${why}.` : `${where}: ${why}.`;
-    const isExplained = error instanceof Refused && ['TLS_REFUSED', 'TLS_CLOSED', 'LOGIN_REFUSED'].includes(error.code);
+    const isExplained =
+      error instanceof Refused && ['TLS_REFUSED', 'TLS_CLOSED', 'LOGIN_REFUSED'].includes(error.code);
     throw isExplained ? new NoAccess(sentence) : new NoAnswer(sentence);
   } finally {
     if (connection !== undefined) await handlers['wire.close']!({ connection });

@@ -59,7 +59,11 @@ export const tcpAdapter: Adapter = {
     const access = new StatedAccess(options.access);
     const endpoints = bootstrap.map((each) => ({ ...each, ...options.access?.login }));
     const nodes = await discoverNodes(endpoints, options.allowRemote);
-    const sockets = operationsOn(() => nodes, access, () => ({ attempts: connectionAttempts }));
+    const sockets = operationsOn(
+      () => nodes,
+      access,
+      () => ({ attempts: connectionAttempts }),
+    );
     return subjectOf({
       name: bootstrap.map(hostAndPort).join(),
       version: 'unknown',

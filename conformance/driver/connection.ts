@@ -251,8 +251,7 @@ export class WireConnection implements Connection {
     if (api.endsWith('DelegationToken'))
       for (const { hmac } of [decoded.body, ...rowsOf(decoded.body.tokens)])
         if (hmac instanceof Uint8Array) keepSecret(hmac);
-    if (this.#isUsual)
-      this.#throttleMs = this.restrictions?.afterResponse(waiting, decoded.body) ?? 0;
+    if (this.#isUsual) this.#throttleMs = this.restrictions?.afterResponse(waiting, decoded.body) ?? 0;
     const trailingBytes = frame.byteLength - decoded.end;
     return { kind: 'answer', header: decoded.header, body: decoded.body, frame, trailingBytes };
   }

@@ -19,7 +19,12 @@ export type Ending =
       readonly message: string;
       readonly at?: string;
     }
-  | { readonly kind: 'untestable'; readonly cause: UntestableCause; readonly reason: string; readonly refusedTopic?: string }
+  | {
+      readonly kind: 'untestable';
+      readonly cause: UntestableCause;
+      readonly reason: string;
+      readonly refusedTopic?: string;
+    }
   | { readonly kind: 'inapplicable'; readonly reason: string }
   /** `refusedTopic`: the subject did not create this topic, and any empty topic with one partition would do. */
   | { readonly kind: 'inconclusive'; readonly reason: string; readonly refusedTopic?: string }

@@ -222,7 +222,8 @@ export class CaseRunner {
 
   /** One of the user's topics, if the case ended because the subject did not create one. */
   #topicInPlaceOf(ending: Ending | undefined): Session['existingTopic'] {
-    if (ending === undefined || !('refusedTopic' in ending) || ending.refusedTopic === undefined) return undefined;
+    if (ending === undefined || !('refusedTopic' in ending) || ending.refusedTopic === undefined)
+      return undefined;
     const name = this.#existingTopics.shift();
     return name === undefined ? undefined : { name, inPlaceOf: ending.refusedTopic };
   }

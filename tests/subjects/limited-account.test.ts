@@ -81,7 +81,9 @@ async function run(
   ]).toEqual([[], ['orders']]);
   return results
     .toSorted((a, b) => (a.caseId < b.caseId ? -1 : 1))
-    .map(({ verdict, reason, claimedNotExercised }) => (reason ? `${claimedNotExercised ? 'undecided' : verdict}: ${reason}` : verdict));
+    .map(({ verdict, reason, claimedNotExercised }) =>
+      reason ? `${claimedNotExercised ? 'undecided' : verdict}: ${reason}` : verdict,
+    );
 }
 
 const records = (size: number) => buildBatch({ records: [{ value: new Uint8Array(size) }] });

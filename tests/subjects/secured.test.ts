@@ -1,19 +1,20 @@
 /** Tests the runner on a broker with TLS and SASL: what it says when it cannot get in, and that no output has a credential. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+
 import { once } from 'node:events';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
-import { pipeline } from 'node:stream';
-import { subjectOf } from '../../adapters/common/subject.ts';
-import { deadlinesOf } from '../../conformance/driver/deadlines.ts';
-import { probe } from '../../conformance/driver/session.ts';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pipeline } from 'node:stream';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { mechanismOf, SecuredSockets } from '../../adapters/common/secured-cluster.ts';
 import { socketOperations } from '../../adapters/common/sockets.ts';
+import { subjectOf } from '../../adapters/common/subject.ts';
 import { tcpAdapter } from '../../adapters/tcp/tcp-adapter.ts';
 import { readCommandConfig } from '../../cli/login/command-config.ts';
+import { deadlinesOf } from '../../conformance/driver/deadlines.ts';
+import { probe } from '../../conformance/driver/session.ts';
 import { formats } from '../../conformance/reports/formats/formats.ts';
 import { startCluster } from '../../reference/hosts/node/launch/start-cluster.ts';
 import { endAll, start } from '../support/children.ts';
@@ -125,7 +126,10 @@ test('a connection that is closed before the login is opened again, and a refuse
   const at = { host: host!, port: (limiter.address() as AddressInfo).port, attempts: 2 };
   let user = 'admin';
   const { handlers, closeAll } = socketOperations(() => ({ ...at, sasl: async () => mechanismOf(user) }));
-  const session = { subject: subjectOf({ capabilities: [], handlers } as never), deadlines: deadlinesOf('real', 4, 0) };
+  const session = {
+    subject: subjectOf({ capabilities: [], handlers } as never),
+    deadlines: deadlinesOf('real', 4, 0),
+  };
   expect([await probe(session as never, 1), accepted]).toEqual([{ alive: true }, 2]);
   user = 'locked';
   expect(await probe(session as never, 1)).toEqual({ alive: true });

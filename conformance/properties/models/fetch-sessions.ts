@@ -244,7 +244,8 @@ export const fetchSessions: Model<State> = {
       await client.leaderOf(topic, 1),
       await client.leaderOf(topic, 2),
     ]);
-    if (leaders.size > 1) stage.untestable('the subject has put the partitions of the topic on several brokers');
+    if (leaders.size > 1)
+      stage.untestable('the subject has put the partitions of the topic on several brokers');
     const connection = await client.connect([...leaders][0]);
     const logs = [0, 1, 2].map(() => ({ start: 0, end: 0 }));
     return { stage, topic, connection, logs, session: newSession(stage, 12) };
