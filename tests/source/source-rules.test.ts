@@ -87,3 +87,13 @@ test('the lock file contains every optional dependency it names', () => {
   );
   expect(missing).toEqual([]);
 });
+
+test('the site can highlight the language of every code block', () => {
+  // TypeDoc warns of any other language, and a warning ends the build of the site.
+  const known = [...JSON.parse(read('typedoc.json')).highlightLanguages, 'sh', 'js', 'ts', 'text'];
+  const used = tracked
+    .filter((path) => path.endsWith('.md'))
+    .flatMap((path) => [...read(path).matchAll(/^ *```(\w+)/gm)].map(([, language]) => language));
+  expect(used).toContain('yaml');
+  expect([...new Set(used)].filter((language) => !known.includes(language))).toEqual([]);
+});
