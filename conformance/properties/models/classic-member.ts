@@ -96,7 +96,7 @@ export class ClassicMember {
       groupId: this.#groupId,
       generationId: this.generation + (flaw === 'generation' ? 1 : 0),
       ...(flaw === 'member'
-        ? { memberId: 'stranger' }
+        ? { memberId: 'unknown-member' }
         : { memberId: this.id, ...this.#instance(hasInstance) }),
     };
   }

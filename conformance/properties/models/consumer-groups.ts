@@ -169,7 +169,7 @@ const beatAtOnce = stepKind(6, { says: listOf(says, 3, 3) }, async (state: State
     if (!notReady.has(answer.errorCode)) take(state, all[at]!, answer, 'CGP-003');
 });
 
-/** A request with an epoch that the member does not have yet, or of a stranger, is refused. */
+/** A request with an epoch that the member does not have yet, or of an unknown member, is refused. */
 const commit = stepKind(
   4,
   { member, flaw: oneOf('none', 'later-epoch', 'unknown-member') },
@@ -184,7 +184,7 @@ const commit = stepKind(
     const [topic, partition] = numbersIn(one.assigned[0]);
     const answer = await client.request('OffsetCommit', 9, {
       groupId,
-      memberId: step.flaw === 'unknown-member' ? 'stranger' : one.id,
+      memberId: step.flaw === 'unknown-member' ? 'unknown-member' : one.id,
       generationIdOrMemberEpoch: one.epoch + (step.flaw === 'later-epoch' ? 1 : 0),
       topics: offsetsOf(topics[topic!]!.name, partition!, 0n),
     });

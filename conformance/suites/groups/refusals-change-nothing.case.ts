@@ -64,8 +64,8 @@ export default defineCase({
     await expectNoEffect(context, async () => await describeSorted(group), refusals.map(withId));
 
     const unknown = await findGroup(context, 'unknown');
-    const stranger = await unknown.member();
-    Object.assign(stranger, { id: nobody, generation: 1, joined: leader.joined });
+    const unknownMember = await unknown.member();
+    Object.assign(unknownMember, { id: nobody, generation: 1, joined: leader.joined });
     const error = 'UNKNOWN_MEMBER_ID';
     const ofUnknown: Omit<Refusal, 'id'>[] = [
       {
@@ -73,9 +73,13 @@ export default defineCase({
         error,
         send: async () => await joinAs(nobody, {}, unknown),
       },
-      { what: 'SyncGroup for an unknown group', error, send: async () => (await stranger.sync()).errorCode },
-      { what: 'Heartbeat for an unknown group', error, send: async () => await stranger.heartbeat() },
-      { what: 'LeaveGroup for an unknown group', error, send: async () => await stranger.leave() },
+      {
+        what: 'SyncGroup for an unknown group',
+        error,
+        send: async () => (await unknownMember.sync()).errorCode,
+      },
+      { what: 'Heartbeat for an unknown group', error, send: async () => await unknownMember.heartbeat() },
+      { what: 'LeaveGroup for an unknown group', error, send: async () => await unknownMember.leave() },
     ];
     await expectNoEffect(context, async () => (await unknown.describe()).groupState, ofUnknown.map(withId));
     expect('GRP-030', await leader.heartbeat(), 'error code of Heartbeat in the end').equals(0);

@@ -41,16 +41,16 @@ export default defineCase({
       { id, what: `a commit with ${whose}`, error, send: async () => (await other.tryEnd(true)).errorCode },
       { id, what: `an abort with ${whose}`, error, send: async () => (await other.tryEnd(false)).errorCode },
     ];
-    const stranger = producer.claiming({ producerId: producerId + 1_000_000n });
+    const otherProducer = producer.claiming({ producerId: producerId + 1_000_000n });
     await expectNoEffect(context, async () => await describeTransaction(client, transactionalId), [
       ...requestsOf('the epoch before', producer.claiming({ producerEpoch: producerEpoch - 1 }), fenced),
       ...requestsOf('the next epoch', producer.claiming({ producerEpoch: producerEpoch + 1 }), fenced),
-      ...requestsOf('another producer id', stranger, 'INVALID_PRODUCER_ID_MAPPING'),
+      ...requestsOf('another producer id', otherProducer, 'INVALID_PRODUCER_ID_MAPPING'),
       {
         id,
         what: 'InitProducerId with another producer id',
         error: fenced,
-        send: async () => (await producer.tryInit(undefined, stranger)).errorCode,
+        send: async () => (await producer.tryInit(undefined, otherProducer)).errorCode,
       },
       {
         id: 'TXN-007',
