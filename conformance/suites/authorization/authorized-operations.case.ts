@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { byName } from '../support/metadata.ts';
 import { Acls, aclApis, allow, deny, valuesAt } from './acls.ts';
-import { createResources } from './permission-table.ts';
+import { createResources } from './row-requests.ts';
 
 const notAsked = -2_147_483_648;
 const allOnTopic = 3_576;

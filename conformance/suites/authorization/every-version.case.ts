@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { aclApis } from './acls.ts';
-import { clientRows, createResources, nameOf, trialOf, versionsOf } from './permission-table.ts';
+import { clientRows } from './permission-table.ts';
+import { createResources, nameOf, trialOf, versionsOf } from './row-requests.ts';
 
 export default defineCase({
   id: 'authorization/every-version',

@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { batch, records } from '../support/batches.ts';
 import { Acls, aclApis, allow, everyAcl, valuesAt } from './acls.ts';
-import { createResources } from './permission-table.ts';
+import { createResources } from './row-requests.ts';
 
 export default defineCase({
   id: 'authorization/no-effect',

@@ -2,7 +2,8 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import { Acls, allow, type Operation, type ResourceType, theCluster } from './acls.ts';
-import { createResources, nameOf, type Row, trialOf, versionsOf } from './permission-table.ts';
+import type { Row } from './permission-table.ts';
+import { createResources, nameOf, trialOf, versionsOf } from './row-requests.ts';
 
 /** Delete comes last, because its requests remove the resource. */
 const operationsOn: Readonly<Record<ResourceType, readonly Operation[]>> = {
