@@ -13,7 +13,9 @@ const groups = {
     'retention',
     'log',
     'directories',
-    'compaction',
+        'compaction',
+    'tiered',
+
   ],
   security: ['authentication', 'authorization', 'quotas'],
   network: ['requests', 'channels'],
@@ -31,8 +33,11 @@ const groups = {
   ],
   partitions: [
     'isr',
-    'replication',
+        'replication',
+    'remote-metadata',
+    'tiered',
     'produce',
+
     'fetch',
     'fetch-sessions',
     'offsets',
