@@ -23,6 +23,7 @@ import type { SimLine } from './sim-line.ts';
 import { type LinkState, SimLinks } from './sim-links.ts';
 import { type AnyNodeMaker, SimNode } from './sim-node.ts';
 import { ownedBy, SimRandom } from './sim-random.ts';
+import { type RemoteAnswer, SimRemoteStore } from './sim-remote-store.ts';
 import { type SentBytes, SimWires } from './sim-wires.ts';
 import { Trace } from './trace.ts';
 
@@ -54,6 +55,8 @@ const START_LIMIT_MS = 900_000;
 
 export class SimCluster {
   readonly trace = new Trace();
+  /** The remote tier of all nodes. */
+  readonly remote: SimRemoteStore;
   readonly #options: SimClusterOptions;
   readonly #random: SimRandom;
   readonly #nodes = new Map<number, SimNode>();
@@ -63,6 +66,8 @@ export class SimCluster {
   readonly #wires: SimWires;
   /** The connections of which a node can hear something now. */
   readonly #due: SimLine[] = [];
+  /** The same for results of the remote tier. */
+  readonly #dueAnswers: RemoteAnswer[] = [];
   #nowMs = 0;
   #events = 0;
   /** True while a fault begins or ends: what follows from it happens in the steps after it. */
@@ -71,6 +76,7 @@ export class SimCluster {
   constructor(options: SimClusterOptions) {
     this.#options = options;
     this.#random = new SimRandom(options.seed);
+    this.remote = new SimRemoteStore(ownedBy(this.#random, 'remote'), () => this.#nowMs);
     this.#links = new SimLinks(this.#random, options.faults ?? []);
     this.#orders = ordersOf(options.faults ?? []);
     this.#wires = new SimWires({
@@ -106,7 +112,16 @@ export class SimCluster {
     const { compression, digest } = this.#options;
     const random = ownedBy(this.#random, `node ${id}`);
     const network = this.#wires.networkOf(id);
-    const ports = { disk: node.disk, network, random, compression, digest, expressions: nodeExpressions };
+    this.remote.hangUp(id); // A start that was refused may have left calls.
+    const ports = {
+      disk: node.disk,
+      network,
+      random,
+      compression,
+      digest,
+      expressions: nodeExpressions,
+      remoteStore: this.remote.portOf(id),
+    };
     const refused = node.start(() => this.#options.make(id, ports, config, this.now()));
     if (this.#obeying) return refused;
     this.#settle();
@@ -122,7 +137,7 @@ export class SimCluster {
     if (how === 'clean') while (!node.stops(this.now())) this.#stepOrJump();
     node.end(how === 'clean' ? this.now() : undefined);
     if (how === 'crash') node.disk.crash();
-    this.#wires.hangUp(id);
+    this.#hangUp(id);
   }
 
   /** Sets one direction between two nodes from now on. What a cut held back arrives when the link is open again. */
@@ -218,6 +233,11 @@ export class SimCluster {
     for (const node of this.#nodes.values()) node.lookAgain();
   }
 
+  #hangUp(id: number): void {
+    this.#wires.hangUp(id);
+    this.remote.hangUp(id);
+  }
+
   #stepOrJump(): void {
     assert(
       this.#step() || this.#jump(Number.MAX_SAFE_INTEGER),
@@ -241,7 +261,7 @@ export class SimCluster {
     this.trace.number(drawn);
     this.trace.number(this.#nowMs);
     const node = this.#move(drawn);
-    if (!node.alive) this.#wires.hangUp(node.id);
+    if (!node.alive) this.#hangUp(node.id);
     this.#options.watch?.();
     return true;
   }
@@ -266,7 +286,10 @@ export class SimCluster {
     this.#due.length = 0;
     for (const line of this.#wires.awaited)
       if (line.dueMs <= this.#nowMs && !this.node(line.node).paused) this.#due.push(line);
-    return actors + this.#due.length;
+    this.#dueAnswers.length = 0;
+    for (const answer of this.remote.answers)
+      if (answer.dueMs <= this.#nowMs && !this.node(answer.node).paused) this.#dueAnswers.push(answer);
+    return actors + this.#due.length + this.#dueAnswers.length;
   }
 
   /** Carries out one of those that were counted, and returns its node. */
@@ -279,6 +302,12 @@ export class SimCluster {
         return node;
       }
       rest -= ready.length;
+    }
+    if (rest >= this.#due.length) {
+      const answer = this.#dueAnswers[rest - this.#due.length]!;
+      const asking = this.node(answer.node);
+      asking.hear(answer);
+      return asking;
     }
     const line = this.#due[rest]!;
     const node = this.node(line.node);
@@ -298,6 +327,8 @@ export class SimCluster {
     }
     for (const line of this.#wires.awaited)
       if (line.dueMs < next && !this.node(line.node).paused) next = line.dueMs;
+    for (const answer of this.remote.answers)
+      if (answer.dueMs < next && !this.node(answer.node).paused) next = answer.dueMs;
     const reached = next <= until;
     this.#nowMs = Math.max(this.#nowMs, Math.min(next, until));
     return reached;

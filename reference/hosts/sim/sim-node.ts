@@ -14,6 +14,7 @@ import type { NodeAddress, PeerListener } from '../../core/ports/network.ts';
 import type { Lifecycle, NodePorts } from '../../node/broker/node.ts';
 import type { SimDisk } from './sim-disk.ts';
 import type { SimLine } from './sim-line.ts';
+import type { RemoteAnswer } from './sim-remote-store.ts';
 
 export type { NodePorts } from '../../node/broker/node.ts';
 
@@ -196,6 +197,11 @@ export class SimNode {
   closed(line: SimLine): void {
     this.#turns = 0;
     this.#guard(() => this.#listenerOf(line)?.closed(line.id));
+  }
+
+  hear(answer: RemoteAnswer): void {
+    this.#turns = 0;
+    this.#guard(() => answer.deliver());
   }
 
   /** How many bytes one delivery may have. */

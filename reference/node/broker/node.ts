@@ -9,6 +9,7 @@ import type { Disk } from '../../core/ports/disk.ts';
 import type { Expressions } from '../../core/ports/expressions.ts';
 import type { NodeAddress, PeerNetwork } from '../../core/ports/network.ts';
 import type { Random } from '../../core/ports/random.ts';
+import type { RemoteStore } from '../../core/ports/remote-store.ts';
 import type { Api } from '../../network/requests/api-registry.ts';
 import type { Handler } from '../../network/requests/handler.ts';
 import type { NodeSecurity } from '../../security/authentication/settings/node-security.ts';
@@ -21,6 +22,8 @@ export interface NodePorts {
   readonly compression: Compression;
   readonly digest: Digest;
   readonly expressions: Expressions;
+  /** The remote tier. Every simulated node has one, a real node if its settings ask for tiered storage. */
+  readonly remoteStore?: RemoteStore | undefined;
 }
 
 export interface Refused {
