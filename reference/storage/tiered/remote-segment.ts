@@ -69,5 +69,5 @@ export function objectKey(
   kind: ObjectKind,
 ): string {
   const folder = `${topic}-${partition}-${uuidToBase64(topicId)}`;
-  return `kafka-tiered-storage/${folder}/${String(startOffset).padStart(20, '0')}-${uuidToBase64(id)}.${kind}`;
+  return `${folder}/${String(startOffset).padStart(20, '0')}-${uuidToBase64(id)}.${kind}`;
 }
