@@ -42,6 +42,7 @@ export const mechanisms = [
   { slug: 'authentication', title: 'Authentication', areas: ['AUN'] },
   { slug: 'authorization', title: 'Authorization', areas: ['ACL'] },
   { slug: 'quotas', title: 'Quotas', areas: ['QTA'] },
+  { slug: 'tiered', title: 'Tiered storage', areas: ['TIR'] },
 ] as const;
 
 /** The mechanism of a case: the first part of its id. */

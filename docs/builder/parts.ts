@@ -23,6 +23,7 @@ export const parts: Readonly<Record<string, Readonly<Record<string, readonly str
     retention: [],
     compaction: ['cleaner', 'log compaction', 'offset map', 'tombstone'],
     directories: ['JBOD'],
+    tiered: ['tiered storage', 'remote storage', 'object storage', 'S3', 'HDFS', 'KIP-405'],
     legacy: [],
   },
   Replication: {

@@ -50,6 +50,7 @@ import { rsp } from './rsp.ts';
 import { shd } from './shd.ts';
 import { snp } from './snp.ts';
 import { stm } from './stm.ts';
+import { tir } from './tir.ts';
 import { top } from './top.ts';
 import { txn } from './txn.ts';
 import { val } from './val.ts';
@@ -110,6 +111,7 @@ const byId = {
   ...aun,
   ...acl,
   ...qta,
+  ...tir,
   ...rsp,
 };
 

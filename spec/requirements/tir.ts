@@ -1,0 +1,611 @@
+/**
+ * Tiered storage: a short retention on the disks of the brokers, a long one in a remote tier.
+ *
+ * Shape   spliced by id into `spec/text/45-tiered.md`. Profile `protocol` has what holds for any broker with a remote tier, also for one that
+ *         keeps everything there. Segments, settings, the metadata topic and files are Apache Kafka's design.
+ * Units   offsets count records; sizes are bytes; times are milliseconds.
+ * Source  `kafka@1eb7644`, RemoteLogManager, TierStateMachine, UnifiedLog; KIP-405, KIP-950, KIP-1005, KIP-1023, KIP-1075.
+ */
+import { area, must, should } from './define.ts';
+
+const both = { modes: ['zk', 'kraft'], since: '3.9' } as const;
+const disabling = { modes: ['kraft'], since: '3.9' } as const;
+const since = (release: string) => ({ modes: ['kraft'], since: release }) as const;
+const manager = 'kafka@1eb7644:core/src/main/java/kafka/log/remote/RemoteLogManager.java';
+const follower = 'kafka@1eb7644:core/src/main/java/kafka/server/TierStateMachine.java';
+const log = 'kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala';
+const replicas = 'kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala';
+const internals = 'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log';
+const metadata = 'kafka@1eb7644:storage/src/main/java/org/apache/kafka/server/log/remote/metadata/storage';
+
+/** Append only: a number is never given twice. */
+export const tir = area('TIR', {
+  'TIR-001': must({
+    title: 'A compacted topic cannot be tiered',
+    text: `The broker MUST refuse with INVALID_CONFIG (40) to create or change a topic so that it has remote.storage.enable=true and compact in
+      its cleanup.policy.`,
+    why: 'The cleaner rewrites only local segments, so the remote tier would keep values that were replaced or deleted.',
+    profile: 'apache',
+    harm: 'other',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${internals}/LogConfig.java#validateNoRemoteStorageForCompactedTopic`, 'KIP-405'],
+  }),
+  'TIR-002': must({
+    title: 'The local retention of a tiered topic is at most its total retention',
+    text: `For a tiered topic the broker MUST refuse with INVALID_CONFIG (40) a local.retention.ms or local.retention.bytes that is above the
+      limit in retention.ms or retention.bytes, that is −1 while there is such a limit, or that is below −2. It MUST accept an equal value and
+      −2, and MUST NOT compare the two on other topics.`,
+    why: 'The local records are a part of all records.',
+    profile: 'apache',
+    harm: 'other',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${internals}/LogConfig.java#validateRemoteStorageRetentionSize`],
+  }),
+  'TIR-003': must({
+    title: 'Copying can be disabled only with equal local and total retention',
+    text: `For a tiered topic with delete in its cleanup.policy the broker MUST refuse remote.log.copy.disable=true with INVALID_CONFIG (40) unless
+      local.retention.ms and local.retention.bytes are each −2 or equal to the total retention.`,
+    why: 'Segments that are not copied stay on the disk for the total retention, which a shorter local retention would hide.',
+    profile: 'apache',
+    harm: 'other',
+    applies: disabling,
+    seenBy: ['wire'],
+    source: [`${internals}/LogConfig.java#validateRetentionConfigsWhenRemoteCopyDisabled`, 'KIP-950'],
+  }),
+  'TIR-004': must({
+    title: 'Tiering can be turned off only together with remote.log.delete.on.disable',
+    text: `The broker MUST refuse with INVALID_CONFIG (40) to set remote.storage.enable of a tiered topic to false, or to remove it, unless the
+      topic then has remote.log.delete.on.disable=true.`,
+    why: 'Turning tiering off deletes the remote records, so the operator must ask for that.',
+    profile: 'apache',
+    harm: 'data',
+    applies: disabling,
+    seenBy: ['wire'],
+    source: [`${internals}/LogConfig.java#validateTurningOffRemoteStorageWithDelete`, 'KIP-950'],
+  }),
+  'TIR-005': must({
+    title: 'A broker without a remote tier refuses tiered topics',
+    text: `Without remote.log.storage.system.enable=true the broker MUST refuse remote.storage.enable=true with INVALID_CONFIG (40).`,
+    why: 'The topic would fill the disk that its local retention is meant to protect.',
+    profile: 'apache',
+    harm: 'other',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${internals}/LogConfig.java#validateRemoteStorageOnlyIfSystemEnabled`],
+  }),
+  'TIR-006': must({
+    title: 'The leader copies every closed segment, and not the active one',
+    text: `The leader of a tiered partition MUST copy each closed segment, oldest first and without waiting for a further Produce, also the segments
+      that were written before the topic became tiered. It MUST NOT copy the active segment.`,
+    why: 'Only a closed segment no longer changes, and only a copied one can leave the disk.',
+    profile: 'apache',
+    harm: 'other',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${manager}#candidateLogSegments`, 'KAFKA-15272'],
+  }),
+  'TIR-007': must({
+    title: 'Segments that reach the last stable offset are not copied',
+    text: `The leader MUST NOT copy a segment with an offset at or above the last stable offset. It MUST copy the segment once the transaction has
+      ended.`,
+    why: 'A remote segment is never truncated, and the result of each of its transactions must be known.',
+    profile: 'apache',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${manager}#candidateLogSegments`],
+    observed: ['4.3.1: a transaction that is open from offset 7 lets only the segment 0–4 be copied'],
+  }),
+  'TIR-008': must({
+    title: 'Local retention deletes no record that is not in the remote tier',
+    text: `Whatever the local retention is, the broker MUST keep a record of a tiered topic locally until its copy in the remote tier is complete,
+      or until it is below the log start offset.`,
+    why: 'Until then the local record is the only one.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${log}#deletableSegments`],
+  }),
+  'TIR-009': must({
+    title: 'A failed copy is repeated, and does not stop the partition',
+    text: `While the remote tier cannot be written, the broker MUST go on serving Produce and Fetch from its local log. When the remote tier works
+      again, it MUST copy the segments that are left.`,
+    why: 'An outage of the remote tier then only costs disk space.',
+    profile: 'apache',
+    harm: 'client',
+    applies: both,
+    seenBy: ['wire', 'disk'],
+    source: [`${manager}#copyLogSegment`, 'KAFKA-17062', 'KAFKA-17428'],
+    observed: ['4.3.1: each attempt has a new segment id, and the states 0, 2 and 3'],
+  }),
+  'TIR-010': must({
+    title: 'local.retention.bytes limits the local segments',
+    text: `Each retention check MUST delete the oldest copied segments from the disk as long as the remaining local segments hold at least
+      local.retention.bytes, and no others for their size. The log start offset MUST stay as it is. −2 means retention.bytes.`,
+    why: 'The disk needs room only for the newest records.',
+    profile: 'apache',
+    harm: 'other',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${log}#localRetentionSize`],
+    observed: ['4.3.1: of 4,600 bytes in segments of 1,000, a limit of 2,000 leaves 2,600'],
+  }),
+  'TIR-011': must({
+    title: 'local.retention.ms limits the age of the local segments',
+    text: `Each retention check MUST delete the oldest copied segments from the disk whose largest timestamp is more than local.retention.ms ago, and
+      no others for their age. If the active segment is that old, the broker MUST close it, so that it is copied and deleted too. −2 means
+      retention.ms.`,
+    why: 'An idle partition needs no disk space.',
+    profile: 'apache',
+    harm: 'other',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${log}#localRetentionMs`, 'KAFKA-15047'],
+    observed: ['4.3.1: segments with timestamps in the future are copied and stay local'],
+  }),
+  'TIR-012': must({
+    title: 'retention.bytes counts each record of a tiered topic once',
+    text: `Retention by size MUST move the log start offset of a tiered partition that is larger than retention.bytes by a segment or more. It MUST
+      NOT leave fewer than retention.bytes in both tiers together, where a record that is in both tiers counts once.`,
+    why: 'A broker that counts the local and the remote copy keeps half of what it has promised.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${manager}#buildRetentionSizeData`, 'KAFKA-15479', 'KAFKA-15352'],
+    observed: ['4.3.1: of 4,600 bytes in segments of 1,000, a limit of 3,000 deletes one segment'],
+  }),
+  'TIR-013': must({
+    title: 'retention.ms applies to both tiers',
+    text: `Retention by time MUST move the log start offset of a tiered partition past the segments whose largest timestamp is more than
+      retention.ms ago, and MUST NOT move it past a younger record. An idle partition whose records have all expired MUST become empty, and keep
+      its log end offset.`,
+    why: 'Records that must be gone after some time must be gone from both tiers.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${manager}#cleanupExpiredRemoteLogSegments`, 'KAFKA-15272'],
+  }),
+  'TIR-014': must({
+    title: 'DeleteRecords applies to both tiers',
+    text: `After DeleteRecords to an offset in either tier, that offset MUST be the log start offset. A Fetch below it MUST get OFFSET_OUT_OF_RANGE
+      (1), and the records from it on MUST be served.`,
+    why: 'A remote segment is deleted only as a whole, and still has records below the log start offset.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${log}#maybeIncrementLogStartOffset`, 'KIP-405'],
+  }),
+  'TIR-015': must({
+    title: 'Remote segments below the log start offset, and those of a deleted topic, are removed',
+    text: `The broker MUST remove the objects of a remote segment that lies wholly below the log start offset, and those of all segments of a deleted
+      topic. It MUST keep a segment that has a record at or above the log start offset.`,
+    why: 'The remote tier is paid for by size, and deleted records must not stay there.',
+    profile: 'apache',
+    harm: 'other',
+    applies: both,
+    seenBy: ['wire', 'disk'],
+    source: [`${manager}#deleteLogStartOffsetBreachedSegments`, `${manager}#deleteRemoteLogPartition`],
+  }),
+  'TIR-016': must({
+    title: 'A new topic does not get the remote records of a deleted one',
+    text: 'A tiered topic that has the name of a deleted one MUST begin empty, and MUST serve only its own records from the remote tier.',
+    why: 'Objects are removed long after their topic, and both topics have the same offsets.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire'],
+    source: ['KIP-405', 'KIP-516'],
+  }),
+  'TIR-017': must({
+    title: 'remote.log.copy.disable stops copying and keeps the remote records',
+    text: `While a tiered topic has remote.log.copy.disable=true, the leader MUST NOT copy further segments, and MUST go on serving the remote ones
+      and applying the total retention. When it is false again, copying MUST resume where it stopped.`,
+    why: 'A topic can leave the remote tier without a loss: its remote records expire in their time.',
+    profile: 'apache',
+    harm: 'other',
+    applies: disabling,
+    seenBy: ['wire'],
+    source: ['KIP-950'],
+  }),
+  'TIR-018': must({
+    title: 'Turning tiering off deletes the remote records',
+    text: `When a tiered topic gets remote.storage.enable=false with remote.log.delete.on.disable=true, its log start offset MUST become the local
+      log start offset, ListOffsets −5 MUST return −1, and the broker MUST remove its remote segments. The local records MUST stay.`,
+    why: 'Consumers must not be sent to offsets that no tier has.',
+    profile: 'apache',
+    harm: 'data',
+    applies: disabling,
+    seenBy: ['wire'],
+    source: ['KIP-950'],
+  }),
+  'TIR-019': must({
+    title: 'A topic that is tiered again keeps its records',
+    text: `If tiering is turned off for a topic and then on again, the broker MUST keep every record from the log start offset on for the total
+      retention, also one that had a copy in the remote tier before.`,
+    why: 'The earlier copies were deleted. A broker that still counts them deletes the only local copy.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: disabling,
+    seenBy: ['wire'],
+    source: ['KIP-950'],
+    observed: ['4.3.1 violates it: the segments are not copied again, and local retention deletes them'],
+  }),
+  'TIR-020': must({
+    title: 'A consumer reads the same records from both tiers',
+    text: `A Fetch of a consumer at any offset from the log start offset to the high watermark MUST be served with the records that were written
+      there, with their offsets, timestamps, keys, values and headers, whichever tier has them. It MUST NOT get
+      OFFSET_MOVED_TO_TIERED_STORAGE (109).`,
+    why: 'Clients do not know that there are tiers.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${manager}#read`, `${replicas}#handleOffsetOutOfRangeError`],
+  }),
+  'TIR-021': must({
+    title: 'A Fetch from the remote tier reports the offsets of the whole partition',
+    text: `The response to a Fetch from the remote tier MUST have the high watermark, the last stable offset and the log start offset of the whole
+      partition. Below the log start offset and above the log end offset the error MUST be OFFSET_OUT_OF_RANGE (1).`,
+    why: 'Consumers compute their lag from them, and reset their position only if the records are gone.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: both,
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DelayedRemoteFetch.scala#onComplete'],
+  }),
+  'TIR-022': must({
+    title: 'No Fetch is out of range while records change their tier',
+    text: `While local segments are being copied and deleted, a Fetch between the log start offset and the high watermark MUST NOT get
+      OFFSET_OUT_OF_RANGE (1).`,
+    why: 'The consumer would reset its position, and skip or repeat records.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire'],
+    source: ['KAFKA-16073'],
+  }),
+  'TIR-023': must({
+    title: 'A Fetch from the remote tier respects the size limits, apart from one first batch',
+    text: `The records of a response, remote and local together, MUST stay within max_bytes, and those of a partition within its
+      partition_max_bytes. Only the first batch of the first partition with records may be larger, and with limits above 0 it MUST be whole.`,
+    why: 'The limits bound the memory of a consumer, and a batch that is larger must not stop it.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: since('4.1'),
+    seenBy: ['wire'],
+    source: ['KIP-74', 'KAFKA-19462'],
+    observed: ['4.3.1: a limit of 0 gives no remote records; 3.9.2 gives one batch'],
+  }),
+  'TIR-024': should({
+    title: 'A Fetch from the remote tier returns one segment, without waiting for min_bytes',
+    text: `A Fetch from the remote tier SHOULD return the batches from the requested offset to the end of their segment, as far as the limits allow.
+      It SHOULD wait for the remote tier even with max_wait_ms 0, and SHOULD NOT wait for min_bytes.`,
+    why: 'One Fetch then costs one read of one object.',
+    profile: 'apache',
+    harm: 'other',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${manager}#read`],
+  }),
+  'TIR-025': should({
+    title: 'A Fetch serves all of its remote partitions',
+    text: 'A Fetch with several partitions whose offsets are in the remote tier SHOULD return records for each of them, as far as the limits allow.',
+    why: 'Otherwise a consumer reads old records one partition at a time.',
+    profile: 'apache',
+    harm: 'other',
+    applies: since('4.2'),
+    seenBy: ['wire'],
+    source: ['KAFKA-14915'],
+    observed: ['4.3.1 serves all, 3.9.2 only the first'],
+  }),
+  'TIR-026': must({
+    title: 'A read_committed Fetch from the remote tier lists the aborted transactions',
+    text: `A Fetch with read_committed from the remote tier MUST list every aborted transaction that has records in the response, whether its marker
+      is in the same segment, in a later remote one or in a local one. It MUST NOT list a committed one.`,
+    why: 'The consumer drops the records of the listed transactions, and delivers all others.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${manager}#collectAbortedTransactions`],
+  }),
+  'TIR-027': must({
+    title: 'A Fetch in a gap of a remote segment gets the next record',
+    text: `If a topic was compacted before it became tiered, a Fetch at an offset that compaction removed MUST be served from the next batch that
+      remains, also if that is in the next segment or in the other tier.`,
+    why: 'An empty response at the end of a segment would stop the consumer for ever.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: both,
+    seenBy: ['wire'],
+    source: ['KAFKA-15388'],
+  }),
+  'TIR-028': must({
+    title: 'ListOffsets −2 and −1 span both tiers',
+    text: `ListOffsets MUST answer −2 with the first offset that either tier serves, and −1 with the end of the partition, also if no record is local.
+      The next record MUST get that offset.`,
+    why: 'A consumer that begins at the earliest offset expects all records.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${log}#fetchOffsetByTimestamp`],
+  }),
+  'TIR-029': must({
+    title: 'ListOffsets −4 and −5 name the boundaries of the tiers',
+    text: `On a tiered topic ListOffsets MUST answer −4 with the local log start offset, which is not below the log start offset, and −5 with the
+      highest offset that was copied, or with −1 if none was. Each has the leader epoch of its offset. −5 stays when its segment is deleted.`,
+    why: 'New followers begin there, and operators see how far copying is.',
+    profile: 'apache',
+    harm: 'other',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${log}#fetchOffsetByTimestamp`, 'KIP-405', 'KIP-1005'],
+    observed: ['4.3.1: after the deletion of its segment −5 has the leader epoch −1'],
+  }),
+  'TIR-030': should({
+    title: 'ListOffsets −6 names the first offset that is still to be copied',
+    text: `From version 11 on ListOffsets SHOULD answer −6 on a tiered topic with the offset after the highest copied one, or with the log start offset
+      if that is higher.`,
+    why: 'A new follower can begin there, and fetch only what the remote tier lacks.',
+    profile: 'apache',
+    harm: 'other',
+    applies: since('4.3'),
+    seenBy: ['wire'],
+    source: ['KIP-1023'],
+    observed: ['4.3.1: −1 if no local record has that offset'],
+  }),
+  'TIR-031': must({
+    title: 'A lookup by time searches both tiers',
+    text: `ListOffsets with a timestamp MUST return the first record at or above the log start offset whose timestamp is at least that, whichever tier
+      has it, also if the timestamps are out of order.`,
+    why: 'A consumer that seeks to a time must not miss the older records.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${manager}#findOffsetByTimestamp`],
+    observed: ['4.3.1, 3.9.2: the timestamp −3 searches only the local segments'],
+  }),
+  'TIR-032': must({
+    title: 'A lookup by time ignores unfinished and deleted copies',
+    text: `A lookup by time MUST NOT fail, or return another offset, because of a remote segment whose copy is unfinished or whose deletion has
+      begun.`,
+    why: 'The metadata names such segments, but their objects may not exist.',
+    profile: 'apache',
+    harm: 'client',
+    applies: both,
+    seenBy: ['wire', 'disk'],
+    source: ['KAFKA-15802'],
+  }),
+  'TIR-033': must({
+    title: 'Leader epochs reach into the remote tier',
+    text: `OffsetForLeaderEpoch, and the leader epochs in the responses of ListOffsets and Fetch, MUST be the same for remote offsets as they were
+      while these were local.`,
+    why: 'A consumer checks its position against them after each change of the leader.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire'],
+    source: ['KIP-405', 'KIP-320'],
+  }),
+  'TIR-034': must({
+    title: 'A missing remote object does not make a consumer skip records',
+    text: `If an object of the remote tier is missing, a Fetch or a lookup by time that needs it MUST NOT be answered with later records or with
+      OFFSET_OUT_OF_RANGE (1). When the object is back, the records MUST be served again.`,
+    why: 'The records still count as stored, and the operator may restore them.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire', 'disk'],
+    source: [`${manager}#read`],
+    observed: ['4.3.1: UNKNOWN_SERVER_ERROR (−1)'],
+  }),
+  'TIR-035': must({
+    title: 'A shortened remote object does not make a consumer skip records',
+    text: `If an object of the remote tier is shorter than it was written, a Fetch at an offset in its lost part MUST NOT be answered with later
+      records or with OFFSET_OUT_OF_RANGE (1).`,
+    why: 'The consumer takes the lost offsets for a gap, and nobody learns of the loss.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire', 'disk'],
+    source: [`${manager}#read`],
+    observed: ['4.3.1 violates it: the Fetch gets the first batch of the next segment'],
+  }),
+  'TIR-036': must({
+    title: 'A failed remote read is an error of its partition only',
+    text: `If the remote tier cannot deliver the records for one partition of a Fetch, that partition MUST get an error, and the other partitions MUST
+      be served. Produce and local reads of the same partition MUST go on.`,
+    why: 'One lost object must not stop the consumers of other records.',
+    profile: 'apache',
+    harm: 'client',
+    applies: both,
+    seenBy: ['wire', 'disk'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DelayedRemoteFetch.scala#onComplete'],
+  }),
+  'TIR-037': should({
+    title: 'A slow remote tier delays a request only for a limited time',
+    text: `If the remote tier does not answer within remote.fetch.max.wait.ms, the broker SHOULD answer the Fetch with no records and no error for that
+      partition, and with the records of the others. A lookup by time SHOULD get REQUEST_TIMED_OUT (7) after its timeout_ms.`,
+    why: 'Requests on a connection are answered in order, so one that waits holds up all later ones.',
+    profile: 'apache',
+    harm: 'client',
+    applies: since('4.0'),
+    seenBy: ['mechanism'],
+    source: ['KIP-1018', 'KIP-1075'],
+    observed: ['4.3.1: after 500 ms, although max_wait_ms is 5,000'],
+  }),
+  'TIR-038': must({
+    title: 'A damaged file in the index cache is fetched again',
+    text: `If a file in remote-log-index-cache is damaged, the broker MUST start, and MUST serve the segment with the index from the remote tier.`,
+    why: 'The cache is not synced, and holds only copies.',
+    profile: 'disk',
+    harm: 'client',
+    applies: both,
+    seenBy: ['wire', 'disk', 'lifecycle'],
+    source: [`${internals}/RemoteIndexCache.java`, 'KAFKA-15511'],
+  }),
+  'TIR-039': must({
+    title: 'A restart keeps the log start offset and the remote records',
+    text: `After a restart a tiered partition MUST have the same log start offset, also if that is below its first local record, and MUST serve all
+      records from there on.`,
+    why: 'The local files alone suggest a later start, and retention would then delete the remote records.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire', 'lifecycle'],
+    source: ['KAFKA-16146'],
+  }),
+  'TIR-040': must({
+    title: 'A broker does not answer from a part of the remote metadata',
+    text: `Until a broker knows all remote segments of a partition, it MUST answer a Fetch or a lookup by time that needs them with a retriable error,
+      without records, or correctly. It MUST NOT answer with OFFSET_OUT_OF_RANGE (1) or with a later offset.`,
+    why: 'After a start or a change of the leader the metadata takes a while to load.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire', 'lifecycle'],
+    source: [`${metadata}/RemotePartitionMetadataStore.java`, 'KAFKA-15181'],
+    observed: ['4.3.1: REPLICA_NOT_AVAILABLE (9), and −1 for ListOffsets −5'],
+  }),
+  'TIR-041': must({
+    title: 'A follower that fetches below the local log start offset gets error 109',
+    text: `The leader MUST answer a Fetch of a follower from the log start offset to below the local log start offset with
+      OFFSET_MOVED_TO_TIERED_STORAGE (109) and without records.`,
+    why: 'The follower shares the remote tier, and need not copy what is there.',
+    profile: 'internal',
+    harm: 'other',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${replicas}#handleOffsetOutOfRangeError`, 'KIP-405'],
+  }),
+  'TIR-042': must({
+    title: 'A new follower begins at the local log start offset of the leader',
+    text: `After error 109 a follower MUST begin its local log at the offset that the leader gives for ListOffsets −4. When it leads, it MUST give its
+      own local log start offset for −4.`,
+    why: 'A new replica is in sync after the local records, however many the remote tier has.',
+    profile: 'apache',
+    harm: 'other',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${follower}#start`, 'KAFKA-15695'],
+  }),
+  'TIR-043': must({
+    title: 'A new replica serves the records that were remote before it began',
+    text: `A replica that was added when a part of the partition was only in the remote tier MUST, as leader, have the same log start offset and leader
+      epochs as its predecessor, and MUST serve all records.`,
+    why: 'It has never had these records on its disk.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${follower}#buildRemoteLogAuxState`, 'KAFKA-15695'],
+  }),
+  'TIR-044': must({
+    title: 'A new replica knows the producers and transactions of the remote records',
+    text: `A replica that was added when a part of the partition was only in the remote tier MUST, as leader, list an aborted transaction from its
+      first offset on, also if that is remote. It MUST NOT append a repeated batch of an idempotent producer whose original is remote.`,
+    why: 'Otherwise consumers with read_committed get aborted records, and retries become duplicates.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${follower}#buildProducerSnapshotFile`],
+    observed: ['4.3.1 violates it: the follower deletes the producer snapshot that it has downloaded'],
+  }),
+  'TIR-045': should({
+    title: 'A new follower can begin after the last copied offset',
+    text: `With follower.fetch.last.tiered.offset.enable=true an empty follower that gets error 109 SHOULD begin its local log at the offset that the
+      leader gives for ListOffsets −6.`,
+    why: 'The follower then fetches nothing that the remote tier has.',
+    profile: 'apache',
+    harm: 'other',
+    applies: since('4.3'),
+    seenBy: ['wire'],
+    source: ['KIP-1023'],
+  }),
+  'TIR-046': must({
+    title: 'A new leader resumes copying',
+    text: `A new leader, and a leader after a restart, MUST go on copying after the highest offset of its log that is in the remote tier. It MUST NOT
+      copy a segment again that lies wholly below that offset.`,
+    why: 'A gap would lose records, and a second copy costs space.',
+    profile: 'apache',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${manager}#findHighestRemoteOffset`],
+  }),
+  'TIR-047': must({
+    title: 'After an unclean election the remote tier serves the log of the new leader',
+    text: `If an unclean election gives offsets to other records, consumers MUST get the records of the new leader there, also after these have left its
+      disk. The broker MUST NOT serve the remote records of the old leader at these offsets.`,
+    why: 'The remote tier then has two segments for the same offsets. Only their leader epochs tell them apart.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire', 'lifecycle'],
+    source: [`${manager}#findHighestRemoteOffset`, 'KAFKA-15241'],
+  }),
+  'TIR-048': must({
+    title: '__remote_log_metadata has the states of each remote segment',
+    text: `For each copy the leader MUST write a RemoteLogSegmentMetadataRecord with the state 0 to __remote_log_metadata, with its first and last
+      offset, size, largest timestamp and leader epochs, and then a RemoteLogSegmentMetadataUpdateRecord with the state 1. A deletion MUST write
+      the states 2 and 3. The partition is the murmur2 hash of the hash code of topic id and partition, modulo the number of partitions.`,
+    why: 'Every replica learns from this topic what the remote tier has.',
+    profile: 'internal',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${metadata}/RemoteLogMetadataTopicPartitioner.java`, `${metadata}/serialization/RemoteLogMetadataSerde.java`],
+  }),
+  'TIR-049': must({
+    title: '__remote_log_metadata keeps all of its records',
+    text: `The broker MUST create __remote_log_metadata with cleanup.policy=delete, retention.ms=-1 and remote.storage.enable=false.`,
+    why: 'Without its record a remote segment cannot be found.',
+    profile: 'internal',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${metadata}/TopicBasedRemoteLogMetadataManager.java#createRemoteLogMetadataTopicRequest`],
+    observed: ['4.3.1: Metadata does not call the topic internal'],
+  }),
+  'TIR-050': must({
+    title: 'A remote segment has the bytes of the local one, its indexes, producers and epochs',
+    text: `The copy of a segment MUST consist of its log, offset index and time index, its transaction index if it has one, the producer snapshot at its
+      end, and the leader epochs up to its end, each in the format of the local file.`,
+    why: 'Any replica reads the copy with the code for local files, and a new follower builds its state from it.',
+    profile: 'disk',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire', 'disk'],
+    source: [`${manager}#copyLogSegment`],
+  }),
+  'TIR-051': must({
+    title: 'The checkpoints of a tiered partition cover its remote offsets',
+    text: `log-start-offset-checkpoint MUST have the log start offset of every tiered partition, also if it is 0, and leader-epoch-checkpoint MUST keep
+      the epochs of the remote offsets.`,
+    why: 'The names of the local segments no longer tell where the log begins.',
+    profile: 'disk',
+    harm: 'data',
+    applies: both,
+    seenBy: ['disk', 'lifecycle'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#checkpointLogStartOffsetsInDir', 'KAFKA-16146'],
+  }),
+  'TIR-052': should({
+    title: 'DescribeLogDirs counts only local bytes',
+    text: 'The size of a tiered partition in DescribeLogDirs SHOULD be that of its local segments.',
+    why: 'Tools that balance disks use it.',
+    profile: 'apache',
+    harm: 'other',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${replicas}#describeLogDirs`],
+  }),
+});
