@@ -44,6 +44,15 @@ export interface LogConfig {
   /** Negative: no limit. */
   readonly retentionMs: number;
   readonly retentionBytes: number;
+  /** Closed segments are in the remote tier: remote.storage.enable, on a broker that has tiered storage. */
+  readonly tiered: boolean;
+  /** Of a tiered log. Negative: no limit. */
+  readonly localRetentionMs: number;
+  readonly localRetentionBytes: number;
+  /** Remote segments are still read and expire, and no further ones are made (KIP-950). */
+  readonly remoteCopyDisabled: boolean;
+  /** Remote segments of a log that is not tiered any more are deleted. */
+  readonly remoteDeleteOnDisable: boolean;
   readonly preallocate: boolean;
   readonly minCompactionLagMs: number;
   readonly maxCompactionLagMs: number;
@@ -83,7 +92,7 @@ export function parseTopicConfig(overrides: TopicOverrides, broker: BrokerConfig
   if (fault !== undefined) return fault;
   const values = merge(overrides, broker);
   if (isConfigError(values)) return values;
-  return contradiction(values, broker) ?? toLogConfig(values);
+  return contradiction(values, broker) ?? toLogConfig(values, broker);
 }
 
 /**
@@ -93,7 +102,7 @@ export function parseTopicConfig(overrides: TopicOverrides, broker: BrokerConfig
 export function storedTopicConfig(overrides: ReadonlyMap<string, string>, broker: BrokerConfig): LogConfig {
   const values = merge(Object.fromEntries(overrides), broker);
   assert(!isConfigError(values), 'a broker that runs gives topics valid defaults');
-  return toLogConfig(values);
+  return toLogConfig(values, broker);
 }
 
 /** The stored settings of a topic without those that this release refuses. */
@@ -238,7 +247,7 @@ function layerOf(name: string, { layers }: BrokerConfig): ConfigSource {
   return layers.cluster.has(name) ? 'dynamicDefault' : 'broker';
 }
 
-function toLogConfig(values: ReadonlyMap<string, ConfigValue>): LogConfig {
+function toLogConfig(values: ReadonlyMap<string, ConfigValue>, broker: BrokerConfig): LogConfig {
   const number = (name: string): number => Number(values.get(name));
   // Until release 4 one bound may hold for both directions.
   const differenceMs = number('message.timestamp.difference.max.ms');
@@ -246,6 +255,8 @@ function toLogConfig(values: ReadonlyMap<string, ConfigValue>): LogConfig {
     number(name) === Number.POSITIVE_INFINITY && !Number.isNaN(differenceMs) ? differenceMs : number(name);
   const policies = values.get('cleanup.policy') as readonly string[];
   const internalSegmentBytes = values.get('internal.segment.bytes') ?? null;
+  const local = (name: string): number => (number(`local.${name}`) === -2 ? number(name) : number(`local.${name}`));
+  const hasRemoteTier = broker.boolean('remote.log.storage.system.enable');
   return {
     segmentBytes: internalSegmentBytes === null ? number('segment.bytes') : Number(internalSegmentBytes),
     segmentMs: number('segment.ms'),
@@ -261,6 +272,11 @@ function toLogConfig(values: ReadonlyMap<string, ConfigValue>): LogConfig {
     delete: policies.includes('delete'),
     retentionMs: number('retention.ms'),
     retentionBytes: number('retention.bytes'),
+    tiered: hasRemoteTier && values.get('remote.storage.enable') === true && !policies.includes('compact'),
+    localRetentionMs: local('retention.ms'),
+    localRetentionBytes: local('retention.bytes'),
+    remoteCopyDisabled: values.get('remote.log.copy.disable') === true,
+    remoteDeleteOnDisable: values.get('remote.log.delete.on.disable') === true,
     preallocate: values.get('preallocate') === true,
     minCompactionLagMs: number('min.compaction.lag.ms'),
     maxCompactionLagMs: number('max.compaction.lag.ms'),

@@ -42,7 +42,7 @@ export class DirectoryCheckpoints {
 
   /** A start is worth a line only where the first segment's name does not say it. @requirement DRC-002 */
   writeLogStarts(logs: readonly PartitionLog[]): void {
-    const moved = logs.filter((log) => log.logStartOffset > log.segments[0]!.baseOffset);
+    const moved = logs.filter((log) => log.config.tiered || log.logStartOffset > log.segments[0]!.baseOffset);
     this.#write(LOG_STARTS, moved, (log) => log.logStartOffset);
   }
 

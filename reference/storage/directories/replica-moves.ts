@@ -184,6 +184,7 @@ export class ReplicaMoves {
     });
     this.#futures.delete(partitionKey(topic, partition));
     if (isLogError(replica)) return replica;
+    replica.highestCopiedOffset = source.highestCopiedOffset;
     // An epoch that begins at the very end is dropped when a log is opened; this one goes on.
     const { latestEpoch } = source;
     if (latestEpoch !== undefined && latestEpoch !== replica.latestEpoch)
@@ -200,7 +201,7 @@ export class ReplicaMoves {
   ): PartitionLog | LogError {
     const first = firstBatchOffset(source);
     if (typeof first !== 'number') return first;
-    return PartitionLog.open({
+    const copy = PartitionLog.open({
       ...this.#replicaOf(source, logDir, now),
       directoryName,
       metadataWritten: false,
@@ -208,6 +209,10 @@ export class ReplicaMoves {
       logStartOffset: first,
       highWatermark: first,
     });
+    if (isLogError(copy) || source.localLogStartOffset === source.logStartOffset) return copy;
+    const refused = beginAtLocalStart(source, copy, now);
+    if (refused !== undefined) this.#host.discard(copy, now);
+    return refused ?? copy;
   }
 
   #replicaOf(source: PartitionLog, logDir: LogDirectory, now: Now) {
@@ -232,18 +237,26 @@ const limits = (source: PartitionLog, maxBytes = SLICE_BYTES) => ({
   upperBoundOffset: source.logEndOffset,
 });
 
-/** The log start, or where the batch begins that it lies in. Cleaning may have left a gap behind it. */
+/** Producers and epochs of remote records are in no local batch. */
+function beginAtLocalStart(source: PartitionLog, copy: PartitionLog, now: Now): LogError | undefined {
+  const { logStartOffset, localLogStartOffset, epochs } = source;
+  const producerSnapshot = source.producerSnapshotAt(localLogStartOffset);
+  if (isLogError(producerSnapshot)) return producerSnapshot;
+  return copy.restartAtLocalStart({ logStartOffset, localLogStartOffset, epochs, producerSnapshot }, now);
+}
+
+/** The local start, or where the batch begins that it lies in. Cleaning may have left a gap behind it. */
 function firstBatchOffset(source: PartitionLog): Offset | LogError {
-  const read = source.read(source.logStartOffset, limits(source));
+  const read = source.read(source.localLogStartOffset, limits(source));
   if (isLogError(read)) return read;
   read.region?.release();
   if (read.region === undefined) return source.logEndOffset;
-  return offset(Math.min(read.firstBatchOffset, source.logStartOffset));
+  return offset(Math.min(read.firstBatchOffset, source.localLogStartOffset));
 }
 
 /** Whole batches from an offset on; no bytes where the log ends. A disk that fails here is the source's. */
 function copySlice(source: PartitionLog, from: Offset, maxBytes: number): Uint8Array | LogError {
-  const read = source.read(offset(Math.max(from, source.logStartOffset)), limits(source, maxBytes));
+  const read = source.read(offset(Math.max(from, source.localLogStartOffset)), limits(source, maxBytes));
   if (isLogError(read)) return read;
   const { region } = read;
   if (region === undefined) return new Uint8Array(0);

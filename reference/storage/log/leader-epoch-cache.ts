@@ -43,6 +43,11 @@ export class LeaderEpochCache {
     return this.#entries[0];
   }
 
+  /** The epoch in which the record at this offset was appended; `undefined` below the first entry. */
+  epochAt(at: number): LeaderEpoch | undefined {
+    return this.#entries.findLast((entry) => entry.startOffset <= at)?.epoch;
+  }
+
   /** An epoch begins. What contradicts it, a later epoch or a later start, was never committed and goes. */
   assign(epoch: LeaderEpoch, startOffset: Offset): boolean {
     assert(epoch >= 0 && startOffset >= 0, 'an epoch that begins has a number and an offset');

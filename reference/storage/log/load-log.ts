@@ -128,7 +128,8 @@ function loadSegments(options: LoadOptions, epochs: LeaderEpochCache): LoadedSeg
   const resumed = options.clean ? resumeClean(segments) : undefined;
   const isDurable = isWhole && resumed !== undefined && sizeBytes === segments.at(-1)!.sizeBytes;
   const logEndOffset = resumed ?? recover(segments, options, epochs, recovered);
-  const logStartOffset = offset(Math.max(options.logStartOffset, segments[0]!.baseOffset));
+  const firstKept = options.config.tiered ? 0 : segments[0]!.baseOffset; // Earlier segments may be remote.
+  const logStartOffset = offset(Math.max(options.logStartOffset, firstKept));
   return { segments, recovered, logStartOffset, logEndOffset, isDurable };
 }
 

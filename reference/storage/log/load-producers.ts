@@ -118,6 +118,37 @@ export function writeSnapshot(
   file.close();
 }
 
+/** Makes the snapshot durable with these bytes; a file that has them already is not written again. */
+export function writeSnapshotFile({ disk, directory }: SnapshotDirectory, at: Offset, bytes: Uint8Array): void {
+  const path = `${directory}/${snapshotName(at)}`;
+  const found = disk.exists(path) ? readWholeFile(disk, path) : undefined;
+  const isSame = found?.length === bytes.length && found.every((byte, index) => byte === bytes[index]);
+  const file = disk.open(path, 'create');
+  try {
+    if (!isSame) {
+      file.truncate(0);
+      file.write(0, [bytes]);
+    }
+    file.sync();
+  } finally {
+    file.close();
+  }
+  disk.syncDirectory(directory);
+}
+
+/** The snapshot at the base offset of a segment. If its file is missing or damaged, a replay makes the bytes. */
+export function snapshotAt(logDir: SnapshotDirectory, segments: readonly LogSegment[], at: Offset): Uint8Array {
+  const { disk, directory, digest } = logDir;
+  const path = `${directory}/${snapshotName(at)}`;
+  const stored = disk.exists(path) ? readWholeFile(disk, path) : undefined;
+  if (stored !== undefined && decodeSnapshot(stored, digest) !== undefined) return stored;
+  const producers = new ProducerStateManager();
+  const from = loadNewestSnapshot(logDir, producers, at) ?? offset(0);
+  const transactions = new PartitionTransactions(producers);
+  for (const segment of segments) if (segment.baseOffset < at) replay(segment, transactions, from, false);
+  return encodeSnapshot(producers.entries(), digest);
+}
+
 function loadNewestSnapshot(
   logDir: SnapshotDirectory,
   producers: ProducerStateManager,

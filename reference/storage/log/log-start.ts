@@ -12,9 +12,11 @@ import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
 import { assert } from '../../core/base/assert.ts';
 import type { Offset } from '../../core/base/ids.ts';
+import type { LogConfig } from '../../core/config/topic-config.ts';
 import { expiredSegments } from '../retention/retention.ts';
+import { applyLocalRetention } from './local-start.ts';
 import { type LogError, logError } from './log-results.ts';
-import type { LogState } from './log-state.ts';
+import { type LogState, localStartOf, NOTHING_COPIED } from './log-state.ts';
 import { flushAll, roll } from './roll.ts';
 import { removeSnapshots, retire } from './segment-replacement.ts';
 
@@ -35,12 +37,21 @@ export function raiseLogStart(state: LogState, to: Offset): LogError | undefined
   return undefined;
 }
 
+/** With tiered storage turned on or off, the log begins at its first local record. */
+export function switchTiers(state: LogState, next: LogConfig): void {
+  if (state.config.tiered === next.tiered) return;
+  const { segments, logStartOffset } = state;
+  raiseLogStart(state, localStartOf({ config: next.tiered ? next : state.config, segments, logStartOffset }));
+  state.highestCopiedOffset = NOTHING_COPIED;
+}
+
 /**
  * Deletes what has outlived retention; the answer is how many segments that were.
  * @requirement RET-001 LOG-010
  */
 export function applyRetention(state: LogState, now: Now): number {
   const { config, segments } = state;
+  if (config.tiered && !config.remoteCopyDisabled) return applyLocalRetention(state, now);
   const limits = {
     byAge: config.delete,
     retentionMs: config.retentionMs,

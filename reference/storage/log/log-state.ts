@@ -36,12 +36,17 @@ export interface LogState {
   highWatermark: Offset;
   logEndOffset: Offset;
   lastSnapshotOffset: Offset;
+  /** All local records up to it are in the remote tier, too. It is not stored: the remote metadata says it. */
+  highestCopiedOffset: number;
 }
+
+export const NOTHING_COPIED = -1;
 
 /** The state of a log that was just loaded; its high watermark is clamped to what is there. */
 export function logState(options: OpenLog, directory: string, loaded: LoadedLog): LogState {
   const { recoveryPoint, segments, logStartOffset, logEndOffset } = loaded;
   const { ports, logDir, topicId, config } = options;
+  const localStart = localStartOf({ config, segments, logStartOffset });
   return {
     ports,
     logDir,
@@ -60,10 +65,17 @@ export function logState(options: OpenLog, directory: string, loaded: LoadedLog)
     config,
     metadataWritten: options.metadataWritten || topicId === undefined,
     logStartOffset,
-    highWatermark: clamp(options.highWatermark, logStartOffset, logEndOffset), // CKP-005
+    highWatermark: clamp(options.highWatermark, localStart, logEndOffset), // CKP-005
     logEndOffset,
     lastSnapshotOffset: loaded.lastSnapshotOffset,
+    highestCopiedOffset: NOTHING_COPIED,
   };
+}
+
+/** The first offset that can be read from the disk. Only in a tiered log it may be above the log start. */
+export function localStartOf(log: Pick<LogState, 'config' | 'segments' | 'logStartOffset'>): Offset {
+  const { baseOffset } = log.segments[0]!;
+  return log.config.tiered && baseOffset > log.logStartOffset ? baseOffset : log.logStartOffset;
 }
 
 /** The segment that takes appends. */

@@ -13,8 +13,8 @@
  *
  * Shape   the manager opens and owns it, `PartitionLog.open` opens one outside a manager (the
  *         metadata log). What happens behind it lies in `append.ts`, `append-follower.ts`, `append-marker.ts`,
- *         `roll.ts`, `log-start.ts`, `segment-replacement.ts`, `read-region.ts`, `aborted-in-region.ts` and
- *         `timestamp-lookup.ts`, over the one `LogState`.
+ *         `roll.ts`, `log-start.ts`, `local-start.ts`, `segment-replacement.ts`, `read-region.ts`,
+ *         `aborted-in-region.ts` and `timestamp-lookup.ts`, over the one `LogState`.
  * Units   offsets count records, ends are exclusive; times are wall milliseconds; sizes are bytes.
  * Errors  protocol errors are `LogError` values; a `DiskFault` is caught by the log directory's guard, which
  *         goes offline (56).
@@ -35,7 +35,9 @@ import { appendBatches } from './append.ts';
 import { appendFetched } from './append-fetched.ts';
 import { appendFollower } from './append-follower.ts';
 import { appendMarker } from './append-marker.ts';
+import type { EpochEntry } from './leader-epoch-cache.ts';
 import { loadLog } from './load-log.ts';
+import { type LocalStart, producerSnapshotAt, restartAtLocalStart } from './local-start.ts';
 import type { LogDirectory } from './log-directory.ts';
 import {
   type AppendContext,
@@ -47,8 +49,8 @@ import {
   type ReadResult,
   type TimestampedOffset,
 } from './log-results.ts';
-import { applyRetention, raiseLogStart } from './log-start.ts';
-import { activeSegment, clamp, type LogState, logState } from './log-state.ts';
+import { applyRetention, raiseLogStart, switchTiers } from './log-start.ts';
+import { activeSegment, clamp, type LogState, localStartOf, logState } from './log-state.ts';
 import type { OpenLog } from './open-log.ts';
 import { readRegion } from './read-region.ts';
 import { flushAll, takeSnapshot, writeMetadata } from './roll.ts';
@@ -111,6 +113,20 @@ export class PartitionLog {
     return this.#state.logStartOffset;
   }
 
+  /** Offsets from the log start up to this one are only in the remote tier. */
+  get localLogStartOffset(): Offset {
+    return localStartOf(this.#state);
+  }
+
+  /** The last offset that is known to be in the remote tier, or −1. Local retention ends there. */
+  get highestCopiedOffset(): number {
+    return this.#state.highestCopiedOffset;
+  }
+
+  set highestCopiedOffset(highest: number) {
+    this.#state.highestCopiedOffset = highest;
+  }
+
   get logEndOffset(): Offset {
     return this.#state.logEndOffset;
   }
@@ -143,6 +159,16 @@ export class PartitionLog {
     return earliest !== undefined && earliest.startOffset <= this.logStartOffset
       ? earliest.epoch
       : NO_LEADER_EPOCH;
+  }
+
+  /** Ascending, from the log start on: also those of remote offsets. The array is another one after each change. */
+  get epochs(): readonly EpochEntry[] {
+    return this.#state.epochs.cache.entries;
+  }
+
+  /** The leader epoch of the record at this offset; `undefined` below the first epoch. */
+  epochAt(at: number): LeaderEpoch | undefined {
+    return this.#state.epochs.cache.epochAt(at);
   }
 
   /** True when the directory failed: every call answers 56. */
@@ -230,7 +256,20 @@ export class PartitionLog {
     return this.logDir.guard(() => restartAt(this.#state, start, now));
   }
 
-  /** 1 when the offset is outside [log start, log end]. @requirement FET-001 */
+  /**
+   * All local records go, and a tiered log continues at the local start; 2 for a damaged snapshot, and nothing
+   * changed. Tell the manager afterwards: `LogManager.truncated`.
+   */
+  restartAtLocalStart(start: LocalStart, now: Now): LogError | undefined {
+    return this.logDir.guard(() => restartAtLocalStart(this.#state, start, now));
+  }
+
+  /** The producers at the base offset of a segment, as the bytes of a snapshot file. */
+  producerSnapshotAt(baseOffset: Offset): Uint8Array | LogError {
+    return this.logDir.guard(() => producerSnapshotAt(this.#state, baseOffset));
+  }
+
+  /** 1 when the offset is outside [log start, log end], 109 when it is only remote. @requirement FET-001 */
   read(from: Offset, limits: ReadLimits): ReadResult | LogError {
     const { logStartOffset, logEndOffset, segments, topicPartition } = this.#state;
     if (from < logStartOffset || from > logEndOffset) {
@@ -239,6 +278,10 @@ export class PartitionLog {
         errorCodes.OFFSET_OUT_OF_RANGE,
         `offset ${from} of ${topicPartition} lies outside ${range}`,
       );
+    }
+    if (from < this.localLogStartOffset) {
+      const reason = `offset ${from} of ${topicPartition} is only in the remote tier`;
+      return logError(errorCodes.OFFSET_MOVED_TO_TIERED_STORAGE, reason);
     }
     return this.logDir.guard(() => readRegion(segments, from, limits, logEndOffset));
   }
@@ -263,10 +306,10 @@ export class PartitionLog {
     return this.#state.epochs.cache.endOffsetFor(requested, this.logEndOffset);
   }
 
-  /** Clamped to [log start, log end]. */
+  /** Clamped to [local start, log end]. */
   updateHighWatermark(highWatermark: Offset): void {
-    const { logStartOffset, logEndOffset } = this.#state;
-    this.#state.highWatermark = clamp(highWatermark, logStartOffset, logEndOffset); // CKP-005
+    const { localLogStartOffset, logEndOffset } = this;
+    this.#state.highWatermark = clamp(highWatermark, localLogStartOffset, logEndOffset); // CKP-005
     this.#state.transactions.settle(this.#state.highWatermark);
   }
 
@@ -293,6 +336,7 @@ export class PartitionLog {
   }
 
   updateConfig(config: LogConfig): void {
+    switchTiers(this.#state, config);
     this.#state.config = config;
     for (const segment of this.segments) segment.indexIntervalBytes = config.indexIntervalBytes;
   }

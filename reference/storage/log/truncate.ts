@@ -14,7 +14,7 @@ import type { Now } from '../../core/base/actor.ts';
 import { type Offset, offset } from '../../core/base/ids.ts';
 import { rollJitter } from './load-log.ts';
 import { loadProducers, removeStraySnapshots } from './load-producers.ts';
-import { clamp, type LogState } from './log-state.ts';
+import { clamp, type LogState, localStartOf, NOTHING_COPIED } from './log-state.ts';
 import { LogSegment } from './segment.ts';
 import { retire } from './segment-replacement.ts';
 
@@ -31,7 +31,8 @@ export function truncateTo(state: LogState, target: Offset, now: Now): undefined
   const at = segments.findLastIndex(({ baseOffset }) => baseOffset <= target);
   const last = segments[at];
   if (last === undefined) {
-    restartAt(state, target, now);
+    // Producers at a remote offset are not known here: a tiered log begins again, and learns them from its leader.
+    restartAt(state, state.config.tiered ? offset(Math.min(logStartOffset, target)) : target, now);
     return;
   }
   const cut = last.find(target);
@@ -54,24 +55,33 @@ export function truncateTo(state: LogState, target: Offset, now: Now): undefined
  * @requirement REP-002
  */
 export function restartAt(state: LogState, start: Offset, now: Now, firstBase: Offset = start): undefined {
-  const { ports, config, segments, directory } = state;
   state.durability.nothingAbove(state.logStartOffset);
-  retire(state, segments.toReversed(), now);
-  const made = { config, nowMs: now.wallMs, rollJitterMs: rollJitter(config, ports.random) };
-  segments.splice(0, segments.length, LogSegment.create(ports.disk, directory, firstBase, made));
-  state.durability.namesMade();
+  beginSegmentsAt(state, firstBase, now);
   state.logStartOffset = start;
+  state.highestCopiedOffset = NOTHING_COPIED;
   state.epochs.truncateFromEnd(offset(0)); // No record of an earlier epoch is left.
   endAt(state, start, [], now);
 }
 
+/** One empty segment takes the place of all. */
+export function beginSegmentsAt(state: LogState, base: Offset, now: Now): void {
+  const { ports, config, segments, directory } = state;
+  retire(state, segments.toReversed(), now);
+  // An old segment before the new one would make the remote offsets between them look local.
+  if (config.tiered) ports.disk.syncDirectory(directory);
+  const made = { config, nowMs: now.wallMs, rollJitterMs: rollJitter(config, ports.random) };
+  segments.splice(0, segments.length, LogSegment.create(ports.disk, directory, base, made));
+  state.durability.namesMade();
+}
+
 /** What the log knows about records behind its new end goes as well. */
-function endAt(state: LogState, end: Offset, changed: readonly LogSegment[], now: Now): void {
+export function endAt(state: LogState, end: Offset, changed: readonly LogSegment[], now: Now): void {
   const { ports, directory, segments, logStartOffset } = state;
   state.logEndOffset = end;
-  state.highWatermark = clamp(state.highWatermark, logStartOffset, end); // REP-015
+  state.highWatermark = clamp(state.highWatermark, localStartOf(state), end); // REP-015
+  state.highestCopiedOffset = Math.min(state.highestCopiedOffset, end - 1);
   state.durability.nothingAbove(end);
-  state.durability.nothingBelow(logStartOffset);
+  state.durability.nothingBelow(localStartOf(state));
   const logDir = { disk: ports.disk, directory, digest: ports.digest };
   const bases = segments.map(({ baseOffset }) => baseOffset);
   removeStraySnapshots(logDir, bases, end);

@@ -1,0 +1,94 @@
+/**
+ * The local start of a tiered log: offsets from the log start up to it are only in the remote tier.
+ *
+ *     log start        local start        highest copied offset        log end
+ *         │ remote only     │ in both tiers         │ local only           │
+ *
+ * Shape   functions on the log's state, called inside the directory's guard. Leader epochs and producers keep
+ *         what they know about remote offsets.
+ * Units   offsets count records; the highest copied offset is inclusive.
+ * Errors  2 CORRUPT_MESSAGE for a snapshot that cannot be read; `DiskFault` from the disk.
+ * Source  kafka 3.9: core/src/main/scala/kafka/log/UnifiedLog.scala#deletableSegments,
+ *         core/src/main/java/kafka/server/TierStateMachine.java#buildRemoteLogAuxState; KIP-405
+ */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import type { Now } from '../../core/base/actor.ts';
+import { assert } from '../../core/base/assert.ts';
+import type { Offset } from '../../core/base/ids.ts';
+import { decodeSnapshot } from '../idempotence/producer-snapshot.ts';
+import { expiredSegments } from '../retention/retention.ts';
+import type { EpochEntry } from './leader-epoch-cache.ts';
+import { type SnapshotDirectory, snapshotAt, writeSnapshotFile } from './load-producers.ts';
+import { type LogError, logError } from './log-results.ts';
+import type { LogState } from './log-state.ts';
+import { roll } from './roll.ts';
+import { removeSnapshots, retire } from './segment-replacement.ts';
+import { beginSegmentsAt, endAt, restartAt } from './truncate.ts';
+
+/** What a replica must know about the records that it will not have locally. */
+export interface LocalStart {
+  readonly logStartOffset: Offset;
+  readonly localLogStartOffset: Offset;
+  /** Ascending. Those outside of the two offsets are left out. */
+  readonly epochs: readonly EpochEntry[];
+  /** The bytes of a snapshot file: the producers at the local start. */
+  readonly producerSnapshot: Uint8Array;
+}
+
+const snapshotsOf = ({ ports, directory }: LogState): SnapshotDirectory => ({
+  disk: ports.disk,
+  directory,
+  digest: ports.digest,
+});
+
+/** The producers at the base offset of a segment, as the bytes of a snapshot file. */
+export const producerSnapshotAt = (state: LogState, baseOffset: Offset): Uint8Array =>
+  snapshotAt(snapshotsOf(state), state.segments, baseOffset);
+
+/** Deletes the segments that have outlived local retention and are copied; the answer is how many they were. */
+export function applyLocalRetention(state: LogState, now: Now): number {
+  const { config, segments } = state;
+  const limits = {
+    byAge: true,
+    retentionMs: config.localRetentionMs,
+    retentionBytes: config.localRetentionBytes,
+  };
+  const expired = expiredSegments(state, limits, now.wallMs);
+  const dispensableEndOffset = Math.max(state.highestCopiedOffset + 1, state.logStartOffset);
+  const dispensable = segments.findLastIndex(({ baseOffset }) => baseOffset <= dispensableEndOffset);
+  const count = Math.min(expired, Math.max(dispensable, 0));
+  // Only a closed segment can be copied.
+  if (expired === segments.length && count === expired - 1) roll(state, state.logEndOffset, now);
+  if (count === 0) return 0;
+  const { baseOffset } = segments[count]!;
+  // No replay can make this snapshot again, and recovery finds no epochs in deleted segments.
+  writeSnapshotFile(snapshotsOf(state), baseOffset, producerSnapshotAt(state, baseOffset));
+  state.epochs.write();
+  state.durability.nothingBelow(baseOffset);
+  const gone = segments.splice(0, count);
+  retire(state, gone, now);
+  removeSnapshots(state, gone);
+  return count;
+}
+
+/**
+ * All local records go, and the log continues at the local start. Its segment is made last: after a crash before
+ * that, the log is empty at its log start and the follower begins again.
+ */
+export function restartAtLocalStart(state: LogState, start: LocalStart, now: Now): LogError | undefined {
+  const { logStartOffset, localLogStartOffset, producerSnapshot } = start;
+  assert(state.config.tiered, 'only a tiered log has a local start');
+  assert(logStartOffset <= localLogStartOffset, 'the local start is not below the log start');
+  if (decodeSnapshot(producerSnapshot, state.ports.digest) === undefined)
+    return logError(errorCodes.CORRUPT_MESSAGE, `the producer snapshot at ${localLogStartOffset} is damaged`);
+  restartAt(state, logStartOffset, now);
+  if (localLogStartOffset === logStartOffset) return undefined;
+  writeSnapshotFile(snapshotsOf(state), localLogStartOffset, producerSnapshot);
+  for (const { epoch, startOffset } of start.epochs) state.epochs.begin(epoch, startOffset);
+  state.epochs.truncateFromStart(logStartOffset);
+  state.epochs.truncateFromEnd(localLogStartOffset);
+  state.epochs.write();
+  beginSegmentsAt(state, localLogStartOffset, now);
+  endAt(state, localLogStartOffset, [], now);
+  return undefined;
+}
