@@ -46,12 +46,18 @@ export interface RemoteSegment extends RemoteSegmentId {
   readonly leaderEpochs: readonly EpochEntry[];
   /** False if there is no object `txnindex`. A segment of Apache Kafka before 4.0 says true, also if there is none. */
   readonly hasTransactionIndex: boolean;
+  /** What the broker that copied the segment has noted about it. */
+  readonly customMetadata?: Uint8Array | undefined;
 }
 
 /** One record of `__remote_log_metadata`: a new segment, or a later state of a segment. */
 export type SegmentEvent =
   | (RemoteSegment & { readonly state: 'copy-started' })
-  | (RemoteSegmentId & { readonly state: Exclude<SegmentState, 'copy-started'> });
+  | SegmentUpdate;
+
+export interface SegmentUpdate extends RemoteSegmentId, Pick<RemoteSegment, 'customMetadata'> {
+  readonly state: Exclude<SegmentState, 'copy-started'>;
+}
 
 export const OBJECT_KINDS = [
   'log',

@@ -16,6 +16,7 @@ export class RemoteSegments {
   readonly #byId = new Map<string, RemoteSegment>();
   readonly #unfinished = new Map<string, RemoteSegment>();
   readonly #finished = new SegmentList();
+  readonly #withAborts = new SegmentList();
   readonly #highestOffsets = new Map<LeaderEpoch, Offset>();
   #sizeBytes = 0;
 
@@ -56,6 +57,11 @@ export class RemoteSegments {
     return this.#finished.from(from, timestampMs);
   }
 
+  /** Those of `finished` that may have a transaction index. */
+  withTransactionIndex(from: Offset): Iterable<RemoteSegment> {
+    return this.#withAborts.from(from, -Infinity);
+  }
+
   /** The finished segment with the record that was written at this offset in this epoch. Of several, the one that ends last. */
   find(epoch: LeaderEpoch, at: Offset): RemoteSegment | undefined {
     let found: RemoteSegment | undefined;
@@ -87,7 +93,7 @@ export class RemoteSegments {
       if (known === undefined) this.#enter(event);
     } else if (known !== undefined && NEXT_STATES[known.state].includes(event.state)) {
       this.#leave(known);
-      this.#enter({ ...known, state: event.state });
+      this.#enter({ ...known, state: event.state, customMetadata: event.customMetadata });
     }
   }
 
@@ -95,6 +101,7 @@ export class RemoteSegments {
     this.#unfinished.delete(segment.id);
     if (segment.state !== 'copy-finished') return;
     this.#finished.remove(segment);
+    if (segment.hasTransactionIndex) this.#withAborts.remove(segment);
     this.#sizeBytes -= segment.sizeBytes;
   }
 
@@ -110,6 +117,7 @@ export class RemoteSegments {
 
   #finish(segment: RemoteSegment): void {
     this.#finished.add(segment);
+    if (segment.hasTransactionIndex) this.#withAborts.add(segment);
     this.#sizeBytes += segment.sizeBytes;
     for (const [position, { epoch }] of segment.leaderEpochs.entries()) {
       const last = (segment.leaderEpochs[position + 1]?.startOffset ?? segment.endOffset) - 1;
