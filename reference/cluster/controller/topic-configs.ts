@@ -13,8 +13,8 @@ import type { TopicConfigValue } from '../metadata/admin.ts';
 export interface TopicConfigs {
   /** Whose definitions there are: 4.3.1 unless said otherwise. */
   readonly release?: ReleaseName | undefined;
-  /** Why these overrides are not valid together, or `undefined`. */
-  fault(overrides: ReadonlyMap<string, string>): string | undefined;
+  /** Why these overrides are not valid together, or cannot follow those `before`; else `undefined`. */
+  fault(overrides: ReadonlyMap<string, string>, before?: ReadonlyMap<string, string>): string | undefined;
   /** Why a group cannot have these settings, or `undefined`. */
   groupFault?(groupId: string, settings: ReadonlyMap<string, string>): ConfigError | undefined;
   /** The parsed value in force for a topic with these overrides, of a setting that has one name for topics and brokers. */

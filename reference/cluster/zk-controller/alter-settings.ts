@@ -29,9 +29,10 @@ export function* alterSettings(
   const name = !isTopic && change.name === '' ? DEFAULT_ENTITY : change.name;
   const unknown = isTopic ? yield* topicFaultOf(name) : undefined;
   if (unknown !== undefined) return unknown;
-  const settings = changedSettings(yield* readSettings(type, name), change, configs.release);
+  const before = yield* readSettings(type, name);
+  const settings = changedSettings(before, change, configs.release);
   if (isConfigError(settings)) return topicFault(settings.error, settings.message);
-  const fault = isTopic ? configs.fault(settings) : undefined;
+  const fault = isTopic ? configs.fault(settings, before) : undefined;
   if (fault !== undefined) return topicFault(errorCodes.INVALID_CONFIG, fault);
   if (validateOnly) return DONE;
   const unwritten = yield* writeSettings(type, name, settings);

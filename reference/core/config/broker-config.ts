@@ -25,6 +25,7 @@ import {
 import { brokenRule } from './cross-checks.ts';
 import { brokerDefinition, CONFIG_RELEASE, similarBrokerName } from './definitions.ts';
 import { listenerValueFault, securesListener, securitySettingIn } from './listener-settings.ts';
+import { isPlugInSetting, remoteSettingsFault } from './remote-settings.ts';
 import { topicDefaultFault } from './topic-config.ts';
 import { protectionFault, warnOfUnserved } from './unserved-settings.ts';
 
@@ -39,13 +40,13 @@ export function parseBrokerConfig(
   const file = new Map(Object.entries(texts));
   const config = parseBrokerLayers({ own: new Map(), cluster: new Map(), file, release, warn });
   if (isConfigError(config)) return config;
-  const unprotected = protectionFault(config) ?? listenerValueFault(config);
+  const unprotected = protectionFault(config) ?? listenerValueFault(config) ?? remoteSettingsFault(config);
   if (unprotected !== undefined) return configError(unprotected);
   warnOfUnserved(
     [...file.keys()].map((name) => settingFor(name, config)),
     config,
   );
-  for (const name of file.keys())
+  for (const name of [...file.keys()].filter((one) => !isPlugInSetting(one, config)))
     if (config.definition(settingFor(name, config)) === undefined && !AUTHORIZER_SETTINGS.includes(name))
       warn?.(unknownName(name, release)); // CFG-031
   const broken = brokenRule(config);

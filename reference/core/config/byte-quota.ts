@@ -1,5 +1,5 @@
 /**
- * A limit in bytes per second for copies between brokers or log directories: each copy is followed by a pause.
+ * A limit in bytes per second for copies between brokers, log directories or tiers: each copy is followed by a pause.
  *
  *     if (!quota.isExceeded(now)) quota.record(copy(), now);
  *
@@ -13,10 +13,16 @@ import type { Now } from '../base/actor.ts';
 import { later, type MonotonicMs, monotonicMs } from '../base/ids.ts';
 import type { BrokerConfig } from './broker-values.ts';
 
-export type ThrottledRate =
-  | 'leader.replication.throttled.rate'
-  | 'follower.replication.throttled.rate'
-  | 'replica.alter.log.dirs.io.max.bytes.per.second';
+/** Each limit, and the prefix of the settings for its windows. */
+const WINDOWS = {
+  'leader.replication.throttled.rate': 'replication',
+  'follower.replication.throttled.rate': 'replication',
+  'replica.alter.log.dirs.io.max.bytes.per.second': 'alter.log.dirs.replication',
+  'remote.log.manager.copy.max.bytes.per.second': 'remote.log.manager.copy',
+  'remote.log.manager.fetch.max.bytes.per.second': 'remote.log.manager.fetch',
+} as const;
+
+export type ThrottledRate = keyof typeof WINDOWS;
 
 export class ByteQuota {
   readonly #name: ThrottledRate;
@@ -53,7 +59,7 @@ export class ByteQuota {
   }
 
   get #longestPauseMs(): number {
-    const windows = `${this.#name.startsWith('replica.alter') ? 'alter.log.dirs.' : ''}replication.quota.window`;
+    const windows = `${WINDOWS[this.#name]}.quota.window`;
     return this.#config().number(`${windows}.num`) * this.#config().number(`${windows}.size.seconds`) * 1_000;
   }
 }

@@ -9,6 +9,7 @@
  *         LogCleaner#validateReconfiguration; SocketServer.scala#DataPlaneAcceptor, ConnectionQuotas
  */
 import type { BrokerConfig } from './broker-values.ts';
+import { localRetentionFault } from './tiered-topic.ts';
 import { storedTopicConfig } from './topic-config.ts';
 
 /** May be at most doubled and at most halved by one change. */
@@ -75,24 +76,12 @@ function cleanerThreadFault(before: BrokerConfig, next: BrokerConfig): string | 
 
 function localTimeFault(_: BrokerConfig, next: BrokerConfig): string | undefined {
   const { retentionMs } = storedTopicConfig(new Map(), next);
-  return localRetentionFault('log.local.retention.ms', next, 'log.retention.ms', retentionMs);
+  const name = 'log.local.retention.ms';
+  return localRetentionFault(name, next.number(name), 'log.retention.ms', retentionMs);
 }
 
 function localSizeFault(_: BrokerConfig, next: BrokerConfig): string | undefined {
   const { retentionBytes } = storedTopicConfig(new Map(), next);
-  return localRetentionFault('log.local.retention.bytes', next, 'log.retention.bytes', retentionBytes);
-}
-
-/** What a tiered topic keeps on the broker is part of what it keeps. −2 means "as much", −1 "without limit". */
-function localRetentionFault(
-  name: string,
-  next: BrokerConfig,
-  whole: string,
-  most: number,
-): string | undefined {
-  const local = next.number(name);
-  if (local === -2 || most < 0) return undefined;
-  const what = `Invalid value ${local} for configuration ${name}: Value must not be`;
-  if (local === -1) return `${what} -1 as ${whole} value is set as ${most}.`;
-  return local > most ? `${what} more than ${whole} property value: ${most}` : undefined;
+  const name = 'log.local.retention.bytes';
+  return localRetentionFault(name, next.number(name), 'log.retention.bytes', retentionBytes);
 }

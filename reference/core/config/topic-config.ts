@@ -22,6 +22,8 @@ import {
   parseConfigValue,
 } from './config-value.ts';
 import { topicDefinitions } from './definitions.ts';
+import { hasRemoteTier } from './remote-settings.ts';
+import { AS_TOTAL_RETENTION, tieredTopicFault } from './tiered-topic.ts';
 
 export type CompressionType = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 export type TimestampType = 'CreateTime' | 'LogAppendTime';
@@ -192,12 +194,8 @@ function contradiction(
       `conflict topic config setting min.compaction.lag.ms (${minLag}) > max.compaction.lag.ms (${maxLag})`,
     );
   }
-  if (values.get('remote.storage.enable') === true && !broker.boolean('remote.log.storage.system.enable')) {
-    return configError(
-      'Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage.',
-    );
-  }
-  return undefined;
+  const ofTiers = tieredTopicFault(values, broker);
+  return ofTiers === undefined ? undefined : configError(ofTiers);
 }
 
 /**
@@ -255,8 +253,7 @@ function toLogConfig(values: ReadonlyMap<string, ConfigValue>, broker: BrokerCon
     number(name) === Number.POSITIVE_INFINITY && !Number.isNaN(differenceMs) ? differenceMs : number(name);
   const policies = values.get('cleanup.policy') as readonly string[];
   const internalSegmentBytes = values.get('internal.segment.bytes') ?? null;
-  const local = (name: string): number => (number(`local.${name}`) === -2 ? number(name) : number(`local.${name}`));
-  const hasRemoteTier = broker.boolean('remote.log.storage.system.enable');
+  const local = (name: string): number => (number(`local.${name}`) === AS_TOTAL_RETENTION ? number(name) : number(`local.${name}`));
   return {
     segmentBytes: internalSegmentBytes === null ? number('segment.bytes') : Number(internalSegmentBytes),
     segmentMs: number('segment.ms'),
@@ -272,7 +269,7 @@ function toLogConfig(values: ReadonlyMap<string, ConfigValue>, broker: BrokerCon
     delete: policies.includes('delete'),
     retentionMs: number('retention.ms'),
     retentionBytes: number('retention.bytes'),
-    tiered: hasRemoteTier && values.get('remote.storage.enable') === true && !policies.includes('compact'),
+    tiered: hasRemoteTier(broker) && values.get('remote.storage.enable') === true && !policies.includes('compact'),
     localRetentionMs: local('retention.ms'),
     localRetentionBytes: local('retention.bytes'),
     remoteCopyDisabled: values.get('remote.log.copy.disable') === true,

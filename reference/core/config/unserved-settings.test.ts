@@ -24,18 +24,21 @@ test('accepts the values that protect nothing, and warns once of all settings wi
     'num.network.threads': '3',
     'num.io.threads': '8',
     'remote.log.storage.system.enable': 'true',
+    'rsm.config.dir': 'remote',
+    'rlmm.config.remote.log.metadata.topic.num.partitions': '3',
+    'rlmm.config.remote.log.metadata.producer.linger.ms': '5',
   };
   expect(parseBrokerConfig(settings, '4.3.1', (warning) => warnings.push(warning))).not.toHaveProperty(
     'error',
   );
   expect(warnings).toEqual([
-    'Settings without effect in the reference: num.network.threads, remote.log.storage.system.enable',
+    'Settings without effect in the reference: num.network.threads, rlmm.config.remote.log.metadata.producer.linger.ms',
   ]);
 });
 
 /** Their names are put together in the code; the last one is read by the command. */
 const COMPOSED =
-  /replication\.quota\.window\.|^group\.consumer\.(min|max|assignment|heartbeat|session)\.|^zookeeper\.metadata\.migration\.enable$/;
+  /(replication|copy|fetch)\.quota\.window\.|^group\.consumer\.(min|max|assignment|heartbeat|session)\.|^zookeeper\.metadata\.migration\.enable$/;
 
 function namesIn(pattern) {
   const root = join(import.meta.dirname, '../..');

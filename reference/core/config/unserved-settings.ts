@@ -8,6 +8,7 @@
  */
 import { authorizerFault } from './authorizer-settings.ts';
 import type { BrokerConfig } from './broker-values.ts';
+import { isUnusedPlugInSetting } from './remote-settings.ts';
 
 /** With each of them Kafka refuses requests that this broker would serve. */
 const PROTECTIONS: Readonly<Record<string, string>> = {
@@ -36,11 +37,14 @@ const WITHOUT_EFFECT: readonly RegExp[] = [
   /^sasl\.oauthbearer\.(assertion|client|scope|token|header|jwt\.retriever|jwks\.endpoint\.retry)\b/,
   /^(security\.providers|config\.providers|client\.quota\.callback\.class)$/,
   /^alter\.config\.policy\.kraft\./,
-  // Tiered storage, share groups, streams groups and metrics.
-  /^(remote|log\.local|follower\.fetch\.last\.tiered|share|group\.share|group\.streams)\./,
+  // Tiered storage: no class is loaded, metadata take the way of replication, and a failed task runs again at its interval.
+  /^remote\.log\.(storage|metadata)\.manager\.(class\.path|listener\.name)$/,
+  /^remote\.log\.manager\.(task\.retry|follower)\./,
+  // Share groups, streams groups and metrics.
+  /^(share|group\.share|group\.streams)\./,
   /^(metrics?|kafka\.metrics|telemetry|controller\.performance|auto\.include\.jmx)\./,
   // Threads, buffers and batching.
-  /\.(threads|fetchers|threads\.per\.data\.dir)$(?<!^(num\.io|log\.cleaner)\.threads)/,
+  /\.(threads|fetchers|threads\.per\.data\.dir)$(?<!^(num\.io|log\.cleaner|remote\.log\.reader)\.threads)/,
   /\.(purge\.interval\.requests|append\.linger\.ms|load\.buffer\.size|cached\.buffer\.max\.bytes)$/,
   /^(socket\.(send|receive|connection)|replica\.socket\.receive|internal\.metadata|unstable)\./,
   /^(queued\.max\.request\.bytes|controller\.quorum\.fetch\.max\.bytes)$/,
@@ -56,10 +60,10 @@ const WITHOUT_EFFECT: readonly RegExp[] = [
 export const isWithoutEffect = (name: string): boolean =>
   WITHOUT_EFFECT.some((pattern) => pattern.test(name));
 
-/** One warning for all of these names that Kafka defines and this broker does not use. */
+/** One warning for all of these names that Kafka or its plug-ins define and this broker does not use. */
 export function warnOfUnserved(names: Iterable<string>, config: BrokerConfig): void {
   const unserved = [...names].filter(
-    (name) => config.definition(name) !== undefined && isWithoutEffect(name),
+    (name) => (config.definition(name) === undefined ? isUnusedPlugInSetting(name, config) : isWithoutEffect(name)),
   );
   if (unserved.length > 0)
     config.layers.warn?.(`Settings without effect in the reference: ${unserved.sort().join(', ')}`);

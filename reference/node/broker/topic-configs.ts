@@ -9,10 +9,13 @@
 
 import type { TopicConfigs } from '../../cluster/controller/topic-configs.ts';
 import type { TopicConfigValue } from '../../cluster/metadata/admin.ts';
+import { isInternalTopic } from '../../cluster/metadata/topic-name.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import { isConfigError } from '../../core/config/config-value.ts';
 import { groupSettingsFault } from '../../core/config/group-config.ts';
+import { hasRemoteTier } from '../../core/config/remote-settings.ts';
 import { SOURCE_NUMBERS } from '../../core/config/resource.ts';
+import { disablingFault } from '../../core/config/tiered-topic.ts';
 import {
   type LogConfig,
   parseTopicConfig,
@@ -22,14 +25,16 @@ import {
   validSettings,
 } from '../../core/config/topic-config.ts';
 
-export function topicConfigs(broker: () => BrokerConfig): TopicConfigs {
+export function topicConfigs(broker: () => BrokerConfig, { isZooKeeperMode = false } = {}): TopicConfigs {
   return {
     get release() {
       return broker().layers.release;
     },
-    fault(overrides) {
+    fault(overrides, before = new Map()) {
       const parsed = parseTopicConfig(Object.fromEntries(overrides), broker());
-      return isConfigError(parsed) ? parsed.message : undefined;
+      if (isConfigError(parsed)) return parsed.message;
+      const wasTiered = hasRemoteTier(broker()) && storedValue(before, 'remote.storage.enable', broker()) === true;
+      return disablingFault(wasTiered, parsed, isZooKeeperMode);
     },
     groupFault: (groupId, settings) => groupSettingsFault(groupId, settings, broker()),
     valueOf: (overrides, name) => storedValue(overrides, name, broker()) ?? broker().value(name),
@@ -65,5 +70,8 @@ export function logConfig(
   const valid = validSettings(overrides, broker, (name, reason) =>
     broker.layers.warn?.(`The stored setting ${name} of topic ${topic} is ignored: ${reason}`),
   );
-  return storedTopicConfig(valid, broker);
+  const config = storedTopicConfig(valid, broker);
+  // Coordinators and the reader of remote metadata load their topics from the disk.
+  const isLocalOnly = isInternalTopic(topic) || topic === '__remote_log_metadata';
+  return config.tiered && isLocalOnly ? { ...config, tiered: false } : config;
 }

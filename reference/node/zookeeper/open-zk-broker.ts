@@ -164,7 +164,7 @@ function connected(
     broker.coordinators.publish(delta, cache.image, then);
   };
   const remote = new RemoteController(toController('producer-ids'), { id: nodeId, epoch: brokerEpoch });
-  const configs = topicConfigs(config);
+  const configs = topicConfigs(config, { isZooKeeperMode: true });
   const administrator = new ZkAdministrator({
     controller,
     zookeeper,
