@@ -221,7 +221,8 @@ export class NodeNetwork implements PeerNetwork {
         if (this.#collects(view.length)) listener.received(id, this.#collect(view));
         else {
           listener.received(id, view);
-          this.#handleReads();
+          // TLS delivers a large frame in pieces of 16 KiB; the core has work only after the last one.
+          if (listener.readInto(id) === undefined) this.#handleReads();
         }
       },
     };
