@@ -37,6 +37,8 @@ export interface RemoteSegmentId extends RemotePartition {
 
 export interface RemoteSegment extends RemoteSegmentId {
   readonly state: SegmentState;
+  /** The broker that began the copy. */
+  readonly brokerId: number;
   readonly startOffset: Offset;
   readonly endOffset: Offset;
   readonly maxTimestampMs: number;
