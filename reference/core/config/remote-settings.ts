@@ -27,7 +27,10 @@ type MetadataSetting = keyof typeof METADATA_SETTINGS;
 const KEYS = Object.keys(METADATA_SETTINGS) as MetadataSetting[];
 
 /** How `__remote_log_metadata` is created and used. */
-export type RemoteMetadataSettings = Readonly<Record<MetadataSetting, number>>;
+export interface RemoteMetadataSettings extends Readonly<Record<MetadataSetting, number>> {
+  /** The number of partitions is not the default. */
+  readonly isPartitionsSet: boolean;
+}
 
 export const hasRemoteTier = (config: BrokerConfig): boolean =>
   config.boolean('remote.log.storage.system.enable');
@@ -51,7 +54,8 @@ export function remoteMetadataSettings(config: BrokerConfig): RemoteMetadataSett
     assert(!isConfigError(setting), 'a broker that runs has valid settings for its remote metadata');
     return [key, Number(setting.value)];
   });
-  return Object.fromEntries(entries);
+  const isPartitionsSet = config.layers.file.has(definitionOf('partitions', config).name);
+  return { ...Object.fromEntries(entries), isPartitionsSet };
 }
 
 /** Whether the name has the prefix of one of the plug-ins. */

@@ -84,6 +84,7 @@ function verdictOn(replicas: ReplicaManager, { topic, partition, leaderEpoch }: 
 function stop({ replicas, fetchers }: ControlContext, stopped: Stopped, now: Now): void {
   const { topic, partition, isDeleted } = stopped;
   fetchers.stop(topic, partition);
+  if (isDeleted && stopped.leaderEpoch === EPOCH_DURING_DELETE) replicas.announceDeletion(topic, partition);
   if (isDeleted)
     replicas.drop(topic, partition, now); // CTL-021
   else replicas.wake(`${topic}-${partition}`, now);

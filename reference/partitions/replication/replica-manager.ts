@@ -43,6 +43,14 @@ const LAG_TIME_MAX_MS = 30_000;
 /** Which topic it is. The id is zeros if there is none, as before Kafka 2.8. */
 export type TopicIdentity = Pick<TopicImage, 'name' | 'id'>;
 
+/** Does work for partitions in turns of its own. */
+export interface ReplicaWatcher {
+  /** Its leader or its configuration may be another one at the end of this turn. */
+  changed(partition: Partition): void;
+  /** The log is about to be deleted with its topic, and so on all replicas. */
+  topicDeleted(log: PartitionLog, wasLeader: boolean): void;
+}
+
 /** One topic of this node. A partition whose directory failed is `'offline'`. */
 interface HostedTopic {
   readonly name: string;
@@ -61,6 +69,7 @@ export class ReplicaManager {
   readonly #byName = new Map<string, HostedTopic>();
   readonly #byId = new Map<string, HostedTopic>();
   #published = false;
+  readonly #watchers: ReplicaWatcher[] = [];
 
   constructor(options: ReplicaManagerOptions) {
     this.#options = options;
@@ -85,6 +94,10 @@ export class ReplicaManager {
   /** The logs of this node, moving ones among them. */
   get logs(): LogManager {
     return this.#options.logs;
+  }
+
+  watch(watcher: ReplicaWatcher): void {
+    this.#watchers.push(watcher);
   }
 
   /** The partition, or why there is none. */
@@ -120,6 +133,11 @@ export class ReplicaManager {
   /** The id of a topic name; `undefined` when there is no such topic. */
   topicId(topic: string): string | undefined {
     return this.#byName.get(topic)?.id;
+  }
+
+  /** True when the metadata have been published, and have no topic with this id. */
+  lacksTopic(topicId: string): boolean {
+    return this.#published && this.topicName(topicId) === undefined;
   }
 
   /** Defaults of the broker changed: every log obeys the new ones. */
@@ -164,7 +182,18 @@ export class ReplicaManager {
     const partition =
       known instanceof Partition ? known : this.#open(topic, number, now, isNew && known === undefined);
     partitions.set(number, partition);
-    return partition instanceof Partition ? partition : undefined;
+    if (!(partition instanceof Partition)) return undefined;
+    for (const watcher of this.#watchers) watcher.changed(partition);
+    return partition;
+  }
+
+  /** The topic of this partition is being deleted. Call it before the log goes. */
+  announceDeletion(topic: string, number: number): void {
+    const log = this.#options.logs.get(topic, number);
+    if (log === undefined) return;
+    const partition = this.find(topic, number);
+    const wasLeader = partition instanceof Partition && partition.isLeader;
+    for (const watcher of this.#watchers) watcher.topicDeleted(log, wasLeader);
   }
 
   /** The partition is not of this node any more. Its log is deleted, or kept under another name as a stray one. */
@@ -245,6 +274,7 @@ export class ReplicaManager {
   #delete(topic: TopicImage, now: Now): void {
     const hosted = this.#byId.get(topic.id);
     if (hosted === undefined) return;
+    for (const number of hosted.partitions.keys()) this.announceDeletion(topic.name, number);
     this.#forget(hosted);
     for (const [number, partition] of hosted.partitions) {
       this.#options.logs.deleteLog(topic.name, number, now);
@@ -257,7 +287,9 @@ export class ReplicaManager {
     if (hosted === undefined) return;
     const config = this.#options.configOf(topic);
     for (const partition of hosted.partitions.values()) {
-      if (partition instanceof Partition) partition.log.updateConfig(config);
+      if (!(partition instanceof Partition)) continue;
+      partition.log.updateConfig(config);
+      for (const watcher of this.#watchers) watcher.changed(partition);
     }
   }
 }

@@ -31,14 +31,15 @@ export function readRows(disk: Disk, path: string, fields: number): string[][] {
   return rows;
 }
 
-export function writeRows(
-  disk: Disk,
-  directory: string,
-  name: string,
-  rows: readonly (readonly (string | number)[])[],
-): void {
+type Rows = readonly (readonly (string | number)[])[];
+
+export function rowsText(rows: Rows): string {
   const lines = [VERSION, String(rows.length), ...rows.map((row) => row.join(' '))];
-  replaceFile(disk, directory, name, `${lines.join('\n')}\n`);
+  return `${lines.join('\n')}\n`;
+}
+
+export function writeRows(disk: Disk, directory: string, name: string, rows: Rows): void {
+  replaceFile(disk, directory, name, rowsText(rows));
 }
 
 /** Which partition an entry is about. */

@@ -151,6 +151,13 @@ export class LeaderEpochStore {
     if (this.cache.assign(epoch, start)) this.changed(); // LEC-001
   }
 
+  /** Puts entries before the first one; the last of them may be the same epoch with an earlier start. */
+  prepend(earlier: readonly EpochEntry[]): undefined {
+    if (earlier.length === 0) return;
+    for (const { epoch, startOffset } of [...earlier, ...this.cache.entries]) this.cache.assign(epoch, startOffset);
+    this.changed();
+  }
+
   /** The log ends earlier than before: epochs that began behind its end are not part of it. */
   truncateFromEnd(end: Offset): undefined {
     if (this.cache.truncateFromEnd(end)) this.changed();

@@ -73,7 +73,8 @@ export function loadLog(options: LoadOptions): LoadedLog {
   const { segments, recovered, logStartOffset, logEndOffset, isDurable } = restartIfBelow(options, loaded);
 
   cached.truncateFromEnd(logEndOffset);
-  const epochs = options.clean ? cached : learnMissingEpochs(cached, segments, logStartOffset);
+  const isTrusted = options.clean && !options.config.tiered; // A segment cannot be copied without its epochs.
+  const epochs = isTrusted ? cached : learnMissingEpochs(cached, segments, logStartOffset);
   epochs.truncateFromStart(logStartOffset);
   epochs.truncateFromEnd(logEndOffset); // What began where the log now both begins and ends has no record either.
   const logDir = { disk: ports.disk, directory, digest: ports.digest };
@@ -128,7 +129,7 @@ function loadSegments(options: LoadOptions, epochs: LeaderEpochCache): LoadedSeg
   const resumed = options.clean ? resumeClean(segments) : undefined;
   const isDurable = isWhole && resumed !== undefined && sizeBytes === segments.at(-1)!.sizeBytes;
   const logEndOffset = resumed ?? recover(segments, options, epochs, recovered);
-  const firstKept = options.config.tiered ? 0 : segments[0]!.baseOffset; // Earlier segments may be remote.
+  const firstKept = options.config.tiered ? 0 : segments[0]!.baseOffset; // TIR-039: earlier segments may be remote.
   const logStartOffset = offset(Math.max(options.logStartOffset, firstKept));
   return { segments, recovered, logStartOffset, logEndOffset, isDurable };
 }

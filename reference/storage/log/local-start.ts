@@ -50,14 +50,14 @@ export function applyLocalRetention(state: LogState, now: Now): number {
   const { config, segments } = state;
   const limits = {
     byAge: true,
-    retentionMs: config.localRetentionMs,
-    retentionBytes: config.localRetentionBytes,
+    retentionMs: config.localRetentionMs, // TIR-011
+    retentionBytes: config.localRetentionBytes, // TIR-010
   };
   const expired = expiredSegments(state, limits, now.wallMs);
-  const dispensableEndOffset = Math.max(state.highestCopiedOffset + 1, state.logStartOffset);
+  const dispensableEndOffset = Math.max(state.highestCopiedOffset + 1, state.logStartOffset); // TIR-008
   const dispensable = segments.findLastIndex(({ baseOffset }) => baseOffset <= dispensableEndOffset);
   const count = Math.min(expired, Math.max(dispensable, 0));
-  // Only a closed segment can be copied.
+  // TIR-011: only a closed segment can be copied.
   if (expired === segments.length && count === expired - 1) roll(state, state.logEndOffset, now);
   if (count === 0) return 0;
   const { baseOffset } = segments[count]!;
@@ -83,7 +83,7 @@ export function restartAtLocalStart(state: LogState, start: LocalStart, now: Now
     return logError(errorCodes.CORRUPT_MESSAGE, `the producer snapshot at ${localLogStartOffset} is damaged`);
   restartAt(state, logStartOffset, now);
   if (localLogStartOffset === logStartOffset) return undefined;
-  writeSnapshotFile(snapshotsOf(state), localLogStartOffset, producerSnapshot);
+  writeSnapshotFile(snapshotsOf(state), localLogStartOffset, producerSnapshot); // TIR-044
   for (const { epoch, startOffset } of start.epochs) state.epochs.begin(epoch, startOffset);
   state.epochs.truncateFromStart(logStartOffset);
   state.epochs.truncateFromEnd(localLogStartOffset);

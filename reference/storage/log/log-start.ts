@@ -23,7 +23,7 @@ import { removeSnapshots, retire } from './segment-replacement.ts';
 /**
  * The log begins at `to` from now on, unless it begins later already. Producers keep their state. The
  * checkpoint of log starts says so at its next interval, or at a clean stop.
- * @requirement DRC-001 DRC-006
+ * @requirement DRC-001 DRC-006 TIR-014
  */
 export function raiseLogStart(state: LogState, to: Offset): LogError | undefined {
   if (to > state.highWatermark) {
@@ -37,7 +37,7 @@ export function raiseLogStart(state: LogState, to: Offset): LogError | undefined
   return undefined;
 }
 
-/** With tiered storage turned on or off, the log begins at its first local record. */
+/** With tiered storage turned on or off, the log begins at its first local record. @requirement TIR-018 */
 export function switchTiers(state: LogState, next: LogConfig): void {
   if (state.config.tiered === next.tiered) return;
   const { segments, logStartOffset } = state;

@@ -264,6 +264,12 @@ export class PartitionLog {
     return this.logDir.guard(() => restartAtLocalStart(this.#state, start, now));
   }
 
+  /** The epochs of remote offsets, which the log had lost: they end where its own begin. */
+  restoreEpochs(earlier: readonly EpochEntry[]): void {
+    this.#state.epochs.prepend(earlier);
+    this.#state.epochs.truncateFromStart(this.logStartOffset);
+  }
+
   /** The producers at the base offset of a segment, as the bytes of a snapshot file. */
   producerSnapshotAt(baseOffset: Offset): Uint8Array | LogError {
     return this.logDir.guard(() => producerSnapshotAt(this.#state, baseOffset));
@@ -346,6 +352,7 @@ export class PartitionLog {
     return this.logDir.guard(() => flushAll(this.#state, this.#state.durability.lastFlushMs));
   }
 
+  /** Of the local segments. @requirement TIR-052 */
   sizeBytes(): number {
     return this.segments.reduce((sum, segment) => sum + segment.sizeBytes, 0);
   }

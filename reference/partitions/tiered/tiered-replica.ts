@@ -1,0 +1,140 @@
+/**
+ * The work of one replica on the remote tier. A follower learns how far its log is copied; the leader also copies and deletes.
+ *
+ * Shape   `visit` looks at the partition and queues at most one copy and one deletion. A job chooses its segment when it begins,
+ *         and visits the partition again when it has succeeded.
+ * Units   ends are exclusive.
+ * Errors  after a failure that kind of job waits for the next pass. The first failure in a row is logged.
+ * Source  kafka 3.9: core/src/main/java/kafka/log/remote/RemoteLogManager.java#RLMCopyTask, #RLMExpirationTask, #RLMFollowerTask
+ */
+import type { Now } from '../../core/base/actor.ts';
+import type { ByteQuota } from '../../core/config/byte-quota.ts';
+import { isLogError } from '../../storage/log/log-results.ts';
+import { highestCopiedOffset } from '../../storage/tiered/remote-extent.ts';
+import type { RemoteMetadata } from '../../storage/tiered/remote-metadata.ts';
+import type { RemotePartition, RemoteSegment } from '../../storage/tiered/remote-segment.ts';
+import type { RemoteSegments } from '../../storage/tiered/remote-segments.ts';
+import { firstUncopiedOffset, readSegmentCopy } from '../../storage/tiered/segment-copy.ts';
+import type { Partition } from '../replication/partition.ts';
+import type { ReplicaManager } from '../replication/replica-manager.ts';
+import type { JobPool, Steps } from './job-pool.ts';
+import type { Failure, SegmentWriter } from './segment-writer.ts';
+import { TieredLeader } from './tiered-leader.ts';
+
+type Work = 'copy' | 'delete';
+
+export interface TierTools {
+  readonly replicas: ReplicaManager;
+  readonly metadata: RemoteMetadata;
+  readonly writer: SegmentWriter;
+  readonly pools: Readonly<Record<Work, JobPool>>;
+  readonly copyQuota: ByteQuota;
+  /** The partition is visited in the next turn. */
+  readonly revisit: (partition: Partition) => void;
+  readonly warn: (sentence: string) => void;
+}
+
+export class TieredReplica {
+  readonly #partition: Partition;
+  readonly #id: RemotePartition;
+  readonly #tools: TierTools;
+  #leader: TieredLeader | undefined;
+  #isCatchingUp = false;
+  /** The last leader epoch in which this broker has read all that earlier leaders wrote. */
+  #caughtUpEpoch = -1;
+  readonly #jobs: Record<Work, 'idle' | 'queued' | 'paused'> = { copy: 'idle', delete: 'idle' };
+  readonly #isFailing: Record<Work, boolean> = { copy: false, delete: false };
+
+  constructor(partition: Partition, tools: TierTools) {
+    this.#partition = partition;
+    this.#id = { topic: partition.topic, topicId: partition.topicId, partition: partition.partition };
+    this.#tools = tools;
+  }
+
+  /** Work that has failed is tried again. @requirement TIR-009 */
+  resume(): void {
+    for (const work of ['copy', 'delete'] as const) if (this.#jobs[work] === 'paused') this.#jobs[work] = 'idle';
+  }
+
+  visit(now: Now): void {
+    const { log, isLeader, leaderEpoch, key } = this.#partition;
+    const segments = this.#segments();
+    if (segments === undefined) return;
+    if (!isLeader || this.#caughtUpEpoch !== leaderEpoch) {
+      this.#leader = undefined;
+      if (log.config.tiered) log.highestCopiedOffset = highestCopiedOffset(log, segments);
+      if (isLeader) this.#catchUp(now);
+      return;
+    }
+    if (this.#leader?.leaderEpoch !== leaderEpoch) this.#leader = new TieredLeader(this.#partition, segments);
+    const leader = this.#leader;
+    const { logStartOffset } = log;
+    leader.update(segments, now);
+    if (log.logStartOffset > logStartOffset) this.#tools.replicas.wake(key, now);
+    if (leader.nextToCopy(segments) !== undefined) this.#queue('copy', (then) => this.#copy(leader, then));
+    if (this.#nextToDelete(leader) !== undefined) this.#queue('delete', () => this.#delete(leader));
+  }
+
+  /** `undefined` while they are not read, and when the replica has left this broker. */
+  #segments(): RemoteSegments | undefined {
+    const { topic, partition, log } = this.#partition;
+    const isHere = this.#tools.replicas.find(topic, partition) === this.#partition && !log.offline;
+    return isHere ? this.#tools.metadata.segmentsOf(this.#id) : undefined;
+  }
+
+  #catchUp(now: Now): void {
+    if (this.#isCatchingUp) return;
+    this.#isCatchingUp = true;
+    const { leaderEpoch } = this.#partition;
+    const done = (isCurrent: boolean): void => {
+      this.#isCatchingUp = false;
+      if (!isCurrent) return;
+      this.#caughtUpEpoch = leaderEpoch; // TIR-046
+      this.#tools.revisit(this.#partition);
+    };
+    this.#tools.metadata.catchUp(this.#id, done, now);
+  }
+
+  #queue(work: Work, job: (now: Now) => Steps<Failure>): void {
+    if (this.#jobs[work] !== 'idle') return;
+    this.#jobs[work] = 'queued';
+    this.#tools.pools[work].add((now) => this.#run(work, job(now)));
+  }
+
+  *#run(work: Work, job: Steps<Failure>): Steps {
+    const failure = yield* job;
+    if (failure !== undefined && !this.#isFailing[work])
+      this.#tools.warn(`Cannot ${work} a remote segment of ${this.#partition.key}, and will try again: ${failure}`);
+    this.#isFailing[work] = failure !== undefined;
+    this.#jobs[work] = failure === undefined ? 'idle' : 'paused';
+    this.#tools.revisit(this.#partition);
+  }
+
+  *#copy(leader: TieredLeader, began: Now): Steps<Failure> {
+    const { copyQuota, writer } = this.#tools;
+    let now = began;
+    while (copyQuota.isExceeded(now)) now = yield { timeoutMs: copyQuota.freeAt - now.monotonicMs };
+    const segments = this.#segments();
+    const closed = segments && leader.nextToCopy(segments);
+    if (closed === undefined) return undefined;
+    const { log } = this.#partition;
+    if (log.epochAt(firstUncopiedOffset(log)) === undefined)
+      return `the records from offset ${firstUncopiedOffset(log)} on have an old format without leader epochs. Delete them with DeleteRecords`;
+    const copy = readSegmentCopy(log, closed);
+    if (isLogError(copy)) return copy.reason;
+    copyQuota.record(copy.metadata.sizeBytes, now);
+    return yield* writer.copy(this.#id, copy, () => leader.isCopying && this.#segments() !== undefined);
+  }
+
+  *#delete(leader: TieredLeader): Steps<Failure> {
+    const segment = this.#nextToDelete(leader);
+    if (segment === undefined) return undefined;
+    leader.doom(segment);
+    return yield* this.#tools.writer.delete(segment);
+  }
+
+  #nextToDelete(leader: TieredLeader): RemoteSegment | undefined {
+    const segments = leader.leaderEpoch === this.#partition.leaderEpoch ? this.#segments() : undefined;
+    return segments && leader.nextToDelete(segments, (segment) => this.#tools.writer.isCopying(segment));
+  }
+}

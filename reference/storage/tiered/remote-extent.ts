@@ -1,0 +1,76 @@
+/**
+ * Which part of a log the remote tier has: where it begins, where it ends, and its leader epochs.
+ *
+ * Shape   pure functions of a log and its remote segments. Only segments that exist now count, and only as far as they have the
+ *         records of this log.
+ * Units   ends are exclusive; the highest copied offset is inclusive.
+ * Errors  none.
+ * Source  kafka 3.9: core/src/main/java/kafka/log/remote/RemoteLogManager.java#findLogStartOffset, #findHighestRemoteOffset.
+ *         OURS: Kafka also counts deleted segments as copied.
+ */
+import { type Offset, offset } from '../../core/base/ids.ts';
+import type { EpochEntry } from '../log/leader-epoch-cache.ts';
+import { NOTHING_COPIED } from '../log/log-state.ts';
+import type { PartitionLog } from '../log/partition-log.ts';
+import { agreedEndOffset, epochAt, type Lineage } from './lineage.ts';
+import type { RemoteSegment } from './remote-segment.ts';
+import type { RemoteSegments } from './remote-segments.ts';
+
+export const lineageOf = (log: PartitionLog): Lineage => ({
+  leaderEpochs: log.epochs,
+  endOffset: log.logEndOffset,
+});
+
+/** The last offset up to which no local record is missing in the remote tier, or −1. */
+export function highestCopiedOffset(log: PartitionLog, segments: RemoteSegments): number {
+  const { logStartOffset, localLogStartOffset } = log;
+  const endOffset = segments.copiedEndOffset(lineageOf(log), localLogStartOffset); // TIR-019, TIR-046, TIR-047
+  if (endOffset > logStartOffset) return endOffset - 1;
+  // TIR-029: an offset stays the highest after its segment has expired. Below the log start it protects no record.
+  const ofFirstEpoch = log.epochs[0] && segments.highestOffset(log.epochs[0].epoch);
+  const earlier = Math.max(log.highestCopiedOffset, ofFirstEpoch ?? NOTHING_COPIED);
+  return earlier < logStartOffset ? earlier : NOTHING_COPIED;
+}
+
+/** The first offset that either tier has. After a crash, or on a new leader, the log start can be lower. */
+export function firstStoredOffset(log: PartitionLog, segments: RemoteSegments): Offset {
+  const { logStartOffset, localLogStartOffset } = log;
+  const from = offset(Math.max(logStartOffset, log.epochs[0]?.startOffset ?? localLogStartOffset));
+  for (const segment of segments.finished(from)) {
+    const start = offset(Math.max(from, segment.startOffset));
+    if (start >= localLogStartOffset) break;
+    if (agreedEndOffset(segment, lineageOf(log)) > start) return start;
+  }
+  return localLogStartOffset;
+}
+
+/**
+ * The epochs of remote offsets if the log has lost its checkpoint of epochs, and knows only those of its local batches.
+ * OURS: Kafka then deletes the remote segments as unreferenced.
+ */
+export function forgottenEpochs(log: PartitionLog, segments: RemoteSegments): EpochEntry[] {
+  let [earliest] = log.epochs;
+  if (earliest?.startOffset !== log.localLogStartOffset) return [];
+  const found: EpochEntry[] = [];
+  while (earliest !== undefined && earliest.startOffset > log.logStartOffset) {
+    earliest = epochBefore(earliest, segments);
+    if (earliest === undefined) break;
+    if (found.at(-1)?.epoch === earliest.epoch) found.pop();
+    found.push(earliest);
+  }
+  return found.reverse();
+}
+
+/** The latest epoch that can precede this entry, as far as one segment has it. */
+function epochBefore(next: EpochEntry, segments: RemoteSegments): EpochEntry | undefined {
+  const at = offset(next.startOffset - 1);
+  let latest: EpochEntry | undefined;
+  for (const segment of segments.finished(at)) {
+    if (segment.startOffset > at) break;
+    const entry = segment.leaderEpochs.find(({ epoch }) => epoch === epochAt(segment, at));
+    if (entry !== undefined && entry.epoch <= next.epoch && entry.epoch > (latest?.epoch ?? -1)) latest = entry;
+  }
+  return latest;
+}
+
+export const lastEpochOf = ({ leaderEpochs }: RemoteSegment): number => leaderEpochs.at(-1)?.epoch ?? -1;
