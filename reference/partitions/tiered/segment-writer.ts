@@ -52,7 +52,9 @@ export class SegmentWriter {
   readonly #options: WriterOptions;
   /** Ids of the segments that this broker is copying. */
   readonly #copying = new Set<string>();
-  #abandoned: { readonly segment: RemoteSegment; readonly dueAt: MonotonicMs }[] = [];
+  /** Unfinished copies that were deleted since the last pass. */
+  readonly #abandoned: RemoteSegment[] = [];
+  #lateRemovals: { readonly segment: RemoteSegment; readonly dueAt: MonotonicMs }[] = [];
 
   constructor(options: WriterOptions) {
     this.#options = options;
@@ -85,7 +87,7 @@ export class SegmentWriter {
     const before = this.#stateOf(segment);
     const isBegun = before === 'delete-started' || before === undefined;
     if (!isBegun && !(yield* this.#write(updateOf(segment, 'delete-started')))) return NOT_STORED; // TIR-048
-    if (segment.state === 'copy-started') this.#abandon(segment, yield { timeoutMs: 0 });
+    if (segment.state === 'copy-started') this.#abandoned.push(segment);
     const failure = yield* this.removeObjects(segment);
     if (failure !== undefined || this.#stateOf(segment) === undefined) return failure;
     return (yield* this.#write(updateOf(segment, 'delete-finished'))) ? undefined : NOT_STORED;
@@ -104,13 +106,12 @@ export class SegmentWriter {
 
   /** The unfinished copies whose objects are to be removed again now. */
   takeAbandoned(now: Now): RemoteSegment[] {
-    const due = this.#abandoned.filter(({ dueAt }) => dueAt <= now.monotonicMs);
-    this.#abandoned = this.#abandoned.filter(({ dueAt }) => dueAt > now.monotonicMs);
+    for (const segment of this.#abandoned.splice(0))
+      for (const delayMs of LATE_PUT_DELAYS_MS)
+        this.#lateRemovals.push({ segment, dueAt: later(now.monotonicMs, delayMs) });
+    const due = this.#lateRemovals.filter(({ dueAt }) => dueAt <= now.monotonicMs);
+    this.#lateRemovals = this.#lateRemovals.filter(({ dueAt }) => dueAt > now.monotonicMs);
     return due.map(({ segment }) => segment);
-  }
-
-  #abandon(segment: RemoteSegment, now: Now): void {
-    for (const delayMs of LATE_PUT_DELAYS_MS) this.#abandoned.push({ segment, dueAt: later(now.monotonicMs, delayMs) });
   }
 
   #put(segment: RemoteSegment, { records, objects }: SegmentCopy): Steps<Failure> {
@@ -123,13 +124,15 @@ export class SegmentWriter {
   }
 
   *#finish(segment: RemoteSegment, { objects }: SegmentCopy): Steps<Failure> {
-    const { config, ports } = this.#options;
+    const { config, metadata, ports } = this.#options;
     const checksums = encodeChecksums(objects, ports.digest);
     const fits = checksums.length <= config().number('remote.log.metadata.custom.metadata.max.bytes');
     const finished = { ...updateOf(segment, 'copy-finished'), customMetadata: fits ? checksums : undefined };
     if (!(yield* this.#write(finished))) return NOT_STORED; // TIR-048
     // A later leader may have deleted the segment before its objects were there.
-    return this.#stateOf(segment) === 'copy-finished' ? undefined : yield* this.delete(segment);
+    const segments = metadata.segmentsOf(segment);
+    const isDeleted = segments !== undefined && segments.get(segment.id)?.state !== 'copy-finished';
+    return isDeleted ? yield* this.delete(segment) : undefined;
   }
 
   *#write(event: SegmentEvent): Steps<boolean> {
