@@ -32,6 +32,10 @@ Examples:
   ktck reference --data /tmp/kafka --port 9092 --config num.partitions=3 --config auto.create.topics.enable=false
   ktck reference --config listeners=INSIDE://:9092,OUTSIDE://0.0.0.0:9094 \\
     --config advertised.listeners=INSIDE://:9092,OUTSIDE://kafka.example:9094
+  ktck reference --data /tmp/kafka --remote /tmp/remote
+  AWS_ENDPOINT_URL=http://127.0.0.1:9000 AWS_ACCESS_KEY_ID=<id> AWS_SECRET_ACCESS_KEY=<secret> \\
+    ktck reference --data /tmp/cluster --brokers 3 --remote s3://bucket/prefix
+  ktck reference --data /tmp/kafka --remote webhdfs://127.0.0.1:9870/kafka
   ktck reference --data /tmp/cluster --brokers 3 --port 9092
   ktck reference --data /tmp/cluster --brokers 3 --controllers 3
   ktck reference --data /tmp/cluster --brokers 3 --controllers 3 --combined
@@ -46,8 +50,11 @@ Examples:
 A server.properties of Apache Kafka gives the settings, and with log.dirs, node.id, process.roles, controller.quorum.voters
 and zookeeper.connect also the options; the command line counts before it. A node listens on 127.0.0.1, unless listeners names other
 addresses; it can have several, and advertised.listeners says how clients reach each.
-TLS, SASL, ACLs and quotas have Kafka's settings. Kerberos, Java plug-ins, stored ACLs without an authorizer, and tiered topics stop
-the start. Other settings without effect get a warning.
+TLS, SASL, ACLs and quotas have Kafka's settings. Kerberos, Java plug-ins, stored ACLs without an authorizer, and tiered topics
+without tiered storage stop the start. Other settings without effect get a warning.
+With --remote the closed segments of topics with remote.storage.enable=true are copied to the remote tier, and local.retention.ms and
+local.retention.bytes say how long they also stay local. S3 takes AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN, AWS_REGION
+and AWS_ENDPOINT_URL from the environment, HDFS takes HADOOP_USER_NAME: docs/guides/tiered-storage.md has the settings for them.
 
 Prints one line of JSON when it is ready, that is when there is a controller and all brokers know each other:
   {"ready":true,"bootstrap":["127.0.0.1:9092"],"nodes":[{"id":1,"port":9092,"pid":4711,"dataDir":"/tmp/kafka"}]}
@@ -65,7 +72,7 @@ Stops on SIGTERM, on SIGINT, and when standard input is a pipe that closes, also
 
 Exit codes:
   0    stopped as asked
-  64   wrong usage or configuration
+  64   wrong usage or configuration, also wrong credentials or a missing bucket
   65   the directory holds data that this node cannot read or honour
   69   a port, directory or disk that cannot be used, or other nodes that do not answer
   70   a bug in the reference`;
@@ -87,6 +94,10 @@ export function referenceCommand(): Command {
       '--data <dir>',
       'log directory, created if missing (repeatable; default: one until the end)',
       paths,
+    )
+    .option(
+      '--remote <tier>',
+      'turn tiered storage on, with a directory, s3://bucket/prefix or webhdfs://host:port/path as remote tier',
     )
     .option('--mode <mode>', 'kraft, or zk for ZooKeeper mode', 'kraft')
     .option(

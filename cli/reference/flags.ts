@@ -15,6 +15,7 @@ export interface ReferenceFlags {
   port: number;
   nodeId: number;
   data: string[];
+  remote?: string;
   release?: ReleaseName;
   zookeeper?: string;
   clusterId?: string;

@@ -8,6 +8,13 @@ import { clusterLayout } from '../../reference/hosts/cluster-layout.ts';
 import { parseClusterConfig, parseConfig } from '../../reference/hosts/node/launch/settings.ts';
 import type { HostedNodeOptions } from '../../reference/hosts/node/launch/start-node.ts';
 import type { End } from '../../reference/hosts/node/launch/until-asked.ts';
+import { remoteLocation } from '../../reference/hosts/node/remote/remote-location.ts';
+import {
+  storeSettings,
+  withCredentials,
+  withoutCredentials,
+  withRemote,
+} from '../../reference/hosts/node/remote/remote-settings.ts';
 import type { ReleaseName } from '../../spec/protocol/api-keys.ts';
 import { joins, type ReferenceFlags } from './flags.ts';
 
@@ -18,14 +25,15 @@ const INTERNAL_REPLICAS = 'offsets.topic.replication.factor';
 const ONE_REPLICA =
   'Note: with one broker internal topics such as __consumer_offsets have one replica, not the three of a cluster.\n';
 
-export async function runNodes(flags: ReferenceFlags): Promise<End> {
-  const { mode, brokers, controllers, controller, combined, zookeeper, data, port, config } = flags;
+export async function runNodes(asked: ReferenceFlags): Promise<End> {
+  const { mode, brokers, controllers, controller, combined, zookeeper, data, port, config } = asked;
   if (mode === 'zk' && brokers === 0) {
     const { runZooKeeper } = await import('../../reference/hosts/node/launch/run-zookeeper.ts');
     return await runZooKeeper({ dataDirectory: data[0]!, port }, parseConfig(config, '3.9.2'), write);
   }
   const isMember =
-    mode === 'zk' ? brokers === 1 && zookeeper !== undefined : controller !== undefined || joins(flags);
+    mode === 'zk' ? brokers === 1 && zookeeper !== undefined : controller !== undefined || joins(asked);
+  const flags = { ...asked, config: withRemote(config, asked.remote, isMember ? undefined : brokers) };
   if (isMember) return await runThisNode(flags, write);
   if (mode === 'zk' || brokers > 1 || controllers > 1 || combined) return await runChildren(flags);
   return await runThisNode(flags, (line) => {
@@ -60,7 +68,10 @@ async function runThisNode(flags: ReferenceFlags, ready: (line: string) => void)
 async function runChildren(flags: ReferenceFlags): Promise<End> {
   const { runCluster } = await import('../../reference/hosts/node/launch/run-cluster.ts');
   const { brokers, controllers, combined, port, clusterId, zookeeper, config, release = NEWEST } = flags;
-  const place = { directory: flags.data[0]!, host: '127.0.0.1', port, clusterId, zookeeper };
+  // An address with a password in it is refused before it is in the arguments of a node.
+  if (storeSettings(config).has('url')) remoteLocation(storeSettings(config), process.env);
+  const environment = withCredentials(process.env, config);
+  const place = { directory: flags.data[0]!, host: '127.0.0.1', port, clusterId, zookeeper, environment };
   if (flags.mode === 'kraft') {
     const shared = ['--release', release, ...settingArgs(config)];
     const options = { ...place, command: thisCommand(), shared, config: parseClusterConfig(config, release) };
@@ -76,4 +87,4 @@ async function runChildren(flags: ReferenceFlags): Promise<End> {
 const write = (line: string): void => void process.stdout.write(line);
 const thisCommand = (): string[] => [process.execPath, ...process.execArgv, process.argv[1]!, 'reference'];
 const settingArgs = (config: Readonly<Record<string, string>>): string[] =>
-  Object.entries(config).flatMap(([name, value]) => ['--config', `${name}=${value}`]);
+  Object.entries(withoutCredentials(config)).flatMap(([name, value]) => ['--config', `${name}=${value}`]);

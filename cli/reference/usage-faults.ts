@@ -60,6 +60,8 @@ function zkUsageFault(flags: ReferenceFlags): string | undefined {
     return 'In ZooKeeper mode the brokers elect their controller: leave out --controller, --controllers and --combined.';
   if (release === '4.3.1') return 'Release 4.3 has no ZooKeeper mode: use --release 3.9.';
   if (brokers > MOST_BROKERS) return `There can be 1 to ${MOST_BROKERS} brokers, not ${brokers}.`;
+  if (brokers === 0 && flags.remote !== undefined)
+    return 'ZooKeeper alone has no remote tier: leave out --remote.';
   if (!isOne && data.length > 1) return 'A cluster has one directory: name --data once.';
   if (!isOne && nodeId !== 1) return 'Without --zookeeper the node ids count from 1: leave out --node-id.';
   return undefined;

@@ -51,7 +51,7 @@ interface Effect {
 interface Call<Result> {
   readonly node: number;
   readonly operation: RemoteOperation;
-  readonly perform: () => Result;
+  readonly perform: () => Result | RemoteFailure;
   readonly done: (result: Result | RemoteFailure) => void;
   readonly regions?: readonly FileRegion[];
 }

@@ -5,6 +5,7 @@
  */
 import { inspect } from 'node:util';
 import { type ReleaseName, releasesByName } from '../../../../spec/protocol/api-keys.ts';
+import { withRemote } from '../remote/remote-settings.ts';
 import { StartRefused } from './start-refused.ts';
 import type { ClusterOptions } from './started-cluster.ts';
 
@@ -36,7 +37,7 @@ export function checkedOptions(options: ClusterOptions): CheckedOptions {
     port,
     brokers,
     controllers,
-    config: Object.fromEntries(settings),
+    config: withRemote(Object.fromEntries(settings), options.remote, brokers),
     release:
       releasesByName.get(String(release)) ??
       refuse(`The release must be '4.3' or '3.9', not ${inspect(release)}.`),

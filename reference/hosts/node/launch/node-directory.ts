@@ -52,7 +52,7 @@ export function makeUsable(directories: readonly string[]): void {
  * As `mkdir -p`. Node's own recursive call never returns where a parent is there and refuses with ENOENT, as
  * /proc does.
  */
-function makeDirectories(path: string): void {
+export function makeDirectories(path: string): void {
   if (fs.existsSync(path)) {
     fs.readdirSync(path); // A file is no directory.
     return;

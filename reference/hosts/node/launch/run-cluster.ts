@@ -26,6 +26,8 @@ export interface ChildOptions extends ClusterPlace {
   readonly command: readonly string[];
   /** The arguments that give every node the settings. */
   readonly shared: readonly string[];
+  /** Of every node. It has the secrets, since all users of a machine can read arguments. */
+  readonly environment?: NodeJS.ProcessEnv;
 }
 
 interface Running {
@@ -60,7 +62,7 @@ export const runCluster = (
     try {
       if (server !== undefined) await lastSessionsEnded(zookeeper!, layout.brokers, config, signal);
       const start = (place: NodePlace) => (either: AbortSignal) =>
-        startOne(command, [...nodeArguments(place, zookeeper), ...shared], either);
+        startOne(options, [...nodeArguments(place, zookeeper), ...shared], either);
       await startTogether(places.map(start), running, signal);
       const all = running.map(({ node }) => node);
       const nodes = all.slice(0, layout.brokers.length);
@@ -115,11 +117,11 @@ function nodeArguments(place: NodePlace, zookeeper: string | undefined): string[
 
 /** Starts one node, and remembers how it can be started again. */
 async function startOne(
-  command: readonly string[],
+  { command, environment }: ChildOptions,
   args: readonly string[],
   signal: AbortSignal,
 ): Promise<Running> {
-  const { process: child, line } = await startChild<Ready>(command, args, signal);
+  const { process: child, line } = await startChild<Ready>(command, args, signal, environment);
   const node = line.nodes[0] ?? line.controller!;
   return { process: child, node: { ...node, start: commandAgain(command, args, node.port) } };
 }

@@ -10,8 +10,8 @@ import type { MonotonicMs } from '../../../core/base/ids.ts';
 import { type Lifecycle, NodeUnavailable } from '../../../node/broker/node.ts';
 import { EventLoop } from '../ports/event-loop.ts';
 import type { HostClock } from '../ports/host-clock.ts';
-
 import type { NodeNetwork } from '../ports/sockets.ts';
+import type { HostedRemoteStore } from '../remote/hosted-remote-store.ts';
 
 /** One without a state serves from the beginning and stops within `close`. */
 export interface ServedNode extends Partial<Lifecycle> {
@@ -34,6 +34,7 @@ export interface Serving {
 export interface ServeOptions {
   /** Of the controller's listener, if the node has one beside that for clients. */
   readonly controllerNetwork?: NodeNetwork | undefined;
+  readonly remoteStore?: HostedRemoteStore | undefined;
   /** Stops a node that does not serve yet. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -42,11 +43,13 @@ export async function serveNode(
   node: ServedNode,
   network: NodeNetwork,
   clock: HostClock,
-  { controllerNetwork, signal }: ServeOptions = {},
+  { controllerNetwork, remoteStore, signal }: ServeOptions = {},
 ): Promise<Serving> {
   const networks = controllerNetwork === undefined ? [network] : [network, controllerNetwork];
   const shutdown = async (): Promise<void> => {
+    const closed = remoteStore?.close();
     for (const one of networks) await one.shutdown();
+    await closed;
   };
   const state = (): string => node.state ?? 'running';
   const waiting = new Map<string, () => void>();
@@ -77,6 +80,7 @@ export async function serveNode(
   );
   if (node.controllerListener !== undefined)
     controllerNetwork?.attach(node.controllerListener, () => loop.run());
+  remoteStore?.attach(() => loop.run());
   const end = async (): Promise<void> => {
     if (node.stop !== undefined) {
       const isDone = reached('stopped');

@@ -7,6 +7,7 @@
 import type { ReleaseName } from '../../../../spec/protocol/api-keys.ts';
 import { type BrokerConfig, parseBrokerConfig } from '../../../core/config/broker-config.ts';
 import { isConfigError } from '../../../core/config/config-value.ts';
+import { withoutCredentials } from '../remote/remote-settings.ts';
 import { StartRefused, sentence } from './start-refused.ts';
 
 /** Settings that have an option of their own here. */
@@ -25,7 +26,7 @@ export function parseConfig(texts: Readonly<Record<string, string>>, release?: R
     if (own !== undefined)
       throw new StartRefused('config', `${name} is not a setting here: ${own} has an option of its own`);
   }
-  const config = parseBrokerConfig(texts, release, warnOnce);
+  const config = parseBrokerConfig(withoutCredentials(texts), release, warnOnce);
   if (isConfigError(config)) throw new StartRefused('config', sentence(config.message));
   return config;
 }
@@ -56,7 +57,16 @@ export function reportOnce(line: string): void {
 }
 
 /** Text of users stands in a warning: control characters are left out. */
-export function warnOnce(warning: string): void {
+function warningLine(warning: string): string {
   const line = warning.replace(/\p{Cc}/gu, ' ');
-  reportOnce(`Warning: ${line}${/[.?]$/.test(line) ? '' : '.'}`);
+  return `Warning: ${line}${/[.?]$/.test(line) ? '' : '.'}`;
+}
+
+export function warnOnce(warning: string): void {
+  reportOnce(warningLine(warning));
+}
+
+/** For events while the node runs. */
+export function warn(warning: string): void {
+  process.stderr.write(`${warningLine(warning)}\n`);
 }

@@ -31,12 +31,14 @@ import { HostClock } from '../ports/host-clock.ts';
 import { nodeDisk } from '../ports/node-disk.ts';
 import { nodeRandom } from '../ports/node-random.ts';
 import { NodeNetwork } from '../ports/sockets.ts';
+import type { HostedRemoteStore } from '../remote/hosted-remote-store.ts';
+import { storePrefix, storeSettings, TIERED_STORAGE } from '../remote/remote-settings.ts';
 import type { AskedNode } from './ask-node.ts';
 import { type BoundListeners, bind, bindListeners, type ListenerPlan, planListeners } from './listeners.ts';
 import { makeUsable } from './node-directory.ts';
 import { type SecuredNode, secureNode } from './secure-node.ts';
 import { type ServedNode, type Serving, serveNode } from './serve-node.ts';
-import { parseConfig } from './settings.ts';
+import { parseConfig, warnOnce } from './settings.ts';
 import { refusalOf, StartRefused, sentence } from './start-refused.ts';
 
 type Passed = 'nodeId' | 'clusterId' | 'controllers' | 'isNewQuorum' | 'migrationEntered' | 'intercept';
@@ -99,6 +101,7 @@ export async function startNode(options: HostedNodeOptions): Promise<HostedNode>
   const isBroker = !isController || isCombined === true;
   const network = new NodeNetwork();
   const controllerNetwork = isController && isBroker ? new NodeNetwork() : undefined;
+  const remoteStore = isBroker ? await remoteStoreOf(options, config) : undefined;
   try {
     checkClusterId(options, config);
     const plan = planListeners(config, { host: options.host ?? HOST, port: options.port ?? 0 });
@@ -120,7 +123,7 @@ export async function startNode(options: HostedNodeOptions): Promise<HostedNode>
     const { first, advertised } = listeners;
     makeUsable(directories);
     await loadZstd();
-    const ports = portsOf(network, options.disk ?? nodeDisk('/'));
+    const ports = { ...portsOf(network, options.disk ?? nodeDisk('/')), remoteStore };
     const place = { nodeId, config, ports, directories, listeners: advertised, controllerNetwork };
     const core = await openCore(
       { ...options, ...place, security: secured.security, zookeeper: undefined },
@@ -131,7 +134,7 @@ export async function startNode(options: HostedNodeOptions): Promise<HostedNode>
     if ('refused' in core)
       throw new StartRefused(core.unavailable ? 'unavailable' : 'data', sentence(core.refused));
     return {
-      ...(await serveNode(core, network, clock, { controllerNetwork, signal })),
+      ...(await serveNode(core, network, clock, { controllerNetwork, remoteStore, signal })),
       nodeId: core.brokerId ?? nodeId,
       clusterId: core.clusterId!,
       isBroker,
@@ -145,6 +148,7 @@ export async function startNode(options: HostedNodeOptions): Promise<HostedNode>
   } catch (error) {
     await network.shutdown();
     await controllerNetwork?.shutdown();
+    await remoteStore?.close();
     throw refusalOf(error);
   }
 }
@@ -206,6 +210,18 @@ const portsOf = (network: NodeNetwork, disk: Disk): NodePorts => ({
   digest: nodeDigest(),
   expressions: nodeExpressions,
 });
+
+/** The code of remote tiers is loaded only for a broker that has one. */
+async function remoteStoreOf(
+  { config: texts = {}, signal }: HostedNodeOptions,
+  config: BrokerConfig,
+): Promise<HostedRemoteStore | undefined> {
+  if (config.boolean(TIERED_STORAGE))
+    return await (await import('../remote/open-remote-store.ts')).openRemoteStore(texts, signal);
+  if (storeSettings(texts).size > 0)
+    warnOnce(`The settings ${storePrefix(texts)}* have no effect without ${TIERED_STORAGE}=true`);
+  return undefined;
+}
 
 /** The code of ZooKeeper mode is loaded only for a node that needs it. */
 async function openCore(

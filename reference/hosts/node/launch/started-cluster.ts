@@ -10,6 +10,11 @@ export interface ClusterOptions extends SecurityOptions {
    * cluster has a temporary directory and removes it when it stops.
    */
   readonly dataDirectory?: string | readonly string[];
+  /**
+   * Turns tiered storage on, with this remote tier for all brokers: a directory, `s3://bucket/prefix` or `webhdfs://host:port/path`.
+   * Topics use it with `remote.storage.enable=true`. `stop` removes nothing from it.
+   */
+  readonly remote?: string;
   /** 0, the default, takes a free one. */
   readonly port?: number;
   readonly host?: string;

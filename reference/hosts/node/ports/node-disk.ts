@@ -35,6 +35,10 @@ class NodeFile implements DiskFile {
     this.#synced = synced;
   }
 
+  get descriptor(): number | undefined {
+    return this.#open ? this.#descriptor : undefined;
+  }
+
   size(): number {
     return faulting(this.path, () => fs.fstatSync(this.#descriptor).size);
   }
@@ -81,6 +85,13 @@ class NodeFile implements DiskFile {
     this.#open = false;
     faulting(this.path, () => fs.closeSync(this.#descriptor));
   }
+}
+
+/** For reading outside a turn. A file that has been closed is a fault. */
+export function descriptorOf(file: DiskFile): number {
+  const descriptor = file instanceof NodeFile ? file.descriptor : undefined;
+  if (descriptor === undefined) throw new DiskFault('EBADF', file.path, 'the file is not open');
+  return descriptor;
 }
 
 function asFault(path: string, cause: unknown): DiskFault {

@@ -1,0 +1,86 @@
+/**
+ * Opens the remote tier of a broker, and tries it once before the broker starts.
+ *
+ * Shape   the code of S3 and of HDFS is loaded only for a broker that uses it.
+ * Errors  `StartRefused` if the settings are wrong, for example the credentials or the bucket. A tier that is down is
+ *         only warned of: the broker serves its local segments, and copies later.
+ */
+import { randomUUID } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { makeDirectories } from '../launch/node-directory.ts';
+import { warn, warnOnce } from '../launch/settings.ts';
+import { reasonOf, StartRefused } from '../launch/start-refused.ts';
+import { Content } from './content.ts';
+import { DirectoryStore, rootIn } from './directory-store.ts';
+import { HostedRemoteStore, messageOf } from './hosted-remote-store.ts';
+import { type ObjectStore, StoreRefusal } from './object-store.ts';
+import { type RemoteLocation, remoteLocation, SETTINGS_OF } from './remote-location.ts';
+import { storePrefix, storeSettings } from './remote-settings.ts';
+
+const TRIAL_TIMEOUT_MS = 5_000;
+const NO_TIER = 'no remote tier is named';
+const PLUG_IN = 'remote.log.storage.manager.class.name';
+
+const failing = (): Promise<never> => Promise.reject(new Error(NO_TIER));
+
+/** `texts` are the settings of the broker. */
+export async function openRemoteStore(
+  texts: Readonly<Record<string, string>>,
+  signal?: AbortSignal,
+): Promise<HostedRemoteStore> {
+  const location = remoteLocation(storeSettings(texts), process.env);
+  warnOfUnused(texts, location);
+  if (location === undefined) {
+    warnOnce(`Tiered storage is on, but ${NO_TIER}: all segments stay local. Name one with --remote`);
+    return new HostedRemoteStore({ put: failing, get: failing, remove: failing }, warn);
+  }
+  const objects = await storeAt(location);
+  const timeout = AbortSignal.timeout(TRIAL_TIMEOUT_MS);
+  try {
+    if (location.kind !== 'directory') await tryOnce(objects, AbortSignal.any([timeout, signal ?? timeout]));
+  } catch (error) {
+    if (error instanceof StoreRefusal || signal?.aborted) objects.close?.();
+    signal?.throwIfAborted();
+    if (error instanceof StoreRefusal)
+      throw new StartRefused('config', `The remote tier ${location.name} cannot be used: ${error.message}.`);
+    const reason = timeout.aborted ? `no answer within ${TRIAL_TIMEOUT_MS / 1000} seconds` : messageOf(error);
+    warnOnce(`The remote tier ${location.name} is down (${reason}). Segments stay local until it works`);
+  }
+  return new HostedRemoteStore(objects, warn);
+}
+
+async function storeAt(location: RemoteLocation): Promise<ObjectStore> {
+  if (location.kind === 's3') return new (await import('./s3-store.ts')).S3Store(location);
+  if (location.kind === 'webhdfs') return new (await import('./webhdfs-store.ts')).WebHdfsStore(location);
+  try {
+    makeDirectories(rootIn(location.name));
+  } catch (error) {
+    const sentence = `The remote directory ${location.name} cannot be used: ${reasonOf(error)}.`;
+    // A tier that has been made before is only down.
+    if (!existsSync(rootIn(location.name))) throw new StartRefused('unavailable', sentence);
+    warnOnce(`${sentence} Segments stay local until it works`);
+  }
+  return new DirectoryStore(location.name);
+}
+
+/** Needs each permission that the broker needs later, and no other. */
+async function tryOnce(objects: ObjectStore, signal: AbortSignal): Promise<void> {
+  const key = `ktck-trial-${randomUUID()}`;
+  await objects.put(key, new Content([Buffer.from(key)]), signal);
+  try {
+    await objects.get(key, undefined, signal);
+  } finally {
+    await objects.remove(key, signal);
+  }
+}
+
+function warnOfUnused(texts: Readonly<Record<string, string>>, location: RemoteLocation | undefined): void {
+  const used = location === undefined ? [] : SETTINGS_OF[location.kind];
+  const unused = [...storeSettings(texts).keys()]
+    .filter((name) => !used.includes(name))
+    .map((name) => storePrefix(texts) + name);
+  const plugIn = texts[PLUG_IN]?.trim();
+  if (plugIn && !plugIn.endsWith('.LocalTieredStorage'))
+    warnOnce(`The reference loads no Java plug-in, and cannot read the objects that ${plugIn} has written`);
+  if (unused.length > 0) warnOnce(`Settings without effect on this remote tier: ${unused.sort().join(', ')}`);
+}
