@@ -12,6 +12,7 @@ import type { CaseDefinition } from '../../conformance/case.ts';
 
 import { clientCases } from '../../conformance/client/client-cases.ts';
 import { asTyped } from '../../conformance/reports/command-line.ts';
+import { faultTitle, knownFaults, violatedBy } from '../../conformance/runner/known-faults.ts';
 import { mechanismOfRequirement } from '../../conformance/runner/mechanisms.ts';
 import { levelOf } from '../../conformance/runner/plan.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
@@ -68,6 +69,12 @@ export async function explainRequirement(id: RequirementId, suite: readonly Expl
     ...section('Sources', source),
     ...section('Observed', observed ?? []),
     ...(ambiguity ? [`Ambiguity: ${ambiguity}`, ''] : []),
+    ...section(
+      'Known faults of Apache Kafka',
+      knownFaults
+        .filter((fault) => violatedBy(fault).includes(id))
+        .map((fault) => `${faultTitle(fault)} (${fault.reproducedOn.join(', ')})`),
+    ),
     ...section(
       'Cases',
       cases.map((definition) => `${definition.id} — ${definition.why}`),

@@ -3,6 +3,7 @@ import { harmless } from '../../conformance/reports/harmless.ts';
 import { leftOutText, nothingAppliesText, notRunNotice } from '../../conformance/reports/not-run.ts';
 import {
   findingsText,
+  knownFaultsText,
   mechanismTable,
   paint,
   type Screen,
@@ -14,11 +15,16 @@ const shownLeftovers = 5;
 
 /** A table, the ranked list of what is wrong, what did not run, and the summary as the last line. */
 export function endingText({ summary, report, folder }: SubjectRun, screen: Screen): string {
-  const parts = [`\n${mechanismTable(summary, screen)}\n`, findingsText(report?.cases ?? [], screen)];
+  const results = report?.cases ?? [];
+  const parts = [
+    `\n${mechanismTable(summary, screen)}\n`,
+    knownFaultsText(results, screen),
+    findingsText(results, screen),
+  ];
   const notRun = report && notRunNotice(summary, report.header.subject);
   if (notRun) parts.push(`${paint(screen, 'yellow', notRun.text)}\n`);
   if (notRun?.command) parts.push(`  ${notRun.command}\n`);
-  for (const notice of [leftOutText(summary), nothingAppliesText(report?.cases ?? [])])
+  for (const notice of [leftOutText(summary), nothingAppliesText(results)])
     if (notice) parts.push(`${paint(screen, 'yellow', harmless(notice))}\n`);
   const { leftovers } = summary;
   if (leftovers.length > 0) {

@@ -1,11 +1,13 @@
 /** The matrix of committed verdicts: products and requirements, chapter by chapter. `npm run update` writes the page; it runs no cases. */
+import { knownFaults } from '../runner/known-faults.ts';
 import type { Ledger } from './model.ts';
-import { productName, productPath, stateTable } from './product-page.ts';
+import { knownFaultText, productName, productPath, stateTable } from './product-page.ts';
 import { type Page, requirementLink } from './render.ts';
 
 const symbol: Readonly<Record<string, string>> = {
   'covered-pass': '✓',
   'covered-fail': '✗',
+  'known-fault': 'K',
   'covered-warn': '!',
   untestable: '○',
   excluded: '·',
@@ -34,8 +36,9 @@ export function matrixPage(ledger: Ledger): Page {
       ),
     ),
     '',
-    '✓ all cases passed · ✗ a case failed · ! a SHOULD is violated · ○ not testable · `·` does not apply · empty: was not run.',
+    '✓ all cases passed · ✗ a case failed · K a [known fault](../verdicts.md#known-faults-of-apache-kafka) of the release · ! a SHOULD is violated · ○ not testable · `·` does not apply · empty: was not run.',
     '',
+    ...knownFaults.flatMap((fault) => [knownFaultText(ledger, fault), '']),
   ];
   for (const chapter of ledger.chapters.filter(({ slug }) => slug !== 'clients')) {
     parts.push(

@@ -4,7 +4,9 @@
  * Shape   failures with the same remedy have one cause and stand together, each cause with the bytes of one example.
  */
 import { quoted } from '../reports/command-line.ts';
+import { evidenceLines, faultTitle, knownFaults, violatedBy } from '../runner/known-faults.ts';
 import { mechanismOfRequirement } from '../runner/mechanisms.ts';
+import type { KnownFault } from '../runner/result.ts';
 import type { Ledger, Product } from './model.ts';
 import { cell, flowed, type Page, requirementLink } from './render.ts';
 import type { ApiFacts, CommittedFailure } from './verdict-file.ts';
@@ -41,8 +43,13 @@ function neededBy(id: string): string {
 
 /** From a product's page to the root of the clone. */
 const toRoot = '../../../';
-const columns = ['covered-pass', 'covered-fail', 'covered-warn', 'untestable'] as const;
-const heads = '| met | MUST violated | SHOULD violated | not testable |';
+const heads: Readonly<Record<string, string>> = {
+  'covered-pass': 'met',
+  'covered-fail': 'MUST violated',
+  'known-fault': 'known faults',
+  'covered-warn': 'SHOULD violated',
+  untestable: 'not testable',
+};
 
 export function productPages(ledger: Ledger): Page[] {
   return ledger.products.map((product) => ({
@@ -79,6 +86,8 @@ function measuredText({ requirements }: Ledger, { verdicts }: Product): string {
 
 /** A row for each name that has a requirement with a verdict. */
 export function stateTable(title: string, rows: ReadonlyMap<string, readonly string[]>): string {
+  const hasKnownFaults = [...rows.values()].some((found) => found.includes('known-fault'));
+  const columns = Object.keys(heads).filter((state) => hasKnownFaults || state !== 'known-fault');
   const lines = [...rows]
     .map(([name, found]) => ({
       name,
@@ -86,7 +95,8 @@ export function stateTable(title: string, rows: ReadonlyMap<string, readonly str
     }))
     .filter(({ counts }) => counts.some((count) => count > 0))
     .map(({ name, counts }) => `| ${name} | ${counts.map((count) => count || '').join(' | ')} |`);
-  return [`| ${title} ${heads}`, '|---|--:|--:|--:|--:|', ...lines].join('\n');
+  const head = `| ${title} | ${columns.map((state) => heads[state]).join(' | ')} |`;
+  return [head, `|---|${'--:|'.repeat(columns.length)}`, ...lines].join('\n');
 }
 
 function clientTable({ verdicts }: Product): string {
@@ -113,10 +123,22 @@ function failureList(ledger: Ledger, { verdicts }: Product): string {
 }
 
 /** Failures with the same remedy have one cause. */
-const keyOf = ({ action, requirement }: CommittedFailure): string => action ?? requirement;
+const keyOf = ({ knownFault, action, requirement }: CommittedFailure): string =>
+  knownFault ?? action ?? requirement;
+
+/** A known fault with its evidence; `root` leads from the page to the root of the clone. */
+export function knownFaultText(ledger: Ledger, fault: KnownFault, root?: string): string {
+  const links = violatedBy(fault).map((id) => requirementLink(ledger, id, root));
+  return [
+    `**Known fault ${flowed(faultTitle(fault))}.** \`${fault.case}\` shows that it violates ${links.join(', ')}.`,
+    ...evidenceLines(fault).map((line) => `- ${flowed(line)}`),
+  ].join('\n');
+}
 
 function causeText(ledger: Ledger, cause: readonly CommittedFailure[]): string {
-  const { action = '', affects, verdict, example } = cause[0]!;
+  const { action = '', affects, verdict, example, knownFault } = cause[0]!;
+  const fault = knownFaults.find(({ id }) => id === knownFault);
+  if (fault) return `${knownFaultText(ledger, fault, toRoot)}${exampleText(example)}`;
   const kinds: Readonly<Record<string, string>> = {
     crash: 'Crash. ',
     timeout: 'No answer. ',

@@ -10,6 +10,7 @@ import { affectedText, clientsBrokenBy } from '../reports/affected-clients.ts';
 import { correction, remedy } from '../reports/causes.ts';
 import { leftOutText } from '../reports/not-run.ts';
 import { caseName } from '../runner/case-result.ts';
+import { isViolatedByKnownFaults } from '../runner/known-faults.ts';
 import type { CaseResult, CheckResult, Evidence, Report } from '../runner/result.ts';
 import { stateOf } from '../runner/summary.ts';
 import { range } from '../wire/schema.ts';
@@ -31,6 +32,8 @@ export interface CommittedFailure {
   /** Clients that were seen to send such requests. */
   readonly affects?: string;
   readonly example?: FailureExample;
+  /** The id of the known fault of the release that causes it. */
+  readonly knownFault?: string;
 }
 
 /** Versions of one API as ranges, for example `0-2, 5`. */
@@ -58,7 +61,7 @@ export interface CommittedVerdicts {
   readonly limits?: string | undefined;
   /** The APIs that the broker answers in other versions than it advertises, by name. */
   readonly apis?: Readonly<Record<string, ApiFacts>>;
-  /** The state of each requirement, by id. */
+  /** The state of each requirement, by id; `known-fault` if only known faults violate it. */
   readonly requirements: Readonly<Record<string, string>>;
   readonly failures: readonly CommittedFailure[];
   /** Runs with different seeds, and the cases whose verdicts differed between them. */
@@ -87,7 +90,7 @@ export function committedVerdicts(
       summary.requirements
         .filter(({ id }) => !summary.leftOut?.requirements.includes(id))
         .filter(({ profile }) => (profile === 'client') === (header.subject.kind === 'client'))
-        .map(({ id }) => [id, stateOf(id, results, claims)]),
+        .map(({ id }) => [id, isViolatedByKnownFaults(id, results) ? 'known-fault' : stateOf(id, results, claims)]),
     ),
     failures: failuresOf(results, read),
   };
@@ -146,8 +149,7 @@ function violationsOf(result: CaseResult): Violation[] {
     .map((check, at, violated) => ({
       requirement: check.req,
       verdict: check.verdict,
-      cause: apiOf(check),
-
+      cause: result.knownFault?.id ?? apiOf(check),
       action: correction(check),
       clients: clientsBrokenBy(result, check),
       result,
@@ -173,7 +175,8 @@ function failuresOf(results: readonly CaseResult[], read: (path: string) => Uint
       const cases = [...new Set(violations.map((each) => each.result.caseId))].sort();
       const example = { case: caseName(result.caseId, result.axes), frames: framesOf(shown, read) };
       const affects = affectedText([...new Set(violations.flatMap(({ clients }) => clients))]);
-      return { requirement, verdict, cases, action: withoutNames(action), affects, example };
+      const known = result.knownFault && { knownFault: result.knownFault.id };
+      return { requirement, verdict, cases, action: withoutNames(action), affects, example, ...known };
     });
 }
 
@@ -247,8 +250,8 @@ const exchangeOf = ({ example }: CommittedFailure): string =>
 /** The found verdicts, with the committed text and example of each failure that is still the same, and what repeated runs have shown. */
 export function withKnownFacts(found: CommittedVerdicts, committed: CommittedVerdicts): CommittedVerdicts {
   const keyOf = (failure: CommittedFailure): string => {
-    const { requirement, verdict, cases, action = '' } = failure;
-    return [requirement, verdict, cases, shapeOf(action), exchangeOf(failure)].join(' ');
+    const { requirement, verdict, cases, action = '', knownFault } = failure;
+    return [requirement, verdict, cases, knownFault, shapeOf(action), exchangeOf(failure)].join(' ');
   };
   const known = new Map(committed.failures.map((failure) => [keyOf(failure), failure]));
   const { repeated } = committed;

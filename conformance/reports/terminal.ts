@@ -6,6 +6,7 @@
 
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { caseName } from '../runner/case-result.ts';
+import { evidenceLines, faultsIn, faultTitle, violatedBy } from '../runner/known-faults.ts';
 import { mechanisms } from '../runner/mechanisms.ts';
 import type { CaseResult, Summary, Verdict } from '../runner/result.ts';
 import { isKnownFailure } from '../runner/verdicts.ts';
@@ -75,7 +76,11 @@ export class Progress {
   judged(result: CaseResult): void {
     this.#judged++;
     const calm: readonly Verdict[] = ['pass', 'inapplicable', 'untestable'];
-    if (!calm.includes(result.verdict) && !isKnownFailure(result)) {
+    if (result.knownFault) {
+      this.#clear();
+      const name = caseName(result.caseId, result.axes);
+      this.#screen.write(`${paint(this.#screen, 'yellow', 'known fault')} ${name}: ${result.knownFault.id}\n`);
+    } else if (!calm.includes(result.verdict) && !isKnownFailure(result)) {
       if (result.verdict !== 'warn') this.#failed++;
       this.#clear();
       this.#screen.write(this.#failure(result));
@@ -174,12 +179,23 @@ export function findingsText(results: readonly CaseResult[], screen: Screen): st
   return `${paint(screen, 'bold', 'What is wrong')}\n${lines.join('')}${more}\n`;
 }
 
+/** The known faults of the tested release that the run has shown, with their evidence. */
+export function knownFaultsText(results: readonly CaseResult[], screen: Screen): string {
+  const texts = faultsIn(results).map((fault) => {
+    const lines = [`Violates ${violatedBy(fault).join(', ')} in ${fault.case}.`, ...evidenceLines(fault)];
+    return `  ${harmless(faultTitle(fault))}\n${lines.map((line) => paragraph(harmless(line), screen)).join('')}`;
+  });
+  if (texts.length === 0) return '';
+  return `${paint(screen, 'bold', 'Known faults of this release; they do not count for the exit code')}\n${texts.join('')}\n`;
+}
+
 /** The last line: everything in one sentence. */
 export function summaryLine(summary: Summary, where: string): string {
-  const parts = Object.entries(summary.counts)
+  const { counts, notRun, knownFaults = 0 } = summary;
+  const parts = Object.entries({ ...counts, fail: counts.fail - knownFaults })
     .filter(([, count]) => count > 0)
     .map(([verdict, count]) => `${count} ${verdict}`);
-  const { notRun } = summary;
+  if (knownFaults > 0) parts.push(`${knownFaults} known ${knownFaults === 1 ? 'fault' : 'faults'}`);
   if (notRun) parts.push(`${notRun.cases} ${notRun.cases === 1 ? 'case' : 'cases'} not run`);
   return `${parts.join(', ') || 'no case ran'}; exit ${summary.exitCode}; report: ${where}`;
 }

@@ -3,6 +3,7 @@ import type { CaseFacts } from '../case.ts';
 import { withoutSecrets } from '../driver/secrets.ts';
 import { quoted } from '../reports/command-line.ts';
 import { digest } from './chance.ts';
+import { knownFaultOf } from './known-faults.ts';
 import { type AxisValues, levelOf, type Refusal } from './plan.ts';
 import type { CaseResult, CheckResult, Evidence } from './result.ts';
 import type { RunOptions } from './run-options.ts';
@@ -35,7 +36,8 @@ export function caseResult({
   run,
 }: Known): CaseResult {
   const { verdict, attribution, checks, reason, claimedNotExercised } = judgement;
-  const fine = verdict === 'pass' || verdict === 'inapplicable';
+  const knownFault = knownFaultOf({ caseId: definition.id, verdict, checks }, run.subject.address);
+  const fine = verdict === 'pass' || verdict === 'inapplicable' || knownFault !== undefined;
   return {
     caseId: definition.id,
     caseDigest: caseDigest(definition),
@@ -53,6 +55,7 @@ export function caseResult({
     attribution,
     ...(reason === undefined ? {} : { reason: withoutSecrets(reason) }),
     ...(claimedNotExercised ? { claimedNotExercised } : {}),
+    ...(knownFault === undefined ? {} : { knownFault }),
   };
 }
 

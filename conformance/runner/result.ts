@@ -54,6 +54,20 @@ export interface Evidence {
   readonly label?: string;
 }
 
+/** A violation of a MUST by releases of Apache Kafka, as spec/known-faults.json has it. */
+export interface KnownFault {
+  readonly id: string;
+  readonly title: string;
+  /** The releases that have it; `until` is exclusive. */
+  readonly since: string;
+  readonly until: string;
+  readonly reproducedOn: readonly string[];
+  readonly case: string;
+  /** The failed checks that it causes. */
+  readonly failures: readonly { readonly req: string; readonly path: string; readonly actual: string }[];
+  readonly evidence: readonly { readonly shows: string; readonly source: string }[];
+}
+
 /** The result of one case with one combination of axis values. */
 export interface CaseResult {
   readonly caseId: string;
@@ -70,6 +84,8 @@ export interface CaseResult {
   readonly expectation: 'expected' | 'unexpected' | 'stale' | 'new';
   /** The known failure that was expected, with its reason. */
   readonly baselineRow?: string;
+  /** The recorded fault of the tested release that explains every failed check. */
+  readonly knownFault?: KnownFault;
   readonly attempt: number;
   readonly startedAt: number;
   readonly durationMs: number;
@@ -210,6 +226,8 @@ export interface Summary {
   readonly leftOut?: LeftOut;
   /** Disagreements with verdicts of this run; absent if there are none. */
   readonly challenges?: readonly Challenge[];
+  /** How many results with the verdict `fail` are known faults; absent if none is. */
+  readonly knownFaults?: number;
   readonly exitCode: number;
 }
 

@@ -50,7 +50,7 @@ export class RunRecord {
     this.results.push(result);
     this.#names.add(caseName(result.caseId, result.axes));
     this.#options.listener.judged(result);
-    if (this.#options.failFast && failures.includes(result.verdict))
+    if (this.#options.failFast && failures.includes(result.verdict) && !result.knownFault)
       this.#stoppedEarly ??= 'the first failure (--fail-fast)';
   }
 

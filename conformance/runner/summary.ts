@@ -43,6 +43,7 @@ export function summarise(
     .slice(0, 10)
     .map(({ caseId, durationMs }) => ({ caseId, durationMs }));
   const challenges = challengesTo(results);
+  const knownFaults = results.filter(({ knownFault }) => knownFault !== undefined).length;
   return {
     counts,
     byLevel,
@@ -58,6 +59,7 @@ export function summarise(
     ...(notRun === undefined ? {} : { notRun }),
     ...(leftOut === undefined ? {} : { leftOut }),
     ...(challenges.length === 0 ? {} : { challenges }),
+    ...(knownFaults === 0 ? {} : { knownFaults }),
     exitCode: exitCodeOf(results, strict),
   };
 }

@@ -238,9 +238,9 @@ function unexpectedCheck(
 /** The link to the requirement in the report. */
 export const specUrlOf = (id: string): string => `#/requirements/${id}`;
 
-/** Whether the baseline of the run has exactly this failure, so that it does not count. */
-export const isKnownFailure = ({ expectation, baselineRow }: CaseResult): boolean =>
-  expectation === 'expected' && baselineRow !== undefined;
+/** Whether the baseline of the run or a known fault of the release has exactly this failure, so that it does not count. */
+export const isKnownFailure = ({ expectation, baselineRow, knownFault }: CaseResult): boolean =>
+  knownFault !== undefined || (expectation === 'expected' && baselineRow !== undefined);
 
 /** The exit code of a run; see docs/verdicts.md. */
 export function exitCodeOf(all: readonly CaseResult[], strict: boolean): number {

@@ -3,7 +3,7 @@ import { render } from 'preact';
 import { h } from '../../conformance/reports/html/element.ts';
 
 /** Marks that are a verdict; the others say that there is none. */
-const verdicts = ['✓', '✗', '!'];
+const verdicts = ['✓', '✗', 'K', '!'];
 
 export function addMatrixFilter(matrix: HTMLElement): void {
   const tables = [...matrix.querySelectorAll('table')];

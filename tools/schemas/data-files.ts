@@ -20,6 +20,7 @@ const schemas: readonly (readonly [files: string, schema: string])[] = [
   ['spec/protocol/configs-*.json', 'table#configs'],
   ['spec/{protocol/*,requirements,requirements/lock,vectors/evidence}.json', 'table#*'],
   ['spec/challenges.json', 'challenge'],
+  ['spec/known-faults.json', 'known-fault'],
   ['spec/fixtures/wire/*.ndjson.gz', 'wire-fixture'],
   ['spec/fixtures/batches/*.ndjson.gz', 'batch-fixture'],
   ['spec/fixtures/batches/*.json', 'vector#*'],

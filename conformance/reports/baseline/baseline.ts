@@ -60,8 +60,9 @@ const diagnosisOf = ({ diag, actual = '' }: CheckResult): string =>
 /** One text for a failure. */
 export const keyOf = ({ requirement, diagnosis }: Failure): string => `${requirement} ${diagnosis}`;
 
-/** Compares one result; `undefined` if neither the result nor the baseline has a failure, or if the case could not run. */
+/** Compares one result; `undefined` if neither the result nor the baseline has a failure, if the case could not run, or if it shows a known fault. */
 export function compare(baseline: Baseline, result: CaseResult): Comparison | undefined {
+  if (result.knownFault) return undefined;
   const name = caseName(result.caseId, result.axes);
   const rows = baseline.failures.filter(({ cases }) => cases.includes(name));
   const failures = failuresOf(result);
@@ -153,9 +154,11 @@ export function changed(baseline: Baseline, { results, exists, reason }: Change)
   return { schemaVersion: 1, failures };
 }
 
-/** A case that could not run, or that ktck or an adapter broke, says nothing about the failure. */
+/** A case that could not run, or that ktck or an adapter broke, says nothing about the failure. A known fault needs no row. */
 const isDecided = (result: CaseResult): boolean =>
-  result.verdict === 'pass' || result.verdict === 'warn' || failuresOf(result).length > 0;
+  result.verdict === 'pass' ||
+  result.verdict === 'warn' ||
+  (failuresOf(result).length > 0 && !result.knownFault);
 
 /** Each case with a failure, as one line: what a change adds or removes. */
 export const linesOf = ({ failures }: Baseline): string[] =>

@@ -3,33 +3,37 @@
  *
  * Shape   counts MUSTs, not cases. Grey if the run was incomplete or tested a selection: such a result says nothing about the whole.
  */
+import { isViolatedByKnownFaults } from '../../runner/known-faults.ts';
 import type { Report } from '../../runner/result.ts';
 import { canonicalPretty } from '../canonical.ts';
 
 const selecting = /^--(select|skip|req|level|shard|budget|rerun-failed)(=|$)/;
 
 /** The badge as one JSON document. */
-export function renderBadge({ header, summary, footer }: Report): string {
+export function renderBadge({ header, summary, footer, cases }: Report): string {
   const { release, profiles } = header.subject.claims;
   const musts = summary.requirements.filter(
     ({ level, profile }) => level === 'MUST' && profiles.includes(profile),
   );
   const met = musts.filter(({ state }) => state === 'covered-pass').length;
-  const violated = musts.filter(({ state }) => state === 'covered-fail').length;
+  const failed = musts.filter(({ state }) => state === 'covered-fail');
+  const violated = failed.length;
+  const known = failed.filter(({ id }) => isViolatedByKnownFaults(id, cases)).length;
   const isPartial =
     !footer.complete ||
     summary.notRun !== undefined ||
     header.invocation.argv.some((word) => selecting.test(word));
-  const ending = isPartial ? ', incomplete' : '';
+  const ending = `${known > 0 ? `, ${known} with known faults` : ''}${isPartial ? ', incomplete' : ''}`;
   return canonicalPretty({
     schemaVersion: 1,
     label: `Kafka ${release} ${profiles.join(', ')}`,
     message: `${met}/${met + violated} tested requirements${ending}`,
-    color: colourOf(violated > 0 || summary.exitCode === 1, isPartial || summary.exitCode !== 0),
+    color: colourOf(violated > known || summary.exitCode === 1, isPartial || summary.exitCode !== 0, known > 0),
   });
 }
 
-function colourOf(isViolated: boolean, isUndecided: boolean): string {
+function colourOf(isViolated: boolean, isUndecided: boolean, hasKnownFaults: boolean): string {
   if (isViolated) return 'red';
-  return isUndecided ? 'lightgrey' : 'brightgreen';
+  if (isUndecided) return 'lightgrey';
+  return hasKnownFaults ? 'yellow' : 'brightgreen';
 }

@@ -6,6 +6,7 @@
  */
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { caseName } from '../../runner/case-result.ts';
+import { evidenceLines, faultTitle } from '../../runner/known-faults.ts';
 import { mechanismOf } from '../../runner/mechanisms.ts';
 import type { CaseResult, Challenge, Report, Summary, Verdict } from '../../runner/result.ts';
 import { isKnownFailure } from '../../runner/verdicts.ts';
@@ -22,7 +23,7 @@ export interface Entry {
   readonly mechanism: string;
   readonly outcome: Outcome;
   readonly verdict: Verdict;
-  /** A known failure of the baseline: it is reported, but does not count. */
+  /** A known failure of the baseline or a known fault of the release: it is reported, but does not count. */
   readonly isKnown: boolean;
   readonly durationMs: number;
   readonly requirements: readonly string[];
@@ -100,6 +101,7 @@ function entryOf(result: CaseResult, argv: readonly string[], challenges: readon
   const disputes = challenges
     .filter((challenge) => broken.some((check) => isAbout(challenge, caseId, check)))
     .map(challengeText);
+  const evidence = result.knownFault ? evidenceLines(result.knownFault) : [];
   const calm = verdict === 'pass' || verdict === 'inapplicable' || verdict === 'untestable';
   const isKnown = isKnownFailure(result);
   const prefix = prefixOf(result);
@@ -119,12 +121,13 @@ function entryOf(result: CaseResult, argv: readonly string[], challenges: readon
         }),
     details: calm
       ? []
-      : [...titles, ...messages, ...disputes, `Repeat: ${repeatCommand(repro.command, argv)}`],
+      : [...titles, ...messages, ...disputes, ...evidence, `Repeat: ${repeatCommand(repro.command, argv)}`],
   };
 }
 
-/** What the comparison with the baseline says. */
-function prefixOf({ expectation, baselineRow }: CaseResult): string {
+/** Names a known fault, or what the comparison with the baseline says. */
+function prefixOf({ expectation, baselineRow, knownFault }: CaseResult): string {
+  if (knownFault) return `known fault (${faultTitle(knownFault)}): `;
   if (expectation === 'new') return 'new failure: ';
   if (baselineRow === undefined) return '';
   if (expectation === 'expected') return `known failure (${baselineRow}): `;

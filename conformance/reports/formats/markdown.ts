@@ -5,6 +5,7 @@
  *         not work. GitHub refuses a summary of more than 1 MiB.
  */
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
+import { evidenceLines, faultsIn, faultTitle, violatedBy } from '../../runner/known-faults.ts';
 import type { Report } from '../../runner/result.ts';
 import { effectText, type Finding, findingsOf } from '../findings.ts';
 import { leftOutText } from '../not-run.ts';
@@ -21,7 +22,8 @@ export function renderMarkdown(report: Report): string {
   const entries = entriesOf(report);
   const failures = entries.filter(({ outcome }) => outcome === 'failed' || outcome === 'error');
   const subject = code(`${header.subject.name} ${header.subject.version}`.trim());
-  const verdict = summary.exitCode === 0 ? 'no checked MUST is violated' : `exit code ${summary.exitCode}`;
+  const sound = `no checked MUST is violated${summary.knownFaults ? ', apart from known faults' : ''}`;
+  const verdict = summary.exitCode === 0 ? sound : `exit code ${summary.exitCode}`;
   return [
     `## kafka-tck: ${subject}`,
     '',
@@ -30,6 +32,7 @@ export function renderMarkdown(report: Report): string {
     '',
     ...tableOf(entries),
     '',
+    ...knownFaultsOf(report),
     ...causesOf(report),
     ...failures.slice(0, shownFailures).map(failureOf),
     ...(failures.length > shownFailures ? [`- … and ${failures.length - shownFailures} more`] : []),
@@ -37,6 +40,14 @@ export function renderMarkdown(report: Report): string {
   ]
     .join('\n')
     .replace(/\n{2,}$/, '\n');
+}
+
+function knownFaultsOf({ cases }: Report): string[] {
+  const items = faultsIn(cases).flatMap((fault) => [
+    `- ${code(faultTitle(fault))} violates ${code(violatedBy(fault).join(', '))} in ${code(fault.case)}`,
+    ...evidenceLines(fault).map((line) => `  - ${code(line)}`),
+  ]);
+  return items.length === 0 ? [] : ['### Known faults of this release', '', ...items, ''];
 }
 
 /** What is wrong, grouped by cause; the most harmful comes first. */

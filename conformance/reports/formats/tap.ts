@@ -23,7 +23,7 @@ function pointOf(entry: Entry, number: number): string {
   const word = isKnown ? knownFailure : 'SKIP';
   const directive = outcome === 'skipped' ? ` # ${word} ${described(message ?? verdict)}` : '';
   const line = `${isOk ? 'ok' : 'not ok'} ${number} - ${described(name)}${directive}\n`;
-  if (message === undefined || outcome === 'skipped') return line;
+  if (message === undefined || (outcome === 'skipped' && !isKnown)) return line;
   const more = details.map((detail) => `    - ${quoted(detail)}\n`).join('');
   const yaml = `  verdict: ${verdict}\n  message: ${quoted(message)}\n${more === '' ? '' : `  details:\n${more}`}`;
   return `${line}  ---\n${yaml}  ...\n`;

@@ -1,12 +1,14 @@
 /** The list of cases, and one page for each: its runs, and for every failure the evidence. */
 import type { VNode } from 'preact';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
+import { faultsIn } from '../../runner/known-faults.ts';
 import { mechanismOf } from '../../runner/mechanisms.ts';
 import type { CaseResult, Challenge, CheckResult, Report, Verdict } from '../../runner/result.ts';
 import { challengeText, isAbout } from '../challenges.ts';
 import { repeatCommand } from '../command-line.ts';
 import { h } from './element.ts';
 import { evidenceView } from './evidence-view.ts';
+import { knownFaultView } from './known-faults.ts';
 import { type CaseView, worstFirst } from './model.ts';
 import { badge, caseLink, command, filters, page, requirementLink, row, table } from './parts.ts';
 
@@ -18,7 +20,7 @@ export function caseList(cases: readonly CaseView[]): VNode {
     const took = each.runs.reduce((total, run) => total + run.durationMs, 0);
     const cells = [
       caseLink(each.id),
-      badge(each.worst),
+      [badge(each.worst), ...(faultsIn(each.runs).length > 0 ? [' known fault'] : [])],
       String(each.runs.length),
       ...linked(reqs),
       `${took} ms`,
@@ -121,6 +123,7 @@ function failure(run: CaseResult, { frames, argv, open, challenges }: Shown): VN
     h('summary', {}, [badge(run.verdict), ' ', axesText(run)]),
     ...(run.reason ? [h('p', {}, run.reason)] : []),
     ...(run.baselineRow ? [h('p', {}, `Baseline (${run.expectation}): ${run.baselineRow}`)] : []),
+    ...(run.knownFault ? [knownFaultView(run.knownFault)] : []),
     ...(broken.length > 0 ? [comparison(broken)] : []),
     ...disputed.map((challenge) =>
       h('p', {}, [requirementLink(challenge.requirement), ` ${challengeText(challenge)}`]),

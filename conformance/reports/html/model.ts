@@ -1,4 +1,5 @@
 /** The report arranged for reading: cases with their runs and the worst verdict of each, and the headline. */
+import { isViolatedByKnownFaults } from '../../runner/known-faults.ts';
 import { mechanismOf } from '../../runner/mechanisms.ts';
 import type { CaseResult, Report, Verdict } from '../../runner/result.ts';
 
@@ -55,13 +56,17 @@ export function headline(report: Report): {
       tone: 'unsure',
       text: 'ktck itself failed in some cases, so this report proves nothing about the subject.',
     };
-  const broken = requirements.filter((requirement) => requirement.state === 'covered-fail').length;
+  const violated = requirements.filter((requirement) => requirement.state === 'covered-fail');
+  const broken = violated.length;
+  const known = violated.filter(({ id }) => isViolatedByKnownFaults(id, report.cases)).length;
   const passed = requirements.filter((requirement) => requirement.state === 'covered-pass').length;
-  if (broken > 0)
+  if (broken > known)
     return { tone: 'bad', text: `${broken} of ${broken + passed} checked requirements are violated.` };
   if (counts.crash + counts.timeout > 0)
     return { tone: 'bad', text: 'The subject crashed or stopped answering.' };
   if (exitCode === 2)
     return { tone: 'unsure', text: `${passed} requirements hold; others could not be decided.` };
+  if (known > 0)
+    return { tone: 'unsure', text: `${passed} requirements hold; known faults of this release violate ${known}.` };
   return { tone: 'good', text: `All ${passed} checked requirements hold.` };
 }

@@ -1,11 +1,13 @@
 /** The first page: the result in one sentence, the numbers, what is wrong, and what was not checked. */
 import type { VNode } from 'preact';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
+import { faultsIn } from '../../runner/known-faults.ts';
 import { mechanisms } from '../../runner/mechanisms.ts';
 import type { Report, Verdict } from '../../runner/result.ts';
 import { effectText, type Finding, findingsOf } from '../findings.ts';
 import { leftOutText, notRunNotice } from '../not-run.ts';
 import { h } from './element.ts';
+import { knownFaultView } from './known-faults.ts';
 import { headline } from './model.ts';
 import { badge, caseLink, command, page, requirementLink, row, table, toneOf } from './parts.ts';
 
@@ -32,6 +34,7 @@ export function overview(report: Report): VNode {
     ]),
     tiles(report),
     ...wrongs(report),
+    ...knownFaults(report),
     h('h3', {}, 'By mechanism'),
     mechanismTable(report),
     ...blindSpots(report),
@@ -45,6 +48,11 @@ function notRun({ summary, header }: Report): VNode[] {
   if (notice === undefined) return [];
   const remedy = notice.command === undefined ? [] : [command(notice.command)];
   return [h('div', { class: 'notice' }, [h('p', {}, notice.text), ...remedy])];
+}
+
+function knownFaults({ cases }: Report): VNode[] {
+  const views = faultsIn(cases).map(knownFaultView);
+  return views.length === 0 ? [] : [h('h3', {}, 'Known faults of this release'), ...views];
 }
 
 const sum = (counts: Readonly<Partial<Record<Verdict, number>>>, wanted: readonly Verdict[]): number =>

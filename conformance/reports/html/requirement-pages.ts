@@ -2,9 +2,11 @@
 import type { VNode } from 'preact';
 import type { Requirement } from '../../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
+import { faultsIn, violatedBy } from '../../runner/known-faults.ts';
 import type { Challenge, Report, RequirementState } from '../../runner/result.ts';
 import { challengeText } from '../challenges.ts';
 import { h } from './element.ts';
+import { knownFaultView } from './known-faults.ts';
 import type { CaseView } from './model.ts';
 import { badge, caseLink, filters, page, requirementLink, row, table } from './parts.ts';
 
@@ -67,6 +69,9 @@ function requirementPage(
     ...(ambiguity ? [h('p', {}, [h('b', {}, 'Ambiguity. '), ambiguity])] : []),
     h('p', { class: 'muted' }, `Source: ${source.join(', ')}`),
     ...challenges.flatMap(challengeView),
+    ...faultsIn(mine.flatMap(({ runs }) => runs))
+      .filter((fault) => violatedBy(fault).includes(id))
+      .map(knownFaultView),
     h('h3', {}, 'Cases'),
     mine.length === 0
       ? h('p', {}, 'No case of this run checks it.')

@@ -122,7 +122,7 @@ const hasRun = ({ verdict, checks }: CaseResult): boolean =>
 /** The result of a case that cannot be judged again. */
 export function notRechecked(result: CaseResult, reason: string): CaseResult {
   if (!hasRun(result)) return result;
-  const { baselineRow: _row, claimedNotExercised: _claimed, ...rest } = result;
+  const { baselineRow: _row, knownFault: _fault, claimedNotExercised: _claimed, ...rest } = result;
   const text = `it cannot be judged from the stored evidence: ${reason}`;
   return { ...rest, verdict: 'untestable', attribution: 'environment', checks: [], reason: text };
 }

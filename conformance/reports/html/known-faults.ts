@@ -1,0 +1,22 @@
+/** A known fault of the tested release, with its evidence. */
+import type { VNode } from 'preact';
+import { evidenceLines, faultTitle, violatedBy } from '../../runner/known-faults.ts';
+import type { KnownFault } from '../../runner/result.ts';
+import { h } from './element.ts';
+import { caseLink, requirementLink } from './parts.ts';
+
+export const knownFaultView = (fault: KnownFault): VNode =>
+  h('div', { class: 'notice' }, [
+    h('p', {}, [h('b', {}, 'Known fault '), `${faultTitle(fault)}.`]),
+    h('p', {}, [
+      caseLink(fault.case),
+      ' shows that it violates',
+      ...violatedBy(fault).flatMap((id) => [' ', requirementLink(id)]),
+      '. It does not count for the exit code.',
+    ]),
+    h(
+      'ul',
+      {},
+      evidenceLines(fault).map((line) => h('li', {}, line)),
+    ),
+  ]);
