@@ -4,7 +4,7 @@
  * Errors  `CommandError` 65 for a path that is no directory, cannot be read, or has no files of Kafka.
  */
 import { statSync } from 'node:fs';
-import { basename, resolve, sep } from 'node:path';
+import { basename, relative, resolve, sep } from 'node:path';
 import { type Inspection, inspectDirectory } from '../conformance/inspect/check-directory.ts';
 import { nodeTree } from '../conformance/inspect/node-tree.ts';
 import type { Stop } from '../conformance/inspect/partition-view.ts';
@@ -18,8 +18,8 @@ export function refuseInside(file: string, directory: string, flag: string): voi
   throw new CommandError(exitCodes.usage, `${what}. Choose another place with ${flag}.`);
 }
 
-/** The findings. `stop` says how the broker stopped, for a partition directory alone. */
-export function inspected(directory: string, stop?: Stop): Inspection {
+/** The findings. `stop` says how the broker stopped, for a partition directory alone; `remote` is the directory of the remote tier. */
+export function inspected(directory: string, stop?: Stop, remote?: string): Inspection {
   try {
     if (!statSync(directory).isDirectory())
       throw new CommandError(
@@ -27,7 +27,11 @@ export function inspected(directory: string, stop?: Stop): Inspection {
         `${directory} is a file; \`ktck dump\` shows what is in one.`,
       );
     const name = basename(resolve(directory));
-    return inspectDirectory(nodeTree(directory), { name, ...(stop !== undefined && { stop }) });
+    return inspectDirectory(nodeTree(resolve(directory)), {
+      name,
+      ...(stop !== undefined && { stop }),
+      ...(remote !== undefined && { remote: relative(directory, remote).replaceAll(sep, '/') }),
+    });
   } catch (error) {
     if (error instanceof CommandError || !(error instanceof Error)) throw error;
     const isOurs =

@@ -21,10 +21,13 @@ interface CheckFlags {
   out?: string;
   strict?: boolean;
   stopped?: Stop;
+  remote?: string;
 }
 
 const help = `
 The directory is a log.dirs entry, a folder of several of one broker, or one partition directory. Of a cluster, check each node.
+With tiered storage, --remote also finds offsets that are in neither tier, and objects that are missing, shortened or damaged.
+A remote directory can be checked alone, too.
 A finding has one of three levels:
   error    a requirement is violated, and the next start refuses the directory or loses data
   warning  no requirement is violated, but neither a running broker nor a crash leaves this state
@@ -37,6 +40,7 @@ Exit codes: 0 sound (notes only), 1 errors or warnings, 64 wrong usage, 65 unrea
 Examples:
   ktck check /var/lib/kafka/data
   ktck check /var/lib/kafka/data/orders-0 --stopped clean
+  ktck check /var/lib/kafka/data --remote /mnt/remote
   ktck check copy-of-data --format sarif --out findings.sarif
   ktck check copy-of-data --strict        exit code 1 for notes too`;
 
@@ -44,7 +48,14 @@ Examples:
 export function checkCommand(): Command {
   return new Command('check')
     .description('check a data directory of any Kafka broker, without writing to it')
-    .argument('<directory>', 'a log directory, a folder of several, or a partition directory')
+    .argument(
+      '<directory>',
+      'a log directory, a folder of several, a partition directory, or a remote directory',
+    )
+    .option(
+      '--remote <directory>',
+      'the remote tier of the broker, which has the folder kafka-tiered-storage',
+    )
     .addOption(
       new Option('--format <format>', 'format of the findings')
         .choices(['text', 'json', 'sarif'])
@@ -62,14 +73,24 @@ export function checkCommand(): Command {
     .addHelpText('after', helpText(help))
     .action((directory: string, flags: CheckFlags) => {
       if (flags.out !== undefined) refuseInside(flags.out, directory, '--out');
+      if (flags.remote !== undefined) checkRemoteFlag(flags.remote, flags.out);
       refuseCluster(directory);
-      const inspection = inspected(directory, flags.stopped);
+      const inspection = inspected(directory, flags.stopped, flags.remote);
       write(rendered(inspection, directory, flags), flags.out);
       const counting: readonly Severity[] = flags.strict
         ? ['error', 'warning', 'note']
         : ['error', 'warning'];
       if (inspection.findings.some(({ severity }) => counting.includes(severity))) process.exitCode = 1;
     });
+}
+
+function checkRemoteFlag(remote: string, out: string | undefined): void {
+  if (/^\w+:\/\//.test(remote))
+    throw new CommandError(
+      exitCodes.usage,
+      `--remote reads a directory, not ${remote.split(':')[0]}. Copy or mount the objects, and name that directory.`,
+    );
+  if (out !== undefined) refuseInside(out, remote, '--out');
 }
 
 /** The log directories in one folder are taken for the disks of one broker, so those of several nodes would contradict each other. */

@@ -21,21 +21,23 @@ interface DumpFlags {
 
 const help = `
 The suffix of a file says how it is read: .log, .index, .timeindex, .txnindex, .snapshot, .checkpoint, also followed by .deleted, .cleaned
-or .swap. Other files are shown as text. Records of __cluster_metadata, __consumer_offsets, __transaction_state and __share_group_state
-are decoded; the topic is the name of the directory, or --topic. Files of any size can be read.
+or .swap. Other files are shown as text. Records of __cluster_metadata, __consumer_offsets, __transaction_state, __share_group_state
+and __remote_log_metadata are decoded; the topic is the name of the directory, or --topic. Files of any size can be read, also those of a
+remote directory.
 
 Examples:
   ktck dump data/orders-0/00000000000000000000.log
   ktck dump data/orders-0 --no-records                      headers of batches, entries of indexes
   ktck dump data/orders-0/00000000000000000000.log --offset 120..140 --hex
   ktck dump data/__consumer_offsets-7 --json | jq 'select(.kind == "record").stored'
+  ktck dump remote/kafka-tiered-storage --no-records
   ktck dump segment.log --topic __transaction_state`;
 
 /** The command. */
 export function dumpCommand(): Command {
   return new Command('dump')
     .description('show what is in a file of a data directory, or in all of its files')
-    .argument('<path>', 'a file, a partition directory or a log directory')
+    .argument('<path>', 'a file, a partition directory, a log directory or a remote directory')
     .option('--no-records', 'show only the headers of batches')
     .option('--deep', 'show records too (the default; kafka-dump-log has a flag for it)')
     .option('--hex', 'a tree of the fields over a hexdump')

@@ -51,3 +51,7 @@ export function imageFiles(name: string): Map<string, Uint8Array> {
 export function imageFacts<Facts>(name: string): Facts {
   return JSON.parse(readFileSync(join(fixtures, `${name}.json`), 'utf8')) as Facts;
 }
+
+/** The files of the image with tiered storage, below `data/` and `remote/`. */
+export const tieredFiles = (): Map<string, Uint8Array> =>
+  filesOfArchive(readFileSync(join(fixtures, '4.3.1-tiered.tar.gz')));

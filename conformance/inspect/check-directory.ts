@@ -1,5 +1,5 @@
 /**
- * Checks a data directory: a `log.dirs` entry, several of them, or one partition directory.
+ * Checks a data directory: a `log.dirs` entry, several of them, or one partition directory; and a remote directory, with or without them.
  *
  * Shape   `inspectDirectory(tree)` returns findings and the number of checked partitions. It never writes.
  * Errors  `NotKafka` if the directory has no files of Kafka; `Unreadable` if it cannot be listed.
@@ -9,12 +9,22 @@
 import type { Identity } from './check-identity.ts';
 import { checkPartition, guarded } from './check-partition.ts';
 import { checkRoot, isLogDirectory, listOrNothing } from './check-root.ts';
+import { checkTiers, type RemoteSummary } from './check-tiers.ts';
 import type { ClusterImage } from './cluster-image.ts';
 import { type Finding, Findings } from './finding.ts';
-import { fileName, metadataTopic, type PartitionName, partitionName } from './names.ts';
+import {
+  fileName,
+  metadataTopic,
+  type PartitionName,
+  partitionName,
+  remoteFolderName,
+  remoteRoot,
+} from './names.ts';
 import { stopOf } from './ordinary-states.ts';
 import type { Stop } from './partition-view.ts';
+import { findRemote, hasObjects, type RemoteDirectory } from './remote-directory.ts';
 import { type DirectoryTree, joinPath, type TreeEntry } from './source.ts';
+import { Tiers } from './tiers.ts';
 
 /** The directory has no files of Kafka. */
 export class NotKafka extends Error {
@@ -26,6 +36,8 @@ export interface InspectOptions {
   readonly name?: string;
   /** How the broker stopped, for a partition directory without its log directory. */
   readonly stop?: Stop;
+  /** The path of the remote directory in the tree. Without it, one is looked for below the inspected directory. */
+  readonly remote?: string;
 }
 
 /** The findings, and what was checked. */
@@ -35,6 +47,8 @@ export interface Inspection {
   readonly leftOut: number;
   readonly logDirectories: readonly string[];
   readonly partitions: number;
+  /** Absent without tiered storage. */
+  readonly remote?: RemoteSummary;
 }
 
 /** The depth to which log directories are searched below the inspected directory. */
@@ -45,6 +59,8 @@ export function inspectDirectory(tree: DirectoryTree, options: InspectOptions = 
   const findings = new Findings();
   const entries = tree.list('');
   if (looksLikePartition(tree, entries)) {
+    if (options.remote !== undefined)
+      throw new NotKafka('A remote tier is compared with a whole log directory, not with one partition');
     const name: PartitionName = partitionName(options.name ?? '') ?? {
       topic: options.name ?? '',
       partition: 0,
@@ -62,26 +78,50 @@ export function inspectDirectory(tree: DirectoryTree, options: InspectOptions = 
     return { findings: findings.sorted(), leftOut: findings.leftOut, logDirectories: [], partitions: 1 };
   }
   const paths = logDirectories(tree, '', entries, deepest);
-  if (paths.length === 0)
+  const remote = remoteOf(tree, options, paths);
+  if (paths.length === 0 && remote === undefined)
     throw new NotKafka('It has no files of Kafka: no meta.properties, no checkpoint, no partition');
   const partitions: { path: string; name: string }[] = [];
   const identities: Identity[] = [];
   const images = new Map<string, ClusterImage>();
+  const tiers = new Tiers();
   for (const path of withMetadataFirst(tree, paths)) {
     const known = images.get(parentOf(path));
-    const result = guarded({ findings }, () => checkRoot(tree, findings, path, known));
+    const result = guarded({ findings }, () => checkRoot(tree, findings, path, tiers, known));
     if (result?.image) images.set(parentOf(path), result.image);
     for (const name of result?.partitions ?? []) partitions.push({ path, name });
     if (result?.identity) identities.push(result.identity);
   }
   compareIdentities(findings, identities);
   findDuplicates(findings, partitions);
+  const summary = checkTiers({ tree, findings }, tiers, remote);
   return {
     findings: findings.sorted(),
     leftOut: findings.leftOut,
     logDirectories: paths,
-    partitions: partitions.length,
+    partitions: paths.length > 0 ? partitions.length : (remote?.folders.length ?? 0),
+    ...(summary && { remote: summary }),
   };
+}
+
+/** The remote directory: the one that is named, or else the inspected directory or one below it. */
+function remoteOf(
+  tree: DirectoryTree,
+  { name = '', remote }: InspectOptions,
+  logDirectoryPaths: readonly string[],
+): RemoteDirectory | undefined {
+  if (remote !== undefined) {
+    const found = findRemote(tree, remote, 0);
+    if (found || tree.list(remote).length === 0)
+      return found ?? { path: joinPath(remote, remoteRoot), folders: [] };
+    throw new NotKafka(
+      `The remote directory has no folder ${remoteRoot}; the names of other plug-ins cannot be read`,
+    );
+  }
+  if (logDirectoryPaths.includes('')) return undefined;
+  const folder = remoteFolderName(name);
+  if (folder && hasObjects(tree, '')) return { path: '', folders: [{ ...folder, path: '' }] };
+  return findRemote(tree, '', 1);
 }
 
 /** Whether this is a partition directory: it contains files of a partition, and is no log directory. */

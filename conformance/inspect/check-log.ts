@@ -11,12 +11,11 @@ import { lastOffset } from '../wire/batch.ts';
 import type { ParsedBatch } from '../wire/parsed.ts';
 import type { Span } from './finding.ts';
 import type { LogVisitor, Segment } from './log-visitor.ts';
-import { stemOf } from './names.ts';
 import { type CleanerTraces, isMended, mayLackOffsets } from './ordinary-states.ts';
 import type { Partition } from './partition-view.ts';
 import { checkRecords } from './records.ts';
 import { type Damage, longestSegmentBytes, type WalkedBatch, walkBatches } from './segment-walk.ts';
-import { joinPath, Window, withFile } from './source.ts';
+import { Window, withFile } from './source.ts';
 
 /** The result of reading the log. */
 export interface LogSummary {
@@ -70,7 +69,7 @@ class LogWalk {
   }
 
   segment(segment: Segment): void {
-    const { findings, tree, path } = this.#partition;
+    const { findings, tree } = this.#partition;
     const whole = { start: 0, end: segment.sizeBytes };
     if (!this.#isFirst && segment.base < this.#next) {
       findings.add('LOG-001', 'error', segment.file, 'The segment overlaps the previous one', whole, {
@@ -88,7 +87,7 @@ class LogWalk {
       );
     for (const visitor of this.#visitors) visitor.segment?.(segment);
     let isFirstHere = true;
-    withFile(tree, joinPath(path, `${stemOf(segment.base)}.log`), (source) => {
+    withFile(tree, segment.file, (source) => {
       for (const step of walkBatches(new Window(source))) {
         if (step.kind === 'damage') this.#damage(step, segment);
         else {

@@ -19,9 +19,10 @@ import { capital } from './finding.ts';
 import { spanOf } from './java-text.ts';
 import type { LogVisitor, Segment } from './log-visitor.ts';
 import { MetadataState } from './metadata-state.ts';
-import { fileName, metadataTopic, partitionFiles, stemOf } from './names.ts';
+import { fileName, metadataTopic, partitionFiles, remoteMetadataTopic, stemOf } from './names.ts';
 import type { Partition } from './partition-view.ts';
 import { ProducerTable } from './producers.ts';
+import { RemoteMetadata } from './remote-metadata.ts';
 import { type ByteSource, joinPath, readSmall, Unreadable } from './source.ts';
 import { isReservedTopicId, readPartitionMetadata } from './text-files.ts';
 
@@ -31,6 +32,8 @@ export interface PartitionResult {
   readonly topicId?: string;
   /** The topics in the metadata log, if this is the metadata log. */
   readonly image?: ClusterImage;
+  /** The remote segments, if this is a partition of their topic. */
+  readonly remoteMetadata?: RemoteMetadata;
 }
 
 /** Checks all files of a partition directory. */
@@ -55,9 +58,12 @@ export function checkPartition(partition: Partition): PartitionResult {
     note(partition, entry.name, 'RCV-005', 'Not a file; Kafka ignores it');
   checkFileNames(partition, files);
   if (topic === metadataTopic) return checkMetadataLog(partition, files);
-  const log = guarded(partition, () => checkSegments(partition, files, []));
+  const remoteMetadata = topic === remoteMetadataTopic ? new RemoteMetadata() : undefined;
+  const log = guarded(partition, () =>
+    checkSegments(partition, files, remoteMetadata ? [remoteMetadata] : []),
+  );
   const topicId = metadataFile(partition, files, log !== undefined && log.end > 0n);
-  return { log, ...(topicId !== undefined && { topicId }) };
+  return { log, ...(topicId !== undefined && { topicId }), ...(remoteMetadata && { remoteMetadata }) };
 }
 
 /** Checks the metadata log with its snapshots and `quorum-state`. */

@@ -27,6 +27,7 @@ import { isControllersOwn, isTiered, stopOf } from './ordinary-states.ts';
 import type { Partition, Stop } from './partition-view.ts';
 import { type DirectoryTree, joinPath, readSmall, type TreeEntry } from './source.ts';
 import { readJsonObject } from './text-files.ts';
+import type { Tiers } from './tiers.ts';
 
 const rootNames = new Set<string>([...Object.values(offsetCheckpoints), ...Object.values(rootFiles)]);
 
@@ -59,11 +60,12 @@ export interface RootResult {
   readonly image?: ClusterImage;
 }
 
-/** Checks one log directory; `known` are the topics from a metadata log in another directory of the node. */
+/** Checks one log directory, and adds its logs to `tiers`; `known` are the topics from a metadata log in another directory of the node. */
 export function checkRoot(
   tree: DirectoryTree,
   findings: Findings,
   path: string,
+  tiers: Tiers,
   known?: ClusterImage,
 ): RootResult {
   const entries = tree.list(path);
@@ -82,13 +84,14 @@ export function checkRoot(
   const checkpoints = readCheckpoints(tree, findings, path, has);
   const results = new Map<string, PartitionResult>();
   const placed: Placed[] = [];
+  const hasRemoteIndexes = entries.some(({ name }) => name === remoteIndexes);
   let image = known;
   for (const [name, partition] of partitions) {
     const node = { stop, isKraft: identity?.isKraft === true || image !== undefined, image };
-    const result = guarded({ findings }, () =>
-      checkPartition(viewOf({ tree, findings, path: at(name), ...partition }, node, checkpoints)),
-    );
+    const view = viewOf({ tree, findings, path: at(name), ...partition }, node, checkpoints);
+    const result = guarded({ findings }, () => checkPartition(view));
     if (result === undefined) continue;
+    tiers.add(view, result, isTiered(image, partition.topic, hasRemoteIndexes));
     image = result.image ?? image;
     if (partition.state === 'stray') continue;
     results.set(`${partitionKey(partition.topic, partition.partition)} ${partition.state}`, result);
@@ -104,7 +107,6 @@ export function checkRoot(
       at(rootFiles.cleanShutdown),
       'The file is missing: the broker is running or was killed, and the next start recovers every log',
     );
-  const hasRemoteIndexes = entries.some(({ name }) => name === remoteIndexes);
   judgeCheckpoints(findings, {
     path,
     stop,

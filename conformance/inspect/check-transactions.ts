@@ -10,12 +10,11 @@
 import { controlTypeOf } from '../wire/batch.ts';
 import { type AbortedEntry, abortedEntry, abortedEntryBytes } from './index-entries.ts';
 import type { LogVisitor, Segment } from './log-visitor.ts';
-import { stemOf } from './names.ts';
 import { addWeighed, type Partition } from './partition-view.ts';
 import type { EndedTransaction, ProducerTable } from './producers.ts';
 import { ruleOf } from './rules.ts';
 import type { WalkedBatch } from './segment-walk.ts';
-import { joinPath, withFile } from './source.ts';
+import { withFile } from './source.ts';
 
 const mostEntries = 1_000_000;
 
@@ -45,19 +44,17 @@ export class TransactionFollower implements LogVisitor {
   }
 
   segment(segment: Segment): void {
-    const { tree, path } = this.#partition;
-    const name = `${stemOf(segment.base)}.txnindex`;
     this.#file = segment.file.replace(/log$/, 'txnindex');
     this.#end = segment.end;
     this.#entries = [];
     if (segment.base > (this.#next ?? 0n)) this.#isComplete = false;
     this.#next ??= segment.base;
-    if (this.#indexed.has(segment.base)) this.#read(joinPath(path, name), tree, segment);
+    if (this.#indexed.has(segment.base)) this.#read(segment);
     this.#byMarker = new Map(this.#entries.map((entry) => [entry.lastOffset, entry]));
   }
 
-  #read(path: string, tree: Partition['tree'], segment: Segment): void {
-    withFile(tree, path, (source) => {
+  #read(segment: Segment): void {
+    withFile(this.#partition.tree, this.#file, (source) => {
       const whole = Math.min(Math.floor(source.sizeBytes / abortedEntryBytes), mostEntries);
       const bytes = source.read(0, whole * abortedEntryBytes);
       for (let at = 0; (at + 1) * abortedEntryBytes <= bytes.length; at += 1) {

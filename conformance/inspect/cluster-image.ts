@@ -104,6 +104,11 @@ export class ClusterImage implements LogVisitor {
     return this.#topics.get(topicId)?.name;
   }
 
+  /** The nodes of each partition. */
+  replicasOf(topicId: string): ReadonlyMap<number, readonly number[]> | undefined {
+    return this.#topics.get(topicId)?.replicas;
+  }
+
   /** If no node is given, a replica on any node counts. */
   assignmentOf(topicId: string, partition: number, node: number | undefined): Assignment {
     const nodes = this.#topics.get(topicId)?.replicas.get(partition);

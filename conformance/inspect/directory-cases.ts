@@ -43,6 +43,8 @@ const subjects: Partial<Record<RequirementId, RegExp>> = {
   'RCV-010': meta,
   'SNP-001': snapshot,
   'SNP-002': snapshot,
+  'TIR-048': /(^|\/)__remote_log_metadata-\d+\/\d+\.log$/,
+  'TIR-050': /(^|\/)\d{20}-[\w-]{22}\.log$/,
 };
 
 /** A requirement as a case that can be selected. */

@@ -122,7 +122,8 @@ function recordLine(f: Fields, cutAfter: number): string {
   };
   const tombstone = f.value === null ? ' (tombstone)' : '';
   const flaw = stored.flaw === undefined ? '' : ` ! ${stored.flaw}`;
-  return `${head} ${stored.name}${half('key')}${half('value')}${tombstone}${flaw}${tail}`;
+  const state = stored.state === undefined ? '' : ` ${stored.state}`;
+  return `${head} ${stored.name}${state}${half('key')}${half('value')}${tombstone}${flaw}${tail}`;
 }
 
 /** A hexdump with the names of fields, if they are known. */

@@ -22,7 +22,15 @@ import {
   timeEntryBytes,
   usedEntries,
 } from './index-entries.ts';
-import { fileName, metadataTopic, type PartitionFile, rootFiles, type SegmentKind } from './names.ts';
+import {
+  cachedIndexName,
+  fileName,
+  metadataTopic,
+  type PartitionFile,
+  remoteObjectName,
+  rootFiles,
+  type SegmentKind,
+} from './names.ts';
 import { type WalkedBatch, walkBatches } from './segment-walk.ts';
 import { type ByteSource, type DirectoryTree, joinPath, Window } from './source.ts';
 import { namedJson, readStored } from './stored-records.ts';
@@ -94,6 +102,11 @@ export function* dumpFile(
 /** The type of a file by its name. Suffixes such as `.deleted` are ignored, and copies can have any name before the extension. */
 function kindOf(name: string): PartitionFile {
   if (name === rootFiles.bootstrap) return { kind: 'checkpoint', base: 0n, epoch: 0 };
+  const remote = remoteObjectName(name) ?? cachedIndexName(name);
+  if (remote)
+    return remote.kind === 'leader_epoch_checkpoint'
+      ? { kind: 'epochs' }
+      : { kind: remote.kind, base: remote.base };
   const is = fileName(name.replace(/\.part$/, ''));
   if (is.kind !== 'unknown') return is;
   const suffix =
@@ -123,6 +136,8 @@ function whatOf(name: string, is: PartitionFile): string {
   if (name === 'meta.properties') return 'identity of the directory';
   if (name.endsWith('-checkpoint') && is.kind === 'unknown') return 'offset checkpoint';
   if (name === rootFiles.cleanShutdown) return 'marker of a clean stop';
+  if (remoteObjectName(name)) return `${titles[is.kind]} in the remote tier`;
+  if (cachedIndexName(name)) return `cached ${titles[is.kind]} of a remote segment`;
   const leftover = 'leftover' in is && is.leftover !== undefined ? `, ${is.leftover}` : '';
   return `${titles[is.kind]}${leftover}`;
 }
@@ -196,6 +211,7 @@ function recordItem({ batch, position, end }: WalkedBatch, record: ParsedRecord,
     ...(stored !== undefined && {
       stored: {
         name: stored.name,
+        ...(stored.state !== undefined && { state: stored.state }),
         ...(stored.key && { key: namedJson(stored.key) }),
         ...(stored.value && { value: namedJson(stored.value) }),
         ...(stored.flaw !== undefined && { flaw: stored.flaw }),

@@ -56,6 +56,43 @@ export const metadataTopic = '__cluster_metadata';
 /** A directory beside the partitions: indexes of segments in remote storage. */
 export const remoteIndexes = 'remote-log-index-cache';
 
+export const remoteMetadataTopic = '__remote_log_metadata';
+
+/** The folder of a remote directory that has a folder for each partition. */
+export const remoteRoot = 'kafka-tiered-storage';
+
+/** Parses `<topic>-<partition>-<topic id>`. */
+export function remoteFolderName(
+  name: string,
+): { topic: string; partition: number; topicId: string } | undefined {
+  const [, topic, partition, topicId] = /^(.+)-(\d{1,10})-([\w-]{22})$/.exec(name) ?? [];
+  return topic && topicId ? { topic, partition: Number(partition), topicId } : undefined;
+}
+
+export const objectKinds = [
+  'log',
+  'index',
+  'timeindex',
+  'txnindex',
+  'snapshot',
+  'leader_epoch_checkpoint',
+] as const;
+export type ObjectKind = (typeof objectKinds)[number];
+
+/** Parses `<base offset>-<segment id>.<kind>`. */
+export function remoteObjectName(name: string): { base: bigint; id: string; kind: ObjectKind } | undefined {
+  const [, base, id, suffix] = /^(\d{20})-([\w-]{22})\.(\w+)$/.exec(name) ?? [];
+  const kind = objectKinds.find((each) => each === suffix);
+  return base && id && kind ? { base: BigInt(base), id, kind } : undefined;
+}
+
+/** Parses `<base offset>_<segment id>.<kind>`, a file in the cache of remote indexes. */
+export function cachedIndexName(name: string): { base: bigint; kind: SegmentKind } | undefined {
+  const [, base, kind] =
+    /^(\d{1,19})_[\w-]{22}\.(index|timeindex|txnindex)(?:\.deleted|\.tmp)?$/.exec(name) ?? [];
+  return base ? { base: BigInt(base), kind: kind as SegmentKind } : undefined;
+}
+
 export type SegmentKind = 'log' | 'index' | 'timeindex' | 'txnindex' | 'snapshot';
 export type Leftover = 'deleted' | 'cleaned' | 'swap';
 

@@ -88,6 +88,16 @@ export const isTiered = (
     ? hasRemoteIndexes
     : image.configOf(topic, 'remote.storage.enable') === 'true';
 
+/**
+ * Whether the first remote offsets may be gone although the checkpoint of the log start offset includes them. That checkpoint is written
+ * late, so after a kill it can be stale. A follower learns the offset after its leader has begun to delete segments; `isDeleted` is
+ * what the remote metadata says of that, if it is available.
+ */
+export const mayHaveStaleStart = (
+  { stop, mayBeFollower }: { readonly stop: Stop; readonly mayBeFollower: boolean },
+  isDeleted: boolean | undefined,
+): boolean => stop !== 'clean' || (mayBeFollower && isDeleted !== false);
+
 // ---- Compaction
 
 /** What the batches of a log say of a cleaner. */

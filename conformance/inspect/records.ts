@@ -8,6 +8,7 @@
 import { deleteHorizonMs, lastOffset } from '../wire/batch.ts';
 import type { ParsedBatch } from '../wire/parsed.ts';
 import type { Segment } from './log-visitor.ts';
+import { remoteMetadataTopic } from './names.ts';
 import type { Partition } from './partition-view.ts';
 import type { WalkedBatch } from './segment-walk.ts';
 import { readStored } from './stored-records.ts';
@@ -53,7 +54,7 @@ export function checkRecords({ findings, topic }: Partition, walked: WalkedBatch
     const stored = readStored(topic, batch, record);
     if (stored?.flaw === undefined) continue;
     findings.add(
-      'BAT-012',
+      topic === remoteMetadataTopic ? 'TIR-048' : 'BAT-012',
       stored.isPassedOver ? 'note' : 'error',
       file,
       `The ${stored.name} at offset ${record.offset}: ${stored.flaw}`,

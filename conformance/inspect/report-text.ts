@@ -83,11 +83,16 @@ function findingLines(finding: Finding, paint: (text: string, code: string) => s
 const plural = (count: number, word: string): string => `${count} ${count === 1 ? word : `${word}s`}`;
 
 /** The summary line. */
-export function verdictLine({ findings, leftOut, partitions, logDirectories }: Inspection): string {
+export function verdictLine({ findings, leftOut, partitions, logDirectories, remote }: Inspection): string {
   const { error, warning, note } = countBySeverity(folded(findings));
   const where = logDirectories.length > 1 ? ` in ${logDirectories.length} log directories` : '';
-  const rest = leftOut > 0 ? ` Further ${plural(leftOut, 'finding')} of the same files are not shown.` : '';
-  const looked = `${plural(partitions, 'partition')}${where}`;
+  const hidden = leftOut > 0 ? ` Further ${plural(leftOut, 'finding')} of the same files are not shown.` : '';
+  const unchecked = remote?.uncheckedPartitions
+    ? ` The remote objects of ${plural(remote.uncheckedPartitions, 'partition')} were not checked: name their directory with --remote.`
+    : '';
+  const rest = `${hidden}${unchecked}`;
+  const segments = remote && unchecked === '' ? `, ${plural(remote.segments, 'remote segment')}` : '';
+  const looked = `${plural(partitions, 'partition')}${where}${segments}`;
   if (error + warning === 0) return `Sound: ${looked}, ${plural(note, 'note')}.${rest}`;
   return `Not sound: ${looked}, ${plural(error, 'error')}, ${plural(warning, 'warning')}, ${plural(note, 'note')}.${rest}`;
 }

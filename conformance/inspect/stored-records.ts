@@ -1,6 +1,6 @@
 /**
  * Decodes records that Kafka writes for itself: control records, the metadata log, committed offsets,
- * transactions and share groups.
+ * transactions, share groups and remote segments.
  *
  * Shape   `readStored` returns key and value as named trees, or `undefined` for a record of an ordinary topic.
  * Errors  none: data that cannot be decoded becomes a `flaw`.
@@ -13,10 +13,17 @@ import { fromBase64 } from '../wire/bytes.ts';
 import { decodeMessage } from '../wire/codec.ts';
 import { type Json, toJson } from '../wire/json.ts';
 import type { ParsedBatch, ParsedRecord } from '../wire/parsed.ts';
-import { decodeStored, decodeStoredAs, isOfUnknownType, type StoredFamily } from '../wire/stored.ts';
+import {
+  decodeStored,
+  decodeStoredAs,
+  isOfUnknownType,
+  type KeyFamily,
+  type StoredFamily,
+} from '../wire/stored.ts';
 import type { Tree } from '../wire/tree.ts';
 import { WireError } from '../wire/wire-error.ts';
-import { metadataTopic } from './names.ts';
+import { metadataTopic, remoteMetadataTopic } from './names.ts';
+import { segmentStates } from './remote-metadata.ts';
 
 /** The decoded key or value. */
 export interface NamedTree {
@@ -32,15 +39,16 @@ export interface StoredRecord {
   readonly key?: NamedTree;
   /** Absent for a tombstone. */
   readonly value?: NamedTree;
+  /** The name of the state of a remote segment. */
+  readonly state?: string;
   readonly flaw?: string;
   /** Coordinators ignore the record with a warning. */
   readonly isPassedOver?: true;
 }
 
-type KeyFamily = Exclude<StoredFamily, 'metadata'>;
-
 const families: Readonly<Record<string, StoredFamily>> = {
   [metadataTopic]: 'metadata',
+  [remoteMetadataTopic]: 'remote-log',
   __consumer_offsets: 'group-key',
   __transaction_state: 'transaction-key',
   __share_group_state: 'share-key',
@@ -56,17 +64,26 @@ export function readStored(
   if (!batch.control && family === undefined) return undefined;
   try {
     if (batch.control) return readControl(record);
-    return family === 'metadata' ? readMetadata(record) : readKeyed(family as KeyFamily, record);
+    if (family === 'remote-log') return readRemoteMetadata(record);
+    return family === 'metadata' ? readMetadata(family, record) : readKeyed(family as KeyFamily, record);
   } catch (error) {
     if (!(error instanceof WireError)) throw error;
     return { name: batch.control ? 'control record' : `${topic} record`, flaw: error.message };
   }
 }
 
-function readMetadata(record: ParsedRecord): StoredRecord {
+function readMetadata(family: StoredFamily, record: ParsedRecord): StoredRecord {
   if (record.value === null) return { name: 'metadata record', flaw: 'it has no value' };
-  const { message, version, value, end } = decodeStored('metadata', record.value);
+  const { message, version, value, end } = decodeStored(family, record.value);
   return withRest({ name: message, value: { message, version, value } }, record.value.length - end);
+}
+
+function readRemoteMetadata(record: ParsedRecord): StoredRecord {
+  const read = readMetadata('remote-log', record);
+  const number = read.value?.value.remoteLogSegmentState;
+  if (number === undefined) return read;
+  const state = segmentStates[Number(number)];
+  return state === undefined ? { ...read, flaw: `the state ${number} is unknown` } : { ...read, state };
 }
 
 function readKeyed(family: KeyFamily, record: ParsedRecord): StoredRecord {

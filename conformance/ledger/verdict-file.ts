@@ -90,7 +90,10 @@ export function committedVerdicts(
       summary.requirements
         .filter(({ id }) => !summary.leftOut?.requirements.includes(id))
         .filter(({ profile }) => (profile === 'client') === (header.subject.kind === 'client'))
-        .map(({ id }) => [id, isViolatedByKnownFaults(id, results) ? 'known-fault' : stateOf(id, results, claims)]),
+        .map(({ id }) => [
+          id,
+          isViolatedByKnownFaults(id, results) ? 'known-fault' : stateOf(id, results, claims),
+        ]),
     ),
     failures: failuresOf(results, read),
   };

@@ -79,7 +79,9 @@ export class Progress {
     if (result.knownFault) {
       this.#clear();
       const name = caseName(result.caseId, result.axes);
-      this.#screen.write(`${paint(this.#screen, 'yellow', 'known fault')} ${name}: ${result.knownFault.id}\n`);
+      this.#screen.write(
+        `${paint(this.#screen, 'yellow', 'known fault')} ${name}: ${result.knownFault.id}\n`,
+      );
     } else if (!calm.includes(result.verdict) && !isKnownFailure(result)) {
       if (result.verdict !== 'warn') this.#failed++;
       this.#clear();

@@ -32,14 +32,20 @@ const releaseAt = (address: string): string | undefined =>
   address.includes('mode=mixed') ? undefined : /^apache-kafka@(\d+\.\d+\.\d+)(?:\?|$)/.exec(address)?.[1];
 
 const causes = ({ failures }: KnownFault, check: CheckResult): boolean =>
-  failures.some(({ req, path, actual }) => req === check.req && path === check.path && actual === check.actual);
+  failures.some(
+    ({ req, path, actual }) => req === check.req && path === check.path && actual === check.actual,
+  );
 
 /** The requirements that the fault violates. */
-export const violatedBy = ({ failures }: KnownFault): string[] => [...new Set(failures.map(({ req }) => req))];
+export const violatedBy = ({ failures }: KnownFault): string[] => [
+  ...new Set(failures.map(({ req }) => req)),
+];
 
 /** The faults that these results show, each once. */
 export const faultsIn = (results: readonly CaseResult[]): KnownFault[] => [
-  ...new Map(results.flatMap(({ knownFault }) => (knownFault ? [[knownFault.id, knownFault] as const] : []))).values(),
+  ...new Map(
+    results.flatMap(({ knownFault }) => (knownFault ? [[knownFault.id, knownFault] as const] : [])),
+  ).values(),
 ];
 
 /** Whether the requirement is violated in these results, and only by known faults. */

@@ -1,7 +1,7 @@
 /**
  * Records of internal topics: the type and version that lead their keys and values.
  *
- * Shape   a family is a log: `metadata` (value: frame version 1, type, version as unsigned varints), `group`,
+ * Shape   a family is a log: `metadata`, `remote-log` (value: frame version 1, type, version as unsigned varints), `group`,
  *         `transaction`, `share` (key: int16 type; value: int16 version, its type told by the key).
  * Errors  `WireError` for a frame version or a type that is not known.
  * Source  kafka@1eb7644:server-common/…/server/common/serialization/AbstractApiMessageSerde.java,
@@ -17,7 +17,8 @@ import type { Tree, UnknownTag } from './tree.ts';
 import { WireError } from './wire-error.ts';
 import { Writer } from './writer.ts';
 
-export type StoredFamily = 'metadata' | 'group-key' | 'transaction-key' | 'share-key';
+export type KeyFamily = 'group-key' | 'transaction-key' | 'share-key';
+export type StoredFamily = 'metadata' | 'remote-log' | KeyFamily;
 
 export interface DecodedStored extends Decoded {
   readonly message: string;
@@ -25,6 +26,9 @@ export interface DecodedStored extends Decoded {
 }
 
 const frameVersion = 1;
+
+const isFramed = (kind: string): kind is 'metadata' | 'remote-log' =>
+  kind === 'metadata' || kind === 'remote-log';
 
 /** Whether the message is led by a type or version when it is stored. */
 const isStoredKind = (kind: string): boolean =>
@@ -41,7 +45,7 @@ function messageOfType(family: StoredFamily, type: number): { name: string; vers
 }
 
 /** Whether the key says what it is and is of no type that is known here: one of a later release. */
-export function isOfUnknownType(family: Exclude<StoredFamily, 'metadata'>, key: Uint8Array): boolean {
+export function isOfUnknownType(family: KeyFamily, key: Uint8Array): boolean {
   if (key.length < 2) return false;
   return findMessage(family, new DataView(key.buffer, key.byteOffset).getInt16(0)) === undefined;
 }
@@ -59,7 +63,7 @@ function findMessage(family: StoredFamily, type: number): { name: string; versio
 /** Reads a stored metadata record or a stored key, which says itself what it is. */
 export function decodeStored(family: StoredFamily, bytes: Uint8Array): DecodedStored {
   const reader = new Reader(bytes);
-  if (family !== 'metadata') {
+  if (!isFramed(family)) {
     const { name, version } = messageOfType(family, reader.int16());
     return { message: name, version, ...decodeMessage(name, version, bytes, { start: reader.at }) };
   }
@@ -73,7 +77,7 @@ export function decodeStored(family: StoredFamily, bytes: Uint8Array): DecodedSt
 /** Reads a stored value, or a stored record of a message that is named. */
 export function decodeStoredAs(name: string, bytes: Uint8Array): DecodedStored {
   const { kind } = messageOf(name);
-  if (kind === 'metadata') return expectName(name, decodeStored('metadata', bytes));
+  if (isFramed(kind)) return expectName(name, decodeStored(kind, bytes));
   const reader = new Reader(bytes);
   const lead = reader.int16();
   const version = kind.endsWith('-key') ? keyVersion(name, lead) : lead;
@@ -103,7 +107,7 @@ export function encodeStored(
   const body = encodeMessage(name, version, tree, unknownTags === undefined ? {} : { unknownTags });
   const { kind, apiKey } = messageOf(name);
   const lead = new Writer();
-  if (kind === 'metadata') {
+  if (isFramed(kind)) {
     for (const each of [frameVersion, apiKey ?? 0, version]) lead.uvarint(each);
   } else if (isStoredKind(kind)) {
     lead.int16(kind.endsWith('-key') && version === 0 ? (apiKey ?? version) : version);

@@ -28,7 +28,11 @@ export function renderBadge({ header, summary, footer, cases }: Report): string 
     schemaVersion: 1,
     label: `Kafka ${release} ${profiles.join(', ')}`,
     message: `${met}/${met + violated} tested requirements${ending}`,
-    color: colourOf(violated > known || summary.exitCode === 1, isPartial || summary.exitCode !== 0, known > 0),
+    color: colourOf(
+      violated > known || summary.exitCode === 1,
+      isPartial || summary.exitCode !== 0,
+      known > 0,
+    ),
   });
 }
 

@@ -67,6 +67,9 @@ export function headline(report: Report): {
   if (exitCode === 2)
     return { tone: 'unsure', text: `${passed} requirements hold; others could not be decided.` };
   if (known > 0)
-    return { tone: 'unsure', text: `${passed} requirements hold; known faults of this release violate ${known}.` };
+    return {
+      tone: 'unsure',
+      text: `${passed} requirements hold; known faults of this release violate ${known}.`,
+    };
   return { tone: 'good', text: `All ${passed} checked requirements hold.` };
 }
