@@ -1,5 +1,5 @@
 /**
- * The Fetch API: reads the partitions of a request or waits for records. Records leave as regions of segment files.
+ * The Fetch API: reads the partitions of a request or waits for records. Local records leave as regions of segment files.
  *
  * Shape   a handler made for the replicas of one node.
  * Units   `maxWaitMs` from the turn that read first.
@@ -31,6 +31,7 @@ import {
 import { limitedTo, responseBytes } from '../fetch/fetch-quota.ts';
 import { noteFollower } from '../fetch/note-follower.ts';
 import type { PartitionResult } from '../fetch/read-partition.ts';
+import { RemoteFetch } from '../fetch/remote-fetch.ts';
 import { heldBack, recordSent } from '../fetch/throttled-followers.ts';
 import { FetchSessions, type SessionAnswer } from '../fetch-sessions/fetch-sessions.ts';
 import { SessionCache } from '../fetch-sessions/session-cache.ts';
@@ -54,6 +55,7 @@ export function fetchHandler({
   compression,
   random,
   quotas,
+  remoteReader,
 }: PartitionContext): ApiHandler<'Fetch'> {
   // Release 4.3 serves no consumer that needs older formats.
   const convert = config().layers.release === '3.9.2' ? downConversion(replicas, compression) : undefined;
@@ -101,6 +103,13 @@ export function fetchHandler({
         apiVersion >= LEADER_SINCE_VERSION ? new LeaderHints(replicas, image(), listenerName) : undefined;
       respond.answer(answerOf(session.answer([...fitted.results, ...unknown]), params.isolation, hints));
     };
+    if (remoteReader !== undefined && outcome.results.some(({ isRemote }) => isRemote)) {
+      const fetch = { replicas, params, targets: known, answer };
+      if (RemoteFetch.begin(fetch, outcome, remoteReader, now)) {
+        releaseAll(outcome);
+        return;
+      }
+    }
     if (!mustWait(params, outcome)) {
       answer(outcome, now);
       return;

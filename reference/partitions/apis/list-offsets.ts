@@ -2,17 +2,26 @@
  * The ListOffsets API.
  *
  * Shape   a handler made for the replicas of one node.
- * Units   none of its own.
+ * Units   `timeoutMs` limits the wait for the remote tier.
  * Errors  42 for a partition that is asked for twice; −1 everywhere for an isolation level that does not
  *         exist.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleListOffsetRequest
  */
 
 import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { later } from '../../core/base/ids.ts';
+import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { ApiHandler } from '../../network/requests/define-api.ts';
 import { accessOf } from '../../security/authorization/access.ts';
-import { listOffset, type OffsetAnswer, offsetError } from '../offsets/list-offsets.ts';
+import { type AnswerOf, DelayedOffsets } from '../offsets/delayed-offsets.ts';
+import {
+  isRemoteLookup,
+  listOffset,
+  type OffsetAnswer,
+  offsetError,
+  type RemoteLookup,
+} from '../offsets/list-offsets.ts';
 import { oldStyleOffsets } from '../offsets/old-style-offsets.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import type { PartitionContext } from './partition-context.ts';
@@ -22,7 +31,11 @@ type Answer = Draft<Messages['ListOffsetsResponse']>;
 
 const READ_COMMITTED = 1;
 
-export function listOffsetsHandler({ replicas }: PartitionContext): ApiHandler<'ListOffsets'> {
+export function listOffsetsHandler({
+  replicas,
+  config,
+  remoteReader,
+}: PartitionContext): ApiHandler<'ListOffsets'> {
   return (request, respond, now) => {
     const { body, apiVersion: version } = request;
     const mayDescribe = (topic: string): boolean => accessOf(request).allows('Describe', 'Topic', topic);
@@ -34,7 +47,7 @@ export function listOffsetsHandler({ replicas }: PartitionContext): ApiHandler<'
     const answers = (
       topic: string,
       entry: ListOffsetsRequest['topics'][0]['partitions'][0],
-    ): OffsetAnswer => {
+    ): OffsetAnswer | RemoteLookup => {
       if (body.isolationLevel !== 0 && body.isolationLevel !== READ_COMMITTED) {
         return offsetError(errorCodes.UNKNOWN_SERVER_ERROR);
       }
@@ -51,15 +64,41 @@ export function listOffsetsHandler({ replicas }: PartitionContext): ApiHandler<'
         readCommitted: body.isolationLevel === READ_COMMITTED,
       });
     };
-    const topics = body.topics.map(({ name, partitions }) => ({
-      name,
-      partitions: partitions.map((entry) => ({
-        partitionIndex: entry.partitionIndex,
-        ...shownTo(version, answers(name, entry)),
-      })),
-    }));
-    respond.answer({ throttleTimeMs: 0, topics });
+    const found = body.topics.map(({ name, partitions }) => partitions.map((entry) => answers(name, entry)));
+    const answer = (answerOf: AnswerOf): void => respond.answer(responseOf(body, version, found, answerOf));
+    const lookups = remoteReader === undefined ? [] : found.flat().filter(isRemoteLookup);
+    if (remoteReader === undefined || lookups.length === 0) {
+      answer(() => offsetError(errorCodes.REPLICA_NOT_AVAILABLE));
+      return;
+    }
+    const deadline = later(now.monotonicMs, body.timeoutMs > 0 ? body.timeoutMs : defaultTimeoutMs(config()));
+    const keys = lookups.map(({ partition }) => partition.key);
+    const waiting = new DelayedOffsets(replicas, remoteReader, lookups, deadline, answer);
+    replicas.fetches.tryCompleteElseWatch(waiting, keys, now);
   };
+}
+
+const TIMEOUT_SETTING = 'remote.list.offsets.request.timeout.ms';
+
+/** For requests before version 10. Release 3.9 has no setting for it. */
+const defaultTimeoutMs = (config: BrokerConfig): number =>
+  config.number(config.definition(TIMEOUT_SETTING) === undefined ? 'request.timeout.ms' : TIMEOUT_SETTING);
+
+/** `found` has an entry for each partition of the request. */
+function responseOf(
+  request: ListOffsetsRequest,
+  version: number,
+  found: readonly (readonly (OffsetAnswer | RemoteLookup)[])[],
+  answerOf: AnswerOf,
+): Answer {
+  const topics = request.topics.map(({ name, partitions }, topic) => ({
+    name,
+    partitions: found[topic]!.map((one, index) => ({
+      partitionIndex: partitions[index]!.partitionIndex,
+      ...shownTo(version, isRemoteLookup(one) ? answerOf(one) : one),
+    })),
+  }));
+  return { throttleTimeMs: 0, topics };
 }
 
 /** Version 0 knows no duplicates and no isolation: each partition has its list. */

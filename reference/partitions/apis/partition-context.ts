@@ -7,6 +7,7 @@ import type { Random } from '../../core/ports/random.ts';
 import type { ClientQuotas } from '../../security/quotas/client-quotas.ts';
 import type { TransactionGate } from '../produce/transactional.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
+import type { RemoteReader } from '../tiered/remote-reader.ts';
 
 export interface PartitionContext {
   readonly replicas: ReplicaManager;
@@ -18,4 +19,6 @@ export interface PartitionContext {
   readonly random: Random;
   readonly admission: TransactionGate;
   readonly quotas: ClientQuotas;
+  /** Of a broker with tiered storage. */
+  readonly remoteReader?: RemoteReader | undefined;
 }

@@ -18,7 +18,7 @@ import {
   TOPIC_IDS_SINCE_VERSION,
   targetsOf,
 } from '../fetch/fetch-params.ts';
-import type { PartitionResult } from '../fetch/read-partition.ts';
+import { type PartitionResult, releaseRecords } from '../fetch/read-partition.ts';
 import { type FetchSession, FIRST_EPOCH, nextEpoch } from './fetch-session.ts';
 import type { SessionCache } from './session-cache.ts';
 
@@ -121,7 +121,7 @@ function incremental(session: FetchSession): SessionFetch['answer'] {
         sessionId: id,
         results: results.filter((one) => session.report(one)),
       };
-    for (const result of results) result.records?.release();
+    for (const result of results) releaseRecords(result);
     return { errorCode: errorCodes.INVALID_FETCH_SESSION_EPOCH, sessionId: id, results: [] }; // FSN-014
   };
 }

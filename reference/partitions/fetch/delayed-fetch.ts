@@ -11,6 +11,7 @@ import type { MonotonicMs } from '../../core/base/ids.ts';
 import { offset } from '../../core/base/ids.ts';
 import type { DelayedOperation } from '../../core/purgatory/purgatory.ts';
 import { isLogError } from '../../storage/log/log-results.ts';
+import type { PartitionLog } from '../../storage/log/partition-log.ts';
 import { Partition } from '../replication/partition.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import { type FetchOutcome, readAll } from './fetch.ts';
@@ -19,6 +20,9 @@ import { boundOf, servingPartition } from './read-partition.ts';
 
 /** More than any segment holds: the whole of what there is gets counted. */
 const EVERYTHING = Number.MAX_SAFE_INTEGER;
+
+const isOnlyRemote = (log: PartitionLog, at: number): boolean =>
+  at < log.localLogStartOffset && at >= log.logStartOffset;
 
 export class DelayedFetch implements DelayedOperation {
   readonly deadline: MonotonicMs;
@@ -81,6 +85,8 @@ export class DelayedFetch implements DelayedOperation {
     seen.bytes = 0;
     if (bound < target.fetchOffset) return partition.log.logEndOffset < target.fetchOffset ? 'changed' : 0;
     if (bound === target.fetchOffset) return 0;
+    // Its remote read could not begin, because of the quota or the number of reads: the consumer asks again afterwards.
+    if (isOnlyRemote(partition.log, target.fetchOffset) && !isFollower(this.#params)) return 0;
     if (this.#params.minBytes <= 1) return 1; // One record is more than that: no need to look how long it is.
     const read = partition.log.read(offset(target.fetchOffset), {
       maxBytes: EVERYTHING,

@@ -11,12 +11,12 @@
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Compression } from '../../core/ports/codecs.ts';
-import { convertRegion } from '../../storage/legacy/converted-region.ts';
+import { convertRegion, sourceOf } from '../../storage/legacy/converted-region.ts';
 import type { PartitionLog } from '../../storage/log/partition-log.ts';
 import { Partition } from '../replication/partition.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import type { FetchOutcome } from './fetch.ts';
-import { type PartitionResult, shownTo } from './read-partition.ts';
+import { type PartitionResult, releaseRecords, shownTo } from './read-partition.ts';
 
 /** From this version on a consumer reads format 2. */
 const BATCHES_SINCE_VERSION = 4;
@@ -47,8 +47,9 @@ export function downConversion(replicas: ReplicaManager, compression: Compressio
 
   /** The first batch is read here, so that a disk may fail here too. */
   function converted(result: PartitionResult, { logDir }: PartitionLog, version: number): PartitionResult {
-    const { records: source, target } = result;
-    if (source === undefined) return result;
+    const { records: part, target } = result;
+    if (part === undefined) return result;
+    const source = part instanceof Uint8Array ? sourceOf(part) : part;
     const format = version < TIMESTAMPS_SINCE_VERSION ? 0 : 1; // OLD-012
     const records = logDir.guard(() =>
       convertRegion(source, { format, fetchOffset: target.fetchOffset }, compression),
@@ -60,7 +61,7 @@ export function downConversion(replicas: ReplicaManager, compression: Compressio
 
 /** The partition in error; what was read for it is let go. */
 function refused(result: PartitionResult, errorCode: number): PartitionResult {
-  result.records?.release();
+  releaseRecords(result);
   const nowhere = { highWatermark: -1, lastStableOffset: -1, logStartOffset: -1 };
   return { ...result, ...nowhere, errorCode, records: undefined };
 }

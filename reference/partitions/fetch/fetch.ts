@@ -12,7 +12,13 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import { type AskedPartition, type FetchParams, type FetchTarget, hasTopic } from './fetch-params.ts';
-import { failed, type PartitionResult, readPartition } from './read-partition.ts';
+import {
+  failed,
+  type PartitionResult,
+  type RemoteAnswer,
+  readPartition,
+  releaseRecords,
+} from './read-partition.ts';
 
 /** From this version on limits give way to one batch (KIP-74). */
 const PROGRESS_SINCE_VERSION = 3;
@@ -51,13 +57,15 @@ export function sortTargets(
 }
 
 /**
- * Reads everything that is asked for, within the limits. `note` is told each result at once.
+ * Reads everything that is asked for, within the limits. `note` is told each result at once. `remote` has what was read
+ * from the remote tier for this request.
  */
 export function readAll(
   replicas: ReplicaManager,
   params: FetchParams,
   targets: readonly FetchTarget[],
   note?: (result: PartitionResult) => void,
+  remote?: ReadonlyMap<FetchTarget, RemoteAnswer>,
 ): FetchOutcome {
   let bytes = 0;
   const results: PartitionResult[] = [];
@@ -68,7 +76,7 @@ export function readAll(
       // FET-004: the first partition with records, and no other. OLD-020: before version 3 none.
       minOneBatch: bytes === 0 && params.version >= PROGRESS_SINCE_VERSION,
     };
-    const result = readPartition(replicas, target, params, limits);
+    const result = readPartition(replicas, target, params, limits, remote?.get(target));
     bytes += result.records?.length ?? 0; // FET-015: the bytes of the segment go out as they lie there.
     results.push(result);
     note?.(result);
@@ -90,5 +98,5 @@ export function mustWait(params: FetchParams, outcome: FetchOutcome): boolean {
 
 /** Lets go of the segments that the results hold. */
 export function releaseAll(outcome: FetchOutcome): void {
-  for (const result of outcome.results) result.records?.release();
+  for (const result of outcome.results) releaseRecords(result);
 }

@@ -2,17 +2,19 @@
  * One partition of a Fetch: the checks in Kafka's order, then the bytes.
  *
  * Shape   a function from target and limits to a result; the bytes are a region of a segment file and are
- *         never held here.
+ *         never held here. For an offset in the remote tier they are given by the caller.
  * Units   offsets count records; limits are bytes.
  * Errors  error codes as values; a partition in error shows −1 for every offset.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#readFromLog,
  *         kafka/cluster/Partition.scala#fetchRecords
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { leaderEpoch, type Offset, offset, ZERO_UUID } from '../../core/base/ids.ts';
-import type { FileRegion } from '../../core/ports/network.ts';
-import { isLogError } from '../../storage/log/log-results.ts';
+import { type LeaderEpoch, leaderEpoch, type Offset, offset, ZERO_UUID } from '../../core/base/ids.ts';
+import type { OutgoingPart } from '../../core/ports/network.ts';
+import { isLogError, type LogError } from '../../storage/log/log-results.ts';
+import type { PartitionLog } from '../../storage/log/partition-log.ts';
 import type { AbortedTransaction } from '../../storage/markers/aborted-transaction.ts';
+import { type RemoteRecords, withinLimit } from '../../storage/tiered/read-remote.ts';
 import { Partition } from '../replication/partition.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import {
@@ -35,12 +37,26 @@ export interface PartitionResult {
   readonly highWatermark: number;
   readonly lastStableOffset: number;
   readonly logStartOffset: number;
-  readonly records: FileRegion | undefined;
+  readonly records: OutgoingPart | undefined;
   /** For read_committed: the aborted transactions with records in `records`. */
   readonly aborted: readonly AbortedTransaction[];
   readonly diverging: DivergingEpoch | undefined;
   /** Where the consumer should read instead. */
   readonly preferredReplica?: number | undefined;
+  /** The offset is only in the remote tier, and its records have not been read. */
+  readonly isRemote?: boolean;
+}
+
+/** What a remote read has brought, and the state of the replica when it began. */
+export interface RemoteAnswer {
+  readonly log: PartitionLog;
+  readonly leaderEpoch: LeaderEpoch;
+  readonly outcome: RemoteRecords | LogError;
+}
+
+/** Lets go of the segment that a result holds. */
+export function releaseRecords({ records }: PartitionResult): void {
+  if (!(records instanceof Uint8Array)) records?.release();
 }
 
 type Writable<T> = { -readonly [Field in keyof T]: T[Field] };
@@ -87,6 +103,7 @@ export function readPartition(
   target: FetchTarget,
   params: FetchParams,
   limits: Limits,
+  remote?: RemoteAnswer,
 ): PartitionResult {
   const partition = servingPartition(replicas, target, params);
   if (!(partition instanceof Partition)) return partition;
@@ -110,7 +127,7 @@ export function readPartition(
     result.preferredReplica = partition.closestReplica(clientRack, target.fetchOffset);
   if (result.preferredReplica !== undefined) return result;
   const upperBoundOffset = boundOf(partition, params); // FET-003, FET-036
-  const { fetchOffset } = target;
+  const fetchOffset = behindGap(partition, target, remote);
   if (fetchOffset < 0) return failed(target, errorCodes.OFFSET_OUT_OF_RANGE); // FET-001
   if (fetchOffset === upperBoundOffset && fetchOffset >= result.logStartOffset) return result; // The client has everything.
   const maxBytes = Math.min(target.maxBytes, limits.bytesLeft);
@@ -122,7 +139,21 @@ export function readPartition(
     minOneBatch: limits.minOneBatch, // FET-004
     upperBoundOffset,
   });
-  if (isLogError(read)) return failed(target, shownTo(params.version, read.error));
+  if (isLogError(read)) {
+    if (read.error !== errorCodes.OFFSET_MOVED_TO_TIERED_STORAGE)
+      return failed(target, shownTo(params.version, read.error)); // TIR-021
+    if (isFollower(params)) return { ...result, errorCode: read.error, lastStableOffset: -1 }; // TIR-041
+    if (fetchOffset > upperBoundOffset) return result;
+    const outcome = outcomeOf(partition, remote);
+    if (outcome === undefined) return { ...result, isRemote: true }; // TIR-020, TIR-022
+    if (isLogError(outcome)) return failed(target, remoteError(params, outcome)); // TIR-036
+    const { batches } = withinLimit(outcome.batches, {
+      maxBytes,
+      minOneBatch: limits.minOneBatch,
+      upperBoundOffset,
+    });
+    return batches.length === 0 ? result : { ...result, records: batches, aborted: outcome.aborted };
+  }
   if (read.firstBatchIncomplete) {
     read.region?.release(); // FET-006: part of a first batch is no batch; the client comes back.
     return result;
@@ -137,6 +168,29 @@ export function readPartition(
   result.aborted = aborted;
   return result;
 }
+
+/** A remote read counts only for the log and the leader epoch in which it began. */
+const outcomeOf = (
+  partition: Partition,
+  remote: RemoteAnswer | undefined,
+): RemoteAnswer['outcome'] | undefined =>
+  remote?.log === partition.log && remote.leaderEpoch === partition.leaderEpoch ? remote.outcome : undefined;
+
+/** The offset to read from: a later one if the remote tier has found no batch before it. @requirement TIR-027 */
+function behindGap(
+  partition: Partition,
+  { fetchOffset }: FetchTarget,
+  remote: RemoteAnswer | undefined,
+): number {
+  if (remote === undefined || fetchOffset < partition.log.logStartOffset) return fetchOffset;
+  const outcome = outcomeOf(partition, remote);
+  const isGap = outcome !== undefined && !isLogError(outcome) && outcome.batches.length === 0;
+  return isGap ? outcome.nextOffset : fetchOffset;
+}
+
+/** Consumers do not expect error 7 for a partition of a Fetch. */
+const remoteError = ({ version }: FetchParams, { error }: LogError): number =>
+  error === errorCodes.REQUEST_TIMED_OUT ? errorCodes.UNKNOWN_SERVER_ERROR : shownTo(version, error);
 
 /** Up to where this client may see. @requirement MARK-003 */
 export function boundOf(partition: Partition, params: FetchParams): Offset {

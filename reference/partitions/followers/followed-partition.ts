@@ -15,9 +15,13 @@ import type { Now } from '../../core/base/actor.ts';
 import { assert } from '../../core/base/assert.ts';
 import { type LeaderEpoch, leaderEpoch, type MonotonicMs, type Offset, offset } from '../../core/base/ids.ts';
 import type { PartitionData } from '../../core/protocol/generated/FetchResponse.ts';
+import type { EpochEndOffset } from '../../core/protocol/generated/OffsetForLeaderEpochResponse.ts';
 import type { Int64 } from '../../core/protocol/int64.ts';
+import { isLogError, type LogError } from '../../storage/log/log-results.ts';
 import type { PartitionLog } from '../../storage/log/partition-log.ts';
+import type { StateAfterSegment } from '../../storage/tiered/state-after-segment.ts';
 import type { Partition } from '../replication/partition.ts';
+import type { RemoteStart, StartStep } from './remote-start.ts';
 
 /** What an answer has done: the log was truncated, must wait before it asks again, or is not followed any more. */
 export type Effect = 'progress' | 'nothing-new' | 'truncated' | 'retry' | 'stopped';
@@ -45,6 +49,8 @@ export class FollowedPartition {
   #isInSync = false;
   /** The leader does not have the log end offset of this follower: which of its ends is asked for. */
   #missing: typeof LATEST | typeof EARLIEST | undefined;
+  /** The leader has the log end offset of this follower only in the remote tier. */
+  #remoteStart: RemoteStart | undefined;
 
   constructor(partition: Partition, epoch: LeaderEpoch, readyAt: MonotonicMs) {
     this.partition = partition;
@@ -62,7 +68,13 @@ export class FollowedPartition {
 
   /** The timestamp to ask ListOffsets for; `undefined` while Fetch is the next request. */
   get missingEnd(): number | undefined {
-    return this.#missing;
+    const step = this.startStep;
+    return step?.asks === 'offset' ? step.timestamp : this.#missing;
+  }
+
+  /** Set while the follower looks for its start in the remote tier, and does not fetch. */
+  get startStep(): StartStep | undefined {
+    return this.#remoteStart?.step;
   }
 
   /** The first thing that a follower of this epoch does. Without epochs in its log it can trust only what was committed. */
@@ -118,6 +130,9 @@ export class FollowedPartition {
     now: Now,
   ): Effect {
     this.#assertFollows();
+    const start = this.#remoteStart;
+    if (start !== undefined)
+      return this.#continueStart(errorCode, () => isOffset(found) && start.foundOffset(found));
     if (errorCode !== errorCodes.NONE) return this.#failed(errorCode);
     if (!isOffset(found)) return 'retry';
     const asked = this.#missing;
@@ -131,6 +146,34 @@ export class FollowedPartition {
     if (found <= logEndOffset) return 'progress';
     const refused = this.#log.restartAt(offset(found), now); // REP-002
     return refused === undefined ? 'truncated' : 'stopped';
+  }
+
+  /** The answer to a Fetch was error 109. */
+  startFromRemote(start: RemoteStart): Effect {
+    this.#remoteStart = start;
+    this.#isInSync = false;
+    return 'progress';
+  }
+
+  /** The answer to OffsetForLeaderEpoch. */
+  foundEpochEnd(found: EpochEndOffset): Effect {
+    return this.#continueStart(found.errorCode, () => this.#remoteStart?.foundEpochEnd(found) === true);
+  }
+
+  /** The answer of the remote tier: the log begins again after the segment. @requirement TIR-042 TIR-043 */
+  foundState(state: StateAfterSegment | LogError, now: Now): Effect {
+    this.#assertFollows();
+    const { logStartOffset } = this.#remoteStart!;
+    this.#remoteStart = undefined;
+    if (isLogError(state)) return 'retry';
+    const refused = this.#log.restartAtLocalStart({ ...state, logStartOffset }, now);
+    return refused === undefined ? 'truncated' : this.#failed(refused.error);
+  }
+
+  #continueStart(errorCode: number, step: () => boolean): Effect {
+    if (errorCode === errorCodes.NONE && step()) return 'progress';
+    this.#remoteStart = undefined;
+    return this.#failed(errorCode);
   }
 
   #assertFollows(): void {

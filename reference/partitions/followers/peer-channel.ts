@@ -7,7 +7,7 @@
 import type { Now } from '../../core/base/actor.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 
-export type FollowerApi = 'Fetch' | 'ListOffsets';
+export type FollowerApi = 'Fetch' | 'ListOffsets' | 'OffsetForLeaderEpoch';
 
 export interface PeerChannel {
   /** `answered` is called once. Bytes in the answer are valid only until it returns. */

@@ -1,22 +1,28 @@
 /**
  * Fetches all partitions that one other broker leads.
  *
- * Shape   one request at a time: ListOffsets while a partition has lost its leader's log, else a Fetch of all partitions
+ * Shape   one request at a time: ListOffsets while a partition has lost its leader's log, OffsetForLeaderEpoch while one
+ *         looks for its start in the remote tier, else a Fetch of all partitions
  *         that are ready, in a fetch session. A partition that got records goes behind the others, so that each gets its share of a response.
  * Units   monotonic milliseconds.
  * Errors  a lost connection, and every error of a partition, is followed by a pause of `replica.fetch.backoff.ms`.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/AbstractFetcherThread.scala#doWork; RemoteLeaderEndPoint.scala
  */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
-import { later, type MonotonicMs } from '../../core/base/ids.ts';
+import { later, type MonotonicMs, offset } from '../../core/base/ids.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import type { Messages } from '../../core/protocol/codec.ts';
 import type { PartitionData } from '../../core/protocol/generated/FetchResponse.ts';
+import type { RemoteSegment } from '../../storage/tiered/remote-segment.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import type { ReplicationThrottle } from '../replication/replication-throttle.ts';
+import type { RemoteReader } from '../tiered/remote-reader.ts';
+import type { RemoteTask } from '../tiered/remote-tasks.ts';
 import type { Effect, FollowedPartition } from './followed-partition.ts';
 import { FollowerSession } from './follower-session.ts';
 import type { PeerChannel } from './peer-channel.ts';
+import { RemoteStart } from './remote-start.ts';
 
 /** Requests of Apache Kafka 4.3.1 and 3.9.2 */
 const FETCH_VERSION = 18;
@@ -24,6 +30,9 @@ const FETCH_VERSION_3_9 = 17;
 /** The last version that names topics: for those without an id. */
 const FETCH_VERSION_WITH_NAMES = 12;
 const LIST_OFFSETS_VERSION = 9;
+const LEADER_EPOCH_VERSION = 4;
+/** Release 3.9 does not have this setting. */
+const LAST_TIERED_OFFSET = 'follower.fetch.last.tiered.offset.enable';
 
 export interface FetcherOptions {
   readonly nodeId: number;
@@ -34,6 +43,8 @@ export interface FetcherOptions {
   readonly brokerEpoch: () => number;
   /** Of all fetchers of this node. */
   readonly throttle: ReplicationThrottle;
+  /** Of a broker with tiered storage. */
+  readonly remoteReader?: RemoteReader | undefined;
 }
 
 export class ReplicaFetcher {
@@ -41,6 +52,8 @@ export class ReplicaFetcher {
   /** In the order in which they are asked for. */
   readonly #followed = new Map<string, FollowedPartition>();
   readonly #session = new FollowerSession();
+  /** The partitions that wait for the remote tier, by their keys. The others go on meanwhile. */
+  readonly #downloads = new Map<string, RemoteTask>();
   #isAsking = false;
 
   constructor(options: FetcherOptions) {
@@ -61,27 +74,33 @@ export class ReplicaFetcher {
 
   forget(key: string): void {
     this.#followed.delete(key);
+    this.#downloads.get(key)?.cancel();
+    this.#downloads.delete(key);
   }
 
   close(): void {
-    this.#followed.clear();
+    for (const key of this.#followed.keys()) this.forget(key);
     this.#options.channel.close();
   }
 
   nextDeadline(): MonotonicMs | undefined {
     if (this.#isAsking) return undefined;
     let next: MonotonicMs | undefined;
-    for (const { readyAt } of this.#followed.values())
-      if (next === undefined || readyAt < next) next = readyAt;
+    for (const { readyAt, startStep } of this.#followed.values())
+      if (startStep?.asks !== 'state' && (next === undefined || readyAt < next)) next = readyAt;
     return next;
   }
 
   turn(now: Now): void {
     if (this.#isAsking) return;
     this.#holdBack(now);
-    const ready = [...this.#followed.values()].filter(({ readyAt }) => readyAt <= now.monotonicMs);
+    const ready = [...this.#followed.values()].filter(
+      ({ readyAt, startStep }) => readyAt <= now.monotonicMs && startStep?.asks !== 'state',
+    );
     const lost = ready.filter(({ missingEnd }) => missingEnd !== undefined);
+    const starting = ready.filter(({ startStep }) => startStep?.asks === 'epoch');
     if (lost.length > 0) this.#findEnds(lost, now);
+    else if (starting.length > 0) this.#findEpochEnds(starting, now);
     else if (ready.length > 0) this.#fetch(ready, now);
   }
 
@@ -146,7 +165,9 @@ export class ReplicaFetcher {
       this.#session.doubt(key); // REP-013
       return;
     }
-    effects.set(followed, followed.fetched(data, position.fetchOffset, now));
+    const start = this.#remoteStartOf(followed, data);
+    if (start !== undefined) effects.set(followed, followed.startFromRemote(start));
+    else effects.set(followed, followed.fetched(data, position.fetchOffset, now));
     this.#options.throttle.record(followed.partition.log, data.records?.length ?? 0, now);
   }
 
@@ -180,6 +201,56 @@ export class ReplicaFetcher {
     );
   }
 
+  /** After error 109. A follower that does not know yet that the topic is tiered waits, as after other errors. */
+  #remoteStartOf({ partition }: FollowedPartition, data: PartitionData): RemoteStart | undefined {
+    const { errorCode, logStartOffset } = data;
+    if (errorCode !== errorCodes.OFFSET_MOVED_TO_TIERED_STORAGE) return undefined;
+    const { remoteReader, config } = this.#options;
+    const { log } = partition;
+    if (remoteReader === undefined || !log.config.tiered) return undefined;
+    if (typeof logStartOffset !== 'number' || logStartOffset < 0) return undefined;
+    const isEnabled =
+      config().definition(LAST_TIERED_OFFSET) !== undefined && config().boolean(LAST_TIERED_OFFSET);
+    const skipsAllCopied = isEnabled && log.logStartOffset === log.logEndOffset; // TIR-045
+    return new RemoteStart(offset(logStartOffset), skipsAllCopied, (at) =>
+      remoteReader.segmentsWith(partition, at),
+    );
+  }
+
+  #findEpochEnds(starting: readonly FollowedPartition[], now: Now): void {
+    const { nodeId, channel } = this.#options;
+    const waiting = new Map(starting.map((followed) => [followed.partition.key, followed]));
+    const topics = starting.flatMap(({ partition: { topic, partition }, epoch, startStep }) =>
+      startStep?.asks === 'epoch'
+        ? { topic, partitions: [{ partition, currentLeaderEpoch: epoch, leaderEpoch: startStep.epoch }] }
+        : [],
+    );
+    const answered = (answer: Messages['OffsetForLeaderEpochResponse'] | undefined, then: Now): void => {
+      this.#isAsking = false;
+      const effects = new Map<FollowedPartition, Effect>(starting.map((followed) => [followed, 'retry']));
+      for (const { topic, partitions } of answer?.topics ?? []) {
+        for (const found of partitions) {
+          const followed = waiting.get(`${topic}-${found.partition}`);
+          waiting.delete(`${topic}-${found.partition}`);
+          if (followed !== undefined && this.#isCurrent(followed))
+            effects.set(followed, followed.foundEpochEnd(found));
+        }
+      }
+      this.#apply(effects, then);
+    };
+    this.#isAsking = true;
+    channel.ask('OffsetForLeaderEpoch', LEADER_EPOCH_VERSION, { replicaId: nodeId, topics }, answered, now);
+  }
+
+  #download(followed: FollowedPartition, segment: RemoteSegment): void {
+    const { partition } = followed;
+    const task = this.#options.remoteReader!.stateAfter(partition, segment, (state, now) => {
+      this.#downloads.delete(partition.key);
+      this.#apply(new Map([[followed, followed.foundState(state, now)]]), now);
+    });
+    this.#downloads.set(partition.key, task);
+  }
+
   /** It may be followed in a later epoch, from another broker, or not at all since the request was sent. */
   #isCurrent(followed: FollowedPartition): boolean {
     return this.#followed.get(followed.partition.key) === followed;
@@ -201,6 +272,7 @@ export class ReplicaFetcher {
         this.forget(partition.key);
         this.follow(followed);
         replicas.wake(partition.key, now); // Consumers may read from this follower.
+        if (followed.startStep?.asks === 'state') this.#download(followed, followed.startStep.segment);
       }
     }
     if (truncated.length > 0) replicas.logs.truncated(truncated, now);

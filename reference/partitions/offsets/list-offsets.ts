@@ -1,7 +1,8 @@
 /**
  * ListOffsets: where a partition begins and ends, and which record is the first of a time.
  *
- * Shape   one function for one partition; the special timestamps are a table of versions.
+ * Shape   one function for one partition; the special timestamps are a table of versions. A lookup by time in
+ *         a log with remote records is left to the caller, who continues with `afterRemoteLookup`.
  * Units   offsets count records; timestamps are wall milliseconds; −1 is "none".
  * Errors  error codes as values. "No such record" is no error: offset and timestamp are −1.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#fetchOffset,
@@ -54,6 +55,15 @@ export interface OffsetAnswer {
   readonly leaderEpoch: number;
 }
 
+/** A lookup by time that must begin in the remote tier. */
+export interface RemoteLookup {
+  readonly partition: Partition;
+  readonly query: OffsetQuery;
+}
+
+export const isRemoteLookup = (answer: OffsetAnswer | RemoteLookup): answer is RemoteLookup =>
+  'query' in answer;
+
 const NOTHING: OffsetAnswer = {
   errorCode: errorCodes.NONE,
   timestamp: -1,
@@ -67,7 +77,7 @@ export const offsetError = (errorCode: number): OffsetAnswer => ({ ...NOTHING, e
 /**
  * Answers for one partition.
  */
-export function listOffset(replicas: ReplicaManager, query: OffsetQuery): OffsetAnswer {
+export function listOffset(replicas: ReplicaManager, query: OffsetQuery): OffsetAnswer | RemoteLookup {
   // LOF-006
   if (!isKnownTimestamp(query.timestamp, query.version)) return offsetError(errorCodes.UNSUPPORTED_VERSION);
   const partition = replicas.find(query.topic, query.partition);
@@ -79,19 +89,52 @@ export function listOffset(replicas: ReplicaManager, query: OffsetQuery): Offset
       if (isUncertain(partition, query)) return notAvailable(query); // GUA-022
       // LOF-001, LOF-009
       return { ...NOTHING, offset: boundOf(partition, query), leaderEpoch: partition.leaderEpoch };
-    case EARLIEST_TIMESTAMP:
-    case EARLIEST_LOCAL_TIMESTAMP: {
+    case EARLIEST_TIMESTAMP: {
       const { logStartOffset, earliestEpoch } = partition.log;
-      return { ...NOTHING, offset: logStartOffset, leaderEpoch: earliestEpoch }; // LOF-002, LOF-012
+      return { ...NOTHING, offset: logStartOffset, leaderEpoch: earliestEpoch }; // LOF-002, TIR-028
     }
+    case EARLIEST_LOCAL_TIMESTAMP:
+      return offsetAnswer(partition, partition.log.localLogStartOffset); // LOF-012, TIR-029, TIR-042
     case MAX_TIMESTAMP:
       return recordAnswer(partition.log.maxTimestampRecord(), partition, query); // LOF-005
     case LATEST_TIERED_TIMESTAMP:
     case EARLIEST_PENDING_UPLOAD_TIMESTAMP:
+      if (partition.log.config.tiered) return copiedBoundary(partition, query);
       return NOTHING; // LOF-012: no record lies in a remote storage, and none is to go there.
-    default:
-      return recordByTime(partition, query);
+    default: {
+      const { logStartOffset, localLogStartOffset } = partition.log;
+      return logStartOffset < localLogStartOffset ? { partition, query } : recordByTime(partition, query); // TIR-031
+    }
   }
+}
+
+/** The answer when the remote tier has been searched: its record, or else a local one. */
+export function afterRemoteLookup(
+  replicas: ReplicaManager,
+  { partition, query }: RemoteLookup,
+  found: TimestampedOffset | LogError | undefined,
+): OffsetAnswer {
+  const current = replicas.find(query.topic, query.partition);
+  if (current !== partition)
+    return offsetError(current instanceof Partition ? errorCodes.NOT_LEADER_OR_FOLLOWER : current);
+  const refused = partition.checkLeader(query.currentLeaderEpoch);
+  if (refused !== errorCodes.NONE) return offsetError(refused);
+  return found === undefined ? recordByTime(partition, query) : recordAnswer(found, partition, query); // TIR-034
+}
+
+const offsetAnswer = ({ log }: Partition, offset: number): OffsetAnswer => ({
+  ...NOTHING,
+  offset,
+  leaderEpoch: log.epochAt(offset) ?? NO_LEADER_EPOCH, // TIR-033
+});
+
+/** The last offset that was copied (−5), or the first one that is still to be copied (−6). */
+function copiedBoundary(partition: Partition, query: OffsetQuery): OffsetAnswer {
+  const { highestCopiedOffset, logStartOffset, localLogStartOffset } = partition.log;
+  if (query.timestamp === LATEST_TIERED_TIMESTAMP) return offsetAnswer(partition, highestCopiedOffset); // TIR-029
+  const pending = Math.max(highestCopiedOffset + 1, logStartOffset); // TIR-030
+  const isUnknown = pending < localLogStartOffset; // The metadata has not been read yet.
+  return isUnknown || pending >= boundOf(partition, query) ? NOTHING : offsetAnswer(partition, pending);
 }
 
 function recordByTime(partition: Partition, query: OffsetQuery): OffsetAnswer {

@@ -61,8 +61,8 @@ interface DatedOffset {
 /** Where each segment begins and when it was last written; at last the end of the log, now. */
 function datedOffsets({ log }: Partition, wallMs: number): DatedOffset[] {
   const { segments, logStartOffset, logEndOffset } = log;
-  const dated = segments.map((segment) => ({
-    offset: Math.max(segment.baseOffset, logStartOffset),
+  const dated = segments.map((segment, index) => ({
+    offset: index === 0 ? logStartOffset : Math.max(segment.baseOffset, logStartOffset), // TIR-028
     atMs: segment.modifiedAtMs,
   }));
   const active = segments.at(-1);

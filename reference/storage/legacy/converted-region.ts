@@ -24,12 +24,32 @@ import { type Demand, downConvert, type Inconvertible } from './down-convert.ts'
 
 const NOTHING = new Uint8Array(0);
 
+/** A region that is only read. */
+export interface ConversionSource extends Omit<FileRegion, 'file'> {
+  readonly file: Pick<DiskFile, 'path' | 'read'>;
+}
+
+/** Batches that came from the remote tier. */
+export function sourceOf(bytes: Uint8Array): ConversionSource {
+  const read = (position: number, into: Uint8Array): number => {
+    const part = bytes.subarray(position, position + into.length);
+    into.set(part);
+    return part.length;
+  };
+  return {
+    file: { path: 'remote segment', read },
+    position: 0,
+    length: bytes.length,
+    release: () => undefined,
+  };
+}
+
 /**
  * The region as the consumer can read it; `undefined` where it holds no whole batch. The source is released with
  * the answer, and here where there is none.
  */
 export function convertRegion(
-  source: FileRegion,
+  source: ConversionSource,
   demand: Demand,
   compression: Compression,
 ): FileRegion | Inconvertible | undefined {
@@ -52,13 +72,13 @@ export function convertRegion(
 /** Converts the batches of a region in their order. */
 class ConvertedBatches {
   sawBatch = false;
-  readonly #source: FileRegion;
+  readonly #source: ConversionSource;
   readonly #demand: Demand;
   readonly #compression: Compression;
   readonly #header = new Uint8Array(HEADER_UP_TO_MAGIC_BYTES);
   #at = 0;
 
-  constructor(source: FileRegion, demand: Demand, compression: Compression) {
+  constructor(source: ConversionSource, demand: Demand, compression: Compression) {
     this.#source = source;
     this.#demand = demand;
     this.#compression = compression;

@@ -1,0 +1,100 @@
+/**
+ * Reads the batches of a remote segment from an offset on, by ranges of its object.
+ *
+ *     const walk = yield* SegmentWalk.from(tiered, segment, offset);
+ *     const batches = yield* walk.next(maxBytes);
+ *
+ * Shape   every batch that it returns is whole and checked. The segment ends at the size in its metadata.
+ * Units   positions and sizes are bytes.
+ * Errors  `RemoteFault` at the first batch that is lost or damaged, after the batches before it were returned.
+ * Source  kafka@3.9:core/src/main/java/kafka/log/remote/RemoteLogManager.java#findFirstBatch
+ */
+import { LOG_OVERHEAD_BYTES, sizeInBytes } from '../../core/records/batch-header.ts';
+import { type BatchBoundary, lastOffsetAt, soundEnd } from './checked-batches.ts';
+import { cachedName } from './index-cache.ts';
+import { positionHint } from './remote-indexes.ts';
+import type { RemoteSegment } from './remote-segment.ts';
+import { getObject, objectFault, type RemoteFault, type RemoteWork } from './remote-work.ts';
+import type { TieredLog } from './tiered-log.ts';
+
+/** One range is no longer than this, unless one batch is. */
+export const LARGEST_RANGE_BYTES = 8 * 1024 * 1024;
+/** Above the default of `socket.request.max.bytes`. A damaged length must not decide how much memory is taken. */
+const LARGEST_BATCH_BYTES = 128 * 1024 * 1024;
+
+export class SegmentWalk {
+  readonly #tiered: TieredLog;
+  readonly #segment: RemoteSegment;
+  readonly #from: number;
+  #at: BatchBoundary;
+  #skippedBytes = 0;
+  /** The position is from the index, and the batch there has not been seen yet. */
+  #isHinted = false;
+
+  private constructor(tiered: TieredLog, segment: RemoteSegment, from: number) {
+    this.#tiered = tiered;
+    this.#segment = segment;
+    this.#from = from;
+    this.#at = { position: 0, nextOffset: segment.startOffset };
+  }
+
+  /** A walk that begins with the first batch that ends at or after the offset. */
+  static *from(tiered: TieredLog, segment: RemoteSegment, from: number): RemoteWork<SegmentWalk> {
+    const walk = new SegmentWalk(tiered, segment, from);
+    const known = tiered.memory.positionOf(segment, from);
+    if (known !== undefined) {
+      walk.#at = { position: known, nextOffset: from };
+      return walk;
+    }
+    const { position, skippedBytes } = yield* positionHint(tiered, segment, from);
+    walk.#at = { position, nextOffset: segment.startOffset };
+    walk.#skippedBytes = skippedBytes;
+    walk.#isHinted = position > 0;
+    return walk;
+  }
+
+  /** Where the batches that `next` has returned end. */
+  get position(): number {
+    return this.#at.position;
+  }
+
+  /** At least one batch, and about so many bytes. Nothing at the end of the segment. */
+  *next(wantedBytes: number): RemoteWork<Uint8Array> {
+    while (this.#at.position < this.#segment.sizeBytes) {
+      const batches = yield* this.#readBatches(
+        Math.min(this.#skippedBytes + wantedBytes, LARGEST_RANGE_BYTES),
+      );
+      let first = 0;
+      while (first < batches.length && lastOffsetAt(batches, first) < this.#from)
+        first += sizeInBytes(batches, first);
+      if (this.#isHinted && first === 0) throw this.#fault('index', 'does not fit the segment');
+      this.#isHinted = false;
+      if (first < batches.length) {
+        this.#skippedBytes = 0;
+        return batches.subarray(first);
+      }
+    }
+    return new Uint8Array(0);
+  }
+
+  *#readBatches(wantedBytes: number): RemoteWork<Uint8Array> {
+    const segment = this.#segment;
+    const { position } = this.#at;
+    // With the offset and length of one more batch.
+    const length = Math.min(wantedBytes + LOG_OVERHEAD_BYTES, segment.sizeBytes - position);
+    const bytes = yield* getObject(segment, 'log', { position, length });
+    this.#at = soundEnd(bytes, this.#at, segment, this.#from, this.#tiered.digest);
+    if (this.#at.position > position) return bytes.subarray(0, this.#at.position - position);
+    if (bytes.length < length) throw this.#fault('log', `is shorter than ${segment.sizeBytes} bytes`); // TIR-035
+    const firstBytes = length < LOG_OVERHEAD_BYTES ? 0 : sizeInBytes(bytes, 0);
+    const isPossible = firstBytes <= Math.min(segment.sizeBytes - position, LARGEST_BATCH_BYTES);
+    if (firstBytes > wantedBytes && isPossible) return yield* this.#readBatches(firstBytes); // TIR-023
+    throw this.#fault('log', `has no sound batch at position ${position}`);
+  }
+
+  /** The copy of the index may be the cause, so the next read fetches it again. */
+  #fault(kind: 'log' | 'index', problem: string): RemoteFault {
+    if (this.#isHinted) this.#tiered.cache.remove(cachedName(this.#segment, 'index'));
+    return objectFault(this.#segment, kind, problem);
+  }
+}
