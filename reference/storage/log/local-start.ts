@@ -59,16 +59,20 @@ export function applyLocalRetention(state: LogState, now: Now): number {
   const count = Math.min(expired, Math.max(dispensable, 0));
   // TIR-011: only a closed segment can be copied.
   if (expired === segments.length && count === expired - 1) roll(state, state.logEndOffset, now);
-  if (count === 0) return 0;
-  const { baseOffset } = segments[count]!;
+  for (let deleted = 0; deleted < count; deleted++) deleteOldest(state, now);
+  return count;
+}
+
+/** One at a time, each after a sync of the directory: a power failure must not leave a gap between local segments. */
+function deleteOldest(state: LogState, now: Now): void {
+  const { baseOffset } = state.segments[1]!;
   // No replay can make this snapshot again, and recovery finds no epochs in deleted segments.
   writeSnapshotFile(snapshotsOf(state), baseOffset, producerSnapshotAt(state, baseOffset));
   state.epochs.write();
   state.durability.nothingBelow(baseOffset);
-  const gone = segments.splice(0, count);
+  const gone = state.segments.splice(0, 1);
   retire(state, gone, now);
   removeSnapshots(state, gone);
-  return count;
 }
 
 /**
