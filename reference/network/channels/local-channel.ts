@@ -3,7 +3,7 @@
  *
  * Shape   an actor. Requests and responses are encoded and decoded, so that both sides see what they would see on a connection.
  * Units   monotonic milliseconds.
- * Errors  none: every request is answered.
+ * Errors  every request is answered, unless the records of its response cannot be read.
  * Source  OURS: Apache Kafka connects to its own listeners.
  */
 import { apiKeys } from '../../../spec/protocol/api-keys.ts';
@@ -11,9 +11,12 @@ import type { Actor, Now } from '../../core/base/actor.ts';
 import { assert } from '../../core/base/assert.ts';
 import { later, type MonotonicMs } from '../../core/base/ids.ts';
 import { THIS_NODE } from '../../core/base/principal.ts';
+import { DiskFault } from '../../core/ports/disk.ts';
+import type { OutgoingPart } from '../../core/ports/network.ts';
 import { codec, type Draft, type Messages } from '../../core/protocol/codec.ts';
 import type { ApiRegistry } from '../requests/api-registry.ts';
 import type { PeerApi, Replied, Sender } from './channel.ts';
+import { Disconnected } from './disconnected.ts';
 
 const NO_CLIENT = {
   connection: 0,
@@ -77,5 +80,27 @@ export class LocalChannel implements Actor, Sender {
 /** The message as its receiver reads it. */
 function transferred(name: keyof Messages, version: number, draft: never): never {
   const message = codec(name, version);
-  return message.decode(message.encode(draft)).value as never;
+  const bytes = joined(message.encodeParts(draft));
+  return (bytes === undefined ? new Disconnected('closed') : message.decode(bytes).value) as never;
+}
+
+/** `undefined` if records cannot be read from their file; a connection would be closed then. */
+function joined(parts: readonly OutgoingPart[]): Uint8Array | undefined {
+  if (parts.length === 1 && parts[0] instanceof Uint8Array) return parts[0];
+  const bytes = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
+  let at = 0;
+  try {
+    for (const part of parts) {
+      const place = bytes.subarray(at, at + part.length);
+      if (part instanceof Uint8Array) place.set(part);
+      else if (part.file.read(part.position, place) < part.length) return undefined;
+      at += part.length;
+    }
+    return bytes;
+  } catch (error) {
+    if (error instanceof DiskFault) return undefined;
+    throw error;
+  } finally {
+    for (const part of parts) if (!(part instanceof Uint8Array)) part.release();
+  }
 }

@@ -1,5 +1,5 @@
 /**
- * Requests of this node's coordinators to the brokers of the cluster: those to this node go to its own handlers.
+ * Requests of this node's coordinators, or about remote segments, to the brokers of the cluster: those to this node go to its own handlers.
  *
  * Errors  `undefined` for a broker that cannot be reached.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/AddPartitionsToTxnManager.scala
@@ -9,8 +9,9 @@ import type { Now } from '../../core/base/actor.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { Sender } from '../../network/channels/channel.ts';
 import { isDisconnected } from '../../network/channels/disconnected.ts';
+import type { ClientApi, ClientLink } from '../../partitions/remote-metadata/metadata-topic.ts';
 
-export class BrokerLinks implements BrokerLink {
+export class BrokerLinks implements BrokerLink, ClientLink {
   readonly #channelTo: (brokerId: number) => Sender;
   /** One for each API and broker: a marker that waits for replicas must not hold up a producer. */
   readonly #channels = new Map<string, Sender>();
@@ -19,7 +20,7 @@ export class BrokerLinks implements BrokerLink {
     this.#channelTo = channelTo;
   }
 
-  ask<Api extends LinkApi>(
+  ask<Api extends LinkApi | ClientApi>(
     brokerId: number,
     api: Api,
     version: number,

@@ -37,7 +37,8 @@ import { connectionRatesOf } from './connection-rates.ts';
 import type { CurrentConfig } from './current-config.ts';
 import { LogMaintenance } from './log-maintenance.ts';
 import type { NodeOptions } from './node.ts';
-import { channelTo, coordinatorChannelTo } from './peer-channels.ts';
+import { openRemoteTier, type RemoteTier } from './open-remote-tier.ts';
+import { channelTo, clientChannelTo } from './peer-channels.ts';
 import { pipelineConfig } from './pipeline-config.ts';
 
 /** What a node has opened before its broker. */
@@ -72,7 +73,9 @@ export interface Broker {
   readonly replicas: ReplicaManager;
   readonly fetchers: Fetchers;
   readonly groups: GroupCoordinator;
-  /** Both coordinators. */
+  /** Absent without tiered storage. */
+  readonly tier: RemoteTier | undefined;
+  /** Both coordinators, and the reader of remote metadata: they use topics of their own. */
   readonly coordinators: MetadataPublisher;
   readonly actors: readonly Actor[];
   /** Flushes the logs, writes checkpoints and the marker of a clean stop. */
@@ -99,13 +102,25 @@ export function openBroker(
     lagTimeMaxMs: () => config().number('replica.lag.time.max.ms'),
     isr: isrChanges,
   });
-  const fetchers = new Fetchers({ nodeId, replicas, config, brokerEpoch, channelTo: channelTo(peers) });
+  const toItself = new LocalChannel(() => apis);
+  const isZooKeeperMode = metadata.zookeeperMode !== undefined;
+  const tier = openRemoteTier({ options, peers, replicas, controller, toItself, isZooKeeperMode }, now);
+  const remoteReader = tier?.reader;
+  const fetchers = new Fetchers({
+    nodeId,
+    replicas,
+    config,
+    brokerEpoch,
+    channelTo: channelTo(peers),
+    remoteReader,
+  });
   const cleaner = new LogCleaner({ logs, config, ports });
   const moved = replicas.moved.bind(replicas);
   const maintenance = new LogMaintenance({ logs, metadataDirectory: directory, moved });
 
-  const toItself = new LocalChannel(() => apis);
-  const link = new BrokerLinks((id) => (id === nodeId ? toItself : coordinatorChannelTo(peers, id)));
+  const link = new BrokerLinks((id) =>
+    id === nodeId ? toItself : clientChannelTo(peers, id, `broker-${nodeId}-transactions`),
+  );
   const shared = { nodeId, replicas, config, image, controller };
   const groups = new GroupCoordinator({ ...shared, ports }, now);
   const transactions = new TransactionCoordinator({ ...shared, ports, link }, now);
@@ -119,6 +134,7 @@ export function openBroker(
     transactions,
     admission: transactions.gate,
     quotas,
+    remoteReader,
     internalTopic: (name) => creatableTopic(name, config(), [...liveBrokers(image())].length),
     compression: ports.compression,
     expressions: ports.expressions,
@@ -143,10 +159,21 @@ export function openBroker(
     replicas,
     fetchers,
     groups,
-    coordinators: inOrder(groups, transactions),
-    actors: [...actors, channels, ...ofPartitions, groups, transactions, toItself, cleaner, maintenance],
+    tier,
+    coordinators: inOrder(groups, transactions, ...(tier === undefined ? [] : [tier.metadata])),
+    actors: [
+      ...actors,
+      channels,
+      ...ofPartitions,
+      groups,
+      transactions,
+      toItself,
+      cleaner,
+      maintenance,
+    ].concat(tier?.actors ?? []),
     close(lastEpoch, then) {
       channels.closeAll();
+      tier?.close();
       cleaner.close();
       logs.close({ brokerEpoch: lastEpoch }, then);
     },

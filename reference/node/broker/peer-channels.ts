@@ -15,7 +15,7 @@ import type { Channels } from '../../network/channels/channels.ts';
 import { isDisconnected } from '../../network/channels/disconnected.ts';
 import type { PeerChannel } from '../../partitions/followers/peer-channel.ts';
 
-interface PeerContext {
+export interface PeerContext {
   readonly channels: Channels;
   readonly nodeId: number;
   readonly image: () => MetadataImage;
@@ -51,10 +51,10 @@ export const channelTo =
     };
   };
 
-/** The channel of the coordinators, which carries markers and questions about transactions. */
-export const coordinatorChannelTo = (peers: PeerContext, brokerId: number): Channel =>
+/** For the markers and questions of the coordinators, and for the metadata of remote segments. */
+export const clientChannelTo = (peers: PeerContext, brokerId: number, clientId: string): Channel =>
   peers.channels.open({
-    clientId: `broker-${peers.nodeId}-transactions`,
+    clientId,
     address: () => peerAddress(peers, brokerId),
     requestTimeoutMs: peers.config().number('request.timeout.ms'),
     backoffMs: { first: 20, most: 500 },

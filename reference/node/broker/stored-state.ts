@@ -13,8 +13,10 @@ import { metadataLogIn, previewLog } from '../../cluster/quorum/preview-log.ts';
 import { AUTHORIZER_CLASSES, authorizerSettings } from '../../core/config/authorizer-settings.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import { securesListener } from '../../core/config/listener-settings.ts';
+import { hasRemoteTier } from '../../core/config/remote-settings.ts';
 import { storedValue } from '../../core/config/topic-config.ts';
 import type { Disk } from '../../core/ports/disk.ts';
+import { REMOTE_METADATA_TOPIC } from '../../partitions/remote-metadata/metadata-topic.ts';
 import { readMetaProperties } from '../../storage/directories/meta-properties.ts';
 import { peek } from './identity.ts';
 import type { NodePorts, Refused } from './node.ts';
@@ -28,8 +30,7 @@ export interface StoredPlace {
   readonly directories: readonly string[];
 }
 
-/** Apache Kafka has one of them as soon as it runs with tiered storage. */
-const REMOTE_METADATA_TOPIC = '__remote_log_metadata';
+/** A broker has one of them, or the cluster has the topic, as soon as it runs with tiered storage. */
 const REMOTE_FOLDER = /^(remote-log-index-cache|__remote_log_metadata-\d+)$/;
 
 /** Why a node in KRaft mode must not open these directories. */
@@ -71,8 +72,9 @@ function listenerFault(image: MetadataImage, { config, nodeId }: StoredPlace): R
   };
 }
 
-/** The reference would take the local start of a log for its start, and remove the leader epochs before it. */
+/** Without the remote tier a broker would take the local start of a log for its start, and remove the leader epochs before it. */
 function tieredFault(image: MetadataImage, { ports, config, directories }: StoredPlace): Refused | undefined {
+  if (hasRemoteTier(config)) return undefined;
   const prefix = `${TOPIC_RESOURCE}:`;
   const [resource] =
     [...image.configs].find(
@@ -80,12 +82,12 @@ function tieredFault(image: MetadataImage, { ports, config, directories }: Store
         name.startsWith(prefix) && storedValue(settings, 'remote.storage.enable', config) === true,
     ) ?? [];
   if (resource === undefined) return undefined;
-  // The setting alone may be from a run of the reference, which copies nothing.
+  // The setting alone may be from an earlier release of the reference, which copied nothing.
   const hasRemoteLog =
     image.topics.has(REMOTE_METADATA_TOPIC) || directories.some((path) => hasRemoteFolder(ports.disk, path));
   if (!hasRemoteLog) return undefined;
   return {
-    refused: `the topic ${resource.slice(prefix.length)} uses tiered storage, which the reference does not have. Its remote segments would be lost: use Apache Kafka`,
+    refused: `the topic ${resource.slice(prefix.length)} uses tiered storage, and without its remote tier the remote segments would be lost. Name the tier with --remote, or with the settings remote.log.storage.system.enable and rsm.config.dir`,
   };
 }
 

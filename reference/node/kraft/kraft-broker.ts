@@ -17,6 +17,7 @@ import { Channels } from '../../network/channels/channels.ts';
 import type { SocketServer } from '../../network/requests/socket-server.ts';
 import type { ReplicaManager } from '../../partitions/replication/replica-manager.ts';
 import { authorizerOf } from '../../security/authorization/authorizer.ts';
+import type { RemoteMetadata } from '../../storage/tiered/remote-metadata.ts';
 import { BrokerMetadata, inOrder } from '../apis/broker-metadata.ts';
 import { forwardedApis } from '../apis/forwarded-apis.ts';
 import { RemoteController } from '../apis/remote-controller.ts';
@@ -106,6 +107,11 @@ export class KRaftBroker implements Lifecycle {
 
   get groups(): GroupCoordinator {
     return this.#broker.groups;
+  }
+
+  /** Absent without tiered storage. */
+  get remoteMetadata(): RemoteMetadata | undefined {
+    return this.#broker.tier?.metadata;
   }
 
   get state(): Lifecycle['state'] {

@@ -12,6 +12,7 @@
 import type { GroupCoordinator } from '../../coordinators/groups/group-coordinator.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';
 import type { ReplicaManager } from '../../partitions/replication/replica-manager.ts';
+import type { RemoteMetadata } from '../../storage/tiered/remote-metadata.ts';
 import type { Lifecycle } from '../broker/node.ts';
 import { LateListener } from './late-listener.ts';
 import type { OpenZkBroker, ZkBrokerOptions } from './open-zk-broker.ts';
@@ -61,6 +62,10 @@ export class ZkBroker implements Lifecycle {
 
   get groups(): GroupCoordinator | undefined {
     return this.#open?.groups;
+  }
+
+  get remoteMetadata(): RemoteMetadata | undefined {
+    return this.#open?.tier?.metadata;
   }
 
   stop(now: Now): void {

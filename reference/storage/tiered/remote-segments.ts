@@ -8,7 +8,12 @@
  */
 import { type LeaderEpoch, type Offset, offset } from '../../core/base/ids.ts';
 import { agreedEndOffset, epochAt, type Lineage } from './lineage.ts';
-import { NEXT_STATES, type RemotePartition, type RemoteSegment, type SegmentEvent } from './remote-segment.ts';
+import {
+  NEXT_STATES,
+  type RemotePartition,
+  type RemoteSegment,
+  type SegmentEvent,
+} from './remote-segment.ts';
 import { SegmentList } from './segment-list.ts';
 
 export class RemoteSegments {
@@ -16,7 +21,6 @@ export class RemoteSegments {
   readonly #byId = new Map<string, RemoteSegment>();
   readonly #unfinished = new Map<string, RemoteSegment>();
   readonly #finished = new SegmentList();
-  readonly #withAborts = new SegmentList();
   readonly #highestOffsets = new Map<LeaderEpoch, Offset>();
   #sizeBytes = 0;
 
@@ -55,11 +59,6 @@ export class RemoteSegments {
    */
   finished(from: Offset = offset(0), timestampMs = -Infinity): Iterable<RemoteSegment> {
     return this.#finished.from(from, timestampMs);
-  }
-
-  /** Those of `finished` that may have a transaction index. */
-  withTransactionIndex(from: Offset): Iterable<RemoteSegment> {
-    return this.#withAborts.from(from, -Infinity);
   }
 
   /** The finished segment with the record that was written at this offset in this epoch. Of several, the one that ends last. */
@@ -101,7 +100,6 @@ export class RemoteSegments {
     this.#unfinished.delete(segment.id);
     if (segment.state !== 'copy-finished') return;
     this.#finished.remove(segment);
-    if (segment.hasTransactionIndex) this.#withAborts.remove(segment);
     this.#sizeBytes -= segment.sizeBytes;
   }
 
@@ -117,7 +115,6 @@ export class RemoteSegments {
 
   #finish(segment: RemoteSegment): void {
     this.#finished.add(segment);
-    if (segment.hasTransactionIndex) this.#withAborts.add(segment);
     this.#sizeBytes += segment.sizeBytes;
     for (const [position, { epoch }] of segment.leaderEpochs.entries()) {
       const last = (segment.leaderEpochs[position + 1]?.startOffset ?? segment.endOffset) - 1;

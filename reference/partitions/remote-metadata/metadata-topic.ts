@@ -1,0 +1,117 @@
+/**
+ * The topic `__remote_log_metadata`: its name, its creation, and how a broker reaches the leaders of its partitions.
+ *
+ * Shape   every broker with a remote tier asks for the topic until it exists.
+ * Units   monotonic milliseconds.
+ * Errors  a refused creation is tried again. OURS: Apache Kafka ends after two minutes; this broker warns.
+ * Source  kafka@3.9:storage/src/main/java/org/apache/kafka/server/log/remote/metadata/storage/TopicBasedRemoteLogMetadataManager.java
+ */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import type { BrokerToController, NewTopic } from '../../cluster/metadata/admin.ts';
+import { liveBrokers, type MetadataImage } from '../../cluster/metadata/image.ts';
+import type { Now } from '../../core/base/actor.ts';
+import { later, type MonotonicMs } from '../../core/base/ids.ts';
+import type { BrokerConfig } from '../../core/config/broker-config.ts';
+import { remoteMetadataSettings } from '../../core/config/remote-settings.ts';
+import type { Draft, Messages } from '../../core/protocol/codec.ts';
+
+export const REMOTE_METADATA_TOPIC = '__remote_log_metadata';
+
+export type ClientApi = 'InitProducerId' | 'Produce' | 'ListOffsets' | 'Fetch';
+
+/** Requests to a broker, which may be this one. `answered` is called once, in a later turn; with `undefined` if no answer came. */
+export interface ClientLink {
+  ask<Api extends ClientApi>(
+    brokerId: number,
+    api: Api,
+    version: number,
+    request: Draft<Messages[`${Api}Request`]>,
+    answered: (answer: Messages[`${Api}Response`] | undefined, now: Now) => void,
+  ): void;
+}
+
+/** The wait before a request is sent again. */
+export const BACKOFF_MS = 100;
+const WARN_AFTER_MS = 10_000;
+
+/** With a replica on each of so many brokers. @requirement TIR-049 */
+function metadataTopic(config: BrokerConfig, brokers: number): NewTopic {
+  const { partitions, replicationFactor, minIsr, retentionMs } = remoteMetadataSettings(config);
+  const replicas = Math.min(replicationFactor, brokers);
+  const configs = {
+    'cleanup.policy': 'delete',
+    'retention.ms': String(Number.isFinite(retentionMs) ? retentionMs : -1),
+    'remote.storage.enable': 'false',
+    'min.insync.replicas': String(Math.min(minIsr, replicas)),
+  };
+  return {
+    name: REMOTE_METADATA_TOPIC,
+    numPartitions: partitions,
+    replicationFactor: replicas,
+    assignments: [],
+    configs: Object.entries(configs).map(([name, value]) => ({ name, value })),
+  };
+}
+
+export interface CreationOptions {
+  readonly controller: Pick<BrokerToController, 'createTopics'>;
+  readonly image: () => MetadataImage;
+  readonly config: () => BrokerConfig;
+}
+
+export class TopicCreation {
+  readonly #options: CreationOptions;
+  #isNeeded = false;
+  #isAsking = false;
+  #retryAt: MonotonicMs | undefined;
+  #warnAt: MonotonicMs | undefined;
+  #refusal: string | undefined;
+
+  constructor(options: CreationOptions) {
+    this.#options = options;
+  }
+
+  get nextDeadline(): MonotonicMs | undefined {
+    return this.#retryAt;
+  }
+
+  /** A tiered partition waits for the topic. Returns whether this is news. */
+  need(): boolean {
+    const isNews = !this.#isNeeded;
+    this.#isNeeded = true;
+    return isNews;
+  }
+
+  /** Asks the controller if the topic is missing. */
+  advance(now: Now): void {
+    const { image, config } = this.#options;
+    const settings = remoteMetadataSettings(config());
+    const brokers = [...liveBrokers(image())].length;
+    // OURS: Kafka insists on the replication factor, by default 3. This broker waits for more brokers only until the topic is needed.
+    const hasBrokers = brokers >= (this.#isNeeded ? 1 : settings.replicationFactor);
+    if (image().topics.has(REMOTE_METADATA_TOPIC) || !hasBrokers) this.#retryAt = undefined;
+    else if (now.monotonicMs >= (this.#retryAt ?? now.monotonicMs)) {
+      this.#retryAt = later(now.monotonicMs, Math.max(1, settings.retryIntervalMs));
+      this.#warnAt ??= later(now.monotonicMs, WARN_AFTER_MS);
+      if (now.monotonicMs >= this.#warnAt) this.#warn();
+      if (!this.#isAsking) this.#ask(metadataTopic(config(), brokers));
+    }
+  }
+
+  #ask(topic: NewTopic): void {
+    this.#isAsking = true;
+    this.#options.controller.createTopics({ topics: [topic], validateOnly: false }, ([created]) => {
+      this.#isAsking = false;
+      const { errorCode = errorCodes.NONE, errorMessage } = created ?? {};
+      const exists = errorCode === errorCodes.NONE || errorCode === errorCodes.TOPIC_ALREADY_EXISTS;
+      this.#refusal = exists ? undefined : (errorMessage ?? `error ${errorCode}`);
+    });
+  }
+
+  #warn(): void {
+    if (this.#refusal === undefined) return;
+    const sentence = `No segment is copied to the remote tier, because ${REMOTE_METADATA_TOPIC} cannot be created: ${this.#refusal}`;
+    this.#options.config().layers.warn?.(sentence);
+    this.#warnAt = later(this.#warnAt!, Number.MAX_SAFE_INTEGER);
+  }
+}
