@@ -24,6 +24,7 @@ import {
   topicConfigEntries,
   validSettings,
 } from '../../core/config/topic-config.ts';
+import { REMOTE_METADATA_TOPIC } from '../../partitions/remote-metadata/metadata-topic.ts';
 
 export function topicConfigs(broker: () => BrokerConfig, { isZooKeeperMode = false } = {}): TopicConfigs {
   return {
@@ -33,7 +34,8 @@ export function topicConfigs(broker: () => BrokerConfig, { isZooKeeperMode = fal
     fault(overrides, before = new Map()) {
       const parsed = parseTopicConfig(Object.fromEntries(overrides), broker());
       if (isConfigError(parsed)) return parsed.message;
-      const wasTiered = hasRemoteTier(broker()) && storedValue(before, 'remote.storage.enable', broker()) === true;
+      const wasTiered =
+        hasRemoteTier(broker()) && storedValue(before, 'remote.storage.enable', broker()) === true;
       return disablingFault(wasTiered, parsed, isZooKeeperMode);
     },
     groupFault: (groupId, settings) => groupSettingsFault(groupId, settings, broker()),
@@ -71,7 +73,8 @@ export function logConfig(
     broker.layers.warn?.(`The stored setting ${name} of topic ${topic} is ignored: ${reason}`),
   );
   const config = storedTopicConfig(valid, broker);
-  // Coordinators and the reader of remote metadata load their topics from the disk.
-  const isLocalOnly = isInternalTopic(topic) || topic === '__remote_log_metadata';
-  return config.tiered && isLocalOnly ? { ...config, tiered: false } : config;
+  // OURS: local segments are deleted because of these records, so a power failure must not lose them.
+  if (topic === REMOTE_METADATA_TOPIC) return { ...config, tiered: false, flushMessages: 1 };
+  // Coordinators load their topics from the disk.
+  return config.tiered && isInternalTopic(topic) ? { ...config, tiered: false } : config;
 }
