@@ -19,7 +19,7 @@ export type Axis =
   | { readonly api: string; readonly from?: number; readonly to?: number };
 
 /** What a broker does without a request. */
-export type BackgroundWork = 'retention' | 'compaction';
+export type BackgroundWork = 'retention' | 'compaction' | 'tiering';
 
 /** What the runner needs to select any case and to give it a verdict. */
 export interface CaseFacts<Id = RequirementId> {
@@ -40,7 +40,7 @@ export interface CaseFacts<Id = RequirementId> {
 }
 
 export interface CaseDefinition<Id = RequirementId> extends CaseFacts<Id> {
-  /** Required capabilities. `wire` is always required. With `accounts`, `acls`, `sasl` or `tls` the case runs on a secured cluster. */
+  /** Required capabilities. `wire` is always required. With `accounts`, `acls`, `sasl` or `tls` the case runs on a secured cluster. With `remote` it waits for `tiering`. */
   readonly needs?: readonly Exclude<Capability, 'wire'>[];
   /** The lowest version of each API that the subject must support. */
   readonly apis?: Readonly<Record<string, number>>;

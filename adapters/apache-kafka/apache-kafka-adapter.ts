@@ -13,8 +13,10 @@ import {
   SubjectUnavailable,
   securityCapabilities,
 } from '../../conformance/driver/operations.ts';
+import { appliesTo } from '../../conformance/driver/releases.ts';
 import { fileHandlers } from '../common/files.ts';
 import type { Links } from '../common/links.ts';
+import { asksForTier, directoryTierSettings, objectsBelow, remoteHandlers } from '../common/remote-tier.ts';
 import { accountHandlers, SecuredSockets } from '../common/secured-cluster.ts';
 import { socketOperations } from '../common/sockets.ts';
 import { type Handlers, Refused, subjectOf } from '../common/subject.ts';
@@ -22,9 +24,10 @@ import { parseApacheAddress } from './address.ts';
 import { ApacheBroker } from './broker.ts';
 import { BrokerJvms } from './broker-jvm.ts';
 import { prepareClassArchive } from './class-archive.ts';
-import { ApacheCluster, type RunningCluster } from './cluster.ts';
+import { ApacheCluster, type Config, type RunningCluster } from './cluster.ts';
 import { MigratingCluster } from './migrating-cluster.ts';
 import { memberOfEither } from './reference-member.ts';
+import { storagePlugInSettings } from './storage-plug-in.ts';
 import { resolveToolchain } from './toolchain.ts';
 import { wipeHome } from './wipe.ts';
 import { ZkCluster } from './zk-cluster.ts';
@@ -54,6 +57,9 @@ export const apacheKafkaWith = (flags: readonly string[]): Adapter => ({
         isKraft,
         migrates: !isKraft && release.startsWith('3.9.'),
         isSecurable: parsed.mode !== 'mixed',
+        ...(appliesTo(release, '3.9', undefined) && {
+          plugInSettings: () => storagePlugInSettings(release, progress),
+        }),
         makeCluster: (home, brokers, controllers = parsed.controllers) => {
           const parts = { home, release, toolchain, jvms };
           const isMixed = parsed.mode === 'mixed';
@@ -87,6 +93,8 @@ export interface SubjectParts {
   readonly migrates?: boolean;
   /** Its clusters can have the listeners and accounts of common/secured-cluster.ts. */
   readonly isSecurable?: boolean;
+  /** The settings that load a plug-in for a remote tier in a directory, if its clusters can have one. */
+  readonly plugInSettings?: () => Config;
   readonly makeCluster: (home: string, brokers: number, controllers?: number) => RunningCluster;
   /** For the files of this subject alone. */
   readonly directory: string;
@@ -105,8 +113,10 @@ const replicatedInternalTopics = {
 /** A subject that holds one cluster at a time. */
 export function openSubject(parts: SubjectParts): Subject {
   const { address, release, isKraft, migrates, isSecurable, makeCluster, directory, openAnother } = parts;
+  const { plugInSettings } = parts;
   let cluster: RunningCluster | undefined;
   let clusters = 0;
+  const currentHome = (): string => join(directory, `cluster-${clusters}`);
   const current = (): RunningCluster => {
     if (!cluster) throw new Refused('NO_CLUSTER', 'no cluster was started');
     return cluster;
@@ -131,24 +141,29 @@ export function openSubject(parts: SubjectParts): Subject {
       'wipe',
       isKraft ? 'controllers' : 'zookeeper',
       ...(isSecurable ? securityCapabilities : []),
+      ...(plugInSettings ? (['remote', 'objects'] as const) : []),
       ...(migrates ? (['migration'] as const) : []),
     ],
     clock: 'real',
     handlers: {
       ...sockets.handlers,
       ...accountHandlers(),
+      ...remoteHandlers(() => objectsBelow(currentHome())),
       ...fileHandlers(
         (node, index) => current().directory(node, index),
         (node) => current().node(node).running,
       ),
       'cluster.start': async ({ config, nodes = 1, controllers: wanted, secured }) => {
         await discard();
-        const home = join(directory, `cluster-${++clusters}`);
+        clusters++;
+        const home = currentHome();
         mkdirSync(home, { recursive: true });
         cluster = makeCluster(home, nodes, wanted);
         await cluster.start({
           ...(nodes >= 3 ? replicatedInternalTopics : {}),
           ...(secured && (await security.settings(home, !isKraft))),
+          ...(asksForTier(config) && plugInSettings?.()),
+          ...directoryTierSettings(config, nodes, home),
           ...config,
         });
         const { addresses, controllers, zookeeper } = cluster;

@@ -22,6 +22,10 @@ export interface Toolchain {
   readonly classArchive: string;
 }
 
+/** Has a folder for each release. */
+export const cacheRoot = (): string =>
+  join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'kafka-tck', 'apache-kafka');
+
 const javaCommand = (): string =>
   process.env.JAVA_HOME ? join(process.env.JAVA_HOME, 'bin', 'java') : 'java';
 
@@ -34,7 +38,7 @@ export function resolveToolchain(release: string, progress: (line: string) => vo
   }
   const java = javaCommand();
   requireJava(java);
-  const root = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'kafka-tck', 'apache-kafka');
+  const root = cacheRoot();
   const cacheDirectory = join(root, release);
   if (!existsSync(join(cacheDirectory, 'complete'))) resolveInto(root, release, progress);
   const libs = join(cacheDirectory, 'libs');

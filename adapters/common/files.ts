@@ -102,7 +102,8 @@ export function fileHandlers(
   };
 }
 
-function told<Result>(act: () => Result): Result {
+/** Turns a failure of the system into a refusal with its code. */
+export function told<Result>(act: () => Result): Result {
   try {
     return act();
   } catch (error) {

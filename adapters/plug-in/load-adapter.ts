@@ -92,6 +92,7 @@ function watchedBroker(file: string, subject: Subject, { timeoutScale = 1 }: Ada
     ...(subject.stopsAllNodes && { stopsAllNodes: true }),
     ...(subject.linksCarryMetadata && { linksCarryMetadata: true }),
     ...(subject.waits && { waits: subject.waits }),
+    ...(subject.remoteTier && { remoteTier: subject.remoteTier }),
     call,
     diagnostics: () => subject.diagnostics(),
     stop: async () =>

@@ -25,6 +25,8 @@ const simCapabilities = [
   'accounts',
   'acls',
   'sasl',
+  'remote',
+  'objects',
 ] as const;
 const simKraftCapabilities = [...simCapabilities, 'controllers'] as const;
 const simZkCapabilities = [...simCapabilities, 'zookeeper', 'migration'] as const;

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import type { Adapter, Subject } from '../../conformance/driver/operations.ts';
 import { directoryNames, fileHandlers } from '../common/files.ts';
 import type { Links } from '../common/links.ts';
+import { directoryTierSettings, objectsBelow, remoteHandlers } from '../common/remote-tier.ts';
 import { accountHandlers, SecuredSockets } from '../common/secured-cluster.ts';
 import { socketOperations } from '../common/sockets.ts';
 import { type Handlers, Refused, subjectOf } from '../common/subject.ts';
@@ -46,6 +47,7 @@ export const referenceProcessAdapter: Adapter = {
       handlers: {
         ...sockets.handlers,
         ...accountHandlers(),
+        ...remoteHandlers(() => objectsBelow(current().home)),
         ...fileHandlers(
           (id, directory) => {
             const { home, config } = current().node(id);
@@ -61,7 +63,11 @@ export const referenceProcessAdapter: Adapter = {
             home,
             brokers: nodes,
             controllers,
-            config: { ...(secured && (await security.settings(home, isZk))), ...config },
+            config: {
+              ...(secured && (await security.settings(home, isZk))),
+              ...directoryTierSettings(config, nodes, home),
+              ...config,
+            },
             release,
             isZk,
           });

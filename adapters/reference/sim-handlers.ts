@@ -18,9 +18,11 @@ import { simulated } from '../../reference/hosts/sim/start-simulated.ts';
 import type { ReleaseName } from '../../spec/protocol/api-keys.ts';
 import { directoryNames } from '../common/files.ts';
 import { logInOn } from '../common/login.ts';
+import { metadataTopicSettings } from '../common/remote-tier.ts';
 import { accountHandlers, authorizerSettings, mechanismOf, saslSettings } from '../common/secured-cluster.ts';
 import { type Handlers, Refused, Unsupported } from '../common/subject.ts';
 import type { ReferenceAddress } from './reference-address.ts';
+import { simRemoteHandlers } from './sim-remote.ts';
 import { awaitKnown, endedItself, startAgain } from './sim-zookeeper.ts';
 
 /** Every simulated broker has an address of its own, which only other nodes use. */
@@ -85,6 +87,7 @@ export function simHandlers(
       (node) => here().alive(node).alive,
       (node, at) => directoryNames(configs.get(node) ?? {})[at] ?? 'data',
     ),
+    ...simRemoteHandlers(() => here().remote),
     'cluster.start': async ({ config, nodes: asked = 1, controllers = usual, secured }) => {
       const brokers = Math.max(asked, least);
       const isOne = brokers === 1 && !isZk && controllers === undefined;
@@ -104,6 +107,7 @@ export function simHandlers(
       for (const id of ids.toReversed()) {
         configs.set(id, {
           ...(secured && id !== layout.zookeeper && securedSettings(isZk, id <= brokers)),
+          ...(id <= brokers && metadataTopicSettings(config, brokers)),
           ...config,
         });
         start(id);

@@ -61,6 +61,16 @@ const additions: readonly Addition[] = [
   { text: 'security: {listeners: {SSL: …}}: a listener with TLS', capabilities: ['tls'] },
   { text: 'waits: {retentionMs: …}: the longest time until retention applies', waits: { retentionMs: 1 } },
   { text: 'waits: {compactionMs: …}: the longest time until a log is compacted', waits: { compactionMs: 1 } },
+  {
+    text: 'remoteTier: {…} and waits: {tieringMs: …}: topics can keep their records in object storage',
+    capabilities: ['remote'],
+    waits: { tieringMs: 1 },
+  },
+  {
+    text: 'remoteTier: {directory: …}: the remote objects are files that cases may damage',
+    capabilities: ['objects'],
+    after: 'remote',
+  },
 ];
 
 /** One addition, and the requirements that it brings within reach. */

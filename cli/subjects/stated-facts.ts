@@ -1,5 +1,6 @@
-/** Adds what a subject file states about a broker to the subject, whichever adapter opens it: waiting times, limits and cluster sizes. */
+/** Adds what a subject file states about a broker to the subject, whichever adapter opens it: waiting times, limits, cluster sizes and its remote tier. */
 import { withLimits } from '../../adapters/common/limits.ts';
+import { withRemoteTier } from '../../adapters/common/stated-remote-tier.ts';
 import { sizeFor } from '../../adapters/launch/launch-options.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
 import type { Adapter, Subject } from '../../conformance/driver/operations.ts';
@@ -22,14 +23,15 @@ export const withStatedFacts = <Opened extends Subject | LibrarySubject>(
 });
 
 function described(subject: Subject, file: SubjectFile): Subject {
-  const { topology, limits, waits } = file;
+  const { topology, limits, waits, remoteTier } = file;
   const sized = topology ? withSizes(subject, topology.nodes) : subject;
   const { openAnother } = subject;
-  return {
+  const stated = {
     ...(limits ? withLimits(sized, limits) : sized),
     ...(waits && { waits: { ...subject.waits, ...waits } }),
     ...(openAnother && { openAnother: async () => described(await openAnother(), file) }),
   };
+  return remoteTier ? withRemoteTier(stated, remoteTier) : stated;
 }
 
 /** Asks only for clusters of these sizes. */

@@ -4,6 +4,7 @@
  * Errors  `CommandError` 65 with file, line and reason.
  * Source  spec/schemas/subject.schema.json
  */
+import { dirname, resolve } from 'node:path';
 import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
 import { type Document, isMap, isNode, isScalar, isSeq, type LineCounter } from 'yaml';
 import { harmless } from '../../conformance/reports/harmless.ts';
@@ -45,11 +46,25 @@ export function parseSubjectFile(
   if (fault !== undefined) throw refusalAt(path, lineOf(document, fault.place, lines), fault.reason);
   for (const { place, reason } of leftOut)
     warn(`${path}:${lineOf(document, place, lines)}: this setting is deprecated and is not used; ${reason}.`);
-  return file;
+  return withResolvedDirectory(path, file);
+}
+
+function withResolvedDirectory(path: string, file: SubjectFile): SubjectFile {
+  const { remoteTier } = file;
+  if (remoteTier?.directory === undefined) return file;
+  return { ...file, remoteTier: { ...remoteTier, directory: resolve(dirname(path), remoteTier.directory) } };
 }
 
 /** The places of texts that may look like numbers, alone or as the entries of a list or a map. */
-const texts = ['version', 'claims.release', 'claims.revision', 'launch.argv', 'launch.env', 'commands.env'];
+const texts = [
+  'version',
+  'claims.release',
+  'claims.revision',
+  'launch.argv',
+  'launch.env',
+  'commands.env',
+  'remoteTier.topicConfig',
+];
 
 /** Reads `3.9` and `4.0` as the texts that were written. */
 function keepAsWritten(document: Document): void {

@@ -1,7 +1,7 @@
 /** The keys of a subject file, as spec/schemas/subject.schema.json describes them. */
 import type { ConfigNames, LaunchCommand, NodeCommands } from '../../adapters/launch/launch-options.ts';
 import type { StatedSecurity } from '../../conformance/driver/access.ts';
-import type { Limits, Waits } from '../../conformance/driver/operations.ts';
+import type { Limits, RemoteTier, Waits } from '../../conformance/driver/operations.ts';
 import type { MechanismName } from '../../conformance/driver/sasl/mechanism.ts';
 import type { Profile } from '../../spec/requirements/define.ts';
 
@@ -28,6 +28,7 @@ export interface SubjectFile {
   readonly control?: readonly string[];
   readonly limits?: Limits;
   readonly waits?: Waits;
+  readonly remoteTier?: RemoteTier & { readonly directory?: string };
   readonly commandConfig?: string;
   readonly security?: SecurityKeys;
 }

@@ -1,4 +1,4 @@
-import type { Waits } from './operations.ts';
+import type { RemoteObject, RemoteTier, Waits } from './operations.ts';
 
 /** Stops, starts and damages the subject's nodes. A call for which the subject lacks the capability ends the case as untestable. */
 export interface Cluster {
@@ -12,6 +12,10 @@ export interface Cluster {
   readonly zookeeper?: number;
   /** The times that the subject states, not yet scaled. One that it does not state is absent. */
   readonly waits: Waits;
+  /** What the subject states about its remote tier; absent if it has Kafka's, or none. */
+  readonly remoteTier?: RemoteTier;
+  /** Needs the capability `objects`. */
+  readonly remote: RemoteObjects;
   /** Stops a node. `bySignal` says whether a signal ended the process. */
   stop(node: number, how: 'clean' | 'kill'): Promise<{ bySignal: boolean }>;
   start(node: number, config?: Readonly<Record<string, string>>): Promise<void>;
@@ -38,6 +42,16 @@ export interface Cluster {
   /** Makes a log directory inaccessible, also under a running node; `mendDirectory` makes it accessible again. */
   failDirectory(node: number, directory: number): Promise<void>;
   mendDirectory(node: number, directory: number): Promise<void>;
+}
+
+/** The objects of the remote tier, by their keys. */
+export interface RemoteObjects {
+  list(prefix?: string): Promise<RemoteObject[]>;
+  read(key: string): Promise<Uint8Array>;
+  write(key: string, bytes: Uint8Array): Promise<void>;
+  remove(key: string): Promise<void>;
+  /** Begins or ends an outage of the whole remote tier. */
+  setDown(isDown: boolean): Promise<void>;
 }
 
 /** Files of one node, by path relative to one of its log directories. */

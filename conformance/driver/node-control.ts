@@ -4,7 +4,7 @@
  * Errors  a missing capability ends the case as untestable. The case is inconclusive if a kill did not end the process by a signal, if
  *         a clean stop took so long that the process was killed, or if the node still answers.
  */
-import type { Cluster, NodeDisk } from './cluster.ts';
+import type { Cluster, NodeDisk, RemoteObjects } from './cluster.ts';
 import { CaseEnded, OperationFailed } from './endings.ts';
 import { fromBase64, perform, toBase64 } from './perform.ts';
 import { probe, runningNodes, type Session } from './session.ts';
@@ -14,7 +14,7 @@ import { probe, runningNodes, type Session } from './session.ts';
  * node may have ended by itself.
  */
 export function makeCluster(session: Session, forgetConnections: () => void): Cluster {
-  const { subject, controllers = [], zookeeper } = session;
+  const { subject, controllers = [], zookeeper, remoteTier } = session;
   const disk = (node: number, directory?: number): NodeDisk => nodeDisk(session, node, directory);
   const stop: Cluster['stop'] = async (node, how) => {
     const answer = await perform(subject, 'node.stop', { node, how }).catch(endIfIneffective);
@@ -45,6 +45,8 @@ export function makeCluster(session: Session, forgetConnections: () => void): Cl
     ...(controllers[0] === undefined ? {} : { controller: controllers[0] }),
     ...(zookeeper === undefined ? {} : { zookeeper }),
     waits: subject.waits ?? {},
+    ...(remoteTier && { remoteTier }),
+    remote: remoteObjects(session),
     stop,
     start,
     restart: async (node, how, between) => {
@@ -108,6 +110,14 @@ async function waitUntilAnswering(session: Session, node: number): Promise<void>
     await perform(session.subject, 'time.advance', { ms: 200 });
   }
 }
+
+const remoteObjects = ({ subject }: Session): RemoteObjects => ({
+  list: async (prefix = '') => (await perform(subject, 'remote.list', { prefix })).objects,
+  read: async (key) => fromBase64((await perform(subject, 'remote.read', { key })).bytes),
+  write: async (key, bytes) => void (await perform(subject, 'remote.write', { key, bytes: toBase64(bytes) })),
+  remove: async (key) => void (await perform(subject, 'remote.remove', { key })),
+  setDown: async (isDown) => void (await perform(subject, 'remote.set', { isDown })),
+});
 
 function nodeDisk({ subject }: Session, node: number, directory?: number): NodeDisk {
   const at = (path: string) => (directory === undefined ? { node, path } : { node, path, directory });

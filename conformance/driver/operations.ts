@@ -42,6 +42,13 @@ export const capabilities = [
   'sasl',
   /** `wire.open` on a TLS listener. */
   'tls',
+  /**
+   * A remote tier for topics. Unless the subject describes it in `remoteTier`, `cluster.start` gets `remote.log.storage.system.enable=true`,
+   * and supplies an empty one.
+   */
+  'remote',
+  /** `remote.*`: the objects of the remote tier. */
+  'objects',
 ] as const;
 export type Capability = (typeof capabilities)[number];
 
@@ -81,6 +88,12 @@ export interface DiskPath {
   path: string;
   /** Index in the node's `log.dirs`, by default 0. */
   directory?: number;
+}
+
+export interface RemoteObject {
+  /** Its path in the remote tier, with `/` between the parts. */
+  readonly key: string;
+  readonly sizeBytes: number;
 }
 
 /** A request or response on a connection between two nodes. `atMs` counts from the start of the recording. */
@@ -186,6 +199,13 @@ export interface Operations {
   'disk.fail': { args: { node: number; directory?: number }; ok: Record<never, never> };
   /** Ends the simulated failure; all files are as before. */
   'disk.mend': { args: { node: number; directory?: number }; ok: Record<never, never> };
+  /** The objects of the remote tier whose keys begin with `prefix`. Like the other `remote.*` operations it works while the nodes run. */
+  'remote.list': { args: { prefix: string }; ok: { objects: RemoteObject[] } };
+  'remote.read': { args: { key: string }; ok: { bytes: string } };
+  'remote.write': { args: { key: string; bytes: string }; ok: Record<never, never> };
+  'remote.remove': { args: { key: string }; ok: Record<never, never> };
+  /** While the remote tier is down, the nodes can neither read nor write it. Afterwards all objects are as before. */
+  'remote.set': { args: { isDown: boolean }; ok: Record<never, never> };
 }
 
 export type OperationName = keyof Operations;
@@ -203,7 +223,22 @@ export interface Waits {
   readonly retentionMs?: number;
   /** Until a log that can be compacted has been cleaned. */
   readonly compactionMs?: number;
+  /** Until a closed segment is only in the remote tier, and until retention has been applied to a tiered topic. */
+  readonly tieringMs?: number;
 }
+
+/** The remote tier of a subject that has it without broker settings from the runner. */
+export interface RemoteTier {
+  /** The topic settings with which records move there as soon as possible; by default Kafka's. */
+  readonly topicConfig?: Readonly<Record<string, string>>;
+  /** With these settings, a segment is closed after at most so many bytes. Without it the runner sets `segment.bytes`. */
+  readonly segmentBytes?: number;
+  /** `visible`, the default: ListOffsets −4 shows where the local records begin. `hidden`: it does not. `none`: all records are remote. */
+  readonly boundary?: 'visible' | 'hidden' | 'none';
+}
+
+/** The broker setting by which a case asks for a remote tier. */
+export const remoteTierSetting = 'remote.log.storage.system.enable';
 
 /** What a subject or its account is limited to. */
 export interface Limits {
@@ -235,6 +270,7 @@ export interface Subject {
   readonly keepsTopics?: boolean;
   readonly waits?: Waits;
   readonly limits?: Limits;
+  readonly remoteTier?: RemoteTier;
   /** `cluster.start` keeps a running cluster if it is healthy, so the runner stops only one that a case has harmed. */
   readonly reusesClusters?: boolean;
   /** `node.stop` and `node.start` act on all nodes at once, because one process runs them. */

@@ -10,7 +10,13 @@ import { decodeResponse, encodeRequest } from '../wire/request.ts';
 import type { Tree } from '../wire/tree.ts';
 import type { Deadlines } from './deadlines.ts';
 import { OperationFailed } from './endings.ts';
-import { type Limits, type NodeAddress, type Subject, SubjectUnavailable } from './operations.ts';
+import {
+  type Limits,
+  type NodeAddress,
+  type RemoteTier,
+  type Subject,
+  SubjectUnavailable,
+} from './operations.ts';
 import { fromBase64, perform, toBase64 } from './perform.ts';
 import { apiNameOf, commonRange, specifiedRange, type VersionRange } from './ranges.ts';
 
@@ -28,6 +34,7 @@ export interface Session {
   /** An empty topic that the user has created. The running case takes it in place of one that the subject did not create. */
   readonly existingTopic?: { readonly name: string; readonly inPlaceOf: string };
   readonly limits?: Limits;
+  readonly remoteTier?: RemoteTier;
   readonly deadlines: Deadlines;
   readonly release: string;
   /** What the cases on it configured when it was started. */
@@ -64,6 +71,7 @@ export async function openSession(
     advertised,
     common,
     ...(subject.limits && { limits: subject.limits }),
+    ...(subject.remoteTier && { remoteTier: subject.remoteTier }),
   };
 }
 

@@ -1,23 +1,26 @@
 /**
- * Retention and compaction run in the background of a broker. A case that waits for them gets broker settings that make them frequent, or
- * waits as long as the subject states.
+ * Retention, compaction and tiering run in the background of a broker. A case that waits for them gets broker settings that make them
+ * frequent, or waits as long as the subject states.
  *
  * Units   milliseconds of the subject's clock.
  */
 import type { BackgroundWork, CaseDefinition } from '../case.ts';
-import type { Subject, Waits } from '../driver/operations.ts';
+import { remoteTierSetting, type Subject, type Waits } from '../driver/operations.ts';
 
 type Config = Readonly<Record<string, string>>;
-type Offers = Pick<Subject, 'capabilities' | 'waits' | 'configFault'>;
+type Offers = Pick<Subject, 'capabilities' | 'waits' | 'configFault' | 'remoteTier'>;
+
+// A broker that does not know the second setting keeps its own initial delay.
+const frequentRetention = { 'log.retention.check.interval.ms': '200', 'log.initial.task.delay.ms': '200' };
 
 /** The first setting of each kind is its interval. */
 const kinds: Readonly<Record<BackgroundWork, { readonly wait: keyof Waits; readonly config: Config }>> = {
-  retention: {
-    wait: 'retentionMs',
-    // A broker that does not know the second setting keeps its own initial delay.
-    config: { 'log.retention.check.interval.ms': '200', 'log.initial.task.delay.ms': '200' },
-  },
+  retention: { wait: 'retentionMs', config: frequentRetention },
   compaction: { wait: 'compactionMs', config: { 'log.cleaner.backoff.ms': '100' } },
+  tiering: {
+    wait: 'tieringMs',
+    config: { 'remote.log.manager.task.interval.ms': '200', ...frequentRetention },
+  },
 };
 
 /** No case waits more often than this for one kind of work. */
@@ -28,12 +31,21 @@ const mostFailovers = 6;
 const takes = (subject: Offers, name: string): boolean =>
   subject.capabilities.has('config') && subject.configFault?.(name) === undefined;
 
+const needsTier = ({ needs = [] }: CaseDefinition): boolean => needs.includes('remote');
+
+/** The work that the case waits for. */
+export const workOf = (definition: CaseDefinition): readonly BackgroundWork[] => [
+  ...(definition.waitsFor ?? []),
+  ...(needsTier(definition) ? (['tiering'] as const) : []),
+];
+
 /** The broker settings of the cluster on which the case runs. */
 export function configOf(definition: CaseDefinition, subject: Offers): Config {
   const { config = {}, optionalConfig = {} } = definition;
   const quicker = unstated(definition, subject).flatMap((work) => Object.entries(kinds[work].config));
   const optional = [...quicker, ...Object.entries(optionalConfig)].filter(([name]) => takes(subject, name));
-  return { ...Object.fromEntries(optional), ...config };
+  const asksForTier = needsTier(definition) && subject.remoteTier === undefined;
+  return { ...Object.fromEntries(optional), ...(asksForTier && { [remoteTierSetting]: 'true' }), ...config };
 }
 
 /** The keys that the subject file lacks for this case. */
@@ -42,12 +54,15 @@ export const missingWaits = (definition: CaseDefinition, subject: Offers): strin
     .filter((work) => !takes(subject, Object.keys(kinds[work].config)[0]!))
     .map((work) => `waits.${kinds[work].wait}`);
 
-const unstated = ({ waitsFor = [] }: CaseDefinition, { waits = {} }: Offers): BackgroundWork[] =>
-  waitsFor.filter((work) => waits[kinds[work].wait] === undefined);
+const unstated = (definition: CaseDefinition, { waits = {} }: Offers): BackgroundWork[] =>
+  workOf(definition).filter((work) => waits[kinds[work].wait] === undefined);
 
 /** By how much the stated times extend the time limit of the case. */
 export function waitingMsOf(definition: CaseDefinition, { waits = {} }: Offers): number {
-  const { waitsFor = [], destructive = false, nodes = 1 } = definition;
+  const { destructive = false, nodes = 1 } = definition;
   const failoversMs = destructive && nodes > 1 ? mostFailovers * (waits.failoverMs ?? 0) : 0;
-  return waitsFor.reduce((sum, work) => sum + mostWaits * (waits[kinds[work].wait] ?? 0), failoversMs);
+  return workOf(definition).reduce(
+    (sum, work) => sum + mostWaits * (waits[kinds[work].wait] ?? 0),
+    failoversMs,
+  );
 }

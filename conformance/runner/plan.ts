@@ -13,7 +13,7 @@ import { type Subject, securityCapabilities } from '../driver/operations.ts';
 import { specifiedRange } from '../driver/ranges.ts';
 import { appliesTo } from '../driver/releases.ts';
 import type { Session } from '../driver/session.ts';
-import { configOf, missingWaits } from './background-work.ts';
+import { configOf, missingWaits, workOf } from './background-work.ts';
 import { isClaimed } from './verdicts.ts';
 
 export type AxisValues = Readonly<Record<string, string | number | boolean>>;
@@ -148,6 +148,10 @@ export function refusalOf(
     const reason = `the case applies to the profile ${needed.join(' or ')}, which the subject does not claim`;
     return { verdict: 'inapplicable', reason };
   }
+  if (definition.needs?.includes('remote') && !subject.capabilities.has('remote')) {
+    const reason = 'the case needs tiered storage; if the broker has it, add remoteTier to the subject file';
+    return { verdict: 'untestable', cause: 'capability', reason };
+  }
   const started = subject.capabilities.has('lifecycle');
   if ((definition.destructive || definition.mayCrash) && !started) {
     const reason = 'the case may stop nodes, and ktck stops only brokers that it has started';
@@ -197,7 +201,7 @@ export function refusalOf(
   if (refused !== undefined) return { verdict: 'untestable', cause: 'capability', reason: refused };
   const unstated = missingWaits(definition, subject);
   if (unstated.length > 0) {
-    const reason = `the case waits for ${definition.waitsFor!.join(' and ')}; add ${unstated.join(' and ')} to the subject file`;
+    const reason = `the case waits for ${workOf(definition).join(' and ')}; add ${unstated.join(' and ')} to the subject file`;
     return { verdict: 'untestable', cause: 'capability', reason };
   }
   return undefined;

@@ -753,6 +753,42 @@ import stateMachinesOldOrders from './state-machines/old-orders.case.ts';
 import stateMachinesReassignment from './state-machines/reassignment.case.ts';
 import stateMachinesTopicZnodes from './state-machines/topic-znodes.case.ts';
 import stateMachinesWaitingPartition from './state-machines/waiting-partition.case.ts';
+import tieredAbortedTransactions from './tiered/aborted-transactions.case.ts';
+import tieredBoundaries from './tiered/boundaries.case.ts';
+import tieredCheckpoints from './tiered/checkpoints.case.ts';
+import tieredCompactedBefore from './tiered/compacted-before.case.ts';
+import tieredCopyDisabled from './tiered/copy-disabled.case.ts';
+import tieredCopying from './tiered/copying.case.ts';
+import tieredDamagedIndexCache from './tiered/damaged-index-cache.case.ts';
+import tieredDeleteRecords from './tiered/delete-records.case.ts';
+import tieredDisablingSettings from './tiered/disabling-settings.case.ts';
+import tieredFetchLimits from './tiered/fetch-limits.case.ts';
+import tieredFollowerFetch from './tiered/follower-fetch.case.ts';
+import tieredLastTieredOffset from './tiered/last-tiered-offset.case.ts';
+import tieredLeaderEpochs from './tiered/leader-epochs.case.ts';
+import tieredLocalRetention from './tiered/local-retention.case.ts';
+import tieredLookupByTime from './tiered/lookup-by-time.case.ts';
+import tieredMetadataTopic from './tiered/metadata-topic.case.ts';
+import tieredMissingObject from './tiered/missing-object.case.ts';
+import tieredNewLeader from './tiered/new-leader.case.ts';
+import tieredNewReplica from './tiered/new-replica.case.ts';
+import tieredOneSegment from './tiered/one-segment.case.ts';
+import tieredOpenTransaction from './tiered/open-transaction.case.ts';
+import tieredPendingUpload from './tiered/pending-upload.case.ts';
+import tieredReadAcrossTiers from './tiered/read-across-tiers.case.ts';
+import tieredReadWhileMoving from './tiered/read-while-moving.case.ts';
+import tieredRemoteFiles from './tiered/remote-files.case.ts';
+import tieredRemovedObjects from './tiered/removed-objects.case.ts';
+import tieredRestart from './tiered/restart.case.ts';
+import tieredRetentionBySize from './tiered/retention-by-size.case.ts';
+import tieredRetentionByTime from './tiered/retention-by-time.case.ts';
+import tieredSameName from './tiered/same-name.case.ts';
+import tieredSettings from './tiered/settings.case.ts';
+import tieredSeveralPartitions from './tiered/several-partitions.case.ts';
+import tieredTurnedOff from './tiered/turned-off.case.ts';
+import tieredUncleanElection from './tiered/unclean-election.case.ts';
+import tieredUnwritableTier from './tiered/unwritable-tier.case.ts';
+import tieredWithoutATier from './tiered/without-a-tier.case.ts';
 import transactionsAbandoned from './transactions/abandoned.case.ts';
 import transactionsAdministration from './transactions/administration.case.ts';
 import transactionsAfterAKill from './transactions/after-a-kill.case.ts';
@@ -1564,6 +1600,42 @@ export const cases: readonly CaseDefinition[] = [
   stateMachinesReassignment,
   stateMachinesTopicZnodes,
   stateMachinesWaitingPartition,
+  tieredAbortedTransactions,
+  tieredBoundaries,
+  tieredCheckpoints,
+  tieredCompactedBefore,
+  tieredCopyDisabled,
+  tieredCopying,
+  tieredDamagedIndexCache,
+  tieredDeleteRecords,
+  tieredDisablingSettings,
+  tieredFetchLimits,
+  tieredFollowerFetch,
+  tieredLastTieredOffset,
+  tieredLeaderEpochs,
+  tieredLocalRetention,
+  tieredLookupByTime,
+  tieredMetadataTopic,
+  tieredMissingObject,
+  tieredNewLeader,
+  tieredNewReplica,
+  tieredOneSegment,
+  tieredOpenTransaction,
+  tieredPendingUpload,
+  tieredReadAcrossTiers,
+  tieredReadWhileMoving,
+  tieredRemoteFiles,
+  tieredRemovedObjects,
+  tieredRestart,
+  tieredRetentionBySize,
+  tieredRetentionByTime,
+  tieredSameName,
+  tieredSettings,
+  tieredSeveralPartitions,
+  tieredTurnedOff,
+  tieredUncleanElection,
+  tieredUnwritableTier,
+  tieredWithoutATier,
   transactionsAbandoned,
   transactionsAdministration,
   transactionsAfterAKill,

@@ -185,6 +185,11 @@ describe('operations and answers', () => {
     ['disk.remove', { node: 1, path: 'a/b', directory: 1 }, {}],
     ['disk.fail', { node: 1, directory: 1 }, {}],
     ['disk.mend', { node: 1 }, {}],
+    ['remote.list', { prefix: '' }, { objects: [{ key: 'a/b', sizeBytes: 3 }] }],
+    ['remote.read', { key: 'a/b' }, { bytes: '' }],
+    ['remote.write', { key: 'a/b', bytes: '' }, {}],
+    ['remote.remove', { key: 'a/b' }, {}],
+    ['remote.set', { isDown: true }, {}],
   ];
   test.each(good)('%s', (op, args, ok) => {
     expectValid(schema('operation.schema.json'), { op, args }, op);

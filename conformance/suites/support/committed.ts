@@ -52,7 +52,7 @@ export const committedValues = async (
   );
 
 /** Filters aborted records as clients do: from the first offset of the aborted transaction up to its marker. */
-function isCommitted(listed: readonly Tree[]): (one: ParsedBatch) => boolean {
+export function isCommitted(listed: readonly Tree[]): (one: ParsedBatch) => boolean {
   const ended = new Set<Tree>();
   return (one) => {
     const open = listed.find(

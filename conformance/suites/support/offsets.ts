@@ -10,7 +10,14 @@ import { batch } from './batches.ts';
 import { byName, metadataUntil, topicNamed } from './metadata.ts';
 
 /** The special timestamps of ListOffsets. */
-export const special = { latest: -1n, earliest: -2n, largest: -3n, earliestLocal: -4n, latestTiered: -5n };
+export const special = {
+  latest: -1n,
+  earliest: -2n,
+  largest: -3n,
+  earliestLocal: -4n,
+  latestTiered: -5n,
+  earliestPendingUpload: -6n,
+};
 
 /** One partition in a ListOffsets request. */
 export interface Wanted {

@@ -1,0 +1,39 @@
+/**
+ * Apache Kafka has no remote tier of its own. Its test jar has a plug-in that keeps one in a directory.
+ *
+ * Shape   the jar is resolved when the first case needs it, into the cache of the release.
+ * Errors  a jar that Maven cannot download is `START_REFUSED`: the other cases still run.
+ * Source  Maven Central, org.apache.kafka:kafka-storage with the classifier `test`; LocalTieredStorage.
+ */
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { Refused } from '../common/subject.ts';
+import type { Config } from './cluster.ts';
+import { cacheRoot, whyUnresolved } from './toolchain.ts';
+
+/** The broker settings that load the plug-in. */
+export const storagePlugInSettings = (release: string, progress: (line: string) => void): Config => ({
+  'remote.log.storage.manager.class.name': 'org.apache.kafka.server.log.remote.storage.LocalTieredStorage',
+  'remote.log.storage.manager.class.path': plugInJar(release, progress),
+  'remote.log.metadata.manager.listener.name': 'PLAINTEXT',
+});
+
+function plugInJar(release: string, progress: (line: string) => void): string {
+  const name = `kafka-storage-${release}-test.jar`;
+  const jar = join(cacheRoot(), release, name);
+  if (existsSync(jar)) return jar;
+  progress(`Resolving the storage plug-in of Apache Kafka ${release} from Maven Central (once) …`);
+  const draft = join(cacheRoot(), release, `plug-in.draft-${process.pid}`);
+  mkdirSync(draft, { recursive: true });
+  try {
+    const artifact = `-Dartifact=org.apache.kafka:kafka-storage:${release}:jar:test`;
+    const args = ['-q', '-B', 'dependency:copy', artifact, `-DoutputDirectory=${draft}`];
+    const ran = spawnSync('mvn', args, { cwd: draft, encoding: 'utf8' });
+    if (ran.status !== 0) throw new Refused('START_REFUSED', whyUnresolved(release, ran.stdout ?? ''));
+    renameSync(join(draft, name), jar);
+    return jar;
+  } finally {
+    rmSync(draft, { recursive: true, force: true });
+  }
+}

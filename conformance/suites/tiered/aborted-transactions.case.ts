@@ -1,0 +1,55 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { TxnWriter } from '../markers/writers.ts';
+import { isCommitted } from '../support/committed.ts';
+import { endOffset } from '../support/refusal.ts';
+import { rowsOf } from './rows.ts';
+import { TieredTopic } from './tiered-topic.ts';
+
+export default defineCase({
+  id: 'tiered/aborted-transactions',
+  why: 'The marker that aborts a remote record may be in any later segment, in either tier.',
+  checks: ['TIR-026'],
+  since: '3.9',
+  needs: ['remote'],
+  apis: { Fetch: 4, InitProducerId: 0 },
+
+  async run(context) {
+    const { client, expect } = context;
+    const topic = await TieredTopic.create(context);
+    const [one, other] = [
+      await TxnWriter.open(context, topic.name, 'one'),
+      await TxnWriter.open(context, topic.name, 'other'),
+    ];
+    const aborted: bigint[] = [];
+
+    await topic.write(1);
+    aborted.push(await one.add());
+    await one.end(false); // In the same segment.
+    await topic.write(4);
+    aborted.push(await one.add());
+    await other.add();
+    await topic.write(6);
+    await other.end(true);
+    aborted.push(await one.add());
+    await topic.write(11);
+    await one.end(false); // In a later remote segment, after one without a marker.
+    await one.add();
+    await one.end(true);
+    aborted.push(await other.add());
+    await topic.write(11);
+    await other.end(false); // In the local segment.
+    const end = await endOffset(client, topic.name);
+    await topic.untilRemote(aborted.at(-1)! + 6n);
+
+    for (let offset = 0n; offset < end; offset++) {
+      const { errorCode, batches, partition } = await topic.fetch(offset, { isolationLevel: 1 });
+      expect('TIR-026', errorCode, `error code at offset ${offset}`).equals(0).orStop();
+      const delivered = batches.filter(isCommitted((partition.abortedTransactions ?? []) as readonly Tree[]));
+      const committed = rowsOf(batches).filter((row) => !aborted.includes(row.offset));
+      expect('TIR-026', rowsOf(delivered), `records that a consumer delivers from offset ${offset} on`)
+        .equals(committed)
+        .orStop();
+    }
+  },
+});

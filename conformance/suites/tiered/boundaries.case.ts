@@ -1,0 +1,43 @@
+import { defineCase } from '../../case.ts';
+import { deleteRecords } from '../retention/deleting.ts';
+import { leaderEpochOf, special } from '../support/offsets.ts';
+import { afterTiering, TieredTopic } from './tiered-topic.ts';
+
+export default defineCase({
+  id: 'tiered/boundaries',
+  why: 'New followers and operators learn from ListOffsets where each tier begins and ends.',
+  checks: ['TIR-029'],
+  since: '3.9',
+  needs: ['remote'],
+  apis: { ListOffsets: 9, IncrementalAlterConfigs: 0, DeleteRecords: 0 },
+
+  async run(context) {
+    const { client, expect } = context;
+    const topic = await TieredTopic.create(context, { tiering: 'keep-local' });
+    const expectBoundaries = async (state: string, offsets: readonly bigint[]): Promise<void> => {
+      const found = [await topic.offset(special.earliestLocal), await topic.offset(special.latestTiered)];
+      expect('TIR-029', found, `offsets for −4 and −5 ${state}`).equals(offsets).orStop();
+    };
+    await expectBoundaries('of an empty partition', [0n, -1n]);
+    await topic.write(3);
+    await expectBoundaries('before the first copy', [0n, -1n]);
+    await topic.write(20);
+    await topic.untilOffset(special.latestTiered, 19n);
+    await expectBoundaries('while the copied segments are local too', [0n, 19n]);
+
+    await topic.evict();
+    await topic.untilOffset(special.earliestLocal, 20n);
+    await expectBoundaries('when they have left the disk', [20n, 19n]);
+    const epoch = await leaderEpochOf(client, topic.name);
+    for (const timestamp of [special.earliestLocal, special.latestTiered]) {
+      const answer = await topic.listOffset(timestamp);
+      expect('TIR-029', answer?.leaderEpoch, `leader epoch for ${timestamp}`).equals(epoch);
+    }
+
+    await deleteRecords(client, topic.name, 7n);
+    await expectBoundaries('after DeleteRecords to 7', [20n, 19n]);
+    await deleteRecords(client, topic.name, 21n);
+    await afterTiering(context);
+    await expectBoundaries('after DeleteRecords to 21', [21n, 19n]);
+  },
+});

@@ -1,0 +1,48 @@
+import { defineCase } from '../../case.ts';
+import { deleteRecords } from '../retention/deleting.ts';
+import { leaderEpochOf, untilServed } from '../support/offsets.ts';
+import { checkpointRows, leaderEpochs, logStarts, textOf } from '../support/partition-directory.ts';
+import { mostlyRemote, TieredTopic } from './tiered-topic.ts';
+
+export default defineCase({
+  id: 'tiered/checkpoints',
+  why: 'A broker that opens the directory learns only from the checkpoints that the log begins before its first file.',
+  checks: ['TIR-051'],
+  since: '3.9',
+  needs: ['remote', 'disk', 'lifecycle'],
+  apis: { DeleteRecords: 0 },
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect } = context;
+    const whole = await mostlyRemote(context, { suffix: 'whole' });
+    const trimmed = await mostlyRemote(context, { suffix: 'trimmed' });
+    const local = await TieredTopic.create(context, { suffix: 'local' });
+    await local.write(3);
+    await deleteRecords(client, trimmed.name, 7n);
+    const epoch = String(await leaderEpochOf(client, whole.name));
+    const node = await client.leaderOf(whole.name);
+
+    // The second stop shows what the broker has made of the files at its start.
+    for (const stop of ['first', 'second']) {
+      await cluster.restart(node, 'clean', async (disk) => {
+        const starts = checkpointRows(await textOf(disk, logStarts), 3);
+        for (const [{ name }, start] of [
+          [whole, '0'],
+          [trimmed, '7'],
+          [local, '0'],
+        ] as const) {
+          const row = starts?.find(([topic]) => topic === name);
+          expect('TIR-051', row, `row in ${logStarts} after the ${stop} stop`).equals([name, '0', start]);
+          const epochs = checkpointRows(await textOf(disk, `${name}-0/${leaderEpochs}`), 2);
+          expect(
+            'TIR-051',
+            epochs?.[0],
+            `first row in ${leaderEpochs} of ${name} after the ${stop} stop`,
+          ).equals([epoch, start]);
+        }
+      });
+      await untilServed(client, whole.name);
+    }
+  },
+});

@@ -1,0 +1,46 @@
+import { defineCase } from '../../case.ts';
+import { patienceFor } from '../support/patience.ts';
+import { hasLocalRetention, localBytes, tieredConfigs, untilTiered } from './tier.ts';
+import { TieredTopic } from './tiered-topic.ts';
+
+/** Later records replace them: inside a segment, at the start of one, and at the ends of all that become remote. */
+const replaced = [4, 6, 9, 10, 14, 19];
+const keyOf = (index: number): string => (replaced.includes(index) || index === 20 ? 'same' : `k${index}`);
+
+export default defineCase({
+  id: 'tiered/compacted-before',
+  why: 'A consumer whose position is in a gap at the end of a remote segment must get further.',
+  checks: ['TIR-027'],
+  since: '3.9',
+  needs: ['remote'],
+  apis: { IncrementalAlterConfigs: 0 },
+  waitsFor: ['compaction'],
+
+  async run(context) {
+    const { cluster, expect, untestable } = context;
+    const topic = await TieredTopic.create(context, { tiering: 'off' });
+    await topic.write(28, { keyOf });
+    await topic.change({ 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01' });
+    const isReplaced = ({ offset }: { readonly offset: bigint }): boolean =>
+      replaced.includes(Number(offset));
+    const patienceMs = patienceFor(cluster.waits.compactionMs);
+    const compacted = await untilTiered(
+      context,
+      async () => await topic.read(),
+      (rows) => !rows.some(isReplaced),
+      patienceMs,
+    );
+    if (compacted.some(isReplaced))
+      untestable(`the subject did not compact the topic within ${patienceMs / 1000} s`);
+
+    const twoSegments = hasLocalRetention(context) && { [localBytes]: String(8 * topic.batchBytes) };
+    await topic.change({ 'cleanup.policy': 'delete', ...tieredConfigs(context), ...twoSegments });
+    await topic.untilRemote(20n);
+    for (const offset of replaced.map(BigInt)) {
+      const left = topic.written(offset).filter((row) => !isReplaced(row));
+      expect('TIR-027', await topic.read(offset), `records from the removed offset ${offset} on`)
+        .equals(left)
+        .orStop();
+    }
+  },
+});

@@ -1,0 +1,39 @@
+import { defineCase } from '../../case.ts';
+import { special } from '../support/offsets.ts';
+import { localBytes } from './tier.ts';
+import { afterTiering, mostlyRemote } from './tiered-topic.ts';
+
+export default defineCase({
+  id: 'tiered/copy-disabled',
+  why: 'A topic can stop using the remote tier without losing what is there.',
+  checks: ['TIR-017'],
+  since: '3.9',
+  needs: ['remote'],
+  apis: { ListOffsets: 9, IncrementalAlterConfigs: 0 },
+
+  async run(context) {
+    const { expect } = context;
+    const topic = await mostlyRemote(context);
+    await topic.untilCopied(19n);
+    await topic.change({ 'remote.log.copy.disable': 'true', [localBytes]: '-2' });
+    await afterTiering(context); // The leader has the change.
+    await topic.write(10);
+    await afterTiering(context);
+    expect('TIR-017', await topic.offset(special.latestTiered), 'highest copied offset').equals(19n);
+    expect('TIR-017', await topic.read(), 'records').equals(topic.written());
+
+    await topic.change({ 'retention.bytes': String(28 * topic.batchBytes) });
+    expect(
+      'TIR-017',
+      await topic.untilOffset(special.earliest, 5n),
+      'log start offset under a total of 28 batches',
+    ).equals(5n);
+
+    await topic.change({ 'remote.log.copy.disable': 'false', [localBytes]: '1' });
+    expect('TIR-017', await topic.untilOffset(special.latestTiered, 29n), 'highest copied offset afterwards')
+      .equals(29n)
+      .orStop();
+    await topic.untilRemote(30n);
+    expect('TIR-017', await topic.read(5n), 'records afterwards').equals(topic.written(5n));
+  },
+});

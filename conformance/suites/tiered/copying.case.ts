@@ -1,0 +1,35 @@
+import { defineCase } from '../../case.ts';
+import { special } from '../support/offsets.ts';
+import { afterTiering, TieredTopic } from './tiered-topic.ts';
+
+export default defineCase({
+  id: 'tiered/copying',
+  why: 'A segment that is not copied can never leave the disk.',
+  checks: ['TIR-006'],
+  since: '3.9',
+  needs: ['remote'],
+  apis: { ListOffsets: 9, IncrementalAlterConfigs: 0 },
+
+  async run(context) {
+    const { expect } = context;
+    const topic = await TieredTopic.create(context, { tiering: 'off' });
+    await topic.write(25);
+    await topic.evict();
+    const copied = await topic.untilOffset(special.latestTiered, 19n);
+    expect('TIR-006', copied, 'highest copied offset of a topic that became tiered').equals(19n).orStop();
+    await afterTiering(context);
+    expect(
+      'TIR-006',
+      await topic.offset(special.latestTiered),
+      'the same while the full segment 20 is active',
+    ).equals(19n);
+
+    await topic.write(1);
+    expect(
+      'TIR-006',
+      await topic.untilOffset(special.latestTiered, 24n),
+      'the same once segment 20 is closed',
+    ).equals(24n);
+    expect('TIR-006', await topic.read(), 'records').equals(topic.written());
+  },
+});

@@ -1,0 +1,37 @@
+import { defineCase } from '../../case.ts';
+import { deleteRecords } from '../retention/deleting.ts';
+import { special } from '../support/offsets.ts';
+import { afterTiering, mostlyRemote } from './tiered-topic.ts';
+
+export default defineCase({
+  id: 'tiered/delete-records',
+  why: 'Deleted records must not come back from a remote segment that still has them.',
+  checks: ['TIR-014'],
+  since: '3.9',
+  needs: ['remote'],
+  apis: { DeleteRecords: 0 },
+
+  async run(context) {
+    const { client, expect } = context;
+    const topic = await mostlyRemote(context);
+    // Inside a remote segment, at the last and the first offset of one, and inside the local one.
+    for (const start of [7n, 9n, 15n, 21n]) {
+      const deleted = await deleteRecords(client, topic.name, start);
+      expect('TIR-014', deleted, `result of DeleteRecords to ${start}`)
+        .equals({ errorCode: 0, lowWatermark: start })
+        .orStop();
+      if (start === 9n) await afterTiering(context);
+      expect(
+        'TIR-014',
+        await topic.offset(special.earliest),
+        `log start offset after DeleteRecords to ${start}`,
+      ).equals(start);
+      expect(
+        'TIR-014',
+        (await topic.fetch(start - 1n)).errorCode,
+        `error code of a Fetch below ${start}`,
+      ).isError('OFFSET_OUT_OF_RANGE');
+      expect('TIR-014', await topic.read(start), `records from ${start} on`).equals(topic.written(start));
+    }
+  },
+});

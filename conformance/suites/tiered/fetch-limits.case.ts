@@ -1,0 +1,76 @@
+import { defineCase } from '../../case.ts';
+import { parseBatches } from '../../wire/batch.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { fetchMany, partitionsOf } from '../support/logs.ts';
+import { untilTiered } from './tier.ts';
+import { TieredTopic } from './tiered-topic.ts';
+
+/** Partitions 0 and 1 are remote at offset 0, partition 2 is local. */
+const orders = [[0], [0, 2], [2, 0], [0, 1, 2]] as const;
+
+/** max_bytes and partition_max_bytes, in batches. */
+const limits = [
+  [0.01, 100],
+  [100, 0.01],
+  [1, 1],
+  [2.25, 100],
+  [100, 2.25],
+  [3.5, 2],
+] as const;
+
+const recordsIn = (partition: Tree | undefined): Uint8Array =>
+  (partition?.records ?? new Uint8Array(0)) as Uint8Array;
+
+export default defineCase({
+  id: 'tiered/fetch-limits',
+  why: 'A consumer must get no more than it has room for, and must get past a batch that is larger.',
+  checks: ['TIR-023'],
+  since: '4.1',
+  needs: ['remote'],
+  apis: { Fetch: 4 },
+
+  async run(context) {
+    const { client, cluster, expect } = context;
+    const topic = await TieredTopic.create(context, {
+      partitions: 3,
+      replicas: cluster.nodes.slice(0, client.replicationFactor),
+    });
+    const [second, local] = [topic.partition(1), topic.partition(2)];
+    for (const remote of [topic, second]) await remote.write(13);
+    await local.write(4);
+    for (const remote of [topic, second]) await remote.untilRemote(10n);
+
+    const version = client.version('Fetch', 12);
+    const named = { name: topic.name, id: await client.topicId(topic.name) };
+    for (const order of orders) {
+      for (const batches of limits) {
+        const [maxBytes, partitionMaxBytes] = batches.map((count) =>
+          Math.floor(count * topic.batchBytes),
+        ) as [number, number];
+        const asked = order.map((index) => ({ index, offset: 0n, maxBytes: partitionMaxBytes }));
+        const fetch = async (): Promise<Uint8Array[]> => {
+          const found = partitionsOf(
+            await client.request('Fetch', version, fetchMany(version, named, asked, { maxBytes })),
+          );
+          return order.map((index) => recordsIn(found.get(index))).filter(({ length }) => length > 0);
+        };
+        const [first = new Uint8Array(0), ...others] = await untilTiered(
+          context,
+          fetch,
+          ({ length }) => length > 0,
+        );
+        const at = `for the partitions ${order.join(', ')} with max_bytes ${maxBytes} and partition_max_bytes ${partitionMaxBytes}`;
+        const [whole] = parseBatches(first, { tolerant: true });
+        expect('TIR-023', whole?.baseOffset, `offset of the first whole batch ${at}`).equals(0n).orStop();
+        const firstBytes = whole!.bytes.length;
+        expect('TIR-023', first.length, `bytes of the first partition ${at}`).atMost(
+          Math.max(partitionMaxBytes, firstBytes),
+        );
+        for (const { length } of others)
+          expect('TIR-023', length, `bytes of a later partition ${at}`).atMost(partitionMaxBytes);
+        const total = others.reduce((sum, { length }) => sum + length, first.length);
+        expect('TIR-023', total, `all bytes ${at}`).atMost(Math.max(maxBytes, firstBytes));
+      }
+    }
+  },
+});

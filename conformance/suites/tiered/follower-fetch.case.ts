@@ -1,0 +1,34 @@
+import { defineCase } from '../../case.ts';
+import { fetchBody, readFetch } from '../../driver/data-requests.ts';
+import { special } from '../support/offsets.ts';
+import { mostlyRemote } from './tiered-topic.ts';
+
+export default defineCase({
+  id: 'tiered/follower-fetch',
+  why: 'A follower must learn that it cannot fetch these records, and that they are not lost.',
+  checks: ['TIR-041'],
+  since: '3.9',
+  needs: ['remote'],
+  nodes: 3,
+  apis: { ListOffsets: 8 },
+
+  async run(context) {
+    const { client, cluster, expect } = context;
+    const [leader, follower] = cluster.nodes as [number, number];
+    const topic = await mostlyRemote(context, { replicas: [leader, follower] });
+    await topic.untilOffset(special.earliestLocal, 20n);
+    const connection = await client.connect(leader);
+    for (const version of [client.versions('Fetch')?.min ?? 4, client.version('Fetch', 12)]) {
+      for (const offset of [0n, 19n]) {
+        const body = fetchBody(version, { topic: topic.name, id: '', partition: 0, offset, maxWaitMs: 0 });
+        const { errorCode, records } = readFetch(
+          await connection.request('Fetch', version, { ...body, replicaId: follower }),
+        );
+        expect('TIR-041', errorCode, `error code of Fetch v${version} at offset ${offset}`).isError(
+          'OFFSET_MOVED_TO_TIERED_STORAGE',
+        );
+        expect('TIR-041', records.length, `bytes of Fetch v${version} at offset ${offset}`).equals(0);
+      }
+    }
+  },
+});

@@ -1,0 +1,32 @@
+import { defineCase } from '../../case.ts';
+import { special } from '../support/offsets.ts';
+import { moveToNewReplica, movingApis } from './leaders.ts';
+import { localBytes } from './tier.ts';
+import { TieredTopic } from './tiered-topic.ts';
+
+export default defineCase({
+  id: 'tiered/last-tiered-offset',
+  why: 'With a long local retention most local records are in the remote tier too, and a new follower need not fetch them.',
+  checks: ['TIR-045'],
+  since: '4.3',
+  needs: ['remote'],
+  nodes: 3,
+  apis: { ...movingApis, ListOffsets: 11, IncrementalAlterConfigs: 0 },
+  config: { 'follower.fetch.last.tiered.offset.enable': 'true' },
+
+  async run(context) {
+    const { cluster, expect } = context;
+    const [first, added] = cluster.nodes as [number, number];
+    const topic = await TieredTopic.create(context, { replicas: [first], tiering: 'keep-local' });
+    await topic.write(23);
+    await topic.change({ [localBytes]: String(13 * topic.batchBytes) });
+    await topic.untilCopied(19n);
+    await topic.untilRemote(10n);
+
+    expect('TIR-045', await moveToNewReplica(context, topic, added), 'the new replica has joined and leads')
+      .equals(true)
+      .orStop();
+    expect('TIR-045', await topic.offset(special.earliestLocal), 'its local log start offset').equals(20n);
+    expect('TIR-045', await topic.read(), 'its records').equals(topic.written());
+  },
+});

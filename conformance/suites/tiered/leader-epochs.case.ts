@@ -1,0 +1,37 @@
+import { defineCase } from '../../case.ts';
+import { epochsOf, moveLeader, movingApis } from './leaders.ts';
+import { TieredTopic } from './tiered-topic.ts';
+
+export default defineCase({
+  id: 'tiered/leader-epochs',
+  why: 'A consumer at a remote offset checks its position after a change of the leader like any other.',
+  checks: ['TIR-033'],
+  since: '3.9',
+  needs: ['remote'],
+  nodes: 3,
+  apis: { ...movingApis, IncrementalAlterConfigs: 0 },
+
+  async run(context) {
+    const { cluster, expect } = context;
+    const [first, second] = cluster.nodes as [number, number];
+    const topic = await TieredTopic.create(context, {
+      replicas: cluster.nodes.slice(0, 3),
+      tiering: 'keep-local',
+    });
+    await topic.write(7);
+    await moveLeader(context, topic, second); // Inside a segment.
+    await topic.write(8);
+    await moveLeader(context, topic, first); // At the end of one.
+    await topic.write(8);
+    const whileLocal = await epochsOf(context, topic);
+
+    await topic.evict();
+    await topic.untilRemote(20n);
+    expect('TIR-033', await epochsOf(context, topic), 'leader epochs of the remote records').equals(
+      whileLocal,
+    );
+    await moveLeader(context, topic, second);
+    await topic.untilRemote(20n);
+    expect('TIR-033', await epochsOf(context, topic), 'the same at the next leader').equals(whileLocal);
+  },
+});

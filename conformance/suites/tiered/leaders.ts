@@ -1,0 +1,65 @@
+/** Moves the leadership and the replicas of a tiered partition, and reads its leader epochs. */
+import type { CaseContext } from '../../case.ts';
+import { errorOfElection, reorder } from '../election/electing.ts';
+import { errorOfReassignment } from '../reassignment/reassigning.ts';
+import { endOfEpoch, special } from '../support/offsets.ts';
+import { eventually, isRetriable, partitionState, untilPartition } from '../support/replicas.ts';
+import type { TieredTopic } from './tiered-topic.ts';
+
+/** The APIs for these steps. */
+export const movingApis = { AlterPartitionReassignments: 0, ElectLeaders: 0, OffsetForLeaderEpoch: 2 };
+
+/** Elects another replica. */
+export async function moveLeader(
+  { client, untestable }: CaseContext,
+  { name }: TieredTopic,
+  node: number,
+): Promise<void> {
+  const { replicas } = await partitionState(client, name);
+  await reorder(client, name, [node, ...replicas.filter((id) => id !== node)]);
+  const elect = async (): Promise<number> => {
+    await errorOfElection(client, name, 'preferred');
+    return (await partitionState(client, name)).leader;
+  };
+  if ((await eventually(client, elect, (leader) => leader === node)) !== node)
+    untestable(`broker ${node} was not elected`);
+}
+
+/** Reassigns the partition to a broker that has no replica of it. Returns whether that broker has become its only replica and its leader. */
+export async function moveToNewReplica(
+  { client, untestable }: CaseContext,
+  { name }: TieredTopic,
+  node: number,
+): Promise<boolean> {
+  const code = await errorOfReassignment(client, name, [node]);
+  if (code !== 0) untestable(`the reassignment was refused with error ${code}`);
+  const state = await untilPartition(
+    client,
+    name,
+    ({ replicas, leader }) => replicas.length === 1 && leader === node,
+  );
+  return state.leader === node;
+}
+
+/** What clients learn about the leader epochs of the records from this offset on, which were written one to a batch. */
+export async function epochsOf(
+  { client }: CaseContext,
+  topic: TieredTopic,
+  from = 0n,
+): Promise<Record<string, unknown>> {
+  const ofBatches: number[] = [];
+  const ofLookups: (number | undefined)[] = [];
+  for (const { offset } of topic.written(from)) {
+    ofBatches.push((await topic.fetch(offset)).batches[0]?.partitionLeaderEpoch ?? -1);
+    ofLookups.push((await topic.listOffset(topic.timestampOf(Number(offset))))?.leaderEpoch);
+  }
+  const version = client.version('OffsetForLeaderEpoch');
+  const ends: unknown[] = [];
+  for (const leaderEpoch of new Set(ofBatches)) {
+    const ask = async (): ReturnType<typeof endOfEpoch> =>
+      await endOfEpoch(client, version, { topic: topic.name, leaderEpoch });
+    ends.push(await eventually(client, ask, ({ errorCode }) => !isRetriable(errorCode)));
+  }
+  const ofEarliest = (await topic.listOffset(special.earliest))?.leaderEpoch;
+  return { ofBatches, ofLookups, ofEarliest, ends };
+}

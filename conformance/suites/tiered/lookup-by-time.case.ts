@@ -1,0 +1,41 @@
+import { defineCase } from '../../case.ts';
+import { deleteRecords } from '../retention/deleting.ts';
+import { firstAtOrAfter } from '../support/offsets.ts';
+import { TieredTopic } from './tiered-topic.ts';
+
+/** Seconds after the first record: they rise, apart from some that are early and some that are late, also across batches and segments. */
+const secondsOf = (index: number): bigint => BigInt(10 * index + [0, 25, -12, 3, -7, 0, 70][index % 7]!);
+
+export default defineCase({
+  id: 'tiered/lookup-by-time',
+  why: 'A consumer that seeks to a time must get the same offset as from a log that is all local.',
+  checks: ['TIR-031'],
+  since: '3.9',
+  needs: ['remote'],
+  apis: { ListOffsets: 1, DeleteRecords: 0 },
+
+  async run(context) {
+    const { client, expect } = context;
+    const topic = await TieredTopic.create(context);
+    const timestamps = Array.from(
+      { length: 46 },
+      (_, index) => topic.timestampOf(0) + 1_000n * secondsOf(index),
+    );
+    await topic.write(23, { recordsEach: 2, timestampOf: (index) => timestamps[index]! });
+    await topic.untilRemote(40n);
+
+    const expectLookups = async (targets: readonly bigint[], start: number): Promise<void> => {
+      const served = timestamps.map((timestamp, index) => (index < start ? -1n : timestamp));
+      for (const target of new Set(targets)) {
+        const { errorCode, offset, timestamp } = (await topic.listOffset(target)) ?? {};
+        const at = `result for ${target - timestamps[0]!} ms after the first record, with the log start offset ${start}`;
+        expect('TIR-031', { errorCode, offset, timestamp }, at)
+          .equals({ errorCode: 0, ...firstAtOrAfter(served, target) })
+          .orStop();
+      }
+    };
+    await expectLookups([0n, ...timestamps.flatMap((timestamp) => [timestamp, timestamp + 1n])], 0);
+    await deleteRecords(client, topic.name, 15n); // Inside a batch.
+    await expectLookups([0n, timestamps[12]!, timestamps[14]!, timestamps[15]!, timestamps[20]!], 15);
+  },
+});

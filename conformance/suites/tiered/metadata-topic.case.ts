@@ -1,0 +1,50 @@
+import { defineCase } from '../../case.ts';
+import { valuesOf } from '../config/configs.ts';
+import { deleteRecords } from '../retention/deleting.ts';
+import { leaderEpochOf } from '../support/offsets.ts';
+import { metadataTopic, segmentsInMetadata } from './segment-metadata.ts';
+import { untilTiered } from './tier.ts';
+import { TieredTopic } from './tiered-topic.ts';
+
+export default defineCase({
+  id: 'tiered/metadata-topic',
+  why: "Brokers of different products can share a cluster only if they read each other's records about remote segments.",
+  checks: ['TIR-048', 'TIR-049'],
+  since: '3.9',
+  needs: ['remote'],
+  apis: { ListOffsets: 9, DeleteRecords: 0, DescribeConfigs: 0 },
+
+  async run(context) {
+    const { client, expect } = context;
+    const topic = await TieredTopic.create(context, { partitions: 4 });
+    const partitions = [topic, ...[1, 2, 3].map((index) => topic.partition(index))];
+    for (const partition of partitions) await partition.write(11);
+    for (const partition of partitions) await partition.untilCopied(9n);
+    await deleteRecords(client, topic.name, 5n);
+
+    const keys = ['cleanup.policy', 'retention.ms', 'remote.storage.enable'];
+    const settings = await valuesOf(client, metadataTopic, keys);
+    expect('TIR-049', Object.values(settings), keys.join(', ')).equals(['delete', '-1', 'false']);
+
+    const leaderEpoch = await leaderEpochOf(client, topic.name);
+    for (const [index, partition] of partitions.entries()) {
+      const brokerId = await client.leaderOf(topic.name, index);
+      const segment = (start: number, states: readonly number[]): unknown => ({
+        startOffset: BigInt(start),
+        endOffset: BigInt(start + 4),
+        brokerId,
+        maxTimestampMs: partition.timestampOf(start + 4),
+        segmentSizeInBytes: 5 * topic.batchBytes,
+        segmentLeaderEpochs: [{ leaderEpoch, offset: BigInt(start) }],
+        states,
+      });
+      const segments = await untilTiered(
+        context,
+        async () => await segmentsInMetadata(client, topic.name, index),
+        ([oldest]) => index > 0 || oldest === undefined || oldest.states.includes(3),
+      );
+      const expected = [segment(0, index === 0 ? [0, 1, 2, 3] : [0, 1]), segment(5, [0, 1])];
+      expect('TIR-048', segments, `copied segments of partition ${index}`).equals(expected);
+    }
+  },
+});

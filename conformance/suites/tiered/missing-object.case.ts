@@ -1,0 +1,92 @@
+import { type CaseContext, defineCase } from '../../case.ts';
+import { parseBatches } from '../../wire/batch.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { fetchMany, partitionsOf } from '../support/logs.ts';
+import { allKeys, objectsWith, segmentObjects } from './objects.ts';
+import { rowsOf } from './rows.ts';
+import { boundaryOf, untilTiered } from './tier.ts';
+import { mostlyRemote, type TieredTopic } from './tiered-topic.ts';
+
+/** The Fetch may fail, wait, or be served from a cache. */
+async function expectNoSkip(
+  { client, expect }: CaseContext,
+  topic: TieredTopic,
+  index: number,
+  lost: string,
+): Promise<void> {
+  const offset = BigInt(index);
+  const { errorCode, batches } = await client.fetch(topic.name, 0, offset);
+  expect('TIR-034', errorCode, `error code of a Fetch without ${lost}`).notEquals(1);
+  const rows = rowsOf(batches);
+  expect('TIR-034', rows, `records without ${lost}`).equals(topic.written(offset).slice(0, rows.length));
+  const found = await client.listOffset(topic.name, 0, topic.timestampOf(index));
+  expect('TIR-034', found.errorCode, `error code of a lookup by time without ${lost}`).notEquals(1);
+  if (found.errorCode === 0)
+    expect('TIR-034', found.offset, `offset of a lookup by time without ${lost}`).equals(offset);
+}
+
+/** Partition 0 needs the missing object, partition 1 is local. */
+async function expectOthersServed(
+  context: CaseContext,
+  topic: TieredTopic,
+  local: TieredTopic,
+): Promise<void> {
+  const { client, expect } = context;
+  const version = client.version('Fetch', 12);
+  const asked = [7n, 0n].map((offset, index) => ({ index, offset }));
+  const body = fetchMany(version, { name: topic.name, id: await client.topicId(topic.name) }, asked);
+  const fetch = async (): Promise<Map<number, Tree>> =>
+    partitionsOf(await client.request('Fetch', version, body));
+  const found = await untilTiered(context, fetch, (each) => each.get(0)?.errorCode !== 0, 5_000);
+  expect('TIR-036', found.get(0)?.errorCode, 'error code of the partition without its object').notEquals(0);
+  const records = (found.get(1)?.records ?? new Uint8Array(0)) as Uint8Array;
+  expect(
+    'TIR-036',
+    rowsOf(parseBatches(records, { tolerant: true })),
+    'records of the other partition',
+  ).equals(local.written());
+  if (boundaryOf(context) === 'none') return;
+  await topic.write(1);
+  expect('TIR-036', await topic.read(23n), 'a new record of the same partition').equals(topic.written(23n));
+}
+
+export default defineCase({
+  id: 'tiered/missing-object',
+  why: 'A consumer that is led past lost records never learns of the loss.',
+  checks: ['TIR-034', 'TIR-036'],
+  since: '3.9',
+  needs: ['remote', 'objects'],
+  apis: { Fetch: 4, ListOffsets: 1 },
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect } = context;
+    const older = await allKeys(context);
+    const topic = await mostlyRemote(context, {
+      partitions: 2,
+      replicas: cluster.nodes.slice(0, client.replicationFactor),
+    });
+    const local = topic.partition(1);
+    await local.write(3);
+
+    const lost = await objectsWith(context, topic, 7, older);
+    for (const { key } of lost) await cluster.remote.remove(key);
+    await expectNoSkip(context, topic, 7, 'the object of the records');
+    await expectOthersServed(context, topic, local);
+    for (const { key, bytes } of lost) await cluster.remote.write(key, bytes);
+
+    for (const { key, baseOffset, suffix } of await segmentObjects(context, topic)) {
+      if (`${baseOffset}.${suffix}` !== '10.index' && `${baseOffset}.${suffix}` !== '15.timeindex') continue;
+      const bytes = await cluster.remote.read(key);
+      await cluster.remote.remove(key);
+      await expectNoSkip(context, topic, Number(baseOffset) + 3, `the ${suffix}`);
+      await cluster.remote.write(key, bytes);
+    }
+    const read = await untilTiered(
+      context,
+      async () => await topic.read(),
+      (rows) => rows.length === topic.written().length,
+    );
+    expect('TIR-034', read, 'records when the objects are back').equals(topic.written());
+  },
+});

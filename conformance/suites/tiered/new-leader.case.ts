@@ -1,0 +1,47 @@
+import { defineCase } from '../../case.ts';
+import { special } from '../support/offsets.ts';
+import { moveLeader, movingApis } from './leaders.ts';
+import { segmentObjects } from './objects.ts';
+import { TieredTopic } from './tiered-topic.ts';
+
+export default defineCase({
+  id: 'tiered/new-leader',
+  why: 'Only the leader copies, so its successor must find out where to go on.',
+  checks: ['TIR-046'],
+  since: '3.9',
+  needs: ['remote'],
+  nodes: 3,
+  apis: { ...movingApis, ListOffsets: 9, IncrementalAlterConfigs: 0 },
+
+  async run(context) {
+    const { cluster, expect, offers } = context;
+    const [first, second] = cluster.nodes as [number, number];
+    const topic = await TieredTopic.create(context, { replicas: [first, second], tiering: 'keep-local' });
+    await topic.write(12);
+    await topic.untilCopied(9n);
+
+    await moveLeader(context, topic, second);
+    expect(
+      'TIR-046',
+      await topic.untilOffset(special.latestTiered, 9n),
+      'highest copied offset at the new leader',
+    ).equals(9n);
+    await topic.write(11);
+    expect('TIR-046', await topic.untilOffset(special.latestTiered, 19n), 'the same after more records')
+      .equals(19n)
+      .orStop();
+    await topic.evict();
+    await topic.untilRemote(20n);
+    expect('TIR-046', await topic.read(), 'records').equals(topic.written());
+
+    const logs = offers('objects')
+      ? (await segmentObjects(context, topic)).filter(({ suffix }) => suffix === 'log')
+      : [];
+    if (logs.length > 0)
+      expect(
+        'TIR-046',
+        logs.map(({ baseOffset }) => baseOffset),
+        'remote segments',
+      ).equals([0n, 5n, 10n, 15n]);
+  },
+});

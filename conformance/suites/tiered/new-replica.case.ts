@@ -1,0 +1,43 @@
+import { defineCase } from '../../case.ts';
+import { deleteRecords } from '../retention/deleting.ts';
+import { special } from '../support/offsets.ts';
+import { epochsOf, moveLeader, moveToNewReplica, movingApis } from './leaders.ts';
+import { hasLocalRetention, localBytes } from './tier.ts';
+import { TieredTopic } from './tiered-topic.ts';
+
+export default defineCase({
+  id: 'tiered/new-replica',
+  why: 'A new replica never has the remote records on its disk, and must serve them all the same.',
+  checks: ['TIR-042', 'TIR-043'],
+  since: '3.9',
+  needs: ['remote'],
+  nodes: 3,
+  apis: { ...movingApis, IncrementalAlterConfigs: 0, DeleteRecords: 0 },
+  // The first local record has the first leader epoch, begins a later one, or is inside one.
+  axes: { laterEpochAt: [12, 10, 7] },
+
+  async run(context) {
+    const { client, cluster, expect, axis, untestable } = context;
+    const [first, second, added] = cluster.nodes as [number, number, number];
+    const topic = await TieredTopic.create(context, { replicas: [first, second], tiering: 'keep-local' });
+    await topic.write(Number(axis.laterEpochAt));
+    await moveLeader(context, topic, second);
+    await topic.write(23 - Number(axis.laterEpochAt));
+    if (hasLocalRetention(context)) await topic.change({ [localBytes]: String(13 * topic.batchBytes) });
+    await topic.untilRemote(10n);
+    await deleteRecords(client, topic.name, 2n);
+    const epochs = await epochsOf(context, topic, 2n);
+    // The new replica keeps what it fetches.
+    if (hasLocalRetention(context)) await topic.change({ [localBytes]: '-2' });
+
+    const isLeader = await moveToNewReplica(context, topic, added);
+    expect('TIR-042', isLeader, 'the new replica has joined and leads').equals(true);
+    if (!isLeader) untestable('the reassignment has not ended');
+    expect('TIR-042', await topic.offset(special.earliestLocal), 'its local log start offset').equals(10n);
+    expect('TIR-043', await topic.offset(special.earliest), 'its log start offset').equals(2n);
+    expect('TIR-043', await topic.read(2n), 'its records')
+      .equals(topic.written(2n))
+      .orStop();
+    expect('TIR-043', await epochsOf(context, topic, 2n), 'its leader epochs').equals(epochs);
+  },
+});

@@ -1,0 +1,47 @@
+import { defineCase } from '../../case.ts';
+import { offsetsOf } from '../support/logs.ts';
+import { mostlyRemote } from './tiered-topic.ts';
+
+const longWaitMs = 20_000;
+
+export default defineCase({
+  id: 'tiered/one-segment',
+  why: 'One Fetch costs one read of one object.',
+  checks: ['TIR-024'],
+  since: '3.9',
+  needs: ['remote'],
+
+  async run(context) {
+    const { client, expect } = context;
+    const topic = await mostlyRemote(context);
+    for (const [offset, offsets] of [
+      [0n, [0n, 1n, 2n, 3n, 4n]],
+      [3n, [3n, 4n]],
+      [9n, [9n]],
+      [13n, [13n, 14n]],
+    ] as const) {
+      expect(
+        'TIR-024',
+        offsetsOf(await topic.fetch(offset, { maxWaitMs: 0 })),
+        `offsets from ${offset} on`,
+      ).equals(offsets);
+    }
+    for (const [limit, offsets] of [
+      [3 * topic.batchBytes, [5n, 6n, 7n]],
+      [3 * topic.batchBytes - 1, [5n, 6n]],
+    ] as const) {
+      expect(
+        'TIR-024',
+        offsetsOf(await topic.fetch(5n, { partitionMaxBytes: limit })),
+        `offsets within ${limit} bytes`,
+      ).equals(offsets);
+    }
+
+    const before = await client.now();
+    await client.fetch(topic.name, 0, 0n, { maxWaitMs: longWaitMs, minBytes: 100 * topic.batchBytes });
+    const tookMs = (await client.now()).monotonicMs - before.monotonicMs;
+    expect('TIR-024', tookMs < longWaitMs, 'a Fetch below min_bytes is answered before max_wait_ms').equals(
+      true,
+    );
+  },
+});

@@ -1,0 +1,41 @@
+import { defineCase } from '../../case.ts';
+import { TxnWriter } from '../markers/writers.ts';
+import { special } from '../support/offsets.ts';
+import { boundaryOf } from './tier.ts';
+import { afterTiering, TieredTopic } from './tiered-topic.ts';
+
+export default defineCase({
+  id: 'tiered/open-transaction',
+  why: 'The records of an open transaction stay on the disk, however short the local retention is.',
+  checks: ['TIR-007', 'TIR-008'],
+  since: '3.9',
+  needs: ['remote'],
+  apis: { ListOffsets: 9, InitProducerId: 0 },
+  // The last offset of a segment, and the first of the next.
+  axes: { firstOffset: [9, 10] },
+
+  async run(context) {
+    const { expect, axis } = context;
+    const firstOffset = Number(axis.firstOffset);
+    const topic = await TieredTopic.create(context);
+    const writer = await TxnWriter.open(context, topic.name, 'open');
+    await topic.write(firstOffset);
+    const open = await writer.add(1, topic.batchBytes - 100);
+    await topic.write(13);
+    await afterTiering(context);
+
+    const stable = firstOffset === 9 ? 4n : 9n;
+    if (boundaryOf(context) === 'visible') await topic.untilOffset(special.latestTiered, stable);
+    expect('TIR-007', await topic.offset(special.latestTiered), 'highest copied offset').equals(stable);
+    const others = (await topic.read()).filter(({ offset }) => offset !== open);
+    expect('TIR-008', others, 'records while the transaction is open').equals(topic.written());
+
+    await writer.end(true);
+    if (boundaryOf(context) === 'visible')
+      expect(
+        'TIR-007',
+        await topic.untilOffset(special.latestTiered, 19n),
+        'highest copied offset afterwards',
+      ).equals(19n);
+  },
+});

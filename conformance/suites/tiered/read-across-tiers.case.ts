@@ -1,0 +1,86 @@
+import { type CaseContext, defineCase } from '../../case.ts';
+import { special } from '../support/offsets.ts';
+import { rowsOf } from './rows.ts';
+import { hasLocalRetention } from './tier.ts';
+import { minuteMs, TieredTopic } from './tiered-topic.ts';
+
+/** Those that changed what a Fetch has: transactions, the log start offset, sessions, flexible fields and topic ids. */
+const versions = [4, 5, 7, 12, 13];
+
+async function expectEveryOffset({ expect }: CaseContext, topic: TieredTopic, end: bigint): Promise<void> {
+  for (let offset = 0n; offset < end; offset++) {
+    const answer = await topic.fetch(offset);
+    expect('TIR-020', answer.errorCode, `error code at offset ${offset}`).equals(0).orStop();
+    const rows = rowsOf(answer.batches).filter((row) => row.offset >= offset);
+    expect('TIR-020', rows, `records at offset ${offset}`)
+      .equals(topic.written(offset).slice(0, Math.max(1, rows.length)))
+      .orStop();
+    expect(
+      'TIR-020',
+      answer.batches[0]?.records.at(-1)?.offset,
+      `end of the first batch at offset ${offset}`,
+    ).atLeast(offset);
+  }
+}
+
+async function expectOffsetsInFetch(
+  { client, expect }: CaseContext,
+  topic: TieredTopic,
+  end: bigint,
+): Promise<void> {
+  for (const isolationLevel of [0, 1]) {
+    const { highWatermark, lastStableOffset, logStartOffset } = await topic.fetch(1n, { isolationLevel });
+    const at = `of a remote Fetch with isolation level ${isolationLevel}`;
+    expect('TIR-021', highWatermark, `high watermark ${at}`).equals(end);
+    if (isolationLevel === 1) expect('TIR-021', lastStableOffset, `last stable offset ${at}`).equals(end);
+    if (client.version('Fetch') >= 5) expect('TIR-021', logStartOffset, `log start offset ${at}`).equals(0n);
+  }
+  for (const offset of [-1n, end + 1n])
+    expect('TIR-021', (await topic.fetch(offset)).errorCode, `error code at offset ${offset}`).isError(
+      'OFFSET_OUT_OF_RANGE',
+    );
+}
+
+export default defineCase({
+  id: 'tiered/read-across-tiers',
+  why: 'Clients must not notice which tier has a record.',
+  checks: ['TIR-020', 'TIR-021', 'TIR-028'],
+  since: '3.9',
+  needs: ['remote'],
+  apis: { Fetch: 4 },
+
+  async run(context) {
+    const { client, expect } = context;
+    const topic = await TieredTopic.create(context);
+    const ends = async (): Promise<unknown> => [
+      await topic.offset(special.earliest),
+      await topic.offset(special.latest),
+    ];
+    await topic.write(7, { recordsEach: 3 });
+    await topic.write(2, { recordsEach: 2, spec: { codec: 'gzip' } });
+    await topic.write(15);
+    const end = 40n;
+    await topic.untilRemote(31n);
+
+    expect('TIR-028', await ends(), 'earliest and latest offset').equals([0n, end]);
+    await expectEveryOffset(context, topic, end);
+    await expectOffsetsInFetch(context, topic, end);
+    const { min = 0, max = 0 } = client.versions('Fetch') ?? {};
+    for (const version of [...versions, max].filter((each) => each >= min && each <= max))
+      expect('TIR-020', await topic.read(0n, { version }), `records in Fetch v${version}`).equals(
+        topic.written(),
+      );
+
+    if (hasLocalRetention(context)) {
+      await topic.change({ 'local.retention.ms': String(minuteMs) });
+      await topic.untilRemote(end);
+    }
+    expect('TIR-028', await ends(), 'earliest and latest offset with the fewest local records').equals([
+      0n,
+      end,
+    ]);
+    await topic.write(1);
+    expect('TIR-028', topic.written().at(-1)?.offset, 'offset of the next record').equals(end);
+    expect('TIR-020', await topic.read(), 'records with the fewest local ones').equals(topic.written());
+  },
+});

@@ -1,0 +1,31 @@
+import { defineCase } from '../../case.ts';
+import { TieredTopic } from './tiered-topic.ts';
+
+export default defineCase({
+  id: 'tiered/read-while-moving',
+  why: 'A consumer that gets OFFSET_OUT_OF_RANGE for an instant resets its position.',
+  checks: ['TIR-022'],
+  since: '3.9',
+  needs: ['remote'],
+
+  async run(context) {
+    const { client, expect } = context;
+    const topic = await TieredTopic.create(context);
+    await topic.write(3);
+    for (let moved = 10n; moved <= 30n; moved += 10n) {
+      const refused: bigint[] = [];
+      const fetchBoth = async (): Promise<void> => {
+        for (const offset of [moved - 10n, moved - 1n]) {
+          const { errorCode } = await client.fetch(topic.name, 0, offset, { maxWaitMs: 0 });
+          if (errorCode === 1) refused.push(offset);
+        }
+      };
+      await topic.write(10);
+      await topic.untilRemote(moved, fetchBoth);
+      await fetchBoth();
+      expect('TIR-022', refused, `offsets that were out of range while those below ${moved} moved`)
+        .equals([])
+        .orStop();
+    }
+  },
+});

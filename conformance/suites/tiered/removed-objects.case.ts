@@ -1,0 +1,39 @@
+import { defineCase } from '../../case.ts';
+import { deleteRecords } from '../retention/deleting.ts';
+import { namedObjects, untilRemovedBelow } from './objects.ts';
+import { afterTiering, mostlyRemote } from './tiered-topic.ts';
+
+export default defineCase({
+  id: 'tiered/removed-objects',
+  why: 'Objects that no partition needs are paid for, and may hold data that had to be deleted.',
+  checks: ['TIR-015'],
+  since: '3.9',
+  needs: ['remote', 'objects'],
+  apis: { DeleteRecords: 0, DeleteTopics: 0, ListOffsets: 9 },
+
+  async run(context) {
+    const { client, expect } = context;
+    const topic = await mostlyRemote(context);
+    await topic.untilCopied(19n);
+    await namedObjects(context, topic);
+
+    await deleteRecords(client, topic.name, 9n);
+    await untilRemovedBelow(context, topic, 5n);
+    await afterTiering(context);
+    const left = await untilRemovedBelow(context, topic, 0n);
+    expect('TIR-015', left, 'remote segments after DeleteRecords to 9').equals([5n, 10n, 15n]).orStop();
+    await deleteRecords(client, topic.name, 10n);
+    expect(
+      'TIR-015',
+      await untilRemovedBelow(context, topic, 10n),
+      'remote segments after DeleteRecords to 10',
+    ).equals([10n, 15n]);
+
+    await client.deleteTopic(topic.name);
+    expect(
+      'TIR-015',
+      await untilRemovedBelow(context, topic, 20n),
+      'remote segments of the deleted topic',
+    ).equals([]);
+  },
+});

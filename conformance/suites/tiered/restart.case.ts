@@ -1,0 +1,63 @@
+import { type CaseContext, defineCase } from '../../case.ts';
+import { deleteRecords } from '../retention/deleting.ts';
+import { special } from '../support/offsets.ts';
+import { rowsOf } from './rows.ts';
+import { isRetriableError, untilTiered } from './tier.ts';
+import { afterTiering, mostlyRemote, type TieredTopic } from './tiered-topic.ts';
+
+/** Asks at once and without a pause of its own, until the remote record is served. Each answer before that must make the client ask again. */
+async function expectNoPartialAnswer(context: CaseContext, topic: TieredTopic, index: number): Promise<void> {
+  const { client, expect } = context;
+  const offset = BigInt(index);
+  const look = async (): Promise<boolean> => {
+    const fetched = await client.fetch(topic.name, 0, offset, { maxWaitMs: 0 });
+    const found = await client.listOffset(topic.name, 0, topic.timestampOf(index));
+    for (const [api, { errorCode }] of [
+      ['Fetch', fetched],
+      ['ListOffsets', found],
+    ] as const)
+      expect('TIR-040', errorCode, `error code of ${api} after the restart`)
+        .holds((code: number) => code === 0 || isRetriableError(code), '0 or a retriable error')
+        .orStop();
+    if (found.errorCode === 0)
+      expect('TIR-040', found.offset, 'offset of a lookup by time').equals(offset).orStop();
+    const [first] = rowsOf(fetched.batches);
+    if (first) expect('TIR-040', first, 'first record').equals(topic.written(offset)[0]).orStop();
+    return first !== undefined && found.errorCode === 0;
+  };
+  await untilTiered(context, look, Boolean);
+}
+
+export default defineCase({
+  id: 'tiered/restart',
+  why: 'After a start the disk shows only the local records, and the list of the remote ones takes a while to load.',
+  checks: ['TIR-039', 'TIR-040'],
+  since: '3.9',
+  needs: ['remote', 'lifecycle'],
+  apis: { ListOffsets: 1, DeleteRecords: 0 },
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, offers } = context;
+    const whole = await mostlyRemote(context, { suffix: 'whole' });
+    const trimmed = await mostlyRemote(context, { suffix: 'trimmed' });
+    await deleteRecords(client, trimmed.name, 7n);
+
+    for (const how of offers('crash') ? (['clean', 'kill'] as const) : (['clean'] as const)) {
+      await cluster.restart(await client.leaderOf(whole.name), how);
+      await expectNoPartialAnswer(context, whole, 12);
+      await afterTiering(context);
+      for (const [topic, start] of [
+        [whole, 0n],
+        [trimmed, 7n],
+      ] as const) {
+        const after = how === 'kill' ? 'after a kill' : 'after a clean restart';
+        expect('TIR-039', await topic.offset(special.earliest), `log start offset ${after}`).equals(start);
+        expect('TIR-039', await topic.read(start), `records ${after}`).equals(topic.written(start));
+      }
+    }
+    await whole.write(10);
+    await whole.untilRemote(30n);
+    expect('TIR-039', await whole.read(), 'records when later ones are remote too').equals(whole.written());
+  },
+});

@@ -1,0 +1,47 @@
+import { defineCase } from '../../case.ts';
+import { special } from '../support/offsets.ts';
+import { afterTiering, TieredTopic } from './tiered-topic.ts';
+
+/** Bytes above those of 13 batches, and the range of the log start offset of 23: less than a segment more may stay. */
+const limits = [
+  { more: 0, least: 6n, most: 10n },
+  { more: 1, least: 5n, most: 9n },
+] as const;
+
+export default defineCase({
+  id: 'tiered/retention-by-size',
+  why: 'Consumers can rely on retention.bytes of data, in whichever tiers it is.',
+  checks: ['TIR-012'],
+  since: '3.9',
+  needs: ['remote'],
+  apis: { IncrementalAlterConfigs: 0 },
+  axes: { records: ['remote', 'in-both-tiers'] },
+
+  async run(context) {
+    const { expect, axis } = context;
+    const topics: TieredTopic[] = [];
+    for (const { more } of limits) {
+      const suffix = `${more}`;
+      const topic = await TieredTopic.create(
+        context,
+        axis.records === 'remote' ? { suffix } : { suffix, tiering: 'keep-local' },
+      );
+      await topic.write(23);
+      topics.push(topic);
+    }
+    await afterTiering(context);
+    for (const [at, topic] of topics.entries())
+      await topic.change({ 'retention.bytes': String(13 * topic.batchBytes + limits[at]!.more) });
+    for (const [at, topic] of topics.entries()) await topic.untilLogStart(limits[at]!.least);
+    await afterTiering(context);
+
+    for (const [at, topic] of topics.entries()) {
+      const { more, least, most } = limits[at]!;
+      const start = await topic.offset(special.earliest);
+      const what = `log start offset of 23 batches of ${topic.batchBytes} bytes under retention.bytes=${13 * topic.batchBytes + more}`;
+      expect('TIR-012', start, what).atLeast(least);
+      expect('TIR-012', start, what).atMost(most);
+      expect('TIR-012', await topic.read(most), 'the records that must stay').equals(topic.written(most));
+    }
+  },
+});

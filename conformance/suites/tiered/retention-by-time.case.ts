@@ -1,0 +1,39 @@
+import { defineCase } from '../../case.ts';
+import { special } from '../support/offsets.ts';
+import { wallClock } from '../support/refusal.ts';
+import { afterTiering, minuteMs, TieredTopic } from './tiered-topic.ts';
+
+export default defineCase({
+  id: 'tiered/retention-by-time',
+  why: 'Expired records must go from the remote tier too, and younger ones must stay.',
+  checks: ['TIR-013'],
+  since: '3.9',
+  needs: ['remote'],
+  apis: { IncrementalAlterConfigs: 0 },
+
+  async run(context) {
+    const { client, expect } = context;
+    const now = await wallClock(client);
+    const topic = await TieredTopic.create(context);
+    await topic.write(23, { timestampOf: (index) => now - (index < 14 ? 180n : 60n) * minuteMs });
+    await topic.untilRemote(20n);
+
+    await topic.change({ 'retention.ms': String(120n * minuteMs) });
+    await topic.untilLogStart(10n);
+    await afterTiering(context);
+    const start = await topic.offset(special.earliest);
+    expect('TIR-013', start, 'log start offset when 14 records have expired, five to a segment').atLeast(10n);
+    expect('TIR-013', start, 'log start offset when 14 records have expired').atMost(14n);
+    expect('TIR-013', await topic.read(14n), 'the younger records').equals(topic.written(14n));
+    expect('TIR-013', (await topic.fetch(9n)).errorCode, 'error code at an expired offset').isError(
+      'OFFSET_OUT_OF_RANGE',
+    );
+
+    await topic.change({ 'retention.ms': String(30n * minuteMs) });
+    expect('TIR-013', await topic.untilLogStart(23n), 'log start offset when all have expired').equals(23n);
+    expect('TIR-013', await topic.offset(special.latest), 'log end offset').equals(23n);
+    await topic.write(1);
+    expect('TIR-013', topic.written().at(-1)?.offset, 'offset of the next record').equals(23n);
+    expect('TIR-013', await topic.read(23n), 'records afterwards').equals(topic.written(23n));
+  },
+});

@@ -1,0 +1,27 @@
+import { defineCase } from '../../case.ts';
+import { special } from '../support/offsets.ts';
+import { mostlyRemote, TieredTopic } from './tiered-topic.ts';
+
+export default defineCase({
+  id: 'tiered/same-name',
+  why: 'The remote objects of a deleted topic have the same topic name and offsets as those of its successor.',
+  checks: ['TIR-016'],
+  since: '3.9',
+  needs: ['remote'],
+  apis: { DeleteTopics: 0 },
+
+  async run(context) {
+    const { client, expect } = context;
+    const first = await mostlyRemote(context);
+    await first.read(); // A broker may cache what it has read.
+    await client.deleteTopic(first.name);
+
+    const second = await TieredTopic.create(context);
+    const ends = [await second.offset(special.earliest), await second.offset(special.latest)];
+    expect('TIR-016', ends, 'log start and end offset of the new topic').equals([0n, 0n]).orStop();
+    await second.write(13, { recordsEach: 2 });
+    await second.untilRemote(20n);
+    expect('TIR-016', await second.read(), 'records of the new topic').equals(second.written());
+    expect('TIR-016', await second.read(13n), 'its records from offset 13 on').equals(second.written(13n));
+  },
+});

@@ -1,0 +1,40 @@
+import { defineCase } from '../../case.ts';
+import { parseBatches } from '../../wire/batch.ts';
+import { fetchMany, partitionsOf } from '../support/logs.ts';
+import { rowsOf } from './rows.ts';
+import { untilTiered } from './tier.ts';
+import { TieredTopic } from './tiered-topic.ts';
+
+export default defineCase({
+  id: 'tiered/several-partitions',
+  why: 'A consumer that catches up reads the old records of all its partitions at once.',
+  checks: ['TIR-025'],
+  since: '4.2',
+  needs: ['remote'],
+  apis: { Fetch: 4 },
+
+  async run(context) {
+    const { client, cluster, expect } = context;
+    const topic = await TieredTopic.create(context, {
+      partitions: 3,
+      replicas: cluster.nodes.slice(0, client.replicationFactor),
+    });
+    const partitions = [topic, topic.partition(1), topic.partition(2)];
+    for (const partition of partitions) await partition.write(13);
+    for (const partition of partitions) await partition.untilRemote(10n);
+
+    const version = client.version('Fetch', 12);
+    const asked = [1n, 11n, 7n].map((offset, index) => ({ index, offset, maxBytes: 5 * topic.batchBytes }));
+    const body = fetchMany(version, { name: topic.name, id: await client.topicId(topic.name) }, asked);
+    const firstRows = async (): Promise<unknown[]> => {
+      const found = partitionsOf(await client.request('Fetch', version, body));
+      const recordsOf = (index: number): Uint8Array =>
+        (found.get(index)?.records ?? new Uint8Array(0)) as Uint8Array;
+      return asked.map(({ index }) => rowsOf(parseBatches(recordsOf(index), { tolerant: true }))[0]);
+    };
+    const rows = await untilTiered(context, firstRows, (found) => !found.includes(undefined), 5_000);
+    expect('TIR-025', rows, 'first record of each partition').equals(
+      asked.map(({ index, offset }) => partitions[index]!.written(offset)[0]),
+    );
+  },
+});

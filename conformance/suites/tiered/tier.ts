@@ -1,0 +1,65 @@
+/**
+ * What the subject has stated about its remote tier, with Kafka's settings and waiting times where it has stated nothing.
+ *
+ * Units   sizes are bytes; waits are milliseconds of the subject's clock.
+ */
+import { errorRow } from '../../../spec/protocol/errors.ts';
+import type { CaseContext } from '../../case.ts';
+import type { RemoteTier } from '../../driver/operations.ts';
+import { patienceFor } from '../support/patience.ts';
+import { segmentSetting } from '../support/segments.ts';
+
+export type Configs = Readonly<Record<string, string>>;
+
+export const localBytes = 'local.retention.bytes';
+const kafkaConfigs = { 'remote.storage.enable': 'true', [localBytes]: '1' };
+const [smallSegmentBytes, regularSegmentBytes] = [1_024, 1_048_576];
+const pollMs = 100;
+
+/** The topic settings with which records move to the remote tier as soon as possible. */
+export const tieredConfigs = ({ cluster }: CaseContext): Configs =>
+  cluster.remoteTier?.topicConfig ?? kafkaConfigs;
+
+/** Whether a case can choose with Kafka's settings which records stay local. */
+export const hasLocalRetention = (context: CaseContext): boolean => localBytes in tieredConfigs(context);
+
+export function boundaryOf({ client, cluster }: CaseContext): NonNullable<RemoteTier['boundary']> {
+  const { boundary = 'visible' } = cluster.remoteTier ?? {};
+  const hasEarliestLocal = (client.versions('ListOffsets')?.max ?? 0) >= 8;
+  return boundary === 'visible' && !hasEarliestLocal ? 'hidden' : boundary;
+}
+
+/** The size of a segment, and the topic settings for it. */
+export async function segmentsFor(context: CaseContext): Promise<{ bytes: number; configs: Configs }> {
+  const { client, cluster, topicName } = context;
+  const stated = cluster.remoteTier?.segmentBytes;
+  if (stated !== undefined) return { bytes: stated, configs: {} };
+  // Small segments would otherwise have empty indexes.
+  const indexed = cluster.remoteTier ? {} : { 'index.interval.bytes': '300' };
+  for (const bytes of [smallSegmentBytes, regularSegmentBytes]) {
+    const setting = await segmentSetting(client, topicName('probe'), bytes);
+    if (setting) return { bytes, configs: { ...indexed, ...setting } };
+  }
+  if (boundaryOf(context) === 'none') return { bytes: smallSegmentBytes, configs: {} };
+  return context.untestable(
+    'the subject refuses segment.bytes=1048576; state remoteTier.segmentBytes in the subject file',
+  );
+}
+
+/** Whether clients ask again after this error. */
+export const isRetriableError = (code: number): boolean => errorRow(code)?.retriable ?? false;
+
+/** Looks again until the value is as wanted or the time for tiering is up, and returns the last one. */
+export async function untilTiered<Value>(
+  { client, cluster }: CaseContext,
+  look: () => Promise<Value>,
+  isWanted: (value: Value) => boolean,
+  patienceMs = patienceFor(cluster.waits.tieringMs),
+): Promise<Value> {
+  let value = await look();
+  for (let waitedMs = 0; waitedMs < patienceMs && !isWanted(value); waitedMs += pollMs) {
+    await client.sleep(pollMs);
+    value = await look();
+  }
+  return value;
+}

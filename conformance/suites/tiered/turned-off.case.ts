@@ -1,0 +1,37 @@
+import { defineCase } from '../../case.ts';
+import { special } from '../support/offsets.ts';
+import { segmentObjects, untilRemovedBelow } from './objects.ts';
+import { afterTiering, mostlyRemote } from './tiered-topic.ts';
+
+export default defineCase({
+  id: 'tiered/turned-off',
+  why: 'Without its remote tier a partition begins at its first local record.',
+  checks: ['TIR-018'],
+  since: '3.9',
+  needs: ['remote'],
+  apis: { ListOffsets: 9, IncrementalAlterConfigs: 0 },
+
+  async run(context) {
+    const { expect, offers } = context;
+    const topic = await mostlyRemote(context);
+    await topic.untilOffset(special.earliestLocal, 20n);
+    await topic.change({ 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' });
+    expect('TIR-018', await topic.untilOffset(special.earliest, 20n), 'log start offset')
+      .equals(20n)
+      .orStop();
+    expect('TIR-018', await topic.offset(special.latestTiered), 'highest copied offset').equals(-1n);
+    expect('TIR-018', (await topic.fetch(19n)).errorCode, 'error code at a remote offset').isError(
+      'OFFSET_OUT_OF_RANGE',
+    );
+    if (offers('objects'))
+      expect('TIR-018', await untilRemovedBelow(context, topic, 20n), 'remote segments').equals([]);
+
+    await topic.write(10);
+    await afterTiering(context);
+    expect('TIR-018', await topic.read(20n), 'local records, with local.retention.bytes=1 still set').equals(
+      topic.written(20n),
+    );
+    if (offers('objects'))
+      expect('TIR-018', await segmentObjects(context, topic), 'remote objects of later segments').equals([]);
+  },
+});

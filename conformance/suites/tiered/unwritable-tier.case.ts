@@ -1,0 +1,61 @@
+import { defineCase } from '../../case.ts';
+import { special } from '../support/offsets.ts';
+import { boundaryOf, untilTiered } from './tier.ts';
+import { TieredTopic } from './tiered-topic.ts';
+
+/** Many rounds of copying and of retention, where broker settings have made them frequent. */
+const outageMs = 3_000;
+
+export default defineCase({
+  id: 'tiered/unwritable-tier',
+  why: 'An outage of the remote tier must cost only disk space.',
+  checks: ['TIR-008', 'TIR-009', 'TIR-032'],
+  since: '3.9',
+  needs: ['remote', 'objects'],
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, untestable } = context;
+    if (boundaryOf(context) === 'none') untestable('the subject keeps no records outside its remote tier');
+    const topic = await TieredTopic.create(context);
+    await topic.write(8);
+    await topic.untilRemote(5n);
+
+    await cluster.remote.setDown(true);
+    for (let offset = 8; offset < 23; offset++) {
+      const bytes = topic.nextBatch();
+      const { errorCode, baseOffset } = await client.produce(topic.name, 0, bytes);
+      if (!expect('TIR-009', errorCode, 'error code of Produce during the outage').equals(0).passed) break;
+      topic.noteStored(bytes, baseOffset);
+    }
+    await client.sleep(cluster.waits.tieringMs ?? outageMs);
+    const local = topic.written(10n);
+    if (local.length > 0)
+      expect('TIR-009', await topic.read(10n), 'local records during the outage').equals(local);
+    const { errorCode, offset } = await client.listOffset(topic.name, 0, topic.timestampOf(12));
+    expect(
+      'TIR-032',
+      [errorCode, offset],
+      'error code and offset for a time in a segment whose copy fails',
+    ).equals([0, 12n]);
+
+    await cluster.remote.setDown(false);
+    const isKept = async (): Promise<boolean> => (await topic.read()).length === topic.written().length;
+    await untilTiered(context, isKept, Boolean);
+    expect('TIR-008', await topic.read(), 'records after the outage')
+      .equals(topic.written())
+      .orStop();
+    if (boundaryOf(context) !== 'visible' || local.length < 13) return;
+    expect(
+      'TIR-009',
+      await topic.untilOffset(special.earliestLocal, 15n),
+      'local log start offset afterwards',
+    ).atLeast(15n);
+    expect('TIR-009', await topic.read(), 'records once they are remote').equals(topic.written());
+    expect(
+      'TIR-032',
+      await topic.offset(topic.timestampOf(7)),
+      'offset for a time in a segment with several attempts',
+    ).equals(7n);
+  },
+});
