@@ -6,7 +6,7 @@
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/FetchSession.scala#CachedPartition; KIP-227
  */
 import type { MonotonicMs } from '../../core/base/ids.ts';
-import type { AskedPartition } from '../fetch/fetch-params.ts';
+import type { AskedPartition, FetchTarget } from '../fetch/fetch-params.ts';
 import type { PartitionResult } from '../fetch/read-partition.ts';
 
 /** The epoch of the request that opens a session. */
@@ -37,6 +37,12 @@ const named = (asked: AskedPartition, topic: string | undefined): AskedPartition
     ? asked
     : { ...asked, topic, watchKey: `${topic}-${asked.partition}` };
 
+/** A follower that was throttled in one request is not throttled in all later ones. */
+const asAsked = (target: AskedPartition): AskedPartition => {
+  const { isHeldBack, ...asked } = target as FetchTarget;
+  return isHeldBack === true ? asked : target;
+};
+
 export class FetchSession {
   readonly origin: SessionOrigin;
   lastUsedMs: MonotonicMs;
@@ -49,7 +55,7 @@ export class FetchSession {
     this.origin = origin;
     this.lastUsedMs = origin.createdMs;
     for (const { target, highWatermark, logStartOffset } of results)
-      this.#partitions.set(target.key, { asked: target, highWatermark, logStartOffset });
+      this.#partitions.set(target.key, { asked: asAsked(target), highWatermark, logStartOffset });
   }
 
   get size(): number {

@@ -93,8 +93,10 @@ export function listOffset(replicas: ReplicaManager, query: OffsetQuery): Offset
       const { logStartOffset, earliestEpoch } = partition.log;
       return { ...NOTHING, offset: logStartOffset, leaderEpoch: earliestEpoch }; // LOF-002, TIR-028
     }
-    case EARLIEST_LOCAL_TIMESTAMP:
-      return offsetAnswer(partition, partition.log.localLogStartOffset); // LOF-012, TIR-029, TIR-042
+    case EARLIEST_LOCAL_TIMESTAMP: {
+      const { localLogStartOffset } = partition.log;
+      return offsetAnswer(partition, localLogStartOffset); // LOF-012, TIR-029, TIR-042
+    }
     case MAX_TIMESTAMP:
       return recordAnswer(partition.log.maxTimestampRecord(), partition, query); // LOF-005
     case LATEST_TIERED_TIMESTAMP:
@@ -117,8 +119,8 @@ export function afterRemoteLookup(
   const current = replicas.find(query.topic, query.partition);
   if (current !== partition)
     return offsetError(current instanceof Partition ? errorCodes.NOT_LEADER_OR_FOLLOWER : current);
-  const refused = partition.checkLeader(query.currentLeaderEpoch);
-  if (refused !== errorCodes.NONE) return offsetError(refused);
+  const lost = partition.checkLeader(NO_LEADER_EPOCH);
+  if (lost !== errorCodes.NONE) return offsetError(lost);
   return found === undefined ? recordByTime(partition, query) : recordAnswer(found, partition, query); // TIR-034
 }
 
