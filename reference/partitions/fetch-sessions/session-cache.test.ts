@@ -24,6 +24,12 @@ test('epoch 1 follows the highest epoch', () => {
   expect([nextEpoch(0), nextEpoch(1), nextEpoch(2 ** 31 - 1)]).toEqual([1, 2, 1]);
 });
 
+test('a partition that was throttled when its session began is not throttled in later requests', () => {
+  const results = [{ target: { key: '0', topic: 'a', isHeldBack: true } }] as unknown as PartitionResult[];
+  const origin = { privileged: true, usesTopicIds: false, createdMs: monotonicMs(0) };
+  expect(cacheOf(8).cache.open(origin, results)?.asked(() => undefined)).toEqual([{ key: '0', topic: 'a' }]);
+});
+
 test('fewer than eight slots hold no session, as in Apache Kafka', () => {
   expect([cacheOf(0).open(1, 0), cacheOf(7).open(1, 0), cacheOf(8).open(1, 0)]).toEqual([
     undefined,
