@@ -46,7 +46,11 @@ function until(cluster: SimCluster, isTrue: () => boolean) {
 
 function listed(cluster: SimCluster, timestamp: number, node = 1, timeoutMs = 0) {
   const topics = [{ name: 'old', partitions: [{ partitionIndex: 0, timestamp }] }];
-  const answer = ask(cluster, node, 'ListOffsets', timeoutMs > 0 ? 10 : 9, { replicaId: -1, topics, timeoutMs });
+  const answer = ask(cluster, node, 'ListOffsets', timeoutMs > 0 ? 10 : 9, {
+    replicaId: -1,
+    topics,
+    timeoutMs,
+  });
   return answer!.topics[0]!.partitions[0]!;
 }
 
@@ -109,7 +113,10 @@ test('only so many remote reads run and wait, and further requests get no record
   const gets = cluster.remote.calls.get;
   const lines = VALUES.slice(0, 8).map((_, from) => {
     const line = cluster.open(1);
-    cluster.send(line, encodeRequest('Fetch', 12, { correlationId: 1, clientId: 'test' }, fetchOf({ old: from })));
+    cluster.send(
+      line,
+      encodeRequest('Fetch', 12, { correlationId: 1, clientId: 'test' }, fetchOf({ old: from })),
+    );
     return line;
   });
   cluster.advance(40);
@@ -117,7 +124,9 @@ test('only so many remote reads run and wait, and further requests get no record
   const served = lines.filter((line) => {
     const { frame } = cluster.receive(line, 1_000) as { frame: Uint8Array };
     const { end } = decodeResponseHeader(apiKeys.Fetch, 12, frame);
-    return codec('FetchResponse', 12).decode(frame, end).value.responses[0]!.partitions[0]!.records!.length > 0;
+    return (
+      codec('FetchResponse', 12).decode(frame, end).value.responses[0]!.partitions[0]!.records!.length > 0
+    );
   });
   expect(served).toHaveLength(5);
 });

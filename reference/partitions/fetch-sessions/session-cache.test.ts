@@ -27,7 +27,11 @@ test('epoch 1 follows the highest epoch', () => {
 test('a partition that was throttled when its session began is not throttled in later requests', () => {
   const results = [{ target: { key: '0', topic: 'a', isHeldBack: true } }] as unknown as PartitionResult[];
   const origin = { privileged: true, usesTopicIds: false, createdMs: monotonicMs(0) };
-  expect(cacheOf(8).cache.open(origin, results)?.asked(() => undefined)).toEqual([{ key: '0', topic: 'a' }]);
+  expect(
+    cacheOf(8)
+      .cache.open(origin, results)
+      ?.asked(() => undefined),
+  ).toEqual([{ key: '0', topic: 'a' }]);
 });
 
 test('fewer than eight slots hold no session, as in Apache Kafka', () => {

@@ -42,7 +42,8 @@ function writtenLog(steps: readonly Step[]) {
   let epoch = 0;
   const perform = (step: Step) => {
     if (step === 'epoch') return void log.assignEpochStartOffset(leaderEpoch(++epoch));
-    if (typeof step === 'number') return void logs.put(log, batchOf([record('a', T0 - step), record('b', T0 - 9)]), epoch);
+    if (typeof step === 'number')
+      return void logs.put(log, batchOf([record('a', T0 - step), record('b', T0 - 9)]), epoch);
     const [producerId, does] = step;
     const producer = { producerId, producerEpoch: 0 };
     if (does === 'writes') {
@@ -100,13 +101,17 @@ function tieredLog(steps: readonly Step[], isForeign = false) {
     }
   }
   const read = (tiered: ReturnType<typeof open>, from: number, maxBytes = 1e6, listsAborted = true) =>
-    run(readRemote(tiered, { from: offset(from), maxBytes, upperBoundOffset: log.logEndOffset, listsAborted }));
+    run(
+      readRemote(tiered, { from: offset(from), maxBytes, upperBoundOffset: log.logEndOffset, listsAborted }),
+    );
   return { log, local: writtenLog(steps), segments, objects, disk, limits, gets, open, run, read };
 }
 type Rig = ReturnType<typeof tieredLog>;
 
 const text = (value: unknown) =>
-  JSON.stringify(value, (_, field) => (field instanceof Uint8Array ? Buffer.from(field).toString('hex') : field));
+  JSON.stringify(value, (_, field) =>
+    field instanceof Uint8Array ? Buffer.from(field).toString('hex') : field,
+  );
 
 /** Whether a read has what the local log has from that offset on, with its aborted transactions. */
 function isRight({ local }: Rig, from: number, read: Exclude<ReturnType<Rig['read']>, RemoteFault>) {
@@ -127,7 +132,8 @@ test('records, aborted transactions and lookups by time are those of the local l
   const history = fc.array(anyStep, { minLength: 15, maxLength: 45, size: 'max' });
   const property = fc.property(history, fc.nat(500), fc.boolean(), (steps, maxBytes, hasSnapshots) => {
     const rig = tieredLog(steps as Step[]);
-    if (!hasSnapshots) for (const key of rig.objects.keys()) if (key.endsWith('snapshot')) rig.objects.delete(key);
+    if (!hasSnapshots)
+      for (const key of rig.objects.keys()) if (key.endsWith('snapshot')) rig.objects.delete(key);
     const tiered = rig.open();
     for (let from = 0; from < rig.log.localLogStartOffset; from++) {
       const read = rig.read(tiered, from, maxBytes);
@@ -144,7 +150,25 @@ test('records, aborted transactions and lookups by time are those of the local l
 });
 
 /** Three remote segments of five batches. A transaction begins in the first one, and is aborted in the second. */
-const EXAMPLE: Step[] = [20, 19, 'epoch', 18, [1, 'writes'], 17, 16, [1, 'aborts'], 8, 7, 6, 5, 4, 3, 2, 1, 0];
+const EXAMPLE: Step[] = [
+  20,
+  19,
+  'epoch',
+  18,
+  [1, 'writes'],
+  17,
+  16,
+  [1, 'aborts'],
+  8,
+  7,
+  6,
+  5,
+  4,
+  3,
+  2,
+  1,
+  0,
+];
 const segmentsOf = (rig: Rig): RemoteSegment[] => [...rig.segments.finished()];
 
 function* damaged(whole: Uint8Array) {
@@ -188,7 +212,10 @@ describe.each([
   test('gives a follower no shortened epochs or producers', () => {
     const rig = tieredLog(EXAMPLE, isForeign);
     const [segment] = segmentsOf(rig);
-    expect(rig.run(stateAfter(segment!, digest))).toMatchObject({ localLogStartOffset: 9, epochs: rig.log.epochs });
+    expect(rig.run(stateAfter(segment!, digest))).toMatchObject({
+      localLogStartOffset: 9,
+      epochs: rig.log.epochs,
+    });
     for (const kind of ['leader_epoch_checkpoint', 'snapshot'] as const) {
       const key = objectKey(segment!, kind);
       const whole = rig.objects.get(key)!;
