@@ -8,10 +8,12 @@ import {
   faultKinds,
   kindsIn,
   type PlannedFault,
+  tieredFaultKinds,
 } from '../../reference/simulation/planned-fault.ts';
 import { planRun, type RunOptions, type RunPlan } from '../../reference/simulation/run-plan.ts';
 import { shrink } from '../../reference/simulation/shrink.ts';
 import { type SimulationResult, simulate } from '../../reference/simulation/simulation.ts';
+import { hasRemoteTier } from '../../reference/simulation/tiered-run.ts';
 import { duration } from '../duration.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
@@ -33,7 +35,9 @@ interface SimFlags {
   brokers?: number;
   controllers?: number;
   time?: number;
-  faults?: readonly FaultKind[];
+  /** As given: `all` depends on `tiered`. */
+  faults?: readonly string[];
+  tiered?: boolean;
   seed?: number;
   runs: number;
   mode: Mode;
@@ -60,6 +64,7 @@ a seed always gives the same run. Producers, consumers and administrators work, 
   slow   links between nodes are slow
   late   requests and responses of one API take up to four seconds, so that others overtake them: a broker learns late who leads
   disk   a disk answers errors
+  remote with --tiered: the remote tier is slow, fails, or completes a write after it has reported a failure
 After each 10 virtual milliseconds the logs, leaders and in-sync replicas are checked, and at the end all replicas must have equal logs with
 every acknowledged record. Committed offsets, the partitions of consumers and the settings in force are checked, too.
 
@@ -67,6 +72,9 @@ When a rule is broken, in any mode, the time, faults and clients that it does no
 messages between the nodes. The file gives the same run on every machine. --over tcp repeats its faults at the same times on brokers as
 processes, with the clients of ktck soak. Errors of disks, late APIs, the loss of unflushed bytes and faults at the clients exist only in
 the simulation.
+
+With --tiered the topics keep their closed segments in a remote tier, and one of them has unclean elections. No record may leave a disk before
+its copy is complete, and in the end a consumer must get every acknowledged record from every replica.
 
 With --mode zk ZooKeeper is the node behind the brokers, and the broker that it elects is the controller. The znodes are checked as well: a
 controller that was replaced must not have written any. An operator deletes /controller now and then, so that another broker is elected. Only ZooKeeper itself loses what it had not flushed, because a controller of this mode
@@ -84,6 +92,7 @@ Examples:
   ktck sim --time 1h --seed 7
   ktck sim --brokers 5 --faults crash,cut --runs 20
   ktck sim --brokers 3 --controllers 3
+  ktck sim --tiered --time 1m --runs 20
   ktck sim --mode zk
   ktck sim --mode migration --runs 21
   ktck sim --mode quorum --runs 20
@@ -112,9 +121,10 @@ export function simCommand(): Command {
     )
     .option(
       '--faults <list>',
-      `all, none, or some of ${faultKinds.join(',')} (default: all; in a migration none)`,
-      kindsOf,
+      `all, none, or some of ${tieredFaultKinds.join(',')} (default: all; in a migration none)`,
+      faultNames,
     )
+    .option('--tiered', 'the brokers have a remote tier, and the topics use it')
     .addOption(new Option('--mode <mode>', 'what runs').choices(modes).default('kraft'))
     .option('--seed <n>', 'random seed (default: a new one)', positiveInteger)
     .option('--runs <n>', 'number of runs, each with the next seed', positiveInteger, 1)
@@ -148,12 +158,16 @@ function controllerCount(text: string): number {
   return count;
 }
 
-function kindsOf(text: string): readonly FaultKind[] {
+function faultNames(text: string): readonly string[] {
   const asked = text.split(',');
-  const unknown = asked.find((kind) => !['all', 'none', ...faultKinds].includes(kind));
-  if (unknown !== undefined) throw new InvalidArgumentError(`There are all, none, ${faultKinds.join(', ')}.`);
-  return faultKinds.filter((kind) => asked.includes(kind) || asked.includes('all'));
+  const known: readonly string[] = ['all', 'none', ...tieredFaultKinds];
+  if (!asked.every((name) => known.includes(name)))
+    throw new InvalidArgumentError(`There are ${known.join(', ')}.`);
+  return asked;
 }
+
+const kindsOf = (asked: readonly string[], tiered: boolean): readonly FaultKind[] =>
+  (tiered ? tieredFaultKinds : faultKinds).filter((kind) => asked.includes(kind) || asked.includes('all'));
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
@@ -165,7 +179,7 @@ async function simAction(flags: SimFlags): Promise<void> {
   if (flags.over !== undefined) throw new CommandError(exitCodes.usage, '--over needs --replay.');
   const { seed = Date.now() % 1_000_000, runs, jobs } = flags;
   const options = optionsOf(flags);
-  const { mode, kinds, durationMs } = options;
+  const { mode, durationMs } = options;
   function* plans(): Iterable<RunPlan> {
     for (let at = 0; at < runs; at++) yield planRun({ ...options, seed: seed + at });
   }
@@ -183,7 +197,7 @@ async function simAction(flags: SimFlags): Promise<void> {
   };
   const coverage = await runAll(plans(), { jobs: Math.min(jobs, runs), progress, ended });
   const { plan, result } = last!;
-  const missing = result.violation === undefined ? missingIn(counts, mode, kinds, durationMs * runs) : [];
+  const missing = result.violation === undefined ? missingIn(counts, options, durationMs * runs) : [];
   say(`\n${countsText(counts)}\n${coverageText(coverage)}\n${verdictText(mode, result.violation, missing)}`);
   process.exitCode = result.violation !== undefined ? 1 : missing.length > 0 ? 2 : 0;
   if (result.violation !== undefined) explain(plan, result, flags);
@@ -193,30 +207,39 @@ async function simAction(flags: SimFlags): Promise<void> {
 
 type Options = Omit<RunOptions, 'seed'> & Size;
 
-function optionsOf({ mode: named, brokers, controllers, time, faults }: SimFlags): Options {
+function optionsOf(flags: SimFlags): Options {
+  const { mode: named, brokers, controllers, time, faults, tiered: isTiered = false } = flags;
   const isQuorum = named === 'kraft' && controllers !== undefined && brokers === undefined;
   const mode = isQuorum ? 'quorum' : named;
   const refuse = (why: string): never => {
     throw new CommandError(exitCodes.usage, why);
   };
+  if (faults?.includes('remote') && !isTiered) refuse('Faults of the remote tier need --tiered.');
+  if (mode === 'quorum' && isTiered) refuse('A quorum has no topics: leave out --tiered.');
   if (mode === 'migration') {
     if (controllers !== undefined || brokers !== undefined)
       refuse('A migration has 3 brokers and 3 controllers: leave out --brokers and --controllers.');
-    return { mode, brokers: 3, controllers: 3, durationMs: time ?? migrationMs, kinds: faults ?? [] };
+    const kinds = kindsOf(faults ?? [], isTiered);
+    return { mode, brokers: 3, controllers: 3, durationMs: time ?? migrationMs, kinds, isTiered };
   }
   if (mode === 'zk' && controllers !== undefined)
     refuse('In ZooKeeper mode the brokers elect their controller: leave out --controllers.');
   if (mode === 'quorum' && brokers !== undefined)
     refuse('A quorum has only controllers: leave out --brokers.');
-  const run = { mode, durationMs: time ?? defaultMs, kinds: kindsIn(mode, faults ?? faultKinds) };
+  const kinds = kindsIn(mode, kindsOf(faults ?? ['all'], isTiered));
+  const run = { mode, durationMs: time ?? defaultMs, kinds, isTiered };
   if (mode === 'quorum') return { ...run, brokers: 0, controllers: controllers ?? 3 };
   return { ...run, brokers: brokers ?? 3, ...(controllers === undefined ? {} : { controllers }) };
 }
 
-function commandOf({ mode, brokers, controllers, durationMs, kinds }: Options, seed: number): string {
+function commandOf(
+  { mode, brokers, controllers, durationMs, kinds, isTiered }: Options,
+  seed: number,
+): string {
   const flags = mode === 'kraft' ? [] : [`--mode ${mode}`];
   if (mode === 'kraft' || mode === 'zk') flags.push(`--brokers ${brokers}`);
   if (mode !== 'migration' && controllers !== undefined) flags.push(`--controllers ${controllers}`);
+  if (isTiered) flags.push('--tiered');
   flags.push(`--time ${durationMs / 1_000}s`, `--faults ${kinds.join(',') || 'none'}`, `--seed ${seed}`);
   return `ktck sim ${flags.join(' ')}`;
 }
@@ -242,6 +265,11 @@ async function replay(path: string, flags: SimFlags): Promise<void> {
   const { plan, violation, trace } = readSimulation(path);
   if (flags.over !== undefined && plan.mode !== 'kraft' && plan.mode !== 'zk')
     throw new CommandError(exitCodes.usage, `A ${plan.mode} exists only in the simulator: leave out --over.`);
+  if (flags.over !== undefined && hasRemoteTier(plan.config))
+    throw new CommandError(
+      exitCodes.usage,
+      'The faults of a remote tier exist only in the simulator: leave out --over.',
+    );
   say(`Saved violation: ${violation}`);
   const result = simulate(plan);
   say(`${countsText(result.counts)}\n${verdictText(plan.mode, result.violation)}`);

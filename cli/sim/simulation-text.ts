@@ -5,7 +5,7 @@ import { countOfFault } from '../../reference/simulation/faults.ts';
 import type { Mode } from '../../reference/simulation/layout.ts';
 import type { FaultKind } from '../../reference/simulation/planned-fault.ts';
 import type { PowerLoss } from '../../reference/simulation/power-loss.ts';
-import type { RunPlan } from '../../reference/simulation/run-plan.ts';
+import type { RunOptions, RunPlan } from '../../reference/simulation/run-plan.ts';
 import type { SimulationResult } from '../../reference/simulation/simulation.ts';
 import type { StateCoverage } from '../../reference/simulation/state-coverage.ts';
 
@@ -61,13 +61,13 @@ const effects: Readonly<Record<FaultKind, readonly CountName[]>> = {
   slow: [],
   late: [],
   disk: ['isrShrinks', 'isrExpands'],
+  remote: [],
 };
 
 /** Each effect is wanted once for every two virtual minutes, and at least once. */
 export function missingIn(
   counts: Counts,
-  mode: Mode,
-  kinds: readonly FaultKind[],
+  { mode, kinds, isTiered }: Pick<RunOptions, 'mode' | 'kinds' | 'isTiered'>,
   durationMs: number,
 ): string[] {
   if (mode === 'quorum') return counts.leaders < 2 && kinds.length > 0 ? ['one leader led all the time'] : [];
@@ -78,6 +78,7 @@ export function missingIn(
     'offsetCommits',
     'transactions',
     ...(mode === 'migration' ? (['powerFailures'] as const) : []),
+    ...(isTiered ? (['localDeletions', 'remoteReads'] as const) : []),
     ...kinds.flatMap((kind) => [countOfFault[kind], ...effects[kind]]),
   ]);
   return [...wanted]

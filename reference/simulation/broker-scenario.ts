@@ -13,11 +13,13 @@ import { Histories } from './checks/histories.ts';
 import { MetadataChecks } from './checks/metadata-checks.ts';
 import { ReplicaChecks } from './checks/replica-checks.ts';
 import { SettingChecks } from './checks/setting-checks.ts';
+import { TierChecks } from './checks/tier-checks.ts';
 import { ClientNode } from './clients/client-node.ts';
 import { type Layout, layoutOf } from './layout.ts';
 import { Members } from './members.ts';
 import { Migration } from './migration.ts';
 import type { Scenario, ScenarioContext } from './scenario.ts';
+import { hasRemoteTier } from './tiered-run.ts';
 
 /** So often the histories of deleted topics are dropped. */
 const CLEAN_UP_TICKS = 6_000;
@@ -31,6 +33,7 @@ export class BrokerScenario implements Scenario {
   readonly #replicas = new ReplicaChecks(this.#histories);
   readonly #metadata: MetadataChecks;
   readonly #settings: SettingChecks;
+  readonly #tiers: TierChecks | undefined;
   readonly #migration: Migration | undefined;
   #clients: ClientNode | undefined;
   #ticks = 0;
@@ -46,6 +49,8 @@ export class BrokerScenario implements Scenario {
     });
     this.#metadata = new MetadataChecks(journal);
     this.#settings = new SettingChecks(plan.config);
+    if (hasRemoteTier(plan.config))
+      this.#tiers = new TierChecks(cluster.remote, this.#histories, context.counts);
     if (plan.mode === 'migration') this.#migration = new Migration(context, this.#members);
   }
 
@@ -56,7 +61,15 @@ export class BrokerScenario implements Scenario {
     const histories = this.#histories;
     const image = (): MetadataImage => this.image;
     this.#clients = new ClientNode(
-      { ports, brokers, histories, counts, image, isZk: mode !== 'kraft' },
+      {
+        ports,
+        brokers,
+        histories,
+        counts,
+        image,
+        isZk: mode !== 'kraft',
+        isTiered: hasRemoteTier(plan.config),
+      },
       clients,
     );
     return this.#clients;
@@ -93,8 +106,12 @@ export class BrokerScenario implements Scenario {
       this.#settings.checkNotInherited(node, replicas, this.image);
     }
     this.#checkElectable();
+    if (this.#tiers !== undefined)
+      for (const broker of this.#members.tieredBrokers) this.#tiers.check(broker, this.image);
     this.#migration?.tick();
-    const { counts } = this.#context;
+    const { counts, cluster } = this.#context;
+    counts.remoteReads = cluster.remote.calls.get;
+    counts.uncleanElections = this.#metadata.uncleanElections;
     counts.elections = this.#metadata.elections;
     counts.isrShrinks = this.#metadata.isrShrinks;
     counts.isrExpands = this.#metadata.isrExpands;
@@ -112,6 +129,9 @@ export class BrokerScenario implements Scenario {
     return (
       outOfSync() ??
       this.#clients!.unfinished ??
+      this.#members.tieredBrokers
+        .map((broker) => this.#tiers?.unfinished(broker, this.image))
+        .find(Boolean) ??
       this.#settings.notInForce(this.image, this.#members.replicas) ??
       this.#settings.notDescribed(this.image, this.#context.cluster, this.#layout.brokers) ??
       outOfSync()
@@ -119,7 +139,7 @@ export class BrokerScenario implements Scenario {
   }
 
   checkEnd(): void {
-    checkLogs(this.image, this.#members.replicas, this.#histories);
+    checkLogs(this.#context.cluster, this.image, this.#members.replicas, this.#histories);
   }
 
   #checkElectable(): void {

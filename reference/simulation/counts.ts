@@ -19,10 +19,15 @@ export const countNames = {
   slowLinks: 'slow links',
   lateApis: 'late APIs',
   diskErrors: 'disk errors',
+  remoteFaults: 'faults of the remote tier',
   elections: 'elections',
   isrShrinks: 'ISR shrinks',
   isrExpands: 'ISR expands',
   truncations: 'truncations',
+  uncleanElections: 'unclean elections',
+  localDeletions: 'deletions of copied segments',
+  remoteStarts: 'followers begun from the remote tier',
+  remoteReads: 'remote reads',
 } as const;
 
 export type CountName = keyof typeof countNames;

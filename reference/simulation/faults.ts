@@ -1,6 +1,6 @@
 /**
  * Carries out the planned faults: processes end and start again, stand still, lose links, get slow ones or late messages, and get errors from
- * their disks.
+ * their disks or from the remote tier.
  *
  *     const faults = new Faults({ cluster, plan, survivors, journal, counts });
  *     faults.start(1);    // every node is started here
@@ -52,6 +52,7 @@ export const countOfFault: Readonly<Record<FaultKind, CountName>> = {
   slow: 'slowLinks',
   late: 'lateApis',
   disk: 'diskErrors',
+  remote: 'remoteFaults',
 };
 
 export class Faults {
@@ -65,6 +66,7 @@ export class Faults {
   #waiting: readonly PlannedFault[];
   #active: Active[] = [];
   #links: LinkFault[] = [];
+  #hasRemoteFault = false;
 
   constructor(context: FaultContext) {
     const { cluster, plan } = context;
@@ -134,6 +136,7 @@ export class Faults {
   /** False if it does not fit at this moment. */
   #begin(fault: PlannedFault): boolean {
     if ('links' in fault) return this.#beginLinks(fault);
+    if (fault.kind === 'remote') return this.#disturbRemoteTier(fault);
     if (this.#isAffected(fault.node)) return false;
     if (fault.kind === 'pause') return this.#pause(fault);
     return fault.kind === 'crash' ? this.#crash(fault) : this.#failDisk(fault);
@@ -209,6 +212,24 @@ export class Faults {
     };
     survivors.endangered(node);
     this.#active.push({ node, untilMs, end });
+    return true;
+  }
+
+  /** The tier has one fault at a time. */
+  #disturbRemoteTier(fault: Of<'remote'>): boolean {
+    if (this.#hasRemoteFault) return false;
+    const { untilMs, only = ['all calls'], delayMs = 0, failPercent = 0 } = fault;
+    this.#hasRemoteFault = true;
+    this.#cluster.remote.set(fault);
+    this.#note(
+      `the remote tier is slower by ${delayMs} ms, and fails ${failPercent} % of ${only.join(', ')}`,
+    );
+    const end = (): void => {
+      this.#hasRemoteFault = false;
+      this.#cluster.remote.set({});
+      this.#note('the remote tier works again');
+    };
+    this.#active.push({ untilMs, end });
     return true;
   }
 

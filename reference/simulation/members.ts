@@ -14,6 +14,7 @@ import { ZkBroker } from '../node/zookeeper/zk-broker.ts';
 import type { ReplicaManager } from '../partitions/replication/replica-manager.ts';
 import { ZooKeeperServer } from '../zookeeper/server/zookeeper-server.ts';
 import type { ZkDatabase } from '../zookeeper/tree/zk-database.ts';
+import type { TieredBroker } from './checks/tier-checks.ts';
 import { ZnodeImage } from './checks/znode-image.ts';
 import { clusterSizeOf, type Size } from './layout.ts';
 
@@ -72,6 +73,14 @@ export class Members {
   /** Of the brokers that run and have opened their logs. */
   get replicas(): ReadonlyMap<number, ReplicaManager> {
     return new Map([...this.#replicas].filter(([node]) => this.#options.isAlive(node)));
+  }
+
+  /** Those of them that have a remote tier. */
+  get tieredBrokers(): readonly TieredBroker[] {
+    return [...this.replicas].flatMap(([node, replicas]) => {
+      const metadata = this.#brokers.get(node)?.remoteMetadata;
+      return metadata === undefined ? [] : { node, replicas, metadata };
+    });
   }
 
   /** Looks at the nodes after each step. Returns the metadata if they have changed. */

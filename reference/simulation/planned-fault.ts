@@ -7,10 +7,13 @@
 import type { ApiName } from '../../spec/protocol/api-keys.ts';
 import type { Random } from '../core/ports/random.ts';
 import type { LinkName } from '../hosts/sim/faults.ts';
+import type { RemoteState } from '../hosts/sim/sim-remote-store.ts';
 import { type Layout, layoutOf, type Mode, type Size } from './layout.ts';
 
 export const faultKinds = ['crash', 'pause', 'cut', 'slow', 'late', 'disk'] as const;
-export type FaultKind = (typeof faultKinds)[number];
+/** Of a simulation with tiered storage. */
+export const tieredFaultKinds = [...faultKinds, 'remote'] as const;
+export type FaultKind = (typeof tieredFaultKinds)[number];
 
 interface Span {
   readonly fromMs: number;
@@ -39,6 +42,8 @@ export type PlannedFault = Span &
         readonly after: number;
         readonly times: number;
       }
+    /** The remote tier is slow, fails, or carries out a write or a removal after it has reported a failure. */
+    | ({ readonly kind: 'remote' } & RemoteState)
   );
 
 /** Between the beginnings of two faults of one kind, on average. */
@@ -49,6 +54,7 @@ const PAUSE_MS: Readonly<Record<FaultKind, number>> = {
   slow: 8_000,
   late: 4_000,
   disk: 8_000,
+  remote: 4_000,
 };
 /** Some runs have few faults of a kind and some have many, since each mixture finds other bugs. */
 const PACES = [0.4, 1, 2];
@@ -60,12 +66,17 @@ const MOST_MS: Readonly<Record<FaultKind, number>> = {
   slow: 8_000,
   late: 8_000,
   disk: 2_000,
+  remote: 4_000,
 };
 const MOST_DELAY_MS = 300;
 /** Longer than a request waits for its response, so that some are sent again before they arrive. */
 const MOST_LATE_MS = 4_000;
 const LEAST_LATE_MS = 500;
 const DISK_CALLS = ['write', 'sync', 'rename', 'open', 'remove', 'syncDirectory', 'truncate'];
+const REMOTE_OPERATIONS = [['put', 'get', 'remove'], ['put', 'remove'], ['put'], ['get']] as const;
+/** Longer than a Fetch waits for the remote tier. */
+const MOST_REMOTE_DELAY_MS = 1_500;
+const REMOTE_FAIL_PERCENTS = [0, 10, 40, 100];
 /** Some runs begin no fault in the first part of each cycle: clients need a cluster that works to get into new states. */
 const CYCLE_MS = 20_000;
 const CALM_MS = [0, 5_000, 10_000];
@@ -111,6 +122,7 @@ function planOne(kind: FaultKind, options: FaultOptions, draw: Draw): object {
   if (kind === 'slow')
     return { kind, links: planLinks(layout.nodes, draw), delayMs: 1 + draw('delay', MOST_DELAY_MS) };
   if (kind === 'late') return planLate(layout, draw);
+  if (kind === 'remote') return { kind, ...planRemote(draw) };
   const node = 1 + draw('node', layout.servers.length);
   if (kind === 'pause') return { kind, node };
   if (kind === 'crash') {
@@ -141,6 +153,13 @@ function planLate({ brokers, controllers, zookeeper, nodes }: Layout, draw: Draw
     all.filter((to) => to !== sender && to !== inTime).map((to): LinkName => `${sender}→${to}`),
   );
   return { kind: 'late', links, api, delayMs: LEAST_LATE_MS + draw('delay', MOST_LATE_MS - LEAST_LATE_MS) };
+}
+
+function planRemote(draw: Draw): RemoteState {
+  const only = REMOTE_OPERATIONS[draw('operations', REMOTE_OPERATIONS.length)]!;
+  const delayMs = draw('is slow', 2) * draw('delay', MOST_REMOTE_DELAY_MS);
+  const failPercent = REMOTE_FAIL_PERCENTS[draw('failures', REMOTE_FAIL_PERCENTS.length)]!;
+  return { only, delayMs, failPercent, latePercent: 50 };
 }
 
 /** One direction, both, or all links of one node. */

@@ -14,6 +14,7 @@ import { configOfRun } from './config-of-run.ts';
 import type { Mode, Size } from './layout.ts';
 import { type FaultKind, type PlannedFault, planFaults } from './planned-fault.ts';
 import { type PowerLoss, powerLossOf } from './power-loss.ts';
+import { tieredConfigOfRun } from './tiered-run.ts';
 
 export interface RunPlan extends Size {
   readonly seed: number;
@@ -33,18 +34,22 @@ export interface RunOptions extends Omit<Size, 'mode'> {
   readonly seed: number;
   readonly durationMs: number;
   readonly kinds: readonly FaultKind[];
+  /** The brokers have a remote tier, and the topics use it. */
+  readonly isTiered?: boolean;
 }
 
 /** With short timeouts, and faults that come as quickly, the elections of a quorum meet nodes that are still behind. */
 const QUORUM_TIME_SCALES = [1, 0.2, 0.05];
 
 /** Draws a plan. */
-export function planRun({ seed, durationMs, kinds, mode = 'kraft', ...nodes }: RunOptions): RunPlan {
+export function planRun(options: RunOptions): RunPlan {
+  const { seed, durationMs, kinds, mode = 'kraft', isTiered = false, ...nodes } = options;
   const random = ownedBy(new SimRandom(seed), 'faults');
   const size = { ...nodes, mode };
   const scale = mode === 'quorum' ? QUORUM_TIME_SCALES[random.draw('scale', QUORUM_TIME_SCALES.length)]! : 1;
-  const config = configOfRun(random, mode, scale);
-  const clients = clientsOfRun(random, mode);
+  const ofTiers = isTiered ? tieredConfigOfRun(random, mode === 'kraft') : {};
+  const config = { ...configOfRun(random, mode, scale), ...ofTiers };
+  const clients = clientsOfRun(random, mode).filter((name) => isTiered || !clientKinds[name].needsRemoteTier);
   const brokersLoseBytes = !clients.some((name) => clientKinds[name].leavesOneCopy);
   const faults = planFaults(
     { ...size, kinds, durationMs, scale: Math.sqrt(scale), brokersLoseBytes },

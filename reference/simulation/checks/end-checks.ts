@@ -7,10 +7,12 @@ import type { MetadataImage, PartitionImage, TopicImage } from '../../cluster/me
 import { TOPIC_RESOURCE } from '../../cluster/metadata/records.ts';
 import { isInternalTopic } from '../../cluster/metadata/topic-name.ts';
 import { offset } from '../../core/base/ids.ts';
+import type { SimCluster } from '../../hosts/sim/sim-cluster.ts';
 import { Partition } from '../../partitions/replication/partition.ts';
 import type { ReplicaManager } from '../../partitions/replication/replica-manager.ts';
 import type { PartitionLog } from '../../storage/log/partition-log.ts';
 import { Violation } from '../violation.ts';
+import { fetchedBatches } from './fetched-batches.ts';
 import type { Histories } from './histories.ts';
 import { batchAt } from './partition-history.ts';
 import { batchesIn } from './replica-checks.ts';
@@ -35,20 +37,26 @@ export function notInSync(image: MetadataImage, brokers: Brokers): string | unde
   return undefined;
 }
 
-export function checkLogs(image: MetadataImage, brokers: Brokers, histories: Histories): void {
+/** Tiered logs are read as by a consumer.  */
+export function checkLogs(
+  cluster: SimCluster,
+  image: MetadataImage,
+  brokers: Brokers,
+  histories: Histories,
+): void {
   for (const [topic, state] of partitionsOf(image)) {
     if (isInternalTopic(topic.name)) continue;
     const history = histories.of(topic.id, state.partition, topic.name);
     const logs = logsOf(topic, state, brokers) as PartitionLog[];
     // A log start that was in no checkpoint yet is lost with the process.
     const start = offset(Math.max(...logs.map(({ logStartOffset }) => logStartOffset)));
-    const contents = logs.map((log) => {
-      const batches = new Map<number, number>();
-      for (const { bytes, position } of batchesIn(log, start)) {
-        const { baseOffset, crc } = batchAt(bytes, position);
-        batches.set(baseOffset, crc);
-      }
-      return batches;
+    if (start > history.deletableEnd && logs[0]!.config.tiered)
+      throw new Violation(`${history.name} begins behind records that nobody has deleted (at ${start})`);
+    const contents = logs.map((log, at) => {
+      const batches = log.config.tiered
+        ? [...fetchedBatches(cluster, state.replicas[at]!, log, Math.max(start, history.deletableEnd))]
+        : [...batchesIn(log, start)].map(({ bytes, position }) => batchAt(bytes, position));
+      return new Map(batches.map(({ baseOffset, crc }) => [baseOffset, crc]));
     });
     for (const content of contents) history.checkComplete(content, start);
     if (new Set(contents.map((content) => JSON.stringify([...content]))).size > 1)

@@ -6,6 +6,7 @@
  */
 import type { MetadataImage, PartitionImage, TopicImage } from '../../cluster/metadata/image.ts';
 import type { Journal } from '../journal.ts';
+import { UNCLEAN_TOPIC } from '../tiered-run.ts';
 import { Violation } from '../violation.ts';
 
 export class MetadataChecks {
@@ -14,6 +15,8 @@ export class MetadataChecks {
   /** Each partition as it was at the last check. */
   readonly #seen = new Map<string, PartitionImage>();
   elections = 0;
+  /** Of the topic that allows them. */
+  uncleanElections = 0;
   isrShrinks = 0;
   isrExpands = 0;
 
@@ -42,6 +45,8 @@ export class MetadataChecks {
     if (fault !== undefined) throw new Violation(`${topic.name}-${partition.partition}: ${fault}`);
     if (before === undefined) return;
     if (partition.leader !== before.leader && partition.leader >= 0) this.elections++;
+    if (topic.name === UNCLEAN_TOPIC && partition.leader >= 0 && !before.isr.includes(partition.leader))
+      this.uncleanElections++;
     if (before.isr.some((id) => !partition.isr.includes(id))) this.isrShrinks++;
     if (partition.isr.some((id) => !before.isr.includes(id))) this.isrExpands++;
   }

@@ -16,6 +16,7 @@ import type { Partition } from '../../partitions/replication/partition.ts';
 import type { ReplicaManager } from '../../partitions/replication/replica-manager.ts';
 import { isLogError } from '../../storage/log/log-results.ts';
 import type { PartitionLog } from '../../storage/log/partition-log.ts';
+import { UNCLEAN_TOPIC } from '../tiered-run.ts';
 import { Violation } from '../violation.ts';
 import type { Histories } from './histories.ts';
 import type { Batch, PartitionHistory } from './partition-history.ts';
@@ -64,7 +65,7 @@ export class ReplicaChecks {
       if (seen !== undefined && isSame(seen, partition)) continue;
       if (seen === undefined) {
         const { isLeader, leaderEpoch: epoch } = partition;
-        seen = { isLeader, epoch, highWatermark: 0, readEnd: log.logStartOffset, uncommitted: [] };
+        seen = { isLeader, epoch, highWatermark: 0, readEnd: log.localLogStartOffset, uncommitted: [] };
         logs.set(log, seen);
       }
       this.#checkOne(node, partition, seen, this.#histories.of(topicId, partition.partition, topic));
@@ -110,6 +111,7 @@ export class ReplicaChecks {
       return;
     }
     this.#read(log, seen, history, where);
+    if (partition.topic === UNCLEAN_TOPIC) seen.uncommitted = []; // It promises nothing.
     while (seen.uncommitted.length > 0 && seen.uncommitted[0]!.endOffset <= highWatermark)
       history.promised(seen.uncommitted.shift()!, `is below the high watermark of ${where}`);
   }
@@ -132,9 +134,10 @@ export class ReplicaChecks {
   }
 
   #read(log: PartitionLog, seen: Seen, history: PartitionHistory, where: string): void {
-    if (seen.readEnd < log.logStartOffset) {
-      seen.readEnd = log.logStartOffset;
-      seen.uncommitted = seen.uncommitted.filter(({ endOffset }) => endOffset > log.logStartOffset);
+    const start = log.localLogStartOffset;
+    if (seen.readEnd < start) {
+      seen.readEnd = start;
+      seen.uncommitted = seen.uncommitted.filter(({ endOffset }) => endOffset > start);
     }
     for (const { bytes, position } of batchesIn(log, seen.readEnd)) {
       const batch = history.written(bytes, position, where);

@@ -6,16 +6,17 @@
  */
 import type { Now } from '../../core/base/actor.ts';
 import { logSettings } from '../log-settings.ts';
+import { tieredTopicConfigs } from '../tiered-run.ts';
 import { Client, LASTING_TOPIC, SHORT_LIVED_TOPICS } from './client.ts';
 
 const REPLICAS = 3;
 const PAUSES_MS = [250, 1_000];
 const TIMEOUT_MS = 1_500;
 /** Segments are small, so that logs roll; release 4.0 and later have another name for sizes like this. */
-const configsOf = (isZk: boolean) => [
-  { name: 'min.insync.replicas', value: '2' },
+const smallSegments = (isZk: boolean) => [
   { name: isZk ? 'segment.bytes' : 'internal.segment.bytes', value: '4000' },
 ];
+const LOCAL_RETENTIONS_BYTES = [1, 1, 3_000];
 
 export class Administrator extends Client {
   readonly #pauseMs = this.pick('pace', PAUSES_MS)!;
@@ -50,7 +51,11 @@ export class Administrator extends Client {
   }
 
   #create(name: string, partitions: number): void {
-    const configs = [...configsOf(this.context.isZk), ...this.#drawSettings()];
+    const { isZk, isTiered } = this.context;
+    const ofSegments = isTiered
+      ? tieredTopicConfigs(isZk, this.pick('local retention', LOCAL_RETENTIONS_BYTES)!)
+      : smallSegments(isZk);
+    const configs = [{ name: 'min.insync.replicas', value: '2' }, ...ofSegments, ...this.#drawSettings()];
     // With two replicas the loss of one is enough to fall below min.insync.replicas.
     const replicas = name === LASTING_TOPIC ? REPLICAS : REPLICAS - this.draw('fewer replicas', 2);
     const assignments = Array.from({ length: partitions }, (_, partitionIndex) => ({

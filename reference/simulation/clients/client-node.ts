@@ -22,6 +22,7 @@ import { Producer, type ProducerOptions } from './producer.ts';
 import { Reader } from './reader.ts';
 import { Reassigner } from './reassigner.ts';
 import { Transactor } from './transactor.ts';
+import { UncleanWriter } from './unclean-writer.ts';
 import { ZooKeeperShell } from './zookeeper-shell.ts';
 
 /** What the members of a group have in common. */
@@ -35,6 +36,7 @@ interface ClientKind {
   /** The share of the seeds that have it; by default all. */
   readonly percent?: number;
   readonly onlyIn?: Mode;
+  readonly needsRemoteTier?: boolean;
   /** It can leave a committed record on one broker alone, which then must not lose what it has written. */
   readonly leavesOneCopy?: boolean;
   /** Of all nodes, in a run with this client. */
@@ -79,6 +81,7 @@ const KINDS = {
   reassigner: { ...simply(Reassigner), percent: 25, leavesOneCopy: true },
   intruder: { ...simply(Intruder), percent: 25, settings: SETTINGS_WITH_INTRUDER },
   'zookeeper-shell': { ...simply(ZooKeeperShell), onlyIn: 'zk' },
+  'unclean-writer': { ...simply(UncleanWriter), needsRemoteTier: true },
 } as const satisfies Record<string, ClientKind>;
 
 export type ClientName = keyof typeof KINDS;

@@ -13,8 +13,10 @@ import { type NodePorts, SIM_HOST, simPort } from '../../hosts/sim/sim-node.ts';
 import type { Channel, PeerApi } from '../../network/channels/channel.ts';
 import type { Channels } from '../../network/channels/channels.ts';
 import { isDisconnected } from '../../network/channels/disconnected.ts';
+import { REMOTE_METADATA_TOPIC } from '../../partitions/remote-metadata/metadata-topic.ts';
 import type { Histories } from '../checks/histories.ts';
 import type { Counts } from '../counts.ts';
+import { UNCLEAN_TOPIC } from '../tiered-run.ts';
 
 export interface ClientContext {
   readonly channels: Channels;
@@ -26,6 +28,8 @@ export interface ClientContext {
   readonly image: () => MetadataImage;
   /** Produce has no topic ids before release 4.0, so that a new topic could get the records of a deleted one. */
   readonly isZk: boolean;
+  /** The brokers have a remote tier. */
+  readonly isTiered: boolean;
 }
 
 export interface KnownPartition {
@@ -78,6 +82,11 @@ export abstract class Client {
     return this.#partitions.get(`${topicId}-${partition}`);
   }
 
+  /** The client knows only the topics that it may use. */
+  protected uses(topic: string): boolean {
+    return topic !== REMOTE_METADATA_TOPIC && topic !== UNCLEAN_TOPIC;
+  }
+
   protected draw(what: string, bound: number): number {
     return this.context.ports.random.draw(`${this.name} ${what}`, bound);
   }
@@ -125,7 +134,7 @@ export abstract class Client {
     this.#controllerId = controllerId;
     const partitions = new Map<string, KnownPartition>();
     for (const { name, topicId, isInternal, partitions: shown } of topics) {
-      if (isInternal) continue;
+      if (isInternal || !this.uses(name!)) continue;
       for (const { partitionIndex: partition, leaderId: leader, leaderEpoch, isrNodes: isr } of shown) {
         const key = `${topicId}-${partition}`;
         const known = this.#partitions.get(key);

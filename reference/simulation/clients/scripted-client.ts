@@ -20,6 +20,7 @@ const FOREVER_MS = Number.POSITIVE_INFINITY;
 
 export abstract class ScriptedClient extends Client {
   nowMs = 0;
+  protected wallMs = 0;
   #script: Script | undefined;
 
   /** Begins when the lasting topic exists. */
@@ -27,6 +28,7 @@ export abstract class ScriptedClient extends Client {
 
   act(now: Now): void {
     this.nowMs = now.monotonicMs;
+    this.wallMs = now.wallMs;
     this.#script ??= this.#whole();
     this.#script.next();
   }
