@@ -67,6 +67,7 @@ test('a deleted segment leaves a gap, and its highest offset', () => {
   segments.apply({ ...second, state: 'delete-started' });
   expect(segments.copiedEndOffset(log(40, [0, 0]), offset(0))).toBe(10);
   expect(segments.highestOffset(leaderEpoch(0))).toBe(29);
+  expect(segments.deletedEndOffset).toBe(20);
   expect([...segments.unfinished()].map(({ state }) => state)).toEqual(['delete-started']);
 });
 
@@ -92,7 +93,6 @@ test('events in any order give the finished segments of a plain list', () => {
     const found = [...segments.finished(offset(from), time)];
     expect(ids(found)).toEqual(ids(later.filter(({ maxTimestampMs }) => maxTimestampMs >= time)));
     expect(found).toEqual(found.toSorted((one, other) => one.startOffset - other.startOffset));
-    expect(segments.sizeBytes).toBe(100 * finished.length);
     expect(segments.count).toBe(reached.filter((state) => state !== 3).length);
   });
   fc.assert(property);

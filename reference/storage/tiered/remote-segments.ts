@@ -22,7 +22,7 @@ export class RemoteSegments {
   readonly #unfinished = new Map<string, RemoteSegment>();
   readonly #finished = new SegmentList();
   readonly #highestOffsets = new Map<LeaderEpoch, Offset>();
-  #sizeBytes = 0;
+  #deletedEndOffset = offset(0);
 
   constructor({ topic, topicId, partition }: RemotePartition) {
     this.partition = { topic, topicId, partition };
@@ -33,9 +33,9 @@ export class RemoteSegments {
     return this.#byId.size;
   }
 
-  /** Of all segments in the state `copy-finished`. */
-  get sizeBytes(): number {
-    return this.#sizeBytes;
+  /** The highest end of a finished segment whose deletion has begun since. */
+  get deletedEndOffset(): Offset {
+    return this.#deletedEndOffset;
   }
 
   /** The segment in its present state; `undefined` after its deletion. */
@@ -100,7 +100,7 @@ export class RemoteSegments {
     this.#unfinished.delete(segment.id);
     if (segment.state !== 'copy-finished') return;
     this.#finished.remove(segment);
-    this.#sizeBytes -= segment.sizeBytes;
+    this.#deletedEndOffset = offset(Math.max(this.#deletedEndOffset, segment.endOffset));
   }
 
   #enter(segment: RemoteSegment): void {
@@ -115,7 +115,6 @@ export class RemoteSegments {
 
   #finish(segment: RemoteSegment): void {
     this.#finished.add(segment);
-    this.#sizeBytes += segment.sizeBytes;
     for (const [position, { epoch }] of segment.leaderEpochs.entries()) {
       const last = (segment.leaderEpochs[position + 1]?.startOffset ?? segment.endOffset) - 1;
       this.#highestOffsets.set(epoch, offset(Math.max(last, this.#highestOffsets.get(epoch) ?? last)));
