@@ -9,10 +9,10 @@
 import type { Now } from '../../core/base/actor.ts';
 import { type LeaderEpoch, offset } from '../../core/base/ids.ts';
 import {
-  firstStoredOffset,
   forgottenEpochs,
   highestCopiedOffset,
   lastEpochOf,
+  undeletedStartOffset,
 } from '../../storage/tiered/remote-extent.ts';
 import type { RemoteSegment } from '../../storage/tiered/remote-segment.ts';
 import type { RemoteSegments } from '../../storage/tiered/remote-segments.ts';
@@ -44,7 +44,7 @@ export class TieredLeader {
       return;
     }
     log.highestCopiedOffset = highestCopiedOffset(log, segments);
-    log.raiseLogStartOffset(firstStoredOffset(log, segments)); // TIR-039
+    log.raiseLogStartOffset(undeletedStartOffset(log, segments)); // TIR-039
     log.raiseLogStartOffset(this.#retention.retainedStartOffset(log, segments, now.wallMs));
   }
 
@@ -60,7 +60,10 @@ export class TieredLeader {
   }
 
   /** A segment that no replica needs. `isBusy` is true of those that this broker is copying. */
-  nextToDelete(segments: RemoteSegments, isBusy: (segment: RemoteSegment) => boolean): RemoteSegment | undefined {
+  nextToDelete(
+    segments: RemoteSegments,
+    isBusy: (segment: RemoteSegment) => boolean,
+  ): RemoteSegment | undefined {
     const { config } = this.#partition.log;
     const doomed = segments.get(this.#doomedId);
     if (doomed !== undefined) return doomed;
@@ -86,7 +89,10 @@ export class TieredLeader {
    * A copy that another attempt began goes only when other segments have its offsets: a former leader may just be finishing it,
    * and its followers would then delete their local records.
    */
-  #unfinished(segments: RemoteSegments, isBusy: (segment: RemoteSegment) => boolean): RemoteSegment | undefined {
+  #unfinished(
+    segments: RemoteSegments,
+    isBusy: (segment: RemoteSegment) => boolean,
+  ): RemoteSegment | undefined {
     const copiedEndOffset = firstUncopiedOffset(this.#partition.log);
     for (const segment of segments.unfinished()) {
       const isReplaced = segment.endOffset <= copiedEndOffset && lastEpochOf(segment) <= this.leaderEpoch;

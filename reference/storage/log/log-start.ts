@@ -51,7 +51,9 @@ export function switchTiers(state: LogState, next: LogConfig): void {
  */
 export function applyRetention(state: LogState, now: Now): number {
   const { config, segments } = state;
-  if (config.tiered && !config.remoteCopyDisabled) return applyLocalRetention(state, now);
+  // TIR-017: without copying, local segments expire like those of any log, but not before the remote ones.
+  const hasRemoteOnly = localStartOf(state) > state.logStartOffset;
+  if (config.tiered && (!config.remoteCopyDisabled || hasRemoteOnly)) return applyLocalRetention(state, now);
   const limits = {
     byAge: config.delete,
     retentionMs: config.retentionMs,
@@ -66,6 +68,7 @@ export function applyRetention(state: LogState, now: Now): number {
   }
   const refused = raiseLogStart(state, segments[count]!.baseOffset);
   assert(refused === undefined, 'retention ends at the high watermark');
+  if (config.tiered) state.epochs.write(); // After a crash only they tell that these offsets are not remote.
   const expired = segments.splice(0, count);
   retire(state, expired, now);
   removeSnapshots(state, expired);

@@ -32,10 +32,21 @@ export function highestCopiedOffset(log: PartitionLog, segments: RemoteSegments)
   return earlier < logStartOffset ? earlier : NOTHING_COPIED;
 }
 
-/** The first offset that either tier has. After a crash, or on a new leader, the log start can be lower. */
-export function firstStoredOffset(log: PartitionLog, segments: RemoteSegments): Offset {
+/**
+ * The log start without the records that are known to be deleted. After a crash, or on a new leader, it can still be below them.
+ * OURS: Kafka also passes offsets of which the metadata says nothing. If that is lost, consumers get errors here, and skip no records.
+ */
+export function undeletedStartOffset(log: PartitionLog, segments: RemoteSegments): Offset {
   const { logStartOffset, localLogStartOffset } = log;
-  const from = offset(Math.max(logStartOffset, log.epochs[0]?.startOffset ?? localLogStartOffset));
+  // The checkpoint of epochs follows the log start sooner than the checkpoint of log starts.
+  const ofEpochs = Math.min(log.epochs[0]?.startOffset ?? localLogStartOffset, localLogStartOffset);
+  const from = offset(Math.max(logStartOffset, ofEpochs));
+  return offset(Math.max(from, Math.min(firstStoredOffset(log, segments, from), segments.deletedEndOffset)));
+}
+
+/** The first offset from this one on that either tier has. */
+function firstStoredOffset(log: PartitionLog, segments: RemoteSegments, from: Offset): Offset {
+  const { localLogStartOffset } = log;
   for (const segment of segments.finished(from)) {
     const start = offset(Math.max(from, segment.startOffset));
     if (start >= localLogStartOffset) break;
@@ -68,7 +79,8 @@ function epochBefore(next: EpochEntry, segments: RemoteSegments): EpochEntry | u
   for (const segment of segments.finished(at)) {
     if (segment.startOffset > at) break;
     const entry = segment.leaderEpochs.find(({ epoch }) => epoch === epochAt(segment, at));
-    if (entry !== undefined && entry.epoch <= next.epoch && entry.epoch > (latest?.epoch ?? -1)) latest = entry;
+    if (entry !== undefined && entry.epoch <= next.epoch && entry.epoch > (latest?.epoch ?? -1))
+      latest = entry;
   }
   return latest;
 }
