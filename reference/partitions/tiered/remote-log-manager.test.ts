@@ -141,7 +141,8 @@ test('the log start stays where it is if the remote metadata is lost', () => {
   write(cluster, 5);
   cluster.advance(1_000);
   restart(cluster, 'clean', () => cluster.disk(1).removeTree('data/__remote_log_metadata-0'));
-  for (const text of ['5', '6']) produce(cluster, 1, 't', text);
+  cluster.advance(500);
+  for (const text of ['5', '6']) expect(produce(cluster, 1, 't', text)[0]).toBe(0);
   cluster.advance(1_000);
   expect([listed(cluster, -2), listed(cluster, -4), readAll(cluster, 1, 't')]).toEqual([0, 6, undefined]);
 });
