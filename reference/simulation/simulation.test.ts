@@ -1,9 +1,9 @@
 /**
- * Goal:   a quorum keeps what is committed, a migration loses nothing whatever node fails in it, and Kafka's own timeouts work, too.
+ * Goal:   a quorum keeps what is committed, a migration loses nothing whatever node fails in it, nor does tiered storage, and Kafka's own timeouts work, too.
  * Method: short simulations with few clients. KTCK_SEED tries another seed; `tests/replication` has the modes with all clients.
  */
 import { expect, test } from 'vitest';
-import { faultKinds } from './planned-fault.ts';
+import { faultKinds, tieredFaultKinds } from './planned-fault.ts';
 import type { PowerLoss } from './power-loss.ts';
 import { planRun } from './run-plan.ts';
 import { simulate } from './simulation.ts';
@@ -67,4 +67,13 @@ test(`a user with a Deny changes nothing during a migration, seed ${seed}`, LONG
   const { violation, counts } = simulate({ ...plan, clients: ['administrator', 'intruder'] });
   expect(violation).toBeUndefined();
   expect(counts.refusals).toBeGreaterThan(20);
+});
+
+test(`tiered topics keep their records under all faults, seed ${seed}`, LONG, () => {
+  const plan = planRun({ brokers: 3, seed, durationMs: 8_000, kinds: tieredFaultKinds, isTiered: true });
+  const clients = ['idempotent-1', 'reader-0', 'administrator', 'unclean-writer'] as const;
+  const { violation, counts } = simulate({ ...plan, clients });
+  expect(violation).toBeUndefined();
+  expect(counts.localDeletions).toBeGreaterThan(5);
+  expect(counts.remoteReads).toBeGreaterThan(5);
 });

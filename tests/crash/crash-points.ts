@@ -26,6 +26,7 @@ const usage = `Cuts the power, or lets the disk fail, at every call that a node'
   npm run crash-points -- --length 3          every history of up to three steps, instead of four
   npm run crash-points -- --fault-length 2    faults of the disk in every history of up to two steps, instead of three
   npm run crash-points -- --workers 4         threads, instead of two
+  npm run crash-points -- --tiered 20         only so many histories of a broker with tiered storage, each with the next seed
   npm run crash-points -- --write             also renews docs/generated/crash-points.md
 `;
 
@@ -104,12 +105,22 @@ export function page(asked: Campaign, counts: Counts): string {
   ].join('\n')}\n`;
 }
 
+async function tieredCampaign(firstSeed: number, histories: number): Promise<void> {
+  const { tryTieredHistory } = await import('./tiered-points.ts');
+  for (let seed = firstSeed; seed < firstSeed + histories; seed++)
+    process.stdout.write(`Seed ${seed}: ${tryTieredHistory(seed)} points, no violation\n`);
+}
+
 async function main(): Promise<void> {
   const text = { type: 'string' } as const;
-  const options = { histories: text, seed: text, length: text, 'fault-length': text, workers: text } as const;
+  const options = { histories: text, seed: text, length: text, 'fault-length': text, workers: text, tiered: text } as const;
   const { values } = flagsOf(usage, { options: { ...options, write: { type: 'boolean' } } });
   const number = (flag: keyof typeof options, unlessTold: string, least = 0): number =>
     wholeNumber(usage, flag, values[flag] ?? unlessTold, least);
+  if (values.tiered !== undefined) {
+    await tieredCampaign(number('seed', '1'), number('tiered', '', 1));
+    return;
+  }
   const asked: Campaign = {
     histories: number('histories', '4000'),
     seed: number('seed', '1'),
