@@ -134,4 +134,12 @@ export const metadataSnapshotMutants: readonly Mutant[] = [
     to: 'retentionBytes() > 0 ||',
     killedBy: 'metadata-snapshots/old-snapshots',
   },
+  {
+    id: 'SNP-011-a',
+    requirement: 'SNP-011',
+    file: 'reference/cluster/quorum/snapshot-generator.ts',
+    from: 'now.monotonicMs - this.#lastAt',
+    to: 'now.monotonicMs + this.#lastAt',
+    killedBy: 'metadata-snapshots/by-time',
+  },
 ];

@@ -199,12 +199,15 @@ import controllerElectionPausedController from './controller-election/paused-con
 import controllerElectionRaisedEpoch from './controller-election/raised-epoch.case.ts';
 import controllerElectionReplacedController from './controller-election/replaced-controller.case.ts';
 import controllerElectionUnfinishedWork from './controller-election/unfinished-work.case.ts';
+import controllerAbsentBrokers from './controller/absent-brokers.case.ts';
 import controllerBadProducerRequests from './controller/bad-producer-requests.case.ts';
+import controllerBoundsOfRequests from './controller/bounds-of-requests.case.ts';
 import controllerCollidingNames from './controller/colliding-names.case.ts';
 import controllerConfigurationAsGiven from './controller/configuration-as-given.case.ts';
 import controllerCoordinators from './controller/coordinators.case.ts';
 import controllerDefaults from './controller/defaults.case.ts';
 import controllerDeletedIsGone from './controller/deleted-is-gone.case.ts';
+import controllerDeletionDisabled from './controller/deletion-disabled.case.ts';
 import controllerEachItsOwnFate from './controller/each-its-own-fate.case.ts';
 import controllerFaults from './controller/faults.case.ts';
 import controllerInternalTopics from './controller/internal-topics.case.ts';
@@ -249,6 +252,7 @@ import directoriesWishedDirectory from './directories/wished-directory.case.ts';
 import electionAlterPartition from './election/alter-partition.case.ts';
 import electionAlteredPartitions from './election/altered-partitions.case.ts';
 import electionEligibleLeaders from './election/eligible-leaders.case.ts';
+import electionEligibleReplicas from './election/eligible-replicas.case.ts';
 import electionImpossibleIsr from './election/impossible-isr.case.ts';
 import electionKilledLeader from './election/killed-leader.case.ts';
 import electionLastInSyncReplica from './election/last-in-sync-replica.case.ts';
@@ -490,6 +494,7 @@ import membershipControlledStop from './membership/controlled-stop.case.ts';
 import membershipControllers from './membership/controllers.case.ts';
 import membershipForwardedRequests from './membership/forwarded-requests.case.ts';
 import membershipMetadataLog from './membership/metadata-log.case.ts';
+import membershipPlayedController from './membership/played-controller.case.ts';
 import membershipPreviousEpoch from './membership/previous-epoch.case.ts';
 import membershipProducerIdBlocks from './membership/producer-id-blocks.case.ts';
 import membershipRefusedRegistrations from './membership/refused-registrations.case.ts';
@@ -498,6 +503,7 @@ import membershipSessionsAfterFailover from './membership/sessions-after-failove
 import membershipUnregistration from './membership/unregistration.case.ts';
 import membershipWishesOfABroker from './membership/wishes-of-a-broker.case.ts';
 import metadataSnapshotsAtRest from './metadata-snapshots/at-rest.case.ts';
+import metadataSnapshotsByTime from './metadata-snapshots/by-time.case.ts';
 import metadataSnapshotsFeatures from './metadata-snapshots/features.case.ts';
 import metadataSnapshotsNoLostMetadata from './metadata-snapshots/no-lost-metadata.case.ts';
 import metadataSnapshotsOldSnapshots from './metadata-snapshots/old-snapshots.case.ts';
@@ -525,6 +531,7 @@ import metadataPages from './metadata/pages.case.ts';
 import metadataSoftwareName from './metadata/software-name.case.ts';
 import metadataUnsupportedApiversions from './metadata/unsupported-apiversions.case.ts';
 import metadataVersionsOfCommonClients from './metadata/versions-of-common-clients.case.ts';
+import migrationBothStores from './migration/both-stores.case.ts';
 import migrationDeletedWhileFenced from './migration/deleted-while-fenced.case.ts';
 import migrationKraftMode from './migration/kraft-mode.case.ts';
 import migrationNextController from './migration/next-controller.case.ts';
@@ -644,6 +651,8 @@ import quorumLostMajority from './quorum/lost-majority.case.ts';
 import quorumNewLeader from './quorum/new-leader.case.ts';
 import quorumObservers from './quorum/observers.case.ts';
 import quorumOneVote from './quorum/one-vote.case.ts';
+import quorumPlayedFollowers from './quorum/played-followers.case.ts';
+import quorumPlayedLeader from './quorum/played-leader.case.ts';
 import quorumRefusedCandidate from './quorum/refused-candidate.case.ts';
 import quorumRefusedRequests from './quorum/refused-requests.case.ts';
 import quorumRefusedVotes from './quorum/refused-votes.case.ts';
@@ -1046,12 +1055,15 @@ export const cases: readonly CaseDefinition[] = [
   controllerElectionRaisedEpoch,
   controllerElectionReplacedController,
   controllerElectionUnfinishedWork,
+  controllerAbsentBrokers,
   controllerBadProducerRequests,
+  controllerBoundsOfRequests,
   controllerCollidingNames,
   controllerConfigurationAsGiven,
   controllerCoordinators,
   controllerDefaults,
   controllerDeletedIsGone,
+  controllerDeletionDisabled,
   controllerEachItsOwnFate,
   controllerFaults,
   controllerInternalTopics,
@@ -1096,6 +1108,7 @@ export const cases: readonly CaseDefinition[] = [
   electionAlterPartition,
   electionAlteredPartitions,
   electionEligibleLeaders,
+  electionEligibleReplicas,
   electionImpossibleIsr,
   electionKilledLeader,
   electionLastInSyncReplica,
@@ -1337,6 +1350,7 @@ export const cases: readonly CaseDefinition[] = [
   membershipControllers,
   membershipForwardedRequests,
   membershipMetadataLog,
+  membershipPlayedController,
   membershipPreviousEpoch,
   membershipProducerIdBlocks,
   membershipRefusedRegistrations,
@@ -1345,6 +1359,7 @@ export const cases: readonly CaseDefinition[] = [
   membershipUnregistration,
   membershipWishesOfABroker,
   metadataSnapshotsAtRest,
+  metadataSnapshotsByTime,
   metadataSnapshotsFeatures,
   metadataSnapshotsNoLostMetadata,
   metadataSnapshotsOldSnapshots,
@@ -1372,6 +1387,7 @@ export const cases: readonly CaseDefinition[] = [
   metadataSoftwareName,
   metadataUnsupportedApiversions,
   metadataVersionsOfCommonClients,
+  migrationBothStores,
   migrationDeletedWhileFenced,
   migrationKraftMode,
   migrationNextController,
@@ -1491,6 +1507,8 @@ export const cases: readonly CaseDefinition[] = [
   quorumNewLeader,
   quorumObservers,
   quorumOneVote,
+  quorumPlayedFollowers,
+  quorumPlayedLeader,
   quorumRefusedCandidate,
   quorumRefusedRequests,
   quorumRefusedVotes,

@@ -290,4 +290,51 @@ export const ele = area('ELE', {
     seenBy: ['wire'],
     source: [`${REPLICATION}#electLeaders`, 'KIP-183'],
   }),
+  'ELE-028': must({
+    title: 'ElectLeaders refuses an unknown type of election',
+    text: `An Apache controller in KRaft mode MUST return INVALID_REQUEST (42) to ElectLeaders with an election_type other than 0 and 1,
+      and MUST NOT elect a leader.`,
+    why: 'Taking it for an unclean election could lose records.',
+    profile: 'apache',
+    harm: 'data',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [`${REPLICATION}#electLeaders`],
+  }),
+  'ELE-029': must({
+    title: 'A replica that leaves an ISR below the minimum stays eligible',
+    text: `A replica that leaves the ISR MUST become an eligible leader replica if the ISR then has fewer replicas than
+      min.insync.replicas and than the partition. It MUST stay one until it is in the ISR, the ISR has the minimum again, or its
+      broker is unregistered. While the partition has no leader, the last one MUST be its last known leader.
+      DescribeTopicPartitions MUST show both lists.`,
+    why: 'No record is committed while the ISR is below the minimum, so this replica has all of them.',
+    profile: 'apache',
+    harm: 'data',
+    applies: eligible,
+    seenBy: ['wire'],
+    source: [`${BUILDER}#maybePopulateTargetElr`, 'KIP-966'],
+  }),
+  'ELE-030': must({
+    title: 'A change of min.insync.replicas ends the eligibility of replicas',
+    text: `When min.insync.replicas of a topic changes, the controller MUST clear the eligible leader replicas of this topic and of no
+      other. It MUST accept a change of the default of all brokers, and then clear those of all topics.`,
+    why: 'With a lower minimum, records are committed that these replicas lack.',
+    profile: 'apache',
+    harm: 'data',
+    applies: eligible,
+    seenBy: ['wire'],
+    source: ['KIP-966'],
+  }),
+  'ELE-031': must({
+    title: 'Switching eligible leader replicas on leaves one minimum for all brokers',
+    text: `At level 0 of eligible.leader.replicas.version the controller MUST NOT make a replica eligible, and ELE-018 does not apply.
+      When the level rises to 1, the controller MUST remove min.insync.replicas from each registered broker, and make its own value
+      the default of all brokers if there is none.`,
+    why: 'The controller decides by one value, and all leaders must use the same.',
+    profile: 'apache',
+    harm: 'data',
+    applies: eligible,
+    seenBy: ['wire'],
+    source: ['KIP-966'],
+  }),
 });

@@ -14,7 +14,7 @@ export const fea = area('FEA', {
   'FEA-001': must({
     title: 'A feature gets no level that a node does not support',
     text: `UpdateFeatures MUST return INVALID_UPDATE_VERSION (95) and change no feature if it names a feature or a level that the
-      controller or a registered broker does not support.`,
+      controller or a registered broker does not support, or an unknown upgrade_type.`,
     why: 'A node that does not know the level could not read the records that are written in it.',
     profile: 'protocol',
     harm: 'crash',

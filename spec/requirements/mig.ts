@@ -79,8 +79,8 @@ export const mig = area('MIG', {
   }),
   'MIG-007': must({
     title: 'The metadata are copied in one transaction',
-    text: `The controller MUST write topics with their ids, partitions with leader, ISR and epochs, and configurations from
-      ZooKeeper to the metadata log in one metadata transaction, which also sets the migration state to 1.`,
+    text: `The controller MUST write topics with their ids, partitions with replicas, leader, ISR and epochs, configurations, and delegation
+      tokens from ZooKeeper to the metadata log in one metadata transaction, which also sets the migration state to 1.`,
     why: 'A controller that ends in between leaves a transaction that the next one aborts, and not half of a cluster.',
     ...migrating,
     harm: 'data',
@@ -88,7 +88,7 @@ export const mig = area('MIG', {
   }),
   'MIG-008': must({
     title: 'Topics that are being deleted are not copied',
-    text: 'The controller MUST NOT copy topics in /admin/delete_topics.',
+    text: 'The controller MUST NOT copy topics in /admin/delete_topics, and MUST remove them from ZooKeeper after the copy.',
     why: 'KRaft has no unfinished deletions.',
     ...migrating,
     harm: 'data',
@@ -128,7 +128,7 @@ export const mig = area('MIG', {
   'MIG-012': must({
     title: '/migration says how far ZooKeeper is',
     text: `After each change that it has written to ZooKeeper the controller MUST store the offset of the metadata record in
-      /migration.`,
+      /migration, with its id and its quorum epoch.`,
     why: 'An operator sees there whether ZooKeeper is up to date before the cluster goes back.',
     ...migrating,
     harm: 'data',
@@ -162,7 +162,8 @@ export const mig = area('MIG', {
   'MIG-015': must({
     title: 'The KRaft controller sends brokers in ZooKeeper mode what changes',
     text: `While brokers run in ZooKeeper mode, the KRaft controller MUST send them LeaderAndIsr, UpdateMetadata and StopReplica
-      for each change, with is_kraft_controller and the controller epoch of its take-over.`,
+      for each change, with is_kraft_controller, the controller epoch of its take-over, and at least the brokers that are not fenced. A
+      broker MUST NOT get them while it is fenced, and MUST get the state of all partitions when it is unfenced.`,
     why: 'These brokers do not read the metadata log.',
     ...migrating,
     harm: 'client',
@@ -238,5 +239,14 @@ export const mig = area('MIG', {
       'kafka@3.9:core/src/main/scala/kafka/server/metadata/ZkMetadataCache.scala#transformKRaftControllerFullMetadataRequest',
       'KAFKA-16180',
     ],
+  }),
+  'MIG-022': must({
+    title: 'Brokers are notified of what the controller writes to ZooKeeper',
+    text: `After it has changed the znode of a configuration, a quota, a SCRAM credential or the ACLs of a resource, the KRaft
+      controller MUST create a notification that names it.`,
+    why: 'Brokers in ZooKeeper mode read these znodes again only after a notification.',
+    ...migrating,
+    harm: 'client',
+    source: ['kafka@3.9:core/src/main/scala/kafka/zk/migration/ZkConfigMigrationClient.scala', 'KIP-866'],
   }),
 });

@@ -198,7 +198,7 @@ export const quo = area('QUO', {
   'QUO-058': must({
     title: 'Only the leader serves the metadata log, and others name it',
     text: `To Fetch of the metadata log with its own epoch, a controller that does not lead MUST answer NOT_LEADER_OR_FOLLOWER (6), with
-      the leader and the epoch that it knows.`,
+      the leader and the epoch that it knows. A Fetch that waits at the leader when it follows another one MUST get an error, too.`,
     why: 'Brokers and voters ask any controller to find the leader.',
     profile: 'internal',
     harm: 'client',
@@ -373,7 +373,7 @@ export const quo = area('QUO', {
   'QUO-011': must({
     title: 'A set of voters counts from the moment it is appended',
     text: `A node MUST use the last set of voters in its log, committed or not. When it removes that record, it MUST use the set
-      before it again.`,
+      before it again. A leader that loses its epoch before the commit MUST answer the change with an error.`,
     why: 'The new majority commits the change. A node that waited for the commit would count by another majority.',
     profile: 'internal',
     harm: 'data',
@@ -513,5 +513,140 @@ export const quo = area('QUO', {
     applies: kraft,
     seenBy: ['wire', 'lifecycle'],
     source: [`${RAFT}#buildVoteRequest`, 'KIP-595'],
+  }),
+  'QUO-080': must({
+    title: 'A node that is behind or lacks the version of the quorum does not become a voter',
+    text: `The leader MUST answer AddRaftVoter with INVALID_REQUEST (42) if the ApiVersions response of the node has no range of
+      kraft.version with the level of the quorum, and with REQUEST_TIMED_OUT (7) if the node has fetched and has never caught up.
+      The voters MUST stay as they are.`,
+    why: 'Such a voter could not help to commit the next record.',
+    profile: 'internal',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: [`${ADD_VOTER}#handleApiVersionsResponse`, 'KIP-853'],
+  }),
+  'QUO-081': must({
+    title: 'The high watermark is the end of what a majority of the voters has',
+    text: `The leader MUST raise the high watermark to the largest offset that a majority of the voters has fetched, and answer a change
+      when that is above its records, not before. A node with the id of a voter and another directory MUST count as an observer.
+      DescribeQuorum MUST show the directory and the offset of each, and the high watermark −1 before the first commit of the
+      epoch.`,
+    why: 'A voter whose disk was replaced has lost the records that it had confirmed.',
+    profile: 'internal',
+    harm: 'data',
+    applies: { modes: ['kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: [`${LEADER}#maybeUpdateHighWatermark`, 'KIP-595', 'KIP-853'],
+  }),
+  'QUO-082': must({
+    title: 'The latest epoch reaches every voter',
+    text: `The leader MUST repeat BeginQuorumEpoch, with its endpoints and the id and directory of the receiver, to a voter that does
+      not fetch. A voter MUST move to a later epoch that a response to its Vote names.`,
+    why: 'A voter that has missed an election would go on asking for votes that nobody can grant.',
+    profile: 'internal',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: [`${RAFT}#maybeSendBeginQuorumEpochRequests`, `${RAFT}#maybeHandleCommonResponse`],
+  }),
+  'QUO-083': must({
+    title: 'A leader resigns when no majority fetches, and tells the voters',
+    text: `A leader MUST NOT resign for missing Fetch requests before a majority of the voters has sent none for
+      controller.quorum.fetch.timeout.ms; observers MUST NOT count. When it resigns it MUST send EndQuorumEpoch to the other
+      voters, with those that have the longest logs as the first candidates. A leader that starts again MUST send EndQuorumEpoch
+      for its old epoch, too.`,
+    why: 'The others elect the next leader at once, and the first candidate is one that can win.',
+    profile: 'internal',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '3.9' },
+    seenBy: ['wire', 'lifecycle'],
+    source: [`${LEADER}#timeUntilCheckQuorumExpires`, `${RAFT}#pollResigned`, 'KAFKA-15489'],
+  }),
+  'QUO-084': must({
+    title: 'The first record of an epoch says who has elected its leader',
+    text: `The first record that a leader appends MUST be a LeaderChange control record with its id, the voters, and the voters that
+      have granted their vote.`,
+    why: 'It commits the records of earlier epochs, and shows an operator how the leader was elected.',
+    profile: 'internal',
+    harm: 'other',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [`${LEADER}#appendStartOfEpochControlRecords`, 'KIP-595'],
+  }),
+  'QUO-085': must({
+    title: 'A Fetch at the end of the metadata log waits only without news',
+    text: `The leader MUST hold a Fetch at the end of the metadata log for max_wait_ms if nothing is appended and its high_watermark is
+      that of the leader. It MUST answer without this wait if the high_watermark is lower.`,
+    why: 'Idle nodes must not ask without a pause, and a node applies a record only when it knows that it is committed.',
+    profile: 'internal',
+    harm: 'other',
+    applies: { modes: ['kraft'], since: '4.1' },
+    seenBy: ['wire'],
+    source: [`${RAFT}#handleFetchRequest`, 'KIP-1166'],
+  }),
+  'QUO-086': must({
+    title: 'A follower fetches from its leader at the end of its log',
+    text: `While its leader answers, a follower MUST send Fetch only to that one, with the cluster id, its directory, its epoch, the
+      high watermark that it knows, and the end offset and last epoch of its log. It MUST append the whole batches of a response
+      without an error, and MUST NOT append a batch that is cut short or has a wrong checksum.`,
+    why: 'The leader counts the records below this offset as copied.',
+    profile: 'internal',
+    harm: 'data',
+    applies: { modes: ['kraft'], since: '4.1' },
+    seenBy: ['wire'],
+    source: [`${RAFT}#buildFetchRequest`, `${RAFT}#handleFetchResponse`, 'KAFKA-18723'],
+  }),
+  'QUO-087': must({
+    title: 'A node applies a metadata record when it is committed',
+    text: `A broker or a standby controller MUST apply the records below the high watermark that its leader names, and MUST NOT apply
+      others.`,
+    why: 'The next leader may remove the others.',
+    profile: 'internal',
+    harm: 'data',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [`${RAFT}#updateFollowerHighWatermark`, 'KIP-595'],
+  }),
+  'QUO-088': must({
+    title: 'A follower asks for pre-votes when its leader is silent',
+    text: `A follower whose leader answers no Fetch for controller.quorum.fetch.timeout.ms MUST ask the voters for pre-votes, and from
+      then on MUST grant one to a voter whose log is not shorter than its own. It MUST NOT ask earlier while the leader keeps its
+      connection and its epoch.`,
+    why: 'A leader that hangs must be replaced, and one that is only slow must not.',
+    profile: 'internal',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${RAFT}#pollFollowerAsVoter`, 'KIP-996'],
+  }),
+  'QUO-089': must({
+    title: 'The active controller decides on all that it has appended',
+    text: `The active controller MUST decide each request on the state after all records that it has appended, committed or not. When it
+      has lost its epoch, records that were removed MUST have no effect on its later decisions.`,
+    why: 'Requests do not wait for the commit of earlier ones, and must not contradict them.',
+    profile: 'internal',
+    harm: 'data',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/OffsetControlManager.java',
+      'KIP-631',
+    ],
+  }),
+  'QUO-090': must({
+    title: 'A metadata transaction takes effect at its end',
+    text: `A broker MUST NOT apply the records behind a BeginTransactionRecord before an EndTransactionRecord is committed. A controller
+      that becomes active while a transaction is open MUST append an AbortTransactionRecord, and then its records MUST NOT take
+      effect on any node.`,
+    why: 'A change that needs several batches must happen as a whole or not at all.',
+    profile: 'internal',
+    harm: 'data',
+    applies: { modes: ['kraft'], since: '3.6' },
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/loader/MetadataBatchLoader.java',
+      'KIP-868',
+    ],
   }),
 });

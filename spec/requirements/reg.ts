@@ -177,7 +177,8 @@ export const reg = area('REG', {
     text: `A broker MUST send an administrative request to the controller in an Envelope that contains the bytes of the
       request with its header, and the principal and the address of the client. It MUST repeat an Envelope that gets
       no response or NOT_CONTROLLER (41), and return REQUEST_TIMED_OUT (7) to the client after 60 s. It MUST close the
-      connection of the client on UNSUPPORTED_VERSION (35), and return UNKNOWN_SERVER_ERROR (−1) on any other error.`,
+      connection of the client on UNSUPPORTED_VERSION (35), and return UNKNOWN_SERVER_ERROR (−1) on any other error and for a
+      response that is malformed or belongs to another request.`,
     why: 'Clients need no connection to the controller, and the controller can still decide who may do what.',
     profile: 'internal',
     harm: 'other',
@@ -354,5 +355,47 @@ export const reg = area('REG', {
     applies: kraft,
     seenBy: ['wire'],
     source: ['KIP-730'],
+  }),
+  'REG-019': must({
+    title: 'A broker says in regular heartbeats how far it has applied the metadata',
+    text: `A running broker MUST send a BrokerHeartbeat every broker.heartbeat.interval.ms, with its id, its broker epoch, the offset of
+      the last committed metadata record that it has applied, and without want_fence and want_shut_down.`,
+    why: 'The controller lets another broker stop when all have applied the change of its leaders.',
+    profile: 'internal',
+    harm: 'client',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:core/src/main/scala/kafka/server/BrokerLifecycleManager.scala#sendBrokerHeartbeat',
+      'KIP-631',
+    ],
+  }),
+  'REG-020': must({
+    title: 'A broker creates a missing topic in the name of the client',
+    text: `A broker MUST send the CreateTopics for a missing topic of a Metadata request in an Envelope, and that for the topic of a
+      coordinator without one.`,
+    why: 'The controller applies the permissions and quotas of the client to the first, and no client needs any for the second.',
+    profile: 'internal',
+    harm: 'other',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:core/src/main/scala/kafka/server/AutoTopicCreationManager.scala#sendCreateTopicRequest',
+      'KIP-590',
+    ],
+  }),
+  'REG-021': must({
+    title: 'A broker gives out only the producer ids of its blocks',
+    text: `A broker MUST send AllocateProducerIds with its id and broker epoch, and again after an error or a closed connection. It MUST
+      give out the ids of the blocks that it has got without an error, in their order, and no others.`,
+    why: 'Other ids belong to other brokers.',
+    profile: 'internal',
+    harm: 'data',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/ProducerIdManager.scala',
+      'KIP-730',
+    ],
   }),
 });

@@ -134,4 +134,15 @@ export const snp = area('SNP', {
     seenBy: ['wire', 'lifecycle'],
     source: ['KIP-630'],
   }),
+  'SNP-011': must({
+    title: 'Snapshots are neither written nor deleted before their time',
+    text: `While the limits of size are not reached, a running node MUST NOT write snapshots more often than every
+      metadata.log.max.snapshot.interval.ms, and MUST NOT delete one that is younger than metadata.max.retention.ms.`,
+    why: 'Each snapshot holds all metadata, and a node whose log was deleted must load a whole one.',
+    profile: 'apache',
+    harm: 'other',
+    applies: kraft,
+    seenBy: ['disk', 'time'],
+    source: [`${LOG}#maybeClean`, 'KIP-876'],
+  }),
 });

@@ -173,7 +173,7 @@ export const top = area('TOP', {
   }),
   'TOP-022': must({
     title: 'DeleteTopics identifies each topic once, by name or by id',
-    text: `From DeleteTopics v6 on, an Apache broker MUST return INVALID_REQUEST (42) for a topic that is given by
+    text: `From DeleteTopics v6 on, an Apache broker MUST return one INVALID_REQUEST (42) for a topic that is given by
       both name and id, by neither, or more than once, and MUST NOT delete it.`,
     why: 'When name and id do not match, the broker must not guess which topic to delete.',
     profile: 'apache',
@@ -502,5 +502,64 @@ export const top = area('TOP', {
     applies: kraft,
     seenBy: ['wire'],
     source: [`${CONTROLLER_APIS}#createTopics`, 'KAFKA-14358'],
+  }),
+  'TOP-047': must({
+    title: 'delete.topic.enable=false keeps every topic',
+    text: `With delete.topic.enable=false an Apache cluster MUST answer each topic of a DeleteTopics with TOPIC_DELETION_DISABLED (73),
+      before v3 with INVALID_REQUEST (42), and MUST NOT delete it.`,
+    why: 'Operators protect their data from a mistaken request in this way.',
+    profile: 'apache',
+    harm: 'data',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [`${CONTROLLER_APIS}#deleteTopics`, 'KIP-322'],
+  }),
+  'TOP-048': must({
+    title: 'One CreateTopics makes at most 10,000 metadata records',
+    text: `An Apache broker in KRaft mode MUST answer each topic of a CreateTopics with POLICY_VIOLATION (44) if the topics, partitions
+      and configurations of the request are together more than 10,000. It MUST NOT refuse 10,000 for their number.`,
+    why: 'The records of one request are one batch of the metadata log, which every node holds in memory.',
+    profile: 'apache',
+    harm: 'crash',
+    applies: { modes: ['kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: [`${REPLICATION}#createTopics`, 'KAFKA-14538'],
+  }),
+  'TOP-049': must({
+    title: 'DeleteTopics with a timeout of 0 deletes nothing in KRaft mode',
+    text: `An Apache broker in KRaft mode MUST return REQUEST_TIMED_OUT (7) for each topic of a DeleteTopics request with a timeout of 0
+      or less, and MUST NOT delete these topics.`,
+    why: 'In ZooKeeper mode such a request begins the deletion, so a tool cannot rely on either.',
+    profile: 'apache',
+    harm: 'other',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [`${CONTROLLER_APIS}#deleteTopics`],
+  }),
+  'TOP-050': must({
+    title: 'Fenced brokers get new replicas last, and stopping ones none',
+    text: `An Apache controller that chooses replicas among brokers without racks MUST choose a fenced broker only if the others are too
+      few, never as the leader, and MUST NOT choose a broker in controlled shutdown. It MUST return INVALID_REPLICATION_FACTOR (38)
+      if too few are left, or if all are fenced.`,
+    why: 'Topics can be created during a rolling restart, and get as many replicas in sync as possible.',
+    profile: 'apache',
+    harm: 'client',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/metadata/placement/StripedReplicaPlacer.java',
+    ],
+  }),
+  'TOP-051': must({
+    title: 'A manual assignment needs a broker that serves for each partition',
+    text: `In KRaft mode an Apache controller MUST return INVALID_REPLICA_ASSIGNMENT (39) for a manual assignment in which all brokers
+      of a new partition are fenced or in controlled shutdown, or in which partitions have different numbers of replicas. Otherwise
+      the brokers that serve MUST be the ISR, and the first of them the leader.`,
+    why: 'Such a partition would have no leader and no replica that could become one.',
+    profile: 'apache',
+    harm: 'client',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [`${REPLICATION}#createTopic`, `${REPLICATION}#createPartitions`],
   }),
 });

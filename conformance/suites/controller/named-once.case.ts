@@ -28,7 +28,7 @@ export default defineCase({
     const body = { topics: requests[String(axis.way)]!, timeoutMs: 15_000 };
     const answer = await client.request('DeleteTopics', client.version('DeleteTopics', 6), body);
     const codes = (answer.responses as readonly Tree[]).map((row) => row.errorCode);
-    expect('TOP-022', [...new Set(codes)], `error codes for ${axis.way}`).equals([42]);
+    expect('TOP-022', codes, `error codes for ${axis.way}`).equals([42]);
     await client.sleep(100);
     expect('TOP-022', await existing(client, [name], 1), 'the topic afterwards').equals([name]);
   },

@@ -3,6 +3,9 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
 import { inspectDirectory } from '../../inspect/check-directory.ts';
 import { treeOfNode } from '../../inspect/disk-tree.ts';
+import { alter, upsertion } from '../authentication/credentials.ts';
+import { BROKER, errorsOf, SET } from '../config/configs.ts';
+import { alterQuotas, ofClient, set } from '../quotas/quotas.ts';
 import { eventually } from '../support/replicas.ts';
 
 const home = '__cluster_metadata-0';
@@ -38,6 +41,13 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const node = cluster.nodes[0]!;
     const disk = cluster.disk(node);
+    // Whatever of this the broker accepts must be in the snapshots, too.
+    if (client.versions('AlterClientQuotas'))
+      await alterQuotas(client, [set(ofClient('app'), { producer_byte_rate: 1_000_000 })]);
+    if (client.versions('AlterUserScramCredentials'))
+      await alter(client, [upsertion('ann', 'SCRAM-SHA-256', 'secret')]);
+    if (client.versions('IncrementalAlterConfigs'))
+      await errorsOf(client, [[BROKER, '', [['log.retention.ms', SET, '1000000']]]]);
     const before = (await snapshotsOn(disk)).length;
     // Each topic takes more than 200 bytes.
     for (let topics = 0; topics < mostTopics && (await snapshotsOn(disk)).length < before + 2; topics++)

@@ -63,7 +63,7 @@ function asTheClientSays(topic: NewTopic, image: MetadataImage): Assignment | To
         `All brokers specified in the manual partition assignment for partition ${partitionIndex} are fenced or in controlled shutdown.`,
       );
     }
-    replicationFactor = brokerIds.length;
+    replicationFactor = brokerIds.length; // TOP-051
     chosen.set(partitionIndex, brokerIds);
   }
   const replicas: (readonly number[])[] = [];

@@ -120,7 +120,7 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
     assert(this.isActive, 'only the active controller decides');
     this.#events.push((leadership, now) => {
       const { result, records } = decide(leadership.view, now, this.#options.quorum.log.logEndOffset);
-      leadership.append(records, now);
+      leadership.append(records, now); // QUO-089
       leadership.whenCommitted(() => reply(result));
     });
   }

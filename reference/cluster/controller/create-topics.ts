@@ -89,7 +89,7 @@ function excessFault(topics: readonly NewTopic[], defaults: TopicDefaults): Topi
     if (topic.assignments.length > 0) partitions += topic.assignments.length;
     else partitions += topic.numPartitions === -1 ? defaults.numPartitions : Math.max(0, topic.numPartitions);
   }
-  if (partitions <= MAX_RECORDS_PER_OPERATION) return undefined;
+  if (partitions <= MAX_RECORDS_PER_OPERATION) return undefined; // TOP-048
   return topicFault(44, 'Excessively large number of partitions per request.');
 }
 

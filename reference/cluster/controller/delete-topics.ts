@@ -21,7 +21,7 @@ export function decideDeleteTopics(
   { topics, timeoutMs, quota }: DeleteTopicsCommand,
   image: MetadataImage,
 ): DeleteTopicsDecision {
-  const tooLate = late(timeoutMs);
+  const tooLate = late(timeoutMs); // TOP-049
   if (tooLate !== undefined) return { results: topics.map((topic) => notBegun(topic, tooLate)), records: [] };
   const results: DeletedTopic[] = [];
   const records: MetadataRecord[] = [];
@@ -50,9 +50,7 @@ function* verdicts(requested: readonly TopicToDelete[], image: MetadataImage): I
       if (answered.has(key)) continue;
       answered.add(key);
       if (name !== undefined) {
-        const verdict = byName(name, names.get(name) ?? 0, ids, image);
-        answered.add(`id ${verdict.topicId}`);
-        yield verdict;
+        yield byName(name, names.get(name) ?? 0, ids, image);
       } else if (topicId !== undefined && !namedToo(topicId, names, image)) {
         yield byId(topicId, ids.get(topicId) ?? 0, image);
       }

@@ -26,7 +26,7 @@ export function decideElectLeaders(
   view: ClusterView,
 ): Decision<ElectLeadersAnswer> {
   if (electionType !== PREFERRED && electionType !== UNCLEAN)
-    return { result: { errorCode: errorCodes.INVALID_REQUEST, replicaElectionResults: [] }, records: [] };
+    return { result: { errorCode: errorCodes.INVALID_REQUEST, replicaElectionResults: [] }, records: [] }; // ELE-028
   const records: MetadataRecord[] = [];
   const replicaElectionResults = (topicPartitions ?? everyPartition(view)).map(({ topic, partitions }) => ({
     topic,

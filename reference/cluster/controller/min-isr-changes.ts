@@ -44,7 +44,7 @@ export function minIsrFault(
 
 /** The records that must be in one batch with these. */
 export function clearElrRecords(records: readonly MetadataRecord[], image: MetadataImage): MetadataRecord[] {
-  const changes = changesIn(records);
+  const changes = changesIn(records); // ELE-030
   if (changes.length === 0 || !mayHaveEligibleLeaders(image)) return [];
   return changes.map(({ resourceType, resourceName }) => ({
     type: 'ClearElrRecord',
@@ -73,7 +73,7 @@ export function oneMinIsrRecords(
     ({ type, value }) =>
       type === 'FeatureLevelRecord' && value.name === ELIGIBLE_LEADER_REPLICAS && value.featureLevel > 0,
   );
-  if (!switchesOn) return [];
+  if (!switchesOn) return []; // ELE-031
   const isSetFor = (broker: string): boolean => image.configOf(BROKER_RESOURCE, broker).has(MIN_ISR);
   const setting = (resourceName: string, value: string | null): MetadataRecord => ({
     type: 'ConfigRecord',

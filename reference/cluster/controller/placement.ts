@@ -24,7 +24,7 @@ export function placeReplicas(
     const what = `Invalid replication factor ${replicationFactor}`;
     return topicFault(38, `${what}: the replication factor must be positive.`); // TOP-038
   }
-  const usable = [...brokers.values()].filter((broker) => !broker.inControlledShutdown);
+  const usable = [...brokers.values()].filter((broker) => !broker.inControlledShutdown); // TOP-050
   const fault = placementFault(replicationFactor, usable);
   if (fault !== undefined) return topicFault(38, fault);
   const stripes = new Stripes(usable, (bound) => random.draw('placement', bound));

@@ -112,7 +112,7 @@ function withEligibleLeaders(
   }
   if (draft.isr.length >= Math.min(minIsr, draft.replicas.length))
     return { ...draft, eligibleLeaders: [], lastKnownLeaders: [] };
-  const held = [...new Set([...partition.isr, ...(partition.eligibleLeaders ?? [])])];
+  const held = [...new Set([...partition.isr, ...(partition.eligibleLeaders ?? [])])]; // ELE-029
   const eligibleLeaders = held.filter(
     (id) => !draft.isr.includes(id) && !unclean.includes(id) && draft.replicas.includes(id),
   );

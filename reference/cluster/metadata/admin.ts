@@ -119,6 +119,8 @@ export interface AlterConfigsCommand {
   readonly validateOnly: boolean;
   /** A broker forwards what it has not decided itself in the version of the client. */
   readonly client?: ClientOfRequest & { readonly apiVersion: number };
+  /** Called in place of the reply if the controller does not support that version. */
+  readonly unsupported?: () => void;
 }
 
 /** In the order of the command. */

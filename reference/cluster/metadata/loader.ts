@@ -112,7 +112,7 @@ export class MetadataLoader {
         return;
       default:
         if (this.#held === undefined) this.#applyRecord(record, delta);
-        else this.#held.push(record);
+        else this.#held.push(record); // QUO-090
     }
   }
 

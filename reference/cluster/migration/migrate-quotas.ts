@@ -53,6 +53,6 @@ export function* writeQuotas(
         yield* writeGuarded(guard, [{ op: 'create', path: parent, data: null, mode: 'persistent' }]);
       yield* writeGuarded(guard, [{ op: 'create', path, data, mode: 'persistent' }]);
     } else yield* writeGuarded(guard, [{ op: 'setData', path, data, version: ANY_VERSION }]);
-    yield* notifyOfSettings(znode.type, znode.name);
+    yield* notifyOfSettings(znode.type, znode.name); // MIG-022
   }
 }

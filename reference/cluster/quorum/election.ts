@@ -249,7 +249,7 @@ export class Election {
 
   #fetchDeadline(now: Now): MonotonicMs {
     const { fetchMs } = this.#parts.timeouts;
-    return later(now.monotonicMs, fetchMs + this.#drawn(fetchMs / 4));
+    return later(now.monotonicMs, fetchMs + this.#drawn(fetchMs / 4)); // QUO-088
   }
 
   #drawn(boundMs: number): number {

@@ -20,7 +20,7 @@ export function epochRecords(
     voters: voters.ids.map(asVoter),
     grantingVoters: voters.ids.filter((id) => granted.has(id)).map(asVoter),
   };
-  const leaderChange = { type: 'LEADER_CHANGE', value } as const;
+  const leaderChange = { type: 'LEADER_CHANGE', value } as const; // QUO-084
   const isInLog = kraftVersion === 0 || offset >= 0;
   if (isInLog) return [leaderChange];
   return [

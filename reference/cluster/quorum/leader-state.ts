@@ -138,7 +138,7 @@ export class LeaderState {
   #advance(): void {
     const { voters } = this.#parts.voters();
     const ends = voters.map((voter) => this.#progressOfVoter(voter) ?? offset(0)).sort((a, b) => b - a);
-    const replicated = ends[this.#parts.voters().majority - 1];
+    const replicated = ends[this.#parts.voters().majority - 1]; // QUO-081
     // A record of an earlier epoch can still be replaced, even if a majority has it.
     if (replicated === undefined || replicated <= this.epochStartOffset) return; // QUO-005
     if (replicated > (this.#highWatermark ?? -1)) this.#highWatermark = replicated;

@@ -114,7 +114,7 @@ export class LogFetcher {
   #nextTarget(): NodeAddress | undefined {
     const { election, others, draw } = this.#parts;
     const leader = election.leader?.address;
-    if (leader !== undefined && !this.#looksAround) return leader;
+    if (leader !== undefined && !this.#looksAround) return leader; // QUO-086
     const known = others();
     return known[draw(Math.max(1, known.length))] ?? leader;
   }
@@ -191,7 +191,7 @@ export class LogFetcher {
       if (log.logEndOffset > from) changed(from, now);
       if (!isSound) this.#wait(now);
       const highWatermark = Number(partition.highWatermark);
-      if (highWatermark >= 0) copied(offset(highWatermark), now);
+      if (highWatermark >= 0) copied(offset(highWatermark), now); // QUO-087
     }
   }
 

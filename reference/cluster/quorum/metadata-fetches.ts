@@ -99,7 +99,7 @@ export class MetadataFetches implements Actor {
       }
     };
     const waitMs = Math.min(MAX_WAIT_MS, Math.max(0, body.maxWaitMs));
-    const knownHighWatermark = this.#knownTo(replicaId, partition);
+    const knownHighWatermark = this.#knownTo(replicaId, partition); // QUO-085
     fetches(replicaId, Math.min(fetchOffset, knownHighWatermark));
     const waiting = { fetchOffset, epoch: voter.epoch, knownHighWatermark, answer };
     if (fetchOffset < voter.log.logEndOffset || waitMs === 0) answer();

@@ -236,6 +236,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
     assert(this.isLeader, 'only the leader changes the voters');
     this.#appendControl([{ type: 'KRAFT_VOTERS', value: voters.toRecord() }], now);
     this.#waits.add(this.log.logEndOffset, done); // QUO-077
+    this.#messages.turn(this.#leading?.replicas ?? [], now); // QUO-082: a new voter gets its deadline.
     this.flush(now);
   }
 
@@ -286,7 +287,7 @@ export class RaftNode implements Quorum, ServedQuorum, Actor {
   turn(now: Now): void {
     if (this.#mayTimeOut) this.election.turn(now);
     const { majorityUntil } = this.#leading ?? {};
-    const isCutOff = majorityUntil !== undefined && majorityUntil <= now.monotonicMs;
+    const isCutOff = majorityUntil !== undefined && majorityUntil <= now.monotonicMs; // QUO-083
     if (isCutOff || this.#isLeaving) this.resign(now); // It may have been elected while it leaves.
     this.#messages.turn(this.#leading?.replicas ?? [], now);
     this.#fetcher.turn(now);

@@ -63,7 +63,7 @@ export class SnapshotGenerator implements Actor {
     this.#bytesSince += batch.sizeBytes;
     this.#lastAt ??= now.monotonicMs;
     const maxIntervalMs = this.#options.maxIntervalMs();
-    const isLate = maxIntervalMs > 0 && now.monotonicMs - this.#lastAt >= maxIntervalMs;
+    const isLate = maxIntervalMs > 0 && now.monotonicMs - this.#lastAt >= maxIntervalMs; // SNP-011
     if (isLate || this.#bytesSince >= this.#options.maxBytesBetween()) this.#isDue = true;
   }
 

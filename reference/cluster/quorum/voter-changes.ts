@@ -123,7 +123,7 @@ function unfitness(
       errorCodes.INVALID_REQUEST,
       `Node ${voter.id} does not support kraft.version ${node.kraftVersion}`,
     );
-  const progress = node.leaderState?.progressOf(voter);
+  const progress = node.leaderState?.progressOf(voter); // QUO-080
   return progress === undefined || progress.lastCaughtUpMs < 0
     ? refusal(errorCodes.REQUEST_TIMED_OUT, `Node ${voter.id} has not copied the metadata log yet`)
     : undefined;

@@ -13,8 +13,7 @@ import type { BrokerContext } from './broker-context.ts';
 import { alterConfigs } from './config-requests.ts';
 
 export function alterConfigsHandler(context: BrokerContext): ApiHandler<'AlterConfigs'> {
-  return (request, respond) =>
-    alterConfigs(context, request, settingsIn(request.body), (responses) => respond.answer({ responses }));
+  return (request, respond) => alterConfigs(context, request, settingsIn(request.body), respond);
 }
 
 export const settingsIn = ({ resources }: Messages['AlterConfigsRequest']): ResourceChange[] =>

@@ -13,7 +13,7 @@ import { isConfigError } from '../../core/config/config-value.ts';
 import { dynamicFault } from '../../core/config/dynamic-config.ts';
 import { GROUP_RESOURCE, hasGroupSettings } from '../../core/config/group-config.ts';
 import { BROKER, BROKER_LOGGER, TOPIC } from '../../core/config/resource.ts';
-import type { Request } from '../../network/requests/handler.ts';
+import type { Request, Respond } from '../../network/requests/handler.ts';
 import { type Access, accessOf } from '../../security/authorization/access.ts';
 import type { BrokerContext } from './broker-context.ts';
 import { alterPermitted, configRefusal } from './config-permissions.ts';
@@ -31,7 +31,7 @@ export function alterConfigs(
   context: BrokerContext,
   request: Request<{ readonly validateOnly: boolean }>,
   resources: readonly ResourceChange[],
-  reply: (answers: readonly AnsweredResource[]) => void,
+  respond: Respond<{ readonly responses: readonly AnsweredResource[] }>,
 ): void {
   const { validateOnly } = request.body;
   const all = byIdentity(resources);
@@ -40,15 +40,16 @@ export function alterConfigs(
   const left = resources.filter((_, index) => results[index] === undefined);
   const answer = (altered: readonly AlteredResource[]): void => {
     const rest = altered[Symbol.iterator]();
-    reply(
-      resources.map(({ type, name }, index) => {
-        const result = results[index] ?? (rest.next().value as AlteredResource);
-        return { ...result, resourceType: type, resourceName: name };
-      }),
-    );
+    const responses = resources.map(({ type, name }, index) => {
+      const result = results[index] ?? (rest.next().value as AlteredResource);
+      return { ...result, resourceType: type, resourceName: name };
+    });
+    respond.answer({ responses });
   };
+  const unsupported = (): void => respond.close('the controller does not support the version'); // REG-016
+  const command = { resources: left, validateOnly, client: request, unsupported };
   if (left.length === 0) answer([]);
-  else alterPermitted(context.controller, access, { resources: left, validateOnly, client: request }, answer);
+  else alterPermitted(context.controller, access, command, answer);
 }
 
 const identityOf = ({ type, name }: ResourceChange): string => `${type} ${name}`;

@@ -64,7 +64,7 @@ function requested(body: Body, apiVersion: number): TopicToDelete[] {
 }
 
 function switchedOff({ name, topicId }: TopicToDelete, apiVersion: number): DeletedTopic {
-  const named = apiVersion >= FIRST_VERSION_WITH_DELETION_DISABLED;
+  const named = apiVersion >= FIRST_VERSION_WITH_DELETION_DISABLED; // TOP-047
   const errorCode = named ? errorCodes.TOPIC_DELETION_DISABLED : errorCodes.INVALID_REQUEST;
   return { name: name ?? null, topicId: topicId ?? ZERO_UUID, errorCode, errorMessage: null };
 }

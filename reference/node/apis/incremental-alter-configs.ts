@@ -15,8 +15,7 @@ import { alterConfigs } from './config-requests.ts';
 export function incrementalAlterConfigsHandler(
   context: BrokerContext,
 ): ApiHandler<'IncrementalAlterConfigs'> {
-  return (request, respond) =>
-    alterConfigs(context, request, changesIn(request.body), (responses) => respond.answer({ responses }));
+  return (request, respond) => alterConfigs(context, request, changesIn(request.body), respond);
 }
 
 export const changesIn = ({ resources }: Messages['IncrementalAlterConfigsRequest']): ResourceChange[] =>

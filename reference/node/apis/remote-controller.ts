@@ -92,13 +92,12 @@ export class RemoteController implements BrokerToController {
 
   /** One request has one form: what replaces all settings is another API. */
   alterConfigs(command: AlterConfigsCommand, reply: (altered: readonly AlteredResource[]) => void): void {
-    const { resources, validateOnly, client } = command;
-    const answered = (answer: { readonly responses: readonly AlteredResource[] } | number): void =>
-      reply(
-        typeof answer === 'number'
-          ? resources.map(() => ({ errorCode: answer, errorMessage: null }))
-          : answer.responses,
-      );
+    const { resources, validateOnly, client, unsupported } = command;
+    const answered = (answer: { readonly responses: readonly AlteredResource[] } | number): void => {
+      if (typeof answer !== 'number') reply(answer.responses);
+      else if (answer === errorCodes.UNSUPPORTED_VERSION && unsupported !== undefined) unsupported();
+      else reply(resources.map(() => ({ errorCode: answer, errorMessage: null })));
+    };
     const named = resources.map(({ type, name }) => ({ resourceType: type, resourceName: name }));
     if (resources[0]?.replace === true) {
       const all = named.map((resource, at) => ({ ...resource, configs: resources[at]!.changes }));
@@ -133,7 +132,7 @@ export class RemoteController implements BrokerToController {
     this.#channel.send('AllocateProducerIds', 0, body, (answer, now) => {
       if (!isDisconnected(answer) && isNotController(answer)) this.#channel.reconnect(now);
       if (isDisconnected(answer) || answer.errorCode !== errorCodes.NONE) reply(undefined);
-      else reply({ firstId: Number(answer.producerIdStart), length: answer.producerIdLen });
+      else reply({ firstId: Number(answer.producerIdStart), length: answer.producerIdLen }); // REG-021
     });
   }
 
@@ -150,7 +149,7 @@ export class RemoteController implements BrokerToController {
       return;
     }
     const frame = encodeRequest(name, apiVersion, client, body).subarray(FRAME_LENGTH_BYTES);
-    this.forward(name, { ...client, apiVersion, frame }, reply);
+    this.forward(name, { ...client, apiVersion, frame }, reply); // REG-020
   }
 
   /** `undefined` is answered when nobody has answered for too long. */

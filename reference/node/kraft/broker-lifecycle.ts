@@ -221,6 +221,6 @@ export class BrokerLifecycle implements Actor {
     }
     if (reply.errorCode !== errorCodes.NONE || reply.isFenced) return SOON_MS;
     this.#state = 'RUNNING';
-    return this.#options.heartbeatIntervalMs();
+    return this.#options.heartbeatIntervalMs(); // REG-019
   }
 }

@@ -1,0 +1,105 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { firstErrorIn } from '../support/no-effect.ts';
+import { createOn, PuppetBroker, puppetConfig } from '../support/puppet-broker.ts';
+import { eventually, partitionState, sorted } from '../support/replicas.ts';
+import { assigned, aTopic } from './topics.ts';
+
+const [serving, fenced, stopping] = [71, 72, 73];
+const partitions = 4;
+
+export default defineCase({
+  id: 'controller/absent-brokers',
+  why: 'A new partition needs a leader at once, also while brokers are down or about to stop.',
+  checks: ['TOP-050', 'TOP-051'],
+  controllers: 1,
+  config: puppetConfig,
+  needs: ['lifecycle'],
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const [node] = cluster.nodes as [number];
+    const broker = await PuppetBroker.join(context, serving);
+    await (await PuppetBroker.open(context, fenced)).register('first');
+    const leaving = await PuppetBroker.join(context, stopping);
+    const grown = topicName('grown');
+    await createOn(context, grown, [stopping, serving]);
+    await leaving.heartbeat({ wantShutDown: true });
+
+    const create = async (topic: Tree): Promise<number> =>
+      firstErrorIn(await broker.request('CreateTopics', { topics: [topic], timeoutMs: 30_000 }));
+    const grow = async (brokerIds: readonly number[]): Promise<number> => {
+      const topics = [{ name: grown, count: 2, assignments: [{ brokerIds }] }];
+      return firstErrorIn(await broker.request('CreatePartitions', { topics, timeoutMs: 30_000 }));
+    };
+    const stateOf = async (topic: string, partition: number) =>
+      await eventually(
+        client,
+        async () => await partitionState(client, topic, { partition }),
+        ({ replicas }) => replicas.length > 0,
+      );
+
+    for (const wanted of [
+      [node, serving],
+      [node, serving, fenced],
+    ]) {
+      const topic = topicName(`of-${wanted.length}`);
+      const errorCode = await create(
+        aTopic(topic, { numPartitions: partitions, replicationFactor: wanted.length }),
+      );
+      expect('TOP-050', errorCode, `error code for ${wanted.length} replicas`).equals(0).orStop();
+      for (let partition = 0; partition < partitions; partition++) {
+        const { replicas, isr, leader } = await stateOf(topic, partition);
+        expect('TOP-050', [sorted(replicas), isr, leader], 'replicas, ISR and leader').equals([
+          wanted,
+          [node, serving],
+          replicas[0],
+        ]);
+      }
+    }
+    const all = aTopic(topicName('all'), { replicationFactor: 4 });
+    expect('TOP-050', await create(all), 'error code if the stopping broker is needed').isError(
+      'INVALID_REPLICATION_FACTOR',
+    );
+
+    const manual = topicName('manual');
+    const refusals = [
+      ['a topic on a fenced broker', async () => await create(assigned(manual, [[0, [fenced]]]))],
+      [
+        'a topic on a stopping broker',
+        async () =>
+          await create(
+            assigned(manual, [
+              [0, [serving]],
+              [1, [stopping]],
+            ]),
+          ),
+      ],
+      [
+        'partitions of two sizes',
+        async () =>
+          await create(
+            assigned(manual, [
+              [0, [serving]],
+              [1, [serving, node]],
+            ]),
+          ),
+      ],
+      ['a further partition on both', async () => await grow([fenced, stopping])],
+    ] as const;
+    for (const [what, send] of refusals)
+      expect('TOP-051', await send(), `error code for ${what}`).isError('INVALID_REPLICA_ASSIGNMENT');
+    const codes = [await create(assigned(manual, [[0, [stopping, serving]]])), await grow([fenced, serving])];
+    expect('TOP-051', codes, 'error codes with one broker that serves').equals([0, 0]).orStop();
+    for (const { leader, isr } of [await stateOf(manual, 0), await stateOf(grown, 1)])
+      expect('TOP-051', [leader, isr], 'leader and ISR').equals([serving, [serving]]);
+
+    await cluster.stop(node, 'clean');
+    await broker.request('UnregisterBroker', { brokerId: node });
+    await broker.heartbeat({ wantFence: true });
+    expect('TOP-050', await create(aTopic(topicName('none'))), 'error code if no broker serves').isError(
+      'INVALID_REPLICATION_FACTOR',
+    );
+  },
+});

@@ -1,0 +1,63 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { expectNoEffect, firstErrorIn, type Refusal } from '../support/no-effect.ts';
+import { partitionState } from '../support/replicas.ts';
+import { aTopic, createResults } from './topics.ts';
+
+const mostRecords = 10_000;
+
+export default defineCase({
+  id: 'controller/bounds-of-requests',
+  why: 'A request that the controller cannot or must not carry out gets an error, and no part of it is done.',
+  checks: ['TOP-048', 'TOP-049', 'ELE-028'],
+  apis: { CreateTopics: 5, DeleteTopics: 6, ElectLeaders: 1 },
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const name = topicName();
+    await client.createTopic(name);
+    const topicId = await client.topicId(name);
+
+    const sizes = [
+      ['as many records as the limit', [mostRecords - 3, 1], [0, 0]],
+      ['one record more', [mostRecords - 2, 1], [44, 44]],
+      ['more partitions than that', [mostRecords, 1], [44, 44]],
+    ] as const;
+    for (const [what, counts, wanted] of sizes) {
+      const topics = counts.map((numPartitions, at) => aTopic(topicName(`${at}`), { numPartitions }));
+      const results = await createResults(client, 5, topics, { validateOnly: true, timeoutMs: 60_000 });
+      expect(
+        'TOP-048',
+        results.map(({ errorCode }) => errorCode),
+        `error codes of two topics with ${what}`,
+      ).equals(wanted);
+    }
+
+    const deletion = (what: string, topic: Tree, timeoutMs: number): Refusal => ({
+      id: 'TOP-049',
+      what: `DeleteTopics by ${what} with a timeout of ${timeoutMs} ms`,
+      error: 'REQUEST_TIMED_OUT',
+      send: async () => {
+        const { responses } = await client.request('DeleteTopics', 6, { topics: [topic], timeoutMs });
+        return rowsOf(responses).find((row) => row.name === name || row.topicId === topicId)?.errorCode;
+      },
+    });
+    const election = {
+      electionType: 2,
+      topicPartitions: [{ topic: name, partitions: [0] }],
+      timeoutMs: 30_000,
+    };
+    await expectNoEffect(context, async () => await partitionState(client, name), [
+      deletion('name', { name }, 0),
+      deletion('id', { name: null, topicId }, -1),
+      {
+        id: 'ELE-028',
+        what: 'ElectLeaders of an unknown type',
+        error: 'INVALID_REQUEST',
+        send: async () => firstErrorIn(await client.request('ElectLeaders', 1, election)),
+      },
+    ]);
+    await client.expectAlive();
+  },
+});

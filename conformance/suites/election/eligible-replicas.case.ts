@@ -1,0 +1,215 @@
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
+import { BROKER, DELETE, described, errorsOf, SET, TOPIC } from '../config/configs.ts';
+import { onlyRow } from '../guarantees/brokers.ts';
+import { firstErrorIn } from '../support/no-effect.ts';
+import { createOn, PuppetBroker, puppetConfig } from '../support/puppet-broker.ts';
+import { eventually, sorted } from '../support/replicas.ts';
+import { errorOfElection } from './electing.ts';
+
+/** The played brokers. 0 is an id like any other. */
+const [a, b, c] = [0, 71, 72];
+const minimum = 'min.insync.replicas';
+const feature = 'eligible.leader.replicas.version';
+
+type Ids = readonly number[];
+type State = readonly [leader: number, isr: Ids, eligible: Ids, lastKnown: Ids];
+
+export default defineCase({
+  id: 'election/eligible-replicas',
+  why: 'A replica that is wrongly eligible loses records when it is elected, and one that is wrongly not keeps its partition offline.',
+  checks: ['ELE-004', 'ELE-016', 'ELE-020', 'ELE-029', 'ELE-030', 'ELE-031', 'FEA-001'],
+  since: '4.1',
+  apis: { DescribeTopicPartitions: 0, UpdateFeatures: 2 },
+  controllers: 1,
+  config: puppetConfig,
+  destructive: true,
+
+  async run(context) {
+    const brokers = new Map<number, PuppetBroker>();
+    for (const id of [a, b, c]) brokers.set(id, await PuppetBroker.join(context, id));
+    const cluster = new PlayedBrokers(context, brokers);
+    await loseReplicas(context, cluster);
+    await changeMinimum(context, cluster);
+    await switchFeature(context, cluster);
+  },
+});
+
+class PlayedBrokers {
+  readonly #context: CaseContext;
+  readonly #brokers: ReadonlyMap<number, PuppetBroker>;
+
+  constructor(context: CaseContext, brokers: ReadonlyMap<number, PuppetBroker>) {
+    this.#context = context;
+    this.#brokers = brokers;
+  }
+
+  broker(id: number): PuppetBroker {
+    return this.#brokers.get(id)!;
+  }
+
+  async fence(...ids: Ids): Promise<void> {
+    for (const id of ids) await this.broker(id).heartbeat({ wantFence: true });
+  }
+
+  async unfence(...ids: Ids): Promise<void> {
+    for (const id of ids) await this.broker(id).heartbeat();
+  }
+
+  async create(
+    suffix: string,
+    replicas: Ids,
+    configs: Readonly<Record<string, string>> = { [minimum]: '2' },
+  ): Promise<string> {
+    const topic = this.#context.topicName(suffix);
+    await createOn(this.#context, topic, replicas, undefined, configs);
+    return topic;
+  }
+
+  /** Waits until a broker shows this state of partition 0, and ends the case if it never does. */
+  async expect(id: RequirementId, when: string, name: string, wanted: State): Promise<void> {
+    const { client, expect } = this.#context;
+    const look = async (): Promise<unknown> => {
+      const body = { topics: [{ name }], responsePartitionLimit: 10, cursor: null };
+      const row = onlyRow((await client.request('DescribeTopicPartitions', 0, body)).topics) ?? {};
+      return [
+        row.leaderId,
+        ...[row.isrNodes, row.eligibleLeaderReplicas, row.lastKnownElr].map((ids) => sorted(ids ?? [])),
+      ];
+    };
+    const found = await eventually(client, look, (state) => JSON.stringify(state) === JSON.stringify(wanted));
+    expect(id, found, `leader, ISR, eligible and last known leaders ${when}`).equals(wanted).orStop();
+  }
+}
+
+async function loseReplicas({ client, expect }: CaseContext, cluster: PlayedBrokers): Promise<void> {
+  const topic = await cluster.create('three', [a, b, c]);
+  const single = await cluster.create('single', [c], { [minimum]: '3' });
+  const topicId = await client.topicId(topic);
+  const changeIsr = async (partitionEpoch: number, ids: Ids): Promise<unknown> => {
+    const newIsrWithEpochs = ids.map((brokerId) => ({
+      brokerId,
+      brokerEpoch: cluster.broker(brokerId).epoch,
+    }));
+    return await cluster
+      .broker(a)
+      .alterPartition(topicId, { leaderEpoch: 0, partitionEpoch, newIsrWithEpochs });
+  };
+  const steps: readonly (readonly [string, () => Promise<unknown>, State])[] = [
+    ['the minimum is left', () => cluster.fence(c), [a, [a, b], [], []]],
+    ['the leader removes its follower', () => changeIsr(1, [a]), [a, [a], [b], []]],
+    ['the follower is in sync again', () => changeIsr(2, [a, b]), [a, [a, b], [], []]],
+    ['the follower is fenced', () => cluster.fence(b), [a, [a], [b], []]],
+    ['the leader is fenced', () => cluster.fence(a), [-1, [], [a, b], [a]]],
+    ['a replica that is not eligible is back', () => cluster.unfence(c), [-1, [], [a, b], [a]]],
+    ['an eligible replica is back', () => cluster.unfence(b), [b, [b], [a], []]],
+    ['the other one is back', () => cluster.unfence(a), [b, [b], [a], []]],
+    ['the leader is fenced beside an eligible replica', () => cluster.fence(b), [a, [a], [b], []]],
+  ];
+  for (const [what, step, wanted] of steps) {
+    await step();
+    await cluster.expect('ELE-029', `when ${what}`, topic, wanted);
+  }
+  await cluster.expect('ELE-029', 'of a partition with fewer replicas than the minimum', single, [
+    c,
+    [c],
+    [],
+    [],
+  ]);
+  expect(
+    'ELE-020',
+    await errorOfElection(client, topic, 'unclean'),
+    'error code of an unclean election beside leader 0',
+  ).isError('ELECTION_NOT_NEEDED');
+
+  const unregister = async (brokerId: number): Promise<unknown> =>
+    await cluster.broker(c).request('UnregisterBroker', { brokerId });
+  await unregister(b);
+  await cluster.expect('ELE-029', 'when the eligible replica is unregistered', topic, [a, [a], [], []]);
+  await unregister(a);
+  await cluster.expect('ELE-029', 'when the leader is unregistered', topic, [-1, [], [], [a]]);
+  for (const id of [b, a]) {
+    await eventually(
+      client,
+      async () => await cluster.broker(id).register('second'),
+      ({ errorCode }) => errorCode === 0,
+    );
+    await cluster.unfence(id);
+  }
+  await cluster.expect('ELE-016', 'when the last leader is back', topic, [a, [a], [], []]);
+}
+
+async function changeMinimum({ client, expect }: CaseContext, cluster: PlayedBrokers): Promise<void> {
+  const setMinimum = async (type: number, name: string, value: string): Promise<void> => {
+    const codes = await errorsOf(client, [[type, name, [[minimum, SET, value]]]]);
+    expect('ELE-030', codes, `error code of the minimum ${value} for ${name || 'all brokers'}`)
+      .equals([0])
+      .orStop();
+  };
+  await setMinimum(BROKER, '', '2');
+  const own = await cluster.create('own', [a, b]);
+  const other = await cluster.create('other', [a, b], {});
+  await cluster.fence(b);
+  await errorsOf(client, [[TOPIC, other, [['retention.ms', SET, '1000000']]]]);
+  await setMinimum(TOPIC, own, '1');
+  await cluster.expect('ELE-030', 'after a change of its minimum', own, [a, [a], [], []]);
+  await cluster.expect('ELE-030', 'of a topic with the minimum of all brokers', other, [a, [a], [b], []]);
+  await setMinimum(BROKER, '', '1');
+  await cluster.expect('ELE-030', 'after a change of that minimum', other, [a, [a], [], []]);
+  await cluster.unfence(b);
+}
+
+async function switchFeature(context: CaseContext, cluster: PlayedBrokers): Promise<void> {
+  const { client, expect } = context;
+  const node = String(context.cluster.nodes[0]);
+  const update = async (maxVersionLevel: number, upgradeType: number): Promise<number> => {
+    const body = { timeoutMs: 30_000, featureUpdates: [{ feature, maxVersionLevel, upgradeType }] };
+    return firstErrorIn(await client.request('UpdateFeatures', 2, body));
+  };
+  const [upgrade, downgrade] = [1, 2];
+  expect('FEA-001', await update(-1, downgrade), 'error code for a negative level').isError(
+    'INVALID_UPDATE_VERSION',
+  );
+  expect('FEA-001', await update(1, 9), 'error code for an unknown upgrade type').isError(
+    'INVALID_UPDATE_VERSION',
+  );
+  expect('ELE-031', await update(0, downgrade), 'error code when the feature is switched off')
+    .equals(0)
+    .orStop();
+  const changes = [
+    [BROKER, node, [[minimum, SET, '3']]],
+    [BROKER, '', [[minimum, DELETE, null]]],
+  ] as const;
+  expect(
+    'ELE-031',
+    await errorsOf(client, changes),
+    'error codes of a minimum for one broker, and of none for all',
+  )
+    .equals([0, 0])
+    .orStop();
+  const topic = await cluster.create('without', [a, b]);
+  await cluster.fence(b);
+  await cluster.expect('ELE-031', 'without the feature', topic, [a, [a], [], []]);
+  await cluster.fence(a);
+  await cluster.expect('ELE-004', 'when the last replica is fenced', topic, [-1, [a], [], []]);
+
+  const old = await PuppetBroker.open(context, 73);
+  await old.register('first', { features: old.features.filter(({ name }) => name !== feature) });
+  expect('FEA-001', await update(1, upgrade), 'error code while a broker lacks the feature').isError(
+    'INVALID_UPDATE_VERSION',
+  );
+  await old.request('UnregisterBroker', { brokerId: old.id });
+  expect('ELE-031', await update(1, upgrade), 'error code when the feature is switched on')
+    .equals(0)
+    .orStop();
+  const clusterDefault = 3;
+  const inForce = await eventually(
+    client,
+    async () => (await described(client, BROKER, node, [minimum])).get(minimum),
+    (entry) => entry?.configSource === clusterDefault,
+  );
+  expect('ELE-031', [inForce?.value, inForce?.configSource], 'minimum of the broker and its source').equals([
+    '1',
+    clusterDefault,
+  ]);
+}

@@ -1,0 +1,222 @@
+import { type CaseContext, defineCase } from '../../case.ts';
+import type { Reply } from '../../driver/client.ts';
+import { decodeRequest, encodeResponse } from '../../wire/request.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { SET, TOPIC } from '../config/configs.ts';
+import { aTopic } from '../controller/topics.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { PlayedQuorum, withPlayedQuorum } from '../quorum/played-quorum.ts';
+import type { Answer, Received } from '../quorum/played-voter.ts';
+import { firstErrorIn } from '../support/no-effect.ts';
+import { hangUp } from '../support/zk-puppet.ts';
+
+/** An error that no broker finds by itself. */
+const policyViolation = 44;
+
+export default defineCase({
+  id: 'membership/played-controller',
+  why: 'A real controller answers well, so it never shows what a broker sends and what it does with an error.',
+  checks: ['REG-016', 'REG-019', 'REG-020', 'REG-021'],
+  ...withPlayedQuorum,
+  needs: ['listen'],
+
+  async run(context) {
+    const quorum = await PlayedQuorum.join(context);
+    await quorum.lead(quorum.voters[0]);
+    quorum.log.append(quorum.epoch);
+    quorum.highWatermark = quorum.log.end.endOffset;
+    await sendHeartbeats(context, quorum);
+    await forwardRequests(context, quorum);
+    await createTopics(context, quorum);
+    await askForProducerIds(context, quorum);
+  },
+});
+
+const brokerEpochIn = ({ log }: PlayedQuorum): unknown =>
+  log.records.findLast(({ name }) => name === 'RegisterBrokerRecord')?.fields.brokerEpoch;
+
+async function sendHeartbeats({ client, cluster, expect }: CaseContext, quorum: PlayedQuorum): Promise<void> {
+  const [controller] = quorum.voters;
+  const applied = quorum.highWatermark - 1n;
+  quorum.log.append(quorum.epoch);
+  await quorum.next(controller, 'BrokerHeartbeat', ({ body }) => body.currentMetadataOffset === applied);
+  const { monotonicMs } = await client.now();
+  // The first ones may have waited for a response to the one before.
+  for (let more = 0; more < 3; more++) await quorum.next(controller, 'BrokerHeartbeat');
+  const { body = {} } = (await quorum.next(controller, 'BrokerHeartbeat')) ?? {};
+  expect(
+    'REG-019',
+    [body.brokerId, body.brokerEpoch, body.currentMetadataOffset, body.wantFence, body.wantShutDown],
+    'id, epoch, metadata offset, want_fence and want_shut_down while the last record is not committed',
+  )
+    .equals([cluster.nodes[0], brokerEpochIn(quorum), applied, false, false])
+    .orStop();
+  expect(
+    'REG-019',
+    (await client.now()).monotonicMs - monotonicMs,
+    'milliseconds for four more heartbeats',
+  ).atLeast(1_900);
+}
+
+const requestIn = ({ body }: Received): ReturnType<typeof decodeRequest> =>
+  decodeRequest(body.requestData as Uint8Array);
+
+/** The response to an Envelope in which the controller refuses everything. */
+function refusalOf(envelope: Received, shift = 0): Tree {
+  const { api, version, header, body } = requestIn(envelope);
+  const errorCode = policyViolation;
+  const answer =
+    api === 'CreateTopics'
+      ? { topics: rowsOf(body.topics).map(({ name = '' }) => ({ name, errorCode })) }
+      : {
+          responses: rowsOf(body.resources).map(({ resourceType = 0, resourceName = '' }) => ({
+            resourceType,
+            resourceName,
+            errorCode,
+          })),
+        };
+  return {
+    responseData: encodeResponse(api, version, answer, {
+      correlationId: Number(header.correlationId) + shift,
+    }),
+  };
+}
+
+type Answering = (envelope: Received) => Answer;
+const failure =
+  (errorCode: number): Answering =>
+  () => ({ errorCode, responseData: null });
+
+/** The answers to the Envelopes of one request, and what the client gets. */
+const outcomes: readonly (readonly [string, readonly Answering[], number | 'closed'])[] = [
+  ['a response', [refusalOf], policyViolation],
+  ['NOT_CONTROLLER and then a response', [failure(41), refusalOf], policyViolation],
+  ['a closed connection and then a response', [() => hangUp, refusalOf], policyViolation],
+  ['CLUSTER_AUTHORIZATION_FAILED', [failure(31)], -1],
+  ['a response to another request', [(envelope) => refusalOf(envelope, 1)], -1],
+  [
+    'a response that is cut short',
+    [(envelope) => ({ responseData: (refusalOf(envelope).responseData as Uint8Array).subarray(0, 8) })],
+    -1,
+  ],
+  ['UNSUPPORTED_VERSION', [failure(35)], 'closed'],
+];
+
+const outcomeOf = (reply: Reply): unknown =>
+  reply.kind === 'answer' ? firstErrorIn(reply.body) : reply.kind;
+
+async function forwardRequests(
+  { client, cluster, expect, topicName }: CaseContext,
+  quorum: PlayedQuorum,
+): Promise<void> {
+  const [controller] = quorum.voters;
+  const name = topicName();
+  const resource = { resourceType: TOPIC, resourceName: name };
+  const setting = { name: 'retention.ms', value: '1' };
+  const requests = [
+    ['CreateTopics', 5, { topics: [aTopic(name)], timeoutMs: 30_000, validateOnly: true }],
+    [
+      'IncrementalAlterConfigs',
+      0,
+      { resources: [{ ...resource, configs: [{ ...setting, configOperation: SET }] }], validateOnly: true },
+    ],
+    ['AlterConfigs', 1, { resources: [{ ...resource, configs: [setting] }], validateOnly: true }],
+  ] as const;
+  for (const [api, version, body] of requests) {
+    for (const [what, answers, wanted] of outcomes) {
+      const envelopes: Received[] = [];
+      controller.answers = {
+        Envelope: (envelope) => (answers[envelopes.push(envelope) - 1] ?? refusalOf)(envelope),
+      };
+      const connection = await client.connect(cluster.nodes[0]!);
+      const correlationId = await connection.send(api, version, body);
+      const outcome = outcomeOf(await quorum.replyOn(connection));
+      expect('REG-016', outcome, `result of ${api} after ${what}`).equals(wanted).orStop();
+      const sent = envelopes.map((envelope) => {
+        const inner = requestIn(envelope);
+        const address = (envelope.body.clientHostAddress as Uint8Array).join('.');
+        return [inner.api, inner.version, inner.header.correlationId, inner.body.validateOnly, address];
+      });
+      expect(
+        'REG-016',
+        sent,
+        'API, version, correlation id, validate_only and client address in each Envelope',
+      ).equals(answers.map(() => [api, version, correlationId, true, '127.0.0.1']));
+      await connection.close();
+    }
+  }
+}
+
+async function createTopics(
+  { client, cluster, expect, topicName }: CaseContext,
+  quorum: PlayedQuorum,
+): Promise<void> {
+  const [controller] = quorum.voters;
+  const name = topicName('automatic');
+  const created: string[] = [];
+  const note = (how: string, { topics }: Tree): void =>
+    void created.push(`${how} ${rowsOf(topics)[0]?.name}`);
+  controller.answers = {
+    Envelope: (envelope) => {
+      note('Envelope', requestIn(envelope).body);
+      return refusalOf(envelope);
+    },
+    CreateTopics: ({ body }) => {
+      note('CreateTopics', body);
+      return {
+        topics: rowsOf(body.topics).map((topic) => ({ name: topic.name ?? '', errorCode: policyViolation })),
+      };
+    },
+  };
+  const connection = await client.connect(cluster.nodes[0]!);
+  await connection.send('Metadata', 9, { topics: [{ name }], allowAutoTopicCreation: true });
+  await quorum.replyOn(connection);
+  await quorum.until(() => created.length > 0);
+  await connection.send('FindCoordinator', 3, { key: 'a group', keyType: 0 });
+  await quorum.replyOn(connection);
+  await quorum.until(() => created.length > 1);
+  expect('REG-020', created, 'requests for a missing topic and for a missing coordinator').equals([
+    `Envelope ${name}`,
+    'CreateTopics __consumer_offsets',
+  ]);
+}
+
+async function askForProducerIds(
+  { client, cluster, expect }: CaseContext,
+  quorum: PlayedQuorum,
+): Promise<void> {
+  const [controller] = quorum.voters;
+  const [node] = cluster.nodes as [number];
+  const answers: readonly Answer[] = [
+    { errorCode: 77, producerIdStart: 1_000n, producerIdLen: 1_000 },
+    { errorCode: 41, producerIdStart: 2_000n, producerIdLen: 1_000 },
+    hangUp,
+    { producerIdStart: 7_000n, producerIdLen: 2 },
+  ];
+  const asked: Tree[] = [];
+  controller.answers = {
+    AllocateProducerIds: ({ body }) =>
+      answers[asked.push(body) - 1] ?? {
+        producerIdStart: BigInt(asked.length) * 10_000n,
+        producerIdLen: 1_000,
+      },
+  };
+  const connection = await client.connect(node);
+  const ids: unknown[] = [];
+  await quorum.until(async () => {
+    await connection.send('InitProducerId', 1, { transactionalId: null, transactionTimeoutMs: 1_000 });
+    const reply = await quorum.replyOn(connection);
+    if (reply.kind === 'answer' && reply.body.errorCode === 0) ids.push(reply.body.producerId);
+    return ids.length === 3 || reply.kind !== 'answer';
+  });
+  expect('REG-021', ids, 'producer ids after three failures, a block of two ids and another one').equals([
+    7_000n,
+    7_001n,
+    50_000n,
+  ]);
+  expect(
+    'REG-021',
+    [asked[0]?.brokerId, asked[0]?.brokerEpoch],
+    'id and epoch in AllocateProducerIds',
+  ).equals([node, brokerEpochIn(quorum)]);
+}

@@ -1,0 +1,522 @@
+import { type CaseContext, defineCase } from '../../case.ts';
+import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { deletion, upsertion } from '../authentication/credentials.ts';
+import { BROKER, DELETE, SET, TOPIC } from '../config/configs.ts';
+import { assigned } from '../controller/topics.ts';
+import { ofClient, set } from '../quotas/quotas.ts';
+import { ControllerConnection, untilLed } from '../support/controllers.ts';
+import { migrates, migrationIn, restartWith, untilCopied } from '../support/migration.ts';
+import { firstErrorIn } from '../support/no-effect.ts';
+import { puppetConfig } from '../support/puppet-broker.ts';
+import { PuppetVoter } from '../support/puppet-voter.ts';
+import { eventually } from '../support/replicas.ts';
+import { absentController, withoutController } from '../support/zk-controller.ts';
+import { partitionsOf, ZkPuppet } from '../support/zk-puppet.ts';
+import { BothStores } from './both-stores.ts';
+import { full, MigratingPuppet } from './migrating-puppet.ts';
+import {
+  credential,
+  deletionsPath,
+  producerIdsPath,
+  put,
+  putTopic,
+  readers,
+  removeAll,
+  removeTopic,
+  settings,
+  storedPartitions,
+  token,
+} from './stored-cluster.ts';
+
+/** The played brokers. The migration waits for the third as long as it is registered in ZooKeeper. */
+const [a, b, awaited] = [901, 902, 903];
+/** Longer than a take-over or a write takes. */
+const settledAfterMs = 3_000;
+const timeoutMs = 30_000;
+const lastProducerId = 5_999;
+
+const authorizer = {
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:ANONYMOUS',
+};
+
+/** The cluster is the case's own, so its topics need no prefix. */
+const firstEntities = {
+  '/config/topics/states': settings({ 'retention.ms': '1000001', 'segment.ms': '1000002' }),
+  '/config/brokers/<default>': settings({ 'log.retention.ms': '1000003' }),
+  [`/config/brokers/${a}`]: settings({ 'log.retention.ms': '1000004' }),
+  '/config/users/ann': settings({ producer_byte_rate: '1000005', 'SCRAM-SHA-256': credential(4_097) }),
+  '/config/users/CN%3Dbob': settings({
+    'SCRAM-SHA-256': credential(4_098),
+    'SCRAM-SHA-512': credential(4_099),
+  }),
+  '/config/users/ann/clients/app': settings({ consumer_byte_rate: '1000006', producer_byte_rate: '1000007' }),
+  '/config/clients/app': settings({ consumer_byte_rate: '1000008' }),
+  '/config/ips/10.0.0.1': settings({ connection_creation_rate: '1009' }),
+  '/kafka-acl/Topic/states': readers('ann', 'bob'),
+  '/kafka-acl-extended/prefixed/Topic/sta': readers('ann'),
+  '/delegation_token/tokens/one': token('one', 8_000_000_000_001),
+  '/delegation_token/tokens/two': token('two', 8_000_000_000_002),
+};
+
+const states = [
+  { replicas: [a, b], leader: a, leaderEpoch: 7 },
+  { replicas: [b, a], leader: b, leaderEpoch: 3, isr: [b], isRecovering: true },
+  { replicas: [b, a], leader: a, leaderEpoch: 2 },
+];
+
+interface Migrating {
+  readonly context: CaseContext;
+  readonly stores: BothStores;
+  readonly puppets: readonly [MigratingPuppet, MigratingPuppet];
+  /** Sends the controller a request that must succeed. */
+  change(api: string, body: Tree): Promise<Tree>;
+}
+
+export default defineCase({
+  id: 'migration/both-stores',
+  why: 'The cluster can go back, and its brokers can serve, only while ZooKeeper and the brokers have all that the metadata log has.',
+  checks: [
+    'MIG-003',
+    'MIG-006',
+    'MIG-007',
+    'MIG-008',
+    'MIG-009',
+    'MIG-010',
+    'MIG-012',
+    'MIG-013',
+    'MIG-015',
+    'MIG-016',
+    'MIG-022',
+    'QTA-033',
+    'AUN-042',
+    'ACL-028',
+  ],
+  since: '3.9',
+  until: '4.0',
+  controllers: 1,
+  needs: ['zookeeper', 'migration', 'listen', 'disk'],
+  destructive: true,
+
+  async run(context) {
+    const migrating = await copyCluster(context);
+    await changePartitions(migrating);
+    await changeEntities(migrating);
+    await repairZooKeeper(migrating);
+    await yieldToLaterController(migrating);
+  },
+});
+
+/** Writes a cluster to ZooKeeper while it has no controller, and lets the migration begin. */
+async function copyCluster(context: CaseContext): Promise<Migrating> {
+  const { client, cluster, expect } = context;
+  const [node] = cluster.nodes as [number];
+  const zookeeper = await ZooKeeper.open(context);
+  const stores = new BothStores(context, zookeeper);
+  for (const topic of ['kept', 'deleted']) await client.createTopic(topic, { subjectDefaults: true });
+  await cluster.start(cluster.controller!, { ...migrates, ...puppetConfig, ...authorizer });
+  const gate = await ZkPuppet.register(context, awaited);
+  await restartWith(context, node, migrates);
+  await withoutController({ client, zookeeper }, cluster.nodes);
+
+  await zookeeper.change({ create: `${deletionsPath}/deleted` });
+  for (let version = 0; version <= 2; version++) await putTopic(zookeeper, 'states', states);
+  await putTopic(zookeeper, 'moving', [
+    { replicas: [b, a], adding: [b], removing: [a], leader: a, isr: [a] },
+  ]);
+  await putTopic(zookeeper, 'new', [{ replicas: [b, a] }]);
+  Object.assign(stores.entities, firstEntities);
+  for (const [path, json] of Object.entries(firstEntities)) await put(zookeeper, path, json);
+  await zookeeper.tryChange({ create: '/delegation_token/token_changes' });
+  await put(zookeeper, producerIdsPath, block(lastProducerId));
+  const { 'deleted/0': _, 'kept/0': kept, ...before } = await storedPartitions(zookeeper);
+
+  // Apache Kafka looks at the brokers again at once after a registration.
+  const first = await MigratingPuppet.join(context, a);
+  await zookeeper.change({ delete: gate.path });
+  await first.register();
+  await client.sleep(settledAfterMs);
+  const early = await migrationIn(zookeeper);
+  expect('MIG-003', early.kraftEpoch, 'kraftControllerEpoch while a broker with replicas is missing').equals(
+    -1,
+  );
+  await gate.register(context);
+  const second = await MigratingPuppet.join(context, b);
+  await gate.leave();
+  await first.register();
+
+  stores.puppets.push(first, second);
+  stores.liveBrokers = [node, a, b];
+  await untilCopied({ client, zookeeper });
+  await stores.expectPartitions('MIG-007', 'after the copy', {
+    ...before,
+    'kept/0': { topicId: kept?.topicId ?? '' },
+  });
+  expect('MIG-007', first.partitionEpochOf('states/0'), 'partition epoch of a state of version 2').equals(2);
+  await stores.expectEntities('MIG-007', 'after the copy', []);
+  await stores.expectPartitions('MIG-008', 'after the copy', { 'deleted/0': undefined });
+  await stores.expect('MIG-008', deletionsPath, async () => await zookeeper.children(deletionsPath), []);
+
+  const request = first.requests.find(({ api }) => api === 'LeaderAndIsr') ?? { body: {} as Tree };
+  expect(
+    'MIG-016',
+    [request.body.type, partitionsOf(request).length],
+    'type and replicas of the first LeaderAndIsr',
+  ).equals([full, Object.keys(before).length]);
+  const directories = async (): Promise<string[]> =>
+    (await cluster.disk(node).list(''))
+      .map(({ name }) => name.replace(/\..*-stray$/, '-stray'))
+      .filter((name) => /^(kept|deleted)-/.test(name))
+      .sort();
+  await stores.expect('MIG-016', 'directories of the broker', directories, ['deleted-0-stray', 'kept-0']);
+
+  const controller = await ControllerConnection.open(context, cluster.controller!);
+  const change = async (api: string, body: Tree): Promise<Tree> => {
+    const answer = await eventually(
+      client,
+      async () => await controller.request(api, body),
+      (found) => firstErrorIn(found) !== 41,
+    );
+    expect('MIG-007', firstErrorIn(answer), `error code of ${api} on the copied metadata`).equals(0).orStop();
+    return answer;
+  };
+  return { context, stores, puppets: [first, second], change };
+}
+
+const block = (lastId: number): Tree => ({
+  version: 1,
+  broker: a,
+  block_start: String(lastId - 999),
+  block_end: String(lastId),
+});
+
+async function changePartitions({
+  context,
+  stores,
+  puppets: [first, second],
+  change,
+}: Migrating): Promise<void> {
+  const [node] = context.cluster.nodes as [number];
+  const reassign = async (replicas: readonly number[]): Promise<Tree> =>
+    await change('AlterPartitionReassignments', {
+      timeoutMs,
+      topics: [{ name: 'moving', partitions: [{ partitionIndex: 0, replicas }] }],
+    });
+
+  await change('DeleteTopics', { timeoutMs, topics: [{ name: 'new' }] });
+  await stores.expectPartitions('MIG-010', 'after DeleteTopics', { 'new/0': undefined });
+  const left = async (): Promise<unknown> => await stores.zookeeper.get('/config/topics/new');
+  await stores.expect('MIG-010', 'settings of the deleted topic', left, undefined);
+
+  const configs = [{ name: 'retention.ms', value: '1000010' }];
+  await change('CreateTopics', { timeoutMs, topics: [assigned('later', [[0, [a, b]]], { configs })] });
+  await change('CreatePartitions', {
+    timeoutMs,
+    topics: [{ name: 'later', count: 2, assignments: [{ brokerIds: [b, a] }] }],
+  });
+  stores.entities['/config/topics/later'] = settings({ 'retention.ms': '1000010' });
+  await stores.expectPartitions('MIG-010', 'after CreateTopics and CreatePartitions', {
+    'later/0': { replicas: [a, b], leader: a, isr: [a, b] },
+    'later/1': { replicas: [b, a], leader: b, isr: [a, b] },
+  });
+
+  await first.changeIsr('states/0', [first]);
+  await second.changeIsr('states/1', [second]);
+  await first.changeIsr('moving/0', [first, second]);
+  await stores.expectPartitions('MIG-010', 'after AlterPartition', {
+    'states/0': { leader: a, isr: [a] },
+    'states/1': { leader: b, isr: [b], isRecovering: false },
+    'moving/0': { replicas: [b], adding: [], removing: [], leader: b, isr: [b] },
+  });
+  await second.changeIsr('states/1', [first, second]);
+  await reassign([a]);
+  await stores.expectPartitions('MIG-010', 'after a larger ISR and a reassignment', {
+    'states/1': { isr: [a, b] },
+    'moving/0': { adding: [a], removing: [b], isr: [b] },
+  });
+
+  await second.broker.heartbeat({ wantFence: true });
+  stores.liveBrokers = [node, a];
+  await stores.expectPartitions('MIG-010', 'after a broker was fenced', {
+    'states/1': { leader: a, isr: [a] },
+    'moving/0': { leader: -1 },
+  });
+  await change('CreateTopics', { timeoutMs, topics: [assigned('missed', [[0, [b, a]]])] });
+  await stores.expectPartitions('MIG-010', 'without that broker', { 'missed/0': { leader: a, isr: [a] } });
+  await second.look();
+  const isTold = 'missed/0' in second.knowledge([]).metadata;
+  context.expect('MIG-015', isTold, 'whether the fenced broker was told of a new topic').equals(false);
+  await second.broker.heartbeat();
+  stores.liveBrokers = [node, a, b];
+  await stores.expectPartitions('MIG-010', 'after that broker was unfenced', { 'moving/0': { leader: b } });
+
+  const { controller } = await migrationIn(stores.zookeeper);
+  for (const { broker, requests } of [first, second]) {
+    const senders = requests.map(
+      ({ body }) => `${body.controllerId} ${body.controllerEpoch} ${body.brokerEpoch}`,
+    );
+    context
+      .expect(
+        'MIG-015',
+        [...new Set(senders)],
+        `controller, its epoch and the epoch of broker ${broker.id} in requests`,
+      )
+      .equals([`${controller?.brokerId} ${controller?.epoch} ${broker.epoch}`]);
+  }
+}
+
+const settingOf = (resourceType: number, resourceName: string, name: string, value: string | null): Tree => ({
+  resourceType,
+  resourceName,
+  configs: [{ name, configOperation: value === null ? DELETE : SET, value }],
+});
+
+const [literal, prefixed] = [3, 4];
+const mayRead = { operation: 3, permissionType: 3 };
+
+const reader = (user: string, resourceName: string, resourcePatternType: number): Tree => ({
+  resourceType: TOPIC,
+  resourceName,
+  resourcePatternType,
+  principal: `User:${user}`,
+  host: '*',
+  ...mayRead,
+});
+
+const aclsOf = (user: string): Tree => ({
+  resourceTypeFilter: TOPIC,
+  resourceNameFilter: null,
+  patternTypeFilter: literal,
+  principalFilter: `User:${user}`,
+  hostFilter: null,
+  ...mayRead,
+});
+
+/** Each request, and the znodes that it changes. */
+const entityChanges = [
+  {
+    id: 'MIG-010',
+    api: 'IncrementalAlterConfigs',
+    body: {
+      resources: [
+        settingOf(TOPIC, 'states', 'retention.ms', '2000001'),
+        settingOf(TOPIC, 'moving', 'retention.ms', '2000002'),
+        settingOf(BROKER, '', 'log.roll.ms', '2000003'),
+        settingOf(BROKER, `${a}`, 'log.retention.ms', null),
+        settingOf(BROKER, `${b}`, 'log.retention.ms', '2000004'),
+      ],
+    },
+    znodes: {
+      '/config/topics/states': settings({ 'retention.ms': '2000001', 'segment.ms': '1000002' }),
+      '/config/topics/moving': settings({ 'retention.ms': '2000002' }),
+      '/config/brokers/<default>': settings({ 'log.retention.ms': '1000003', 'log.roll.ms': '2000003' }),
+      [`/config/brokers/${a}`]: settings({}),
+      [`/config/brokers/${b}`]: settings({ 'log.retention.ms': '2000004' }),
+    },
+  },
+  {
+    id: 'QTA-033',
+    api: 'AlterClientQuotas',
+    body: {
+      entries: [
+        set({ user: 'ann' }, { consumer_byte_rate: 2_000_005 }),
+        set({ user: 'ann', ...ofClient('app') }, { producer_byte_rate: null }),
+        set({ user: 'carl', ...ofClient('app') }, { producer_byte_rate: 2_000_006 }),
+        set({ ip: '10.0.0.1' }, { connection_creation_rate: 2_007 }),
+      ],
+    },
+    znodes: {
+      '/config/users/ann': settings({
+        producer_byte_rate: '1000005',
+        consumer_byte_rate: '2000005',
+        'SCRAM-SHA-256': credential(4_097),
+      }),
+      '/config/users/ann/clients/app': settings({ consumer_byte_rate: '1000006' }),
+      '/config/users/carl/clients/app': settings({ producer_byte_rate: '2000006' }),
+      '/config/ips/10.0.0.1': settings({ connection_creation_rate: '2007' }),
+    },
+  },
+  {
+    id: 'AUN-042',
+    api: 'AlterUserScramCredentials',
+    body: () => ({
+      upsertions: [
+        upsertion('ann', 'SCRAM-SHA-256', 'secret', 4_100),
+        upsertion('dora', 'SCRAM-SHA-512', 'secret'),
+      ],
+      deletions: [deletion('CN=bob', 'SCRAM-SHA-256')],
+    }),
+    znodes: {
+      '/config/users/ann': settings({
+        producer_byte_rate: '1000005',
+        consumer_byte_rate: '2000005',
+        'SCRAM-SHA-256': credential(4_100),
+      }),
+      '/config/users/CN%3Dbob': settings({ 'SCRAM-SHA-512': credential(4_099) }),
+      '/config/users/dora': settings({ 'SCRAM-SHA-512': credential(4_096) }),
+    },
+  },
+  {
+    id: 'ACL-028',
+    api: 'CreateAcls',
+    body: { creations: [reader('carl', 'sta', prefixed), reader('carl', 'later', literal)] },
+    znodes: {
+      '/kafka-acl-extended/prefixed/Topic/sta': readers('ann', 'carl'),
+      '/kafka-acl/Topic/later': readers('carl'),
+    },
+  },
+  {
+    id: 'ACL-028',
+    api: 'DeleteAcls',
+    body: { filters: [aclsOf('bob')] },
+    znodes: { '/kafka-acl/Topic/states': readers('ann') },
+  },
+] as const;
+
+async function changeEntities({ context, stores, puppets: [{ broker }], change }: Migrating): Promise<void> {
+  const { expect } = context;
+  for (const { id, api, body, znodes } of entityChanges) {
+    await change(api, typeof body === 'function' ? body() : body);
+    Object.assign(stores.entities, znodes);
+    await stores.expectEntities(id, `after ${api}`, Object.keys(znodes));
+  }
+
+  const { highWatermark } = await untilLed(context);
+  const given = await change('AllocateProducerIds', { brokerId: broker.id, brokerEpoch: broker.epoch });
+  expect('MIG-009', given.producerIdStart, 'first producer id').atLeast(BigInt(lastProducerId + 1));
+  await expectTaken(stores, 'MIG-010', Number(given.producerIdStart) + Number(given.producerIdLen) - 1);
+
+  const isNoted = async (): Promise<boolean> => (await migrationIn(stores.zookeeper)).offset >= highWatermark;
+  await stores.expect('MIG-012', 'whether /migration has the offset of the last change', isNoted, true);
+  const { offset } = await migrationIn(stores.zookeeper);
+  expect('MIG-012', BigInt(offset), 'offset in /migration').atMost(
+    (await untilLed(context)).highWatermark - 1n,
+  );
+}
+
+async function expectTaken(stores: BothStores, id: 'MIG-010' | 'MIG-013', producerId: number): Promise<void> {
+  const isTaken = async (): Promise<boolean> => {
+    const { block_start: start, block_end: end } = jsonOf(await stores.zookeeper.get(producerIdsPath));
+    return Number(end) >= producerId && Number(start) <= Number(end);
+  };
+  await stores.expect(id, `whether the block in ZooKeeper reaches producer id ${producerId}`, isTaken, true);
+}
+
+/** Makes the only controller lose its leadership and win it again, and returns its quorum epoch. */
+async function reelect(context: CaseContext): Promise<number> {
+  const { leader, epoch } = await untilLed(context);
+  await (await PuppetVoter.open(context, { id: 99, node: leader })).vote({ replicaEpoch: epoch + 1 });
+  const look = async (): Promise<number> => (await untilLed(context)).epoch;
+  return await eventually(context.client, look, (found) => found > epoch);
+}
+
+/** Commits a change, which a controller that no longer owns ZooKeeper must not write there. */
+async function changeInLogAlone(
+  { context, stores, change }: Migrating,
+  why: string,
+  value: string,
+): Promise<void> {
+  await change('IncrementalAlterConfigs', { resources: [settingOf(TOPIC, 'moving', 'retention.ms', value)] });
+  await context.client.sleep(settledAfterMs);
+  await stores.expectEntities('MIG-010', `after a change when ${why}`, []);
+  stores.entities['/config/topics/moving'] = settings({ 'retention.ms': value });
+}
+
+/** Makes ZooKeeper differ from the metadata log in every way, as if many changes had not reached it. */
+async function repairZooKeeper(migrating: Migrating): Promise<void> {
+  const { context, stores } = migrating;
+  const { zookeeper } = stores;
+  const before = await storedPartitions(zookeeper);
+  const producerId = lastProducerId + 1;
+  await put(zookeeper, '/migration', {
+    ...jsonOf(await zookeeper.get('/migration')),
+    kraft_controller_id: 999,
+  });
+  await changeInLogAlone(migrating, 'another controller has written /migration', '3000001');
+
+  const changeZnode = async (path: string, fields: Tree): Promise<void> =>
+    await put(zookeeper, path, { ...jsonOf(await zookeeper.get(path)), ...fields });
+  const staleFields = {
+    'states/partitions/0/state': { leader: b },
+    'states/partitions/1/state': { leader_epoch: 0 },
+    'states/partitions/2/state': { isr: [a, b] },
+    'later/partitions/0/state': { leader_recovery_state: 1 },
+    moving: { partitions: { 0: [b] }, adding_replicas: {}, removing_replicas: {} },
+  };
+  for (const [path, fields] of Object.entries(staleFields))
+    await changeZnode(`/brokers/topics/${path}`, fields);
+  await removeTopic(zookeeper, 'missed');
+  await zookeeper.change({ delete: '/config/topics/missed' });
+  await putTopic(zookeeper, 'gone', [{ replicas: [a], leader: a }]);
+  await put(zookeeper, producerIdsPath, block(lastProducerId));
+  const stale = {
+    '/config/topics/states': settings({ 'retention.ms': '2000001', 'segment.ms': '1' }),
+    '/config/topics/later': settings({ 'retention.ms': '1000010', 'segment.ms': '1' }),
+    [`/config/brokers/${a}`]: settings({ 'log.retention.ms': '1000004' }),
+    '/config/users/CN%3Dbob': settings({ 'SCRAM-SHA-512': credential(5_000) }),
+    '/config/users/gone': settings({ 'SCRAM-SHA-256': credential(5_000) }),
+    '/config/clients/gone': settings({ consumer_byte_rate: '1' }),
+    '/config/clients/app': settings({ consumer_byte_rate: '1000008', producer_byte_rate: '1' }),
+    '/kafka-acl/Topic/states': readers('ann', 'bob'),
+    '/kafka-acl/Topic/gone': readers('ann'),
+    '/delegation_token/tokens/one': token('one', 8_000_000_000_000),
+    '/delegation_token/tokens/gone': token('gone', 8_000_000_000_000),
+  };
+  const missing = [
+    '/config/brokers/<default>',
+    `/config/brokers/${b}`,
+    '/config/users/dora',
+    '/config/ips/10.0.0.1',
+    '/kafka-acl/Topic/later',
+    '/delegation_token/tokens/two',
+  ];
+  for (const [path, json] of Object.entries(stale)) await put(zookeeper, path, json);
+  for (const path of missing) await removeAll(zookeeper, path);
+
+  await reelect(context);
+  const when = 'after the next election';
+  await stores.expectPartitions('MIG-013', when, { ...before, 'gone/0': undefined });
+  const changed = [...Object.keys(stale), ...missing].filter((path) => !path.startsWith('/delegation_token'));
+  await stores.expectEntities('MIG-013', when, changed);
+  await expectTaken(stores, 'MIG-013', producerId);
+}
+
+/** The case writes what a controller of a later quorum epoch would. */
+async function yieldToLaterController(migrating: Migrating): Promise<void> {
+  const { context, stores } = migrating;
+  const { client, cluster, expect } = context;
+  const { zookeeper } = stores;
+  const claimOf = (kraftControllerEpoch: number): Tree => ({
+    ...JSON.parse(absentController),
+    kraftControllerEpoch,
+  });
+  const epoch = Number((await migrationIn(zookeeper)).controller?.epoch) + 1;
+  await zookeeper.change(
+    { set: '/controller', data: JSON.stringify(claimOf(1_000)) },
+    { set: '/controller_epoch', data: `${epoch}` },
+  );
+  await changeInLogAlone(migrating, 'another controller has written /controller_epoch', '3000002');
+
+  const quorumEpoch = await reelect(context);
+  for (const claimed of [1_000, quorumEpoch]) {
+    await put(zookeeper, '/controller', claimOf(claimed));
+    await client.sleep(settledAfterMs);
+    const { controller } = await migrationIn(zookeeper);
+    expect('MIG-006', controller?.epoch, `controller epoch after a claim of quorum epoch ${claimed}`).equals(
+      epoch,
+    );
+  }
+  await put(zookeeper, '/controller', claimOf(quorumEpoch - 1));
+  await stores.expectEntities('MIG-013', 'after a claim of an earlier quorum epoch', [
+    '/config/topics/moving',
+  ]);
+  const progress = jsonOf(await zookeeper.get('/migration'));
+  expect(
+    'MIG-012',
+    [progress.kraft_controller_id, progress.kraft_controller_epoch],
+    'writer of /migration',
+  ).equals([cluster.controller, quorumEpoch]);
+  const lastEpoch = async (): Promise<unknown> => migrating.puppets[0].requests.at(-1)?.body.controllerEpoch;
+  await stores.expect('MIG-015', 'controller epoch of the last request', lastEpoch, epoch + 1);
+}

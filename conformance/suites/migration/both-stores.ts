@@ -1,0 +1,100 @@
+/**
+ * Compares what ZooKeeper has and what the played brokers were told with what the case expects.
+ *
+ * Shape   the case changes `entities`, `liveBrokers` and the cluster, and then calls one of the methods, which wait.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import type { CaseContext } from '../../case.ts';
+import type { ZooKeeper } from '../../driver/zookeeper.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { eventually } from '../support/replicas.ts';
+import type { MigratingPuppet } from './migrating-puppet.ts';
+import {
+  comparableEntities,
+  Notifications,
+  type Partition,
+  type Partitions,
+  storedEntities,
+  storedPartitions,
+} from './stored-cluster.ts';
+
+/** Some fields of partitions, by `topic/number`. `undefined`: there is no such partition. */
+type Wanted = Readonly<Record<string, Partial<Partition> | undefined>>;
+
+function partOf(partitions: Partitions, wanted: Wanted): Wanted {
+  const part = ([name, fields]: [string, Wanted[string]]): [string, unknown] => {
+    const found = partitions[name];
+    const shown = Object.keys(fields ?? {}) as (keyof Partition)[];
+    return [name, found && Object.fromEntries(shown.map((field) => [field, found[field]]))];
+  };
+  return Object.fromEntries(Object.entries(wanted).map(part)) as Wanted;
+}
+
+export class BothStores {
+  readonly zookeeper: ZooKeeper;
+  readonly puppets: MigratingPuppet[] = [];
+  /** The znodes of settings, quotas, credentials, ACLs and tokens, by path. */
+  readonly entities: Record<string, Tree> = {};
+  liveBrokers: readonly number[] = [];
+  readonly #context: CaseContext;
+  readonly #notifications: Notifications;
+
+  constructor(context: CaseContext, zookeeper: ZooKeeper) {
+    this.#context = context;
+    this.zookeeper = zookeeper;
+    this.#notifications = new Notifications(zookeeper);
+  }
+
+  /** Lets the played brokers work until `look` returns the wanted value, and ends the case if it never does. */
+  async expect(
+    id: RequirementId,
+    what: string,
+    look: () => Promise<unknown>,
+    wanted: unknown,
+  ): Promise<void> {
+    const found = await this.#until(look, (value) => isDeepStrictEqual(value, wanted));
+    this.#context.expect(id, found, what).equals(wanted).orStop();
+  }
+
+  /** ZooKeeper has these partitions, and each live played broker knows all partitions as ZooKeeper has them. */
+  async expectPartitions(id: RequirementId, when: string, wanted: Wanted): Promise<void> {
+    const look = async (): Promise<Wanted> => partOf(await storedPartitions(this.zookeeper), wanted);
+    await this.expect(id, `partitions in ZooKeeper ${when}`, look, wanted);
+    for (const puppet of this.puppets.filter(({ broker }) => this.liveBrokers.includes(broker.id))) {
+      const stored = await this.#until(
+        async () => puppet.knowledgeOf(await storedPartitions(this.zookeeper), this.liveBrokers),
+        (knowledge) => isDeepStrictEqual(knowledge, puppet.knowledge(this.liveBrokers)),
+      );
+      this.#context
+        .expect(
+          'MIG-015',
+          puppet.knowledge(this.liveBrokers),
+          `what broker ${puppet.broker.id} was told ${when}`,
+        )
+        .equals(stored)
+        .orStop();
+    }
+  }
+
+  /** ZooKeeper has exactly `entities`, and brokers were notified of those at these paths since the last call. */
+  async expectEntities(id: RequirementId, when: string, changed: readonly string[]): Promise<void> {
+    const look = async (): Promise<unknown> => await storedEntities(this.zookeeper);
+    await this.expect(id, `entities in ZooKeeper ${when}`, look, comparableEntities(this.entities));
+    let missing = changed;
+    const unnotified = async (): Promise<readonly string[]> => {
+      const notified = await this.#notifications.take();
+      missing = missing.filter((path) => !notified.includes(path));
+      return missing;
+    };
+    await this.expect('MIG-022', `changed znodes without a notification ${when}`, unnotified, []);
+  }
+
+  async #until<Value>(look: () => Promise<Value>, isWanted: (value: Value) => boolean): Promise<Value> {
+    const lookAfterWork = async (): Promise<Value> => {
+      for (const puppet of this.puppets) await puppet.look();
+      return await look();
+    };
+    return await eventually(this.#context.client, lookAfterWork, isWanted);
+  }
+}

@@ -1,0 +1,376 @@
+import { type CaseContext, defineCase } from '../../case.ts';
+import { parseBatches } from '../../wire/batch.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { BROKER, described, SET, TOPIC } from '../config/configs.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { concat, flipBit, sizedBatch } from '../support/batches.ts';
+import { wallClock } from '../support/refusal.ts';
+import { silence } from '../support/zk-puppet.ts';
+import { configRecord, type LoggedRecord, metadataRecord } from './played-log.ts';
+import { fetchTimeoutMs, PlayedQuorum, withPlayedQuorum } from './played-quorum.ts';
+import { type Answer, electionAnswer, type PlayedVoter, type Received } from './played-voter.ts';
+import { expectStored } from './stored-election.ts';
+
+/** Settings of a topic that the played leaders change, each once. */
+const [committedKey, removedKey, snapshotKey] = ['retention.bytes', 'retention.ms', 'max.message.bytes'];
+const value = '1000';
+
+export default defineCase({
+  id: 'quorum/played-leader',
+  why: 'A real leader commits at once and sends whole batches, so it never shows what a follower does in between.',
+  checks: ['QUO-001', 'QUO-007', 'QUO-073', 'QUO-086', 'QUO-087', 'QUO-088', 'QUO-090', 'SNP-009'],
+  ...withPlayedQuorum,
+  needs: ['listen', 'disk'],
+
+  async run(context) {
+    const { client, topicName } = context;
+    for (const suffix of ['kept', 'plain', 'deleted'])
+      await client.createTopic(topicName(suffix), { subjectDefaults: true });
+    const quorum = await PlayedQuorum.join(context);
+    await follow(context, quorum);
+    await takeDamagedResponses(context, quorum);
+    await diverge(context, quorum);
+    await loadSnapshot(context, quorum);
+    await missLeader(context, quorum);
+    await leaveTransactionOpen(context, quorum);
+  },
+});
+
+const positionOf = (fetch: Received | undefined): unknown[] => [
+  fetch?.partition.fetchOffset,
+  fetch?.partition.lastFetchedEpoch,
+];
+
+/** The real controller asks the played leader for what follows its log. */
+async function expectCopied(
+  { expect }: Pick<CaseContext, 'expect'>,
+  quorum: PlayedQuorum,
+  id: 'QUO-086' | 'QUO-073' | 'SNP-009',
+): Promise<void> {
+  const { epoch, endOffset } = quorum.log.end;
+  const fetch = await quorum.next(
+    quorum.leader!,
+    'Fetch',
+    ({ partition }) => partition.fetchOffset === endOffset,
+  );
+  expect(id, positionOf(fetch), 'offset and last epoch of the Fetch at the end of the log')
+    .equals([endOffset, epoch])
+    .orStop();
+}
+
+/** Those of the three settings that have the value, at the controller and at the broker. */
+async function appliedSettings(
+  { client, topicName }: CaseContext,
+  quorum: PlayedQuorum,
+): Promise<string[][]> {
+  const keys = [committedKey, removedKey, snapshotKey];
+  const resources = [{ resourceType: TOPIC, resourceName: topicName('kept'), configurationKeys: keys }];
+  const [atController] = rowsOf((await quorum.controller.request('DescribeConfigs', { resources })).results);
+  const atBroker = [...(await described(client, TOPIC, topicName('kept'), keys)).values()];
+  return [rowsOf(atController?.configs), atBroker].map((rows) =>
+    keys.filter((key) => rows.some((row) => row.name === key && row.value === value)),
+  );
+}
+
+async function untilApplied(context: CaseContext, quorum: PlayedQuorum, key: string): Promise<string[][]> {
+  return await quorum.until(
+    async () => await appliedSettings(context, quorum),
+    (nodes) => nodes.every((keys) => keys.includes(key)),
+  );
+}
+
+async function follow(context: CaseContext, quorum: PlayedQuorum): Promise<void> {
+  const { client, expect, topicName } = context;
+  const { log, node } = quorum;
+  const [leader, other] = quorum.voters;
+  const { currentVoters } = await quorum.describe();
+  const directoryId = rowsOf(currentVoters).find(({ replicaId }) => replicaId === node)?.replicaDirectoryId;
+  const { clusterId } = await client.request('Metadata', client.version('Metadata', 12), { topics: [] });
+  quorum.highWatermark = log.end.endOffset;
+  await quorum.lead(leader);
+  await expectStored(context, 'after BeginQuorumEpoch', {
+    epoch: quorum.epoch,
+    field: 'leaderId',
+    id: leader.id,
+  });
+  const { body = {}, partition = {} } = (await quorum.next(leader, 'Fetch')) ?? {};
+  expect(
+    'QUO-086',
+    [
+      body.clusterId,
+      partition.currentLeaderEpoch,
+      partition.replicaDirectoryId,
+      partition.fetchOffset,
+      partition.lastFetchedEpoch,
+    ],
+    'cluster id, epoch, directory, offset and last epoch of the first Fetch',
+  )
+    .equals([clusterId, quorum.epoch, directoryId, log.end.endOffset, log.end.epoch])
+    .orStop();
+
+  log.append(quorum.epoch, configRecord(TOPIC, topicName('kept'), committedKey, value));
+  log.append(quorum.epoch, configRecord(TOPIC, topicName('kept'), removedKey, value));
+  await expectCopied(context, quorum, 'QUO-086');
+  for (let more = 0; more < 4; more++) await quorum.next(leader, 'Fetch');
+  expect(
+    'QUO-087',
+    await appliedSettings(context, quorum),
+    'uncommitted settings at controller and broker',
+  ).equals([[], []]);
+  quorum.highWatermark += 1n;
+  expect('QUO-087', await untilApplied(context, quorum, committedKey), 'settings when the first is committed')
+    .equals([[committedKey], [committedKey]])
+    .orStop();
+  const known = await quorum.next(leader, 'Fetch');
+  expect('QUO-086', known?.partition.highWatermark, 'high watermark in the next Fetch').equals(
+    quorum.highWatermark,
+  );
+  const strays = other.received.filter(({ api, replicaId }) => api === 'Fetch' && replicaId === node);
+  expect('QUO-086', strays.length, 'Fetch requests at the voter that does not lead').equals(0);
+}
+
+/** The next request of the real controller that `change` has an answer for gets it. Returns the Fetch that follows. */
+async function answerOnce(
+  quorum: PlayedQuorum,
+  api: string,
+  change: (request: Received) => Answer | undefined,
+): Promise<Received | undefined> {
+  const leader = quorum.leader as PlayedVoter;
+  let from: number | undefined;
+  const once = (request: Received): Answer | undefined => {
+    const answer = request.replicaId === quorum.node && from === undefined ? change(request) : undefined;
+    if (answer !== undefined) from = leader.received.length;
+    return answer;
+  };
+  leader.answers = { [api]: once };
+  const isNext = ({ api: name, replicaId }: Received): boolean =>
+    name === 'Fetch' && replicaId === quorum.node;
+  return await quorum.until(() =>
+    from === undefined ? undefined : leader.received.slice(from).find(isNext),
+  );
+}
+
+async function takeDamagedResponses(context: CaseContext, quorum: PlayedQuorum): Promise<void> {
+  const { log, highWatermark } = quorum;
+  const responses: readonly (readonly [string, (one: Uint8Array, two: Uint8Array) => Tree, bigint])[] = [
+    ['a batch and a part of the next', (one, two) => ({ records: concat(one, two.subarray(0, -1)) }), 1n],
+    ['a batch with a wrong checksum', (one) => ({ records: flipBit(one, one.length - 1, 0) }), 0n],
+    ['records beside an error', (one) => ({ records: one, errorCode: -1 }), 0n],
+  ];
+  for (const [what, fields, taken] of responses) {
+    const { endOffset } = log.end;
+    log.append(quorum.epoch);
+    log.append(quorum.epoch);
+    const [one, two] = log.batches.slice(-2).map(({ bytes }) => bytes) as [Uint8Array, Uint8Array];
+    const next = await answerOnce(quorum, 'Fetch', (request) =>
+      quorum.fetchAnswer(request, { highWatermark, ...fields(one, two) }),
+    );
+    context
+      .expect('QUO-086', next?.partition.fetchOffset, `offset of the Fetch after ${what}`)
+      .equals(endOffset + taken)
+      .orStop();
+    await expectCopied(context, quorum, 'QUO-086');
+  }
+}
+
+/** The follower has an epoch that the next leader lacks, and that one has an epoch that the follower lacks. */
+async function diverge(context: CaseContext, quorum: PlayedQuorum): Promise<void> {
+  const { cluster, expect } = context;
+  const { log, node, epoch, highWatermark: shared } = quorum;
+  const [first, second] = quorum.voters;
+  const firstEnd = log.end.endOffset;
+  await quorum.lead(first, epoch + 2);
+  log.append(epoch + 2);
+  await expectCopied(context, quorum, 'QUO-086');
+
+  log.truncate(shared);
+  while (log.end.endOffset < firstEnd + 3n) log.append(epoch + 1);
+  log.append(epoch + 3);
+  // The former leader names the next one, which sends no BeginQuorumEpoch.
+  quorum.leader = second;
+  quorum.epoch = epoch + 3;
+  await expectCopied(context, quorum, 'QUO-073');
+  await expectStored(context, 'after a response that names a leader', {
+    epoch: epoch + 3,
+    field: 'leaderId',
+    id: second.id,
+  });
+  const fetches = second.received.filter(({ api, replicaId }) => api === 'Fetch' && replicaId === node);
+  expect(
+    'QUO-073',
+    [...new Set(fetches.map(({ partition }) => partition.fetchOffset))],
+    'offsets of its Fetch requests',
+  ).equals([firstEnd + 1n, firstEnd, shared, log.end.endOffset]);
+  const segment = await cluster.disk(node).read(`__cluster_metadata-0/${'0'.repeat(20)}.log`);
+  const [stored, wanted] = [parseBatches(segment, { tolerant: true }), log.batches].map((batches) =>
+    batches.map(
+      ({ baseOffset, partitionLeaderEpoch, crc }) => `${baseOffset} ${partitionLeaderEpoch} ${crc}`,
+    ),
+  );
+  expect('QUO-073', stored, 'offset, epoch and checksum of the batches on its disk').equals(wanted);
+  quorum.highWatermark = log.end.endOffset;
+  await quorum.next(second, 'Fetch', ({ partition }) => partition.highWatermark === log.end.endOffset);
+}
+
+/** The snapshot lacks a topic, and has other settings and a later leader epoch. Controller and broker load it while they run. */
+async function loadSnapshot(context: CaseContext, quorum: PlayedQuorum): Promise<void> {
+  const { client, cluster, expect, topicName } = context;
+  const { log } = quorum;
+  const [broker] = cluster.nodes as [number];
+  const [kept, plain, deleted] = [topicName('kept'), topicName('plain'), topicName('deleted')];
+  const [keptId, deletedId] = [await client.topicId(kept), await client.topicId(deleted)];
+  const before = log.end.endOffset;
+  const id = { epoch: quorum.epoch, endOffset: before + 100n };
+  const isKept = ({ fields }: LoggedRecord): boolean =>
+    fields.topicId !== deletedId && fields.resourceName !== deleted;
+  log.replaceBySnapshot(id, isKept, [
+    configRecord(TOPIC, kept, snapshotKey, value),
+    configRecord(BROKER, '', 'message.max.bytes', '2000'),
+    metadataRecord('PartitionChangeRecord', { topicId: keptId, partitionId: 0, leader: broker }),
+  ]);
+  quorum.highWatermark = id.endOffset;
+
+  const again = await answerOnce(quorum, 'FetchSnapshot', (request) =>
+    request.partition.position === 0n ? undefined : quorum.snapshotAnswer(request, { errorCode: 98 }),
+  );
+  expect('SNP-009', again?.partition.fetchOffset, 'offset of the Fetch after SNAPSHOT_NOT_FOUND')
+    .equals(before)
+    .orStop();
+  await expectCopied(context, quorum, 'SNP-009');
+  const both = [committedKey, snapshotKey];
+  expect('SNP-009', await untilApplied(context, quorum, snapshotKey), 'settings at controller and broker')
+    .equals([both, both])
+    .orStop();
+  const name = `${String(id.endOffset).padStart(20, '0')}-${String(id.epoch).padStart(10, '0')}.checkpoint`;
+  const files = await cluster.disk(quorum.node).list('__cluster_metadata-0');
+  expect('SNP-009', files.find((file) => file.name === name)?.sizeBytes, 'size of its file').equals(
+    log.snapshot?.bytes.length,
+  );
+
+  const now = await wallClock(client);
+  const effects = async (): Promise<unknown[]> => [
+    (await client.produce(kept, 0, sizedBatch(1_500, now))).errorCode,
+    (await client.produce(plain, 0, sizedBatch(2_500, now))).errorCode,
+    (await client.listOffset(kept, 0, -1n)).leaderEpoch,
+    (await cluster.disk(broker).list('')).some((entry) => entry.name === `${deleted}-0`),
+  ];
+  const wanted = [10, 10, 1, false];
+  const found = await quorum.until(effects, (all) => all.join() === wanted.join());
+  expect(
+    'SNP-009',
+    found,
+    'errors of two large batches, leader epoch, and whether the deleted topic has a log',
+  ).equals(wanted);
+
+  log.append(quorum.epoch, configRecord(TOPIC, kept, removedKey, value));
+  quorum.highWatermark = log.end.endOffset;
+  const all = [committedKey, removedKey, snapshotKey];
+  expect(
+    'SNP-009',
+    await untilApplied(context, quorum, removedKey),
+    'settings after a further record',
+  ).equals([all, all]);
+}
+
+async function missLeader({ client, expect }: CaseContext, quorum: PlayedQuorum): Promise<void> {
+  const { node, epoch, log } = quorum;
+  const [other, leader] = quorum.voters;
+  const nowMs = async (): Promise<number> => (await client.now()).monotonicMs;
+  const ballot = {
+    replicaEpoch: epoch,
+    replicaDirectoryId: other.directoryId,
+    lastOffsetEpoch: epoch,
+    preVote: true,
+  };
+  const grants = async (lastOffset: bigint): Promise<unknown> =>
+    (await other.sender.vote({ ...ballot, lastOffset })).partition.voteGranted;
+  const hasAsked = other.received.some(({ api }) => api === 'Vote');
+  expect('QUO-088', hasAsked, 'whether it has asked for a vote while its leaders answered').equals(false);
+
+  const answeredMs = await nowMs();
+  await answerOnce(quorum, 'Fetch', (request) =>
+    quorum.fetchAnswer(request, { highWatermark: quorum.highWatermark }),
+  );
+  leader.answers = { Fetch: () => silence, Vote: () => silence };
+  other.answers = { Vote: () => silence };
+  const { partition = {} } = (await quorum.next(other, 'Vote')) ?? {};
+  expect(
+    'QUO-088',
+    [partition.preVote, partition.lastOffset],
+    'pre_vote and end of the log in its Vote to a voter of the snapshot',
+  )
+    .equals([true, log.end.endOffset])
+    .orStop();
+  expect('QUO-088', (await nowMs()) - answeredMs, 'milliseconds since the last response').atLeast(
+    0.95 * fetchTimeoutMs,
+  );
+  expect(
+    'QUO-088',
+    [await grants(log.end.endOffset - 1n), await grants(log.end.endOffset)],
+    'its pre-votes for a shorter log and for an equal one',
+  ).equals([false, true]);
+
+  const refuse = (request: Received): Tree => electionAnswer(request, { leaderId: leader.id });
+  for (const voter of quorum.voters) voter.answers = { Vote: refuse };
+  const fetch = await quorum.next(leader, 'Fetch');
+  expect(
+    'QUO-007',
+    [fetch?.replicaId, fetch?.partition.currentLeaderEpoch],
+    'its Fetch after refused pre-votes',
+  ).equals([node, epoch]);
+}
+
+/** The played leader completes one metadata transaction, and the real controller is elected in the middle of the next. */
+async function leaveTransactionOpen(
+  { client, expect, topicName }: CaseContext,
+  quorum: PlayedQuorum,
+): Promise<void> {
+  const { log, node } = quorum;
+  const [other, leader] = quorum.voters;
+  const topic = topicName('plain');
+  const keys = [committedKey, removedKey, snapshotKey];
+  const applied = async (): Promise<string[]> => {
+    const entries = await described(client, TOPIC, topic, keys);
+    return keys.filter((key) => entries.get(key)?.value === value);
+  };
+  const begin = metadataRecord('BeginTransactionRecord', {});
+  for (const record of [
+    begin,
+    configRecord(TOPIC, topic, committedKey, value),
+    metadataRecord('EndTransactionRecord', {}),
+    begin,
+    configRecord(TOPIC, topic, removedKey, value),
+  ])
+    log.append(quorum.epoch, record);
+  quorum.highWatermark = log.end.endOffset;
+  await expectCopied({ expect }, quorum, 'QUO-086');
+  expect(
+    'QUO-090',
+    await quorum.until(applied, (found) => found.length > 0),
+    'settings at the broker',
+  ).equals([committedKey]);
+
+  other.answers = {};
+  leader.answers = { Vote: (request) => electionAnswer(request, { voteGranted: true }) };
+  const preferredCandidates = [{ candidateId: node, candidateDirectoryId: leader.directoryId }];
+  await leader.sender.endEpoch({ leaderEpoch: quorum.epoch, preferredCandidates });
+  quorum.leader = undefined;
+  quorum.epoch = Number((await quorum.next(leader, 'BeginQuorumEpoch'))?.partition.leaderEpoch ?? 0);
+  leader.endOffset = log.end.endOffset;
+  leader.follows = true;
+  const isAborted = await quorum.until(() =>
+    log.records.some(({ name }) => name === 'AbortTransactionRecord'),
+  );
+  expect('QUO-090', isAborted, 'whether the next controller aborts the transaction').equals(true).orStop();
+  const connection = await client.connect(node);
+  const configs = [{ name: snapshotKey, configOperation: SET, value }];
+  await connection.send('IncrementalAlterConfigs', 1, {
+    resources: [{ resourceType: TOPIC, resourceName: topic, configs }],
+  });
+  await quorum.replyOn(connection);
+  expect(
+    'QUO-090',
+    await quorum.until(applied, (found) => found.length > 1),
+    'settings after a later change',
+  ).equals([committedKey, snapshotKey]);
+}
