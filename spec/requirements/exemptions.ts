@@ -67,7 +67,6 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
   ),
   'BAT-009': onlyVectors('Only a reader can observe where it stops. The damaged streams test both codecs.'),
   'BAT-010': onlyVectors('The requirements OLD cover the broker. The golden messages test both codecs.'),
-  'QUO-001': notSetUp('Only a power failure shows it. A unit test cuts the power at every disk operation.'),
   'QUO-002': hidden(
     'Responses do not name the role. A unit test compares the table of the reference with that of the chapter.',
   ),
@@ -113,7 +112,6 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
   'REG-012': notSetUp(
     'It takes a start on the directory of a node with another role. A unit test covers it.',
   ),
-  'REG-016': notSetUp('It takes a case that plays the controller of a real broker. Unit tests cover it.'),
   'REG-039': {
     missing: ['case', 'mutant'],
     reason: 'environment',
@@ -136,15 +134,8 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
   'MIG-001': hidden(
     'Responses do not name the state. A unit test compares the table of the reference with that of the chapter.',
   ),
-  'MIG-006': notSetUp(
-    'It takes a controller that was paused in the middle of its take-over. A unit test covers it.',
-  ),
-  'MIG-008': notSetUp('It takes a deletion that does not end. A unit test covers it.'),
   'MIG-011': notSetUp(
     'It takes a write that is on its way while another controller takes over. A unit test covers it.',
-  ),
-  'MIG-016': notSetUp(
-    'It takes a topic that is deleted while the cluster has no controller. A unit test covers it.',
   ),
   'MIG-019': notSetUp(
     'No adapter operation changes the setting of a cluster in KRaft mode. A unit test covers it.',
