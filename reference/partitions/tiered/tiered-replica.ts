@@ -47,7 +47,7 @@ export class TieredReplica {
 
   constructor(partition: Partition, tools: TierTools) {
     this.#partition = partition;
-    this.#id = { topic: partition.topic, topicId: partition.topicId, partition: partition.partition };
+    this.#id = { topic: partition.topic, topicId: partition.topicId, partition: partition.partition }; // TIR-016
     this.#tools = tools;
   }
 
