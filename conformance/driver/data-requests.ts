@@ -57,6 +57,8 @@ export interface FetchAsked {
   readonly rackId?: string;
   /** From version 12 on: the leader epoch of the record before `offset`. */
   readonly lastFetchedEpoch?: number;
+  /** From version 5 on: where the log of a follower begins. */
+  readonly logStartOffset?: bigint;
 }
 
 export function fetchBody(version: number, asked: FetchAsked): Tree {
@@ -64,6 +66,7 @@ export function fetchBody(version: number, asked: FetchAsked): Tree {
     partition: asked.partition,
     fetchOffset: asked.offset,
     partitionMaxBytes: asked.partitionMaxBytes ?? 1_048_576,
+    ...(asked.logStartOffset === undefined ? {} : { logStartOffset: asked.logStartOffset }),
     ...(version >= 9 ? { currentLeaderEpoch: asked.currentLeaderEpoch ?? -1 } : {}),
     ...(version >= 12 ? { lastFetchedEpoch: asked.lastFetchedEpoch ?? -1 } : {}),
   };

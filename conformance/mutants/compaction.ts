@@ -292,4 +292,28 @@ export const compactionMutants: readonly Mutant[] = [
     to: '',
     killedBy: 'compaction/several-transactions',
   },
+  {
+    id: 'CMP-001-b',
+    requirement: 'CMP-001',
+    file: 'reference/storage/compaction/md5.ts',
+    from: '  block[14] = length << 3;\n',
+    to: '  block[rest >> 2]! ^= 0x80 << ((rest & 3) * 8);\n',
+    killedBy: 'compaction/similar-keys',
+  },
+  {
+    id: 'CMP-023-b',
+    requirement: 'CMP-023',
+    file: 'reference/storage/compaction/group-segments.ts',
+    from: 'joined.timeIndexBytes <= limits',
+    to: 'joined.timeIndexBytes < limits',
+    killedBy: 'compaction/limits-of-merging',
+  },
+  {
+    id: 'CMP-032-a',
+    requirement: 'CMP-032',
+    file: 'reference/storage/compaction/cleaned-transactions.ts',
+    from: 'return !this.#committing.delete(producerId);',
+    to: 'return !this.#committing.has(producerId);',
+    killedBy: 'compaction/life-of-markers',
+  },
 ];

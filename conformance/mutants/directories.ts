@@ -175,4 +175,28 @@ export const directoriesMutants: readonly Mutant[] = [
     to: '',
     killedBy: 'directories/slow-move',
   },
+  {
+    id: 'DIR-024-a',
+    requirement: 'DIR-024',
+    file: 'reference/storage/directories/replica-moves.ts',
+    from: '      this.cancel(copy.topic, copy.partition, now);\n',
+    to: '',
+    killedBy: 'directories/changed-moves',
+  },
+  {
+    id: 'DIR-025-a',
+    requirement: 'DIR-025',
+    file: 'reference/storage/directories/future-name.ts',
+    from: 'name.length > LONGEST_NAME',
+    to: 'name.length >= LONGEST_NAME',
+    killedBy: 'directories/longest-name',
+  },
+  {
+    id: 'DIR-026-a',
+    requirement: 'DIR-026',
+    file: 'reference/storage/directories/log-manager.ts',
+    from: '    if (directory.offline) return errorCodes.KAFKA_STORAGE_ERROR;\n',
+    to: '    if (directory.offline) return errorCodes.LOG_DIR_NOT_FOUND;\n',
+    killedBy: 'directories/failing',
+  },
 ];

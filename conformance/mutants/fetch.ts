@@ -318,4 +318,12 @@ export const fetchMutants: readonly Mutant[] = [
     to: 'bytes = Math.min(available, target.maxBytes);',
     killedBy: 'purgatory/bytes-of-several-partitions',
   },
+  {
+    id: 'FET-040-a',
+    requirement: 'FET-040',
+    file: 'reference/partitions/isr/closest-replica.ts',
+    from: 'b.logEndOffset - a.logEndOffset',
+    to: 'a.logEndOffset - b.logEndOffset',
+    killedBy: 'fetch/closest-of-several',
+  },
 ];

@@ -50,4 +50,12 @@ export const indexMutants: readonly Mutant[] = [
     killedBy: 'index/garbage',
     fundamental: 'every start after a kill rebuilds indexes',
   },
+  {
+    id: 'IDX-007-a',
+    requirement: 'IDX-007',
+    file: 'reference/storage/log/segment.ts',
+    from: 'if (maxTimestampMs > this.maxTimestampMs) {',
+    to: 'if (maxTimestampMs >= this.maxTimestampMs) {',
+    killedBy: 'log/state-after-restarts',
+  },
 ];

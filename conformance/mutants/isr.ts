@@ -135,4 +135,12 @@ export const isrMutants: readonly Mutant[] = [
     mode: 'zk',
     release: '3.9.2',
   },
+  {
+    id: 'DRC-007-b',
+    requirement: 'DRC-007',
+    file: 'reference/partitions/replication/partition.ts',
+    from: 'leadership.lowWatermark(this.log) > before',
+    to: 'leadership.lowWatermark(this.log) <= before',
+    killedBy: 'isr/waiting-deletion',
+  },
 ];

@@ -356,4 +356,13 @@ export const legacyMutants: readonly Mutant[] = [
     killedBy: 'legacy/release-four',
     fundamental: 'The versions of every API change.',
   },
+  {
+    id: 'OLD-030-a',
+    requirement: 'OLD-030',
+    file: 'reference/core/records/legacy.ts',
+    from: 'length > end - at - 4 ?',
+    to: 'length > end - at ?',
+    killedBy: 'legacy/malformed-messages',
+    release: '3.9',
+  },
 ];

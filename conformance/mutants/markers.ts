@@ -269,4 +269,20 @@ export const markersMutants: readonly Mutant[] = [
     to: 'const activeProducers = partition.isLeader ? partition.log.producers.entries().map(shown) : [];',
     killedBy: 'markers/producers-of-a-follower',
   },
+  {
+    id: 'MARK-030-a',
+    requirement: 'MARK-030',
+    file: 'reference/storage/log/aborted-in-region.ts',
+    from: 'Math.min(bound ??',
+    to: 'Math.max(bound ??',
+    killedBy: 'log/state-after-restarts',
+  },
+  {
+    id: 'MARK-020-b',
+    requirement: 'MARK-020',
+    file: 'reference/storage/markers/transaction-index.ts',
+    from: 'lastOffset > last && firstOffset < lastOffset',
+    to: 'true',
+    killedBy: 'log/state-after-restarts',
+  },
 ];

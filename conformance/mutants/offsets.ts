@@ -226,4 +226,12 @@ export const offsetsMutants: readonly Mutant[] = [
     to: 'leaderEpoch: leaderEpoch(0),',
     killedBy: 'offsets/epochs-of-records',
   },
+  {
+    id: 'LOF-018-a',
+    requirement: 'LOF-018',
+    file: 'reference/partitions/offsets/list-offsets.ts',
+    from: '(!isLogError(found) && found.offset >=',
+    to: '(!isLogError(found) || found.offset >=',
+    killedBy: 'offsets/above-the-high-watermark',
+  },
 ];

@@ -220,4 +220,12 @@ export const produceMutants: readonly Mutant[] = [
     to: "{ ...clientAddress(broker), host: '0.0.0.0' };",
     killedBy: 'produce/leader-hint',
   },
+  {
+    id: 'PRD-035-a',
+    requirement: 'PRD-035',
+    file: 'reference/core/records/batch-cursor.ts',
+    from: 'format < 0 || format > GREATEST_MAGIC',
+    to: 'format < 0',
+    killedBy: 'produce/whole-request',
+  },
 ];

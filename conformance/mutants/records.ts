@@ -87,4 +87,20 @@ export const recordsMutants: readonly Mutant[] = [
     to: 'if (at < 0) {',
     killedBy: 'records/compressed-parts',
   },
+  {
+    id: 'BAT-015-a',
+    requirement: 'BAT-015',
+    file: 'reference/core/records/record-cursor.ts',
+    from: 'shift <= 28',
+    to: 'shift < 28',
+    killedBy: 'records/unusual-encodings',
+  },
+  {
+    id: 'BAT-001-b',
+    requirement: 'BAT-001',
+    file: 'reference/core/records/varint.ts',
+    from: 'for (; rest > 0n; rest >>= 7n) size++;',
+    to: 'for (; rest > 0n; rest >>= 8n) size++;',
+    killedBy: 'records/extreme-values',
+  },
 ];

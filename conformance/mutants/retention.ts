@@ -155,4 +155,20 @@ export const retentionMutants: readonly Mutant[] = [
     const finest`,
     killedBy: 'retention/after-another-change',
   },
+  {
+    id: 'RET-013-a',
+    requirement: 'RET-013',
+    file: 'reference/storage/directories/schedule.ts',
+    from: 'Math.max(1, task.everyMs)',
+    to: 'Math.min(1, task.everyMs)',
+    killedBy: 'retention/intervals',
+  },
+  {
+    id: 'RET-014-a',
+    requirement: 'RET-014',
+    file: 'reference/storage/log/segment.ts',
+    from: 'this.maxTimestampMs >= 0 ? this.maxTimestampMs : this.modifiedAtMs',
+    to: 'this.maxTimestampMs',
+    killedBy: 'retention/without-timestamps',
+  },
 ];

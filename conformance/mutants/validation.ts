@@ -167,4 +167,12 @@ export const validationMutants: readonly Mutant[] = [
   if (rules.checkCreateTime && timestamp !== NO_TIMESTAMP) {`,
     killedBy: 'validation/timestamp-zero',
   },
+  {
+    id: 'VAL-022-a',
+    requirement: 'VAL-022',
+    file: 'reference/storage/validation/validate-batch.ts',
+    from: 'bytes.length > context.config.maxMessageBytes',
+    to: 'bytes.length > 2 * context.config.maxMessageBytes',
+    killedBy: 'validation/size-when-stored',
+  },
 ];

@@ -116,6 +116,8 @@ import compactionKilled from './compaction/killed.case.ts';
 import compactionLargerThanTheBuffer from './compaction/larger-than-the-buffer.case.ts';
 import compactionLargerThanTheLimit from './compaction/larger-than-the-limit.case.ts';
 import compactionLastValueStays from './compaction/last-value-stays.case.ts';
+import compactionLifeOfMarkers from './compaction/life-of-markers.case.ts';
+import compactionLimitsOfMerging from './compaction/limits-of-merging.case.ts';
 import compactionMaximumLag from './compaction/maximum-lag.case.ts';
 import compactionMoreKeysThanRoom from './compaction/more-keys-than-room.case.ts';
 import compactionOldFormatsRenewed from './compaction/old-formats-renewed.case.ts';
@@ -127,15 +129,20 @@ import compactionPolicyChanges from './compaction/policy-changes.case.ts';
 import compactionProducersGoOn from './compaction/producers-go-on.case.ts';
 import compactionPutTogether from './compaction/put-together.case.ts';
 import compactionSeveralTransactions from './compaction/several-transactions.case.ts';
+import compactionSimilarKeys from './compaction/similar-keys.case.ts';
 import compactionTombstones from './compaction/tombstones.case.ts';
 import compactionTooNew from './compaction/too-new.case.ts';
 import compactionTransactions from './compaction/transactions.case.ts';
 import configAllAnew from './config/all-anew.case.ts';
 import configAllOfARelease from './config/all-of-a-release.case.ts';
 import configBlanks from './config/blanks.case.ts';
+import configBrokerLimits from './config/broker-limits.case.ts';
 import configBrokerValues from './config/broker-values.case.ts';
+import configCoarserUnits from './config/coarser-units.case.ts';
 import configDefaultOfAll from './config/default-of-all.case.ts';
 import configDeletedTopic from './config/deleted-topic.case.ts';
+import configFileLimits from './config/file-limits.case.ts';
+import configGroupLimits from './config/group-limits.case.ts';
 import configListedResources from './config/listed-resources.case.ts';
 import configLists from './config/lists.case.ts';
 import configMalformed from './config/malformed.case.ts';
@@ -151,6 +158,7 @@ import configSources from './config/sources.case.ts';
 import configStoredAndRefused from './config/stored-and-refused.case.ts';
 import configSurvives from './config/survives.case.ts';
 import configTakesEffect from './config/takes-effect.case.ts';
+import configTopicLimits from './config/topic-limits.case.ts';
 import configTopicsThatAreNotThere from './config/topics-that-are-not-there.case.ts';
 import configUnknownOperation from './config/unknown-operation.case.ts';
 import configUnknownSelector from './config/unknown-selector.case.ts';
@@ -235,9 +243,11 @@ import controllerUnknownBroker from './controller/unknown-broker.case.ts';
 import controllerValidateOnly from './controller/validate-only.case.ts';
 import controllerWhatWasCreated from './controller/what-was-created.case.ts';
 import directoriesCannotMove from './directories/cannot-move.case.ts';
+import directoriesChangedMoves from './directories/changed-moves.case.ts';
 import directoriesDescribe from './directories/describe.case.ts';
 import directoriesFailing from './directories/failing.case.ts';
 import directoriesInterruptedMove from './directories/interrupted-move.case.ts';
+import directoriesLongestName from './directories/longest-name.case.ts';
 import directoriesMetadataApart from './directories/metadata-apart.case.ts';
 import directoriesMetadataDiskLost from './directories/metadata-disk-lost.case.ts';
 import directoriesMove from './directories/move.case.ts';
@@ -286,6 +296,7 @@ import fetchSessionsTopicCreatedLater from './fetch-sessions/topic-created-later
 import fetchSessionsTopicDeleted from './fetch-sessions/topic-deleted.case.ts';
 import fetchSessionsWrongEpoch from './fetch-sessions/wrong-epoch.case.ts';
 import fetchAbortedOfUnknownPartition from './fetch/aborted-of-unknown-partition.case.ts';
+import fetchClosestOfSeveral from './fetch/closest-of-several.case.ts';
 import fetchClosestReplica from './fetch/closest-replica.case.ts';
 import fetchEndsAgree from './fetch/ends-agree.case.ts';
 import fetchErrorIsImmediate from './fetch/error-is-immediate.case.ts';
@@ -380,6 +391,7 @@ import isrReadFromFollower from './isr/read-from-follower.case.ts';
 import isrReadWhileAppending from './isr/read-while-appending.case.ts';
 import isrSlowFollower from './isr/slow-follower.case.ts';
 import isrUnansweredChange from './isr/unanswered-change.case.ts';
+import isrWaitingDeletion from './isr/waiting-deletion.case.ts';
 import isrWaitingRequests from './isr/waiting-requests.case.ts';
 import leaderAndIsrFailedDirectory from './leader-and-isr/failed-directory.case.ts';
 import leaderAndIsrFollowsTheLeader from './leader-and-isr/follows-the-leader.case.ts';
@@ -399,6 +411,7 @@ import legacyFetchMessages from './legacy/fetch-messages.case.ts';
 import legacyFetchRefused from './legacy/fetch-refused.case.ts';
 import legacyFetchWrappers from './legacy/fetch-wrappers.case.ts';
 import legacyLenient from './legacy/lenient.case.ts';
+import legacyMalformedMessages from './legacy/malformed-messages.case.ts';
 import legacyNoMessageSet from './legacy/no-message-set.case.ts';
 import legacyOldClient from './legacy/old-client.case.ts';
 import legacyOldOffsets from './legacy/old-offsets.case.ts';
@@ -463,9 +476,12 @@ import logMetadataAtRest from './log/metadata-at-rest.case.ts';
 import logOffsetOverflow from './log/offset-overflow.case.ts';
 import logOffsetSpan from './log/offset-span.case.ts';
 import logPreallocated from './log/preallocated.case.ts';
+import logRemainsOfDeleted from './log/remains-of-deleted.case.ts';
 import logRestarted from './log/restarted.case.ts';
 import logRollByTime from './log/roll-by-time.case.ts';
+import logRollLimits from './log/roll-limits.case.ts';
 import logRollWithJitter from './log/roll-with-jitter.case.ts';
+import logStateAfterRestarts from './log/state-after-restarts.case.ts';
 import markersAbortedList from './markers/aborted-list.case.ts';
 import markersBeginningDeleted from './markers/beginning-deleted.case.ts';
 import markersDescribeProducers from './markers/describe-producers.case.ts';
@@ -538,6 +554,7 @@ import migrationNextController from './migration/next-controller.case.ts';
 import migrationPersistentController from './migration/persistent-controller.case.ts';
 import migrationRefusedBroker from './migration/refused-broker.case.ts';
 import migrationTakeOver from './migration/take-over.case.ts';
+import offsetsAboveTheHighWatermark from './offsets/above-the-high-watermark.case.ts';
 import offsetsAcrossRestarts from './offsets/across-restarts.case.ts';
 import offsetsAfterAnElection from './offsets/after-an-election.case.ts';
 import offsetsBothEnds from './offsets/both-ends.case.ts';
@@ -584,6 +601,7 @@ import produceTwoBatches from './produce/two-batches.case.ts';
 import produceUnknownCodec from './produce/unknown-codec.case.ts';
 import produceUnknownNames from './produce/unknown-names.case.ts';
 import produceVersionsBelowThree from './produce/versions-below-three.case.ts';
+import produceWholeRequest from './produce/whole-request.case.ts';
 import produceZeroTimeout from './produce/zero-timeout.case.ts';
 import produceZstdBeforeSeven from './produce/zstd-before-seven.case.ts';
 import protocolAnswersInOrder from './protocol/answers-in-order.case.ts';
@@ -698,13 +716,16 @@ import reassignmentThrottled from './reassignment/throttled.case.ts';
 import recordsCodecs from './records/codecs.case.ts';
 import recordsCompressedParts from './records/compressed-parts.case.ts';
 import recordsDeltas from './records/deltas.case.ts';
+import recordsExtremeValues from './records/extreme-values.case.ts';
 import recordsFlippedBit from './records/flipped-bit.case.ts';
 import recordsGoldenBatch from './records/golden-batch.case.ts';
 import recordsLogFile from './records/log-file.case.ts';
 import recordsRecordLengthCompressed from './records/record-length-compressed.case.ts';
 import recordsUnreadable from './records/unreadable.case.ts';
+import recordsUnusualEncodings from './records/unusual-encodings.case.ts';
 import replicationAfterTruncation from './replication/after-truncation.case.ts';
 import replicationBehindTheLogStart from './replication/behind-the-log-start.case.ts';
+import replicationCleanedAndOldBatches from './replication/cleaned-and-old-batches.case.ts';
 import replicationCommonEpoch from './replication/common-epoch.case.ts';
 import replicationDamagedBatch from './replication/damaged-batch.case.ts';
 import replicationDivergingEpoch from './replication/diverging-epoch.case.ts';
@@ -721,7 +742,10 @@ import replicationRecordsOfALostLeader from './replication/records-of-a-lost-lea
 import replicationRequestsOfAFollower from './replication/requests-of-a-follower.case.ts';
 import replicationRestartedLog from './replication/restarted-log.case.ts';
 import replicationSessionOfAFollower from './replication/session-of-a-follower.case.ts';
+import replicationSeveralPartitions from './replication/several-partitions.case.ts';
+import replicationStateAfterTruncation from './replication/state-after-truncation.case.ts';
 import replicationUnknownHighWatermark from './replication/unknown-high-watermark.case.ts';
+import replicationWrongAnswers from './replication/wrong-answers.case.ts';
 import requestsConnectionsOfABroker from './requests/connections-of-a-broker.case.ts';
 import requestsConnectionsPerAddress from './requests/connections-per-address.case.ts';
 import requestsDoesNotRead from './requests/does-not-read.case.ts';
@@ -745,6 +769,7 @@ import retentionExpiredStayDeleted from './retention/expired-stay-deleted.case.t
 import retentionFirstSurvivor from './retention/first-survivor.case.ts';
 import retentionIdle from './retention/idle.case.ts';
 import retentionInFlight from './retention/in-flight.case.ts';
+import retentionIntervals from './retention/intervals.case.ts';
 import retentionNoLimit from './retention/no-limit.case.ts';
 import retentionOlderSegment from './retention/older-segment.case.ts';
 import retentionProducersStay from './retention/producers-stay.case.ts';
@@ -752,6 +777,7 @@ import retentionStartCheckpoint from './retention/start-checkpoint.case.ts';
 import retentionStartPersists from './retention/start-persists.case.ts';
 import retentionUncommitted from './retention/uncommitted.case.ts';
 import retentionWithoutThePolicy from './retention/without-the-policy.case.ts';
+import retentionWithoutTimestamps from './retention/without-timestamps.case.ts';
 import stateMachinesAlteredIsr from './state-machines/altered-isr.case.ts';
 import stateMachinesAnswersToALeader from './state-machines/answers-to-a-leader.case.ts';
 import stateMachinesBusyTopic from './state-machines/busy-topic.case.ts';
@@ -842,6 +868,7 @@ import validationLogAppendTime from './validation/log-append-time.case.ts';
 import validationMaxTimestamp from './validation/max-timestamp.case.ts';
 import validationRecordErrors from './validation/record-errors.case.ts';
 import validationSequenceMissing from './validation/sequence-missing.case.ts';
+import validationSizeWhenStored from './validation/size-when-stored.case.ts';
 import validationTimestampBounds from './validation/timestamp-bounds.case.ts';
 import validationTimestampZero from './validation/timestamp-zero.case.ts';
 import validationTopicCodec from './validation/topic-codec.case.ts';
@@ -972,6 +999,8 @@ export const cases: readonly CaseDefinition[] = [
   compactionLargerThanTheBuffer,
   compactionLargerThanTheLimit,
   compactionLastValueStays,
+  compactionLifeOfMarkers,
+  compactionLimitsOfMerging,
   compactionMaximumLag,
   compactionMoreKeysThanRoom,
   compactionOldFormatsRenewed,
@@ -983,15 +1012,20 @@ export const cases: readonly CaseDefinition[] = [
   compactionProducersGoOn,
   compactionPutTogether,
   compactionSeveralTransactions,
+  compactionSimilarKeys,
   compactionTombstones,
   compactionTooNew,
   compactionTransactions,
   configAllAnew,
   configAllOfARelease,
   configBlanks,
+  configBrokerLimits,
   configBrokerValues,
+  configCoarserUnits,
   configDefaultOfAll,
   configDeletedTopic,
+  configFileLimits,
+  configGroupLimits,
   configListedResources,
   configLists,
   configMalformed,
@@ -1007,6 +1041,7 @@ export const cases: readonly CaseDefinition[] = [
   configStoredAndRefused,
   configSurvives,
   configTakesEffect,
+  configTopicLimits,
   configTopicsThatAreNotThere,
   configUnknownOperation,
   configUnknownSelector,
@@ -1091,9 +1126,11 @@ export const cases: readonly CaseDefinition[] = [
   controllerValidateOnly,
   controllerWhatWasCreated,
   directoriesCannotMove,
+  directoriesChangedMoves,
   directoriesDescribe,
   directoriesFailing,
   directoriesInterruptedMove,
+  directoriesLongestName,
   directoriesMetadataApart,
   directoriesMetadataDiskLost,
   directoriesMove,
@@ -1142,6 +1179,7 @@ export const cases: readonly CaseDefinition[] = [
   fetchSessionsTopicDeleted,
   fetchSessionsWrongEpoch,
   fetchAbortedOfUnknownPartition,
+  fetchClosestOfSeveral,
   fetchClosestReplica,
   fetchEndsAgree,
   fetchErrorIsImmediate,
@@ -1236,6 +1274,7 @@ export const cases: readonly CaseDefinition[] = [
   isrReadWhileAppending,
   isrSlowFollower,
   isrUnansweredChange,
+  isrWaitingDeletion,
   isrWaitingRequests,
   leaderAndIsrFailedDirectory,
   leaderAndIsrFollowsTheLeader,
@@ -1255,6 +1294,7 @@ export const cases: readonly CaseDefinition[] = [
   legacyFetchRefused,
   legacyFetchWrappers,
   legacyLenient,
+  legacyMalformedMessages,
   legacyNoMessageSet,
   legacyOldClient,
   legacyOldOffsets,
@@ -1319,9 +1359,12 @@ export const cases: readonly CaseDefinition[] = [
   logOffsetOverflow,
   logOffsetSpan,
   logPreallocated,
+  logRemainsOfDeleted,
   logRestarted,
   logRollByTime,
+  logRollLimits,
   logRollWithJitter,
+  logStateAfterRestarts,
   markersAbortedList,
   markersBeginningDeleted,
   markersDescribeProducers,
@@ -1394,6 +1437,7 @@ export const cases: readonly CaseDefinition[] = [
   migrationPersistentController,
   migrationRefusedBroker,
   migrationTakeOver,
+  offsetsAboveTheHighWatermark,
   offsetsAcrossRestarts,
   offsetsAfterAnElection,
   offsetsBothEnds,
@@ -1440,6 +1484,7 @@ export const cases: readonly CaseDefinition[] = [
   produceUnknownCodec,
   produceUnknownNames,
   produceVersionsBelowThree,
+  produceWholeRequest,
   produceZeroTimeout,
   produceZstdBeforeSeven,
   protocolAnswersInOrder,
@@ -1554,13 +1599,16 @@ export const cases: readonly CaseDefinition[] = [
   recordsCodecs,
   recordsCompressedParts,
   recordsDeltas,
+  recordsExtremeValues,
   recordsFlippedBit,
   recordsGoldenBatch,
   recordsLogFile,
   recordsRecordLengthCompressed,
   recordsUnreadable,
+  recordsUnusualEncodings,
   replicationAfterTruncation,
   replicationBehindTheLogStart,
+  replicationCleanedAndOldBatches,
   replicationCommonEpoch,
   replicationDamagedBatch,
   replicationDivergingEpoch,
@@ -1577,7 +1625,10 @@ export const cases: readonly CaseDefinition[] = [
   replicationRequestsOfAFollower,
   replicationRestartedLog,
   replicationSessionOfAFollower,
+  replicationSeveralPartitions,
+  replicationStateAfterTruncation,
   replicationUnknownHighWatermark,
+  replicationWrongAnswers,
   requestsConnectionsOfABroker,
   requestsConnectionsPerAddress,
   requestsDoesNotRead,
@@ -1601,6 +1652,7 @@ export const cases: readonly CaseDefinition[] = [
   retentionFirstSurvivor,
   retentionIdle,
   retentionInFlight,
+  retentionIntervals,
   retentionNoLimit,
   retentionOlderSegment,
   retentionProducersStay,
@@ -1608,6 +1660,7 @@ export const cases: readonly CaseDefinition[] = [
   retentionStartPersists,
   retentionUncommitted,
   retentionWithoutThePolicy,
+  retentionWithoutTimestamps,
   stateMachinesAlteredIsr,
   stateMachinesAnswersToALeader,
   stateMachinesBusyTopic,
@@ -1698,6 +1751,7 @@ export const cases: readonly CaseDefinition[] = [
   validationMaxTimestamp,
   validationRecordErrors,
   validationSequenceMissing,
+  validationSizeWhenStored,
   validationTimestampBounds,
   validationTimestampZero,
   validationTopicCodec,

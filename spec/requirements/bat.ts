@@ -230,4 +230,15 @@ export const bat = area('BAT', {
     observed: ['3.9.2, 4.3.1: error code 0, and all records from Fetch; two LZ4 frames answer 87'],
     ambiguity: 'AMB-BAT-2',
   }),
+  'BAT-015': must({
+    title: 'A varint may be longer than its value needs',
+    text: `An Apache broker MUST accept a record whose varints have up to 5 bytes, and whose timestamp delta has up to 10,
+      although their values need fewer. Consumers MUST get the same record as with the shortest form.`,
+    why: 'A producer may reserve five bytes for a length and fill them in afterwards.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/utils/ByteUtils.java#readVarint'],
+  }),
 });

@@ -463,4 +463,72 @@ export const cfg = area('CFG', {
     ],
     ambiguity: 'AMB-CFG-6',
   }),
+  'CFG-039': must({
+    title: 'A topic accepts exactly the values that its release defines',
+    text: `An Apache broker MUST accept a value of a topic configuration that has the type of the configuration and lies
+      within the limits that its release defines, the limits included, and MUST refuse any other. A whole number is
+      decimal and may have a sign. true and false may have any case; other choices have one. Throttled replicas are *
+      or a list of partition:broker.`,
+    why: 'A tool that copies a topic to another cluster needs the same values to be valid in both.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogConfig.java'],
+  }),
+  'CFG-040': must({
+    title: 'A running broker refuses changes beyond its limits',
+    text: `An Apache broker MUST answer these changes of a broker resource with INVALID_REQUEST (42), and MUST accept the
+      nearest values that are not among them: num.network.threads, num.replica.fetchers or background.threads below 1,
+      below half or above double the number in force; max.connections or max.connection.creation.rate of 0; a
+      log.local.retention.ms or log.local.retention.bytes that is unlimited or larger where the whole retention has a
+      limit; max.connections.per.ip.overrides that are no list of address:count; a TLS setting without the name of a
+      listener, or a limit of a listener that is no number; and a setting of a single broker in the resource of all
+      brokers.`,
+    why: `A mistyped number must not take the threads or the connections of a broker that serves clients.`,
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DynamicBrokerConfig.scala'],
+  }),
+  'CFG-041': must({
+    title: 'A default in minutes or hours applies unless a finer unit is set',
+    text: `Where a broker setting exists in several units, an Apache broker MUST give topics the value in the finest unit
+      that is set, converted to milliseconds. The synonyms of such a setting MUST begin with its own name, and go on
+      with the coarser units that have a value.`,
+    why: 'Most files give the retention in hours, and topics have it in milliseconds.',
+    profile: 'apache',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DynamicBrokerConfig.scala#brokerConfigSynonyms'],
+  }),
+  'CFG-042': must({
+    title: 'The settings of a group lie within the limits of the broker',
+    text: `An Apache broker MUST accept a setting of a group (resource type 32) between the limits group.<kind>.min.… and
+      group.<kind>.max.… of the broker, the limits included. For other values, and for a heartbeat interval that is
+      not below the session timeout, it MUST return INVALID_CONFIG (40), and for an empty group id INVALID_REQUEST
+      (42). For what the group does not set, DescribeConfigs MUST show the value of the broker and its source.`,
+    why: 'The operator of a broker limits the timeouts that applications choose.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['kraft'], since: '4.3' },
+    seenBy: ['wire'],
+    source: ['KIP-848'],
+  }),
+  'CFG-043': must({
+    title: 'A broker does not start with settings that contradict each other',
+    text: `An Apache broker MUST refuse to start if a number in its file does not fit its type, if
+      replica.fetch.wait.max.ms is above replica.socket.timeout.ms or replica.lag.time.max.ms, if a positive
+      queued.max.request.bytes is below socket.request.max.bytes, if connection.failed.authentication.delay.ms is not
+      below a connections.max.idle.ms of 0 or more, or if the retention time in the finest unit that is set is 0. It
+      MUST start with the nearest other values.`,
+    why: 'Otherwise the contradiction shows only later, as timeouts or lost records.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['lifecycle'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/KafkaConfig.scala#validateValues'],
+  }),
 });

@@ -169,4 +169,15 @@ export const ckp = area('CKP', {
       'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/checkpoint/CheckpointFileWithFailureHandler.java#read',
     ],
   }),
+  'CKP-021': must({
+    title: 'The checkpoints of a deleted partition do not apply to the next one',
+    text: `A partition that is created under the name of a deleted one MUST NOT get the log start offset of the deleted
+      one, also if the broker is killed before the next regular checkpoint.`,
+    why: 'The start would remove the records below that offset.',
+    profile: 'disk',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['disk', 'lifecycle'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#asyncDelete'],
+  }),
 });

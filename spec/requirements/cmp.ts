@@ -395,4 +395,17 @@ export const cmp = area('CMP', {
     seenBy: ['mechanism'],
     source: [`${manager}#grabFilthiestCompactedLog`],
   }),
+  'CMP-032': must({
+    title: 'A marker without batches is removed after its delete horizon',
+    text: `A cleaning that finds no batch of a transaction MUST give its marker a delete horizon, and a cleaning after the
+      horizon MUST remove the marker. If the marker has the last epoch of a producer that has no other batch in this
+      epoch, its header MUST stay. Of the batches without records, only the last one of each producer and that at the
+      end of the last cleaning MUST stay.`,
+    why: 'The log would fill with markers. The header of the last one still fences the producer.',
+    profile: 'disk',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['disk'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/LogCleaner.scala#cleanInto', 'KIP-534'],
+  }),
 });

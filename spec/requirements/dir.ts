@@ -245,4 +245,44 @@ export const dir = area('DIR', {
       'KIP-113',
     ],
   }),
+  'DIR-024': must({
+    title: 'The last request decides where a moving replica ends',
+    text: `While a replica moves, a request for the same directory MUST keep the copy. A request for another one, also the
+      one that has the replica, and the deletion of the topic MUST remove it. The replica MUST end in the directory of
+      the last request, with the log start offset, batches, producers and transactions that it would have without a
+      move, also after a restart.`,
+    why: 'A move takes hours, in which clients write and delete, and operators change their plans.',
+    profile: 'apache',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire', 'disk', 'lifecycle'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#alterReplicaLogDirs'],
+  }),
+  'DIR-025': must({
+    title: 'A replica with too long a name does not move',
+    text: `If the name of the copy would have more than 255 characters, an Apache broker MUST answer AlterReplicaLogDirs
+      with INVALID_TOPIC_EXCEPTION (17) and leave the replica where it is. It MUST move a replica whose copy has a
+      name of 255.`,
+    why: 'A directory that cannot be made would count as a failed disk.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire', 'disk'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#alterReplicaLogDirs'],
+  }),
+  'DIR-026': must({
+    title: 'Moves and old consumers get an error for an offline directory',
+    text: `An Apache broker MUST answer AlterReplicaLogDirs with KAFKA_STORAGE_ERROR (56) if the replica or the target is
+      in an offline log directory. A Fetch of such a replica MUST get NOT_LEADER_OR_FOLLOWER (6) instead up to version
+      5.`,
+    why: 'Consumers of these versions do not know the error, and would not ask for metadata.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire', 'disk'],
+    source: [
+      'kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#alterReplicaLogDirs',
+      'KIP-112',
+    ],
+  }),
 });

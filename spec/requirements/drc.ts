@@ -89,8 +89,9 @@ export const drc = area('DRC', {
   }),
   'DRC-007': must({
     title: 'DeleteRecords waits for the replicas',
-    text: `DeleteRecords MUST return success for a partition only when the log start offset of every replica whose broker is
-      not fenced has reached the requested offset. low_watermark is the lowest of them.`,
+    text: `DeleteRecords MUST return success for a partition only when the log start offset of every replica whose broker
+      is not fenced has reached the requested offset. low_watermark is the lowest of them. A request that waits MUST
+      be answered when the last follower has reached it.`,
     why: 'After an election the deleted records would be there again.',
     profile: 'apache',
     harm: 'data',

@@ -394,4 +394,19 @@ export const fet = area('FET', {
     source: [`${server}/KafkaApis.scala#handleFetchRequest`],
     observed: ['4.3.1: as stated'],
   }),
+  'FET-040': must({
+    title: 'Of several close followers the one with the longest log is preferred',
+    text: `Of the in-sync followers in the rack of the consumer whose log start offset is at most the fetch offset and
+      whose log end offset is at least that, an Apache leader MUST name the one with the highest log end offset, and
+      none if there is none.`,
+    why: 'A consumer that is sent to a follower without its offset comes back with an error.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#findPreferredReadReplica',
+      'KIP-392',
+    ],
+  }),
 });

@@ -89,4 +89,20 @@ export const idx = area('IDX', {
     seenBy: ['mechanism'],
     source: [`${internals}/AbstractIndex.java#largestLowerBoundSlotFor`],
   }),
+  'IDX-007': must({
+    title: 'The batches of a segment determine its index entries',
+    text: `When a leader appends a batch, or recovery reads one, more than index.interval.bytes behind the last offset
+      entry or the start of the segment, an Apache broker MUST add the last offset and the position of this batch to
+      the offset index. Then, and when the segment is closed, it MUST add the largest timestamp so far to the time
+      index if that has none as large, with the last offset of the first batch that has it. It MUST NOT add other
+      entries.`,
+    why: 'Two brokers that write the same batches have the same files.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['disk'],
+    source: [
+      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogSegment.java#append',
+    ],
+  }),
 });

@@ -203,4 +203,16 @@ export const lof = area('LOF', {
     seenBy: ['wire', 'lifecycle'],
     source: ['KIP-320'],
   }),
+  'LOF-018': must({
+    title: 'ListOffsets of a replica sees the whole log',
+    text: `An Apache leader MUST answer the ListOffsets of a replica up to its log end offset, and that of a client for the
+      earliest offset or the time of a committed record, also while its high watermark is below the start of its
+      leader epoch.`,
+    why: 'A follower that has lost its place needs the end of the log before anything can be committed.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala#fetchOffsetForTimestamp'],
+  }),
 });

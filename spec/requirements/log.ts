@@ -227,4 +227,44 @@ export const log = area('LOG', {
       '4.3.1, 3.9.2: CreateTopics answers 0 and Metadata names a leader; all new partitions of the topic answer 6 until the next start, others are served',
     ],
   }),
+  'LOG-018': must({
+    title: 'A segment is closed only for a reason',
+    text: `An Apache broker MUST append a batch to the active segment unless its size, its time, the indexes or its offsets
+      require a new one (LOG-004, LOG-005, LOG-006, LOG-013). A batch that fills the segment to exactly segment.bytes
+      still belongs to it.`,
+    why: 'Retention deletes whole segments, and each segment takes file handles.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['disk'],
+    source: [
+      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogSegment.java#shouldRoll',
+    ],
+  }),
+  'LOG-019': must({
+    title: 'The directory of a deleted partition is removed after a delay',
+    text: `An Apache broker MUST remove the directory of a deleted partition with all its files when
+      log.segment.delete.delay.ms has passed, and not before. This includes directories that end in -delete at its
+      start.`,
+    why: 'Reads that are under way can end, and then the disk is free.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['disk', 'time'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#deleteLogs'],
+  }),
+  'LOG-020': must({
+    title: 'A segment without a first timestamp rolls by the clock',
+    text: `If the first batch of the active segment has no timestamp, an append MUST go to a new segment once more than
+      segment.ms have passed since the segment was created or loaded, and MUST NOT do so earlier for the sake of its
+      time.`,
+    why: 'Otherwise retention would never reach the records of producers that send no timestamps.',
+    profile: 'disk',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['disk', 'time'],
+    source: [
+      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogSegment.java#timeWaitedForRoll',
+    ],
+  }),
 });

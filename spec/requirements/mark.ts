@@ -409,4 +409,17 @@ export const mark = area('MARK', {
     seenBy: ['wire'],
     source: [`${server}/KafkaApis.scala#handleWriteTxnMarkersRequest`],
   }),
+  'MARK-030': must({
+    title: 'The list of aborted transactions ends near the returned records',
+    text: `An Apache broker MUST NOT list a transaction that begins behind the segment of the returned records, or above
+      the offset of the first index entry whose position is beyond their end.`,
+    why: 'Otherwise each Fetch at the start of a long log would list all of its aborted transactions.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire', 'disk'],
+    source: [
+      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogSegment.java#fetchUpperBoundOffset',
+    ],
+  }),
 });

@@ -345,9 +345,9 @@ export const old = area('OLD', {
   }),
   'OLD-028': must({
     title: 'ListOffsets v0 returns a list of offsets',
-    text: `ListOffsets v0 MUST return offsets in descending order, at most max_num_offsets of them. Timestamp −1
-      returns the high watermark first, −2 only the log start offset, and a time before the first segment an
-      empty list. An unknown partition MUST get UNKNOWN_TOPIC_OR_PARTITION (3).`,
+    text: `ListOffsets v0 MUST return offsets in descending order, at most max_num_offsets of them. Timestamp −1 returns
+      the high watermark first, −2 only the log start offset, and a time before the first segment an empty list. An
+      unknown partition MUST get UNKNOWN_TOPIC_OR_PARTITION (3). A time after the last append is answered like −1.`,
     why: 'Clients of this version use the first offset of the list.',
     profile: 'protocol',
     harm: 'client',
@@ -369,5 +369,18 @@ export const old = area('OLD', {
     seenBy: ['wire'],
     source: ['KIP-896'],
     observed: ['4.3.1: as said'],
+  }),
+  'OLD-030': must({
+    title: 'A message whose lengths exceed its size is rejected',
+    text: `A broker MUST reject with an error, and MUST NOT append, a set with a message that is too short for its format,
+      its key or its value, also inside a wrapper and with a valid checksum. The same holds for a wrapper of format 1
+      whose offset is above 0 and below that of its last message. A wrapper whose value cannot be decompressed MUST be
+      rejected too.`,
+    why: 'A checksum shows that a message arrived as it was sent, and not that its lengths are right.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: { ...converting, since: '3.9' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/record/LegacyRecord.java'],
   }),
 });

@@ -67,8 +67,8 @@ export const prd = area('PRD', {
   }),
   'PRD-008': must({
     title: 'Produce treats each partition independently',
-    text: `The response MUST contain exactly one result for each partition of the request. An error in the batch or
-      name of one partition MUST NOT prevent the append to the others.`,
+    text: `The response MUST contain exactly one result for each partition of the request. An error in the batch or name of
+      one partition MUST NOT prevent the append to the others. PRD-035 has the exceptions.`,
     why: 'A request contains batches of many independent partitions.',
     profile: 'protocol',
     harm: 'data',
@@ -390,5 +390,19 @@ export const prd = area('PRD', {
     seenBy: ['wire'],
     source: [`${server}/KafkaApis.scala#getCurrentLeader`, 'KIP-951'],
     observed: ['4.3.1: as stated'],
+  }),
+  'PRD-035': must({
+    title: 'Some invalid batches fail the whole request',
+    text: `If the first batch of a partition has a length below 14 or an unknown format, if it is transactional and the
+      request has no transactional id, or if transactional batches differ in producer id or epoch, an Apache broker
+      MUST return one error for all partitions and MUST NOT append any. For different producers it is
+      INVALID_PRODUCER_ID_MAPPING (49). Records that end before the field, and a damaged second batch, MUST fail only
+      their partition.`,
+    why: 'A producer repeats the batch of each partition that got an error.',
+    profile: 'apache',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#handleProduceAppend'],
   }),
 });

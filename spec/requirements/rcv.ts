@@ -367,4 +367,46 @@ export const rcv = area('RCV', {
       'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/checkpoint/PartitionMetadataFile.java#read',
     ],
   }),
+  'RCV-033': must({
+    title: 'What was flushed is not recovered again',
+    text: `After an unclean stop an Apache broker MUST NOT verify the batches of a segment that ends at or below the
+      recovery point. After a clean stop it MUST keep the entries of valid indexes.`,
+    why: 'Otherwise each start would read the whole log.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['disk', 'lifecycle'],
+    source: [
+      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogLoader.java#recoverLog',
+    ],
+  }),
+  'RCV-034': must({
+    title: 'After a start the state of a log follows from its batches',
+    text: `After a start, the producers, the last stable offset, the aborted transactions, the ends of leader epochs and
+      the records that are found by time MUST be those that follow from the batches in the log. This MUST also hold if
+      recovery has removed batches, and if indexes, producer snapshots or leader epochs above the recovery point were
+      missing or outdated.`,
+    why: 'A transaction whose marker was lost is open again, and a batch that was lost is no duplicate.',
+    profile: 'disk',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['disk', 'lifecycle'],
+    source: [
+      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogLoader.java#load',
+    ],
+  }),
+  'RCV-035': must({
+    title: 'Producer snapshots belong to segments',
+    text: `An Apache broker MUST write a producer snapshot at the base offset of each segment that it rolls, and at the log
+      end offset when it stops cleanly. A start MUST remove the snapshots above the log end offset, and those below
+      the active segment that are at no base offset.`,
+    why: `Recovery reads the log only from the last snapshot on, and one behind the end would describe lost batches.`,
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['disk', 'lifecycle'],
+    source: [
+      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/ProducerStateManager.java#removeStraySnapshots',
+    ],
+  }),
 });

@@ -122,8 +122,9 @@ export const rep = area('REP', {
   'REP-010': must({
     title: 'A follower whose log diverges gets the end of the common part and no records',
     text: `If the last fetched epoch in a Fetch of version 12 or later ended in the log of the leader below the fetch
-      offset, or is missing there, the leader MUST answer with the diverging epoch and its end offset and without records,
-      and MUST NOT regard the fetch offset as the log end offset of the follower.`,
+      offset, or is missing there, the leader MUST answer with the diverging epoch and its end offset and without
+      records, and MUST NOT regard the fetch offset as the log end offset of the follower. For an epoch above its own
+      it MUST answer OFFSET_OUT_OF_RANGE (1) instead.`,
     why: 'The follower has other records at these offsets. They would count as copies.',
     profile: 'internal',
     harm: 'data',
@@ -231,5 +232,94 @@ export const rep = area('REP', {
     applies: both,
     seenBy: ['wire', 'lifecycle'],
     source: [`${unifiedLog}#truncateTo`],
+  }),
+  'REP-019': must({
+    title: 'The state of a follower follows from the batches that it has',
+    text: `After a follower has appended batches, removed some, or begun its log anew, its last fetched epoch, its
+      producers, its last stable offset and its aborted transactions MUST be those that follow from the batches in its
+      log.`,
+    why: 'The follower may be elected at any moment, and consumers may read from it.',
+    profile: 'internal',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#truncateTo'],
+  }),
+  'REP-020': must({
+    title: 'A truncation leaves no file behind the end of the log',
+    text: `After a follower has removed batches, its segments MUST contain exactly the batches that it has kept, and it
+      MUST NOT have a segment or a producer snapshot above its log end offset.`,
+    why: 'The next start would take them for a part of the log.',
+    profile: 'disk',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['disk'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#truncateTo'],
+  }),
+  'REP-021': must({
+    title: 'A follower repeats a Fetch that got a passing error',
+    text: `If its partition is answered with NOT_LEADER_OR_FOLLOWER (6), KAFKA_STORAGE_ERROR (56) or UNKNOWN_LEADER_EPOCH
+      (75), an Apache follower MUST ignore the records and offsets in the answer, and MUST fetch from the same offset
+      again, but not before replica.fetch.backoff.ms has passed.`,
+    why: 'A leader often learns of its election later than its followers.',
+    profile: 'apache',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:core/src/main/scala/kafka/server/AbstractFetcherThread.scala#processFetchRequest',
+    ],
+  }),
+  'REP-022': must({
+    title: 'A follower stores compacted batches and old messages unchanged',
+    text: `A follower MUST append batches with gaps between or inside them, batches without records, and messages of
+      formats 0 and 1, byte for byte as its leader sends them.`,
+    why: 'A new replica of an old or compacted partition gets batches that no producer could send.',
+    profile: 'internal',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#appendAsFollower'],
+  }),
+  'REP-023': must({
+    title: 'A follower without leader epochs truncates to its high watermark',
+    text: `If none of its records has a leader epoch, a follower MUST remove those at and above its high watermark when a
+      new leader epoch begins.`,
+    why: 'Its leader cannot tell it where their logs diverge.',
+    profile: 'internal',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:core/src/main/scala/kafka/server/AbstractFetcherThread.scala#truncateToHighWatermark',
+      'KIP-101',
+    ],
+  }),
+  'REP-024': must({
+    title: 'The session of a follower has all partitions that it follows',
+    text: `A follower MUST bring its fetch session to exactly the partitions that it follows from this leader, each with
+      its log start offset and log end offset. This MUST also hold after a topic was created or deleted, after a
+      passing error or OFFSET_OUT_OF_RANGE (1) for a partition, and after a closed connection.`,
+    why: 'The leader commits records and answers DeleteRecords by the offsets in the session.',
+    profile: 'internal',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/clients/FetchSessionHandler.java',
+      'KIP-227',
+    ],
+  }),
+  'REP-025': must({
+    title: 'The settings of a follower limit its Fetch requests',
+    text: `An Apache follower MUST send its broker id as replica id, replica.fetch.wait.max.ms as max_wait_ms,
+      replica.fetch.min.bytes as min_bytes, replica.fetch.response.max.bytes as max_bytes, and replica.fetch.max.bytes
+      as partition_max_bytes.`,
+    why: 'Operators tune the delay and the memory of replication with them.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/RemoteLeaderEndPoint.scala#buildFetch'],
   }),
 });

@@ -140,4 +140,26 @@ export const ret = area('RET', {
     seenBy: ['wire', 'time'],
     source: ['KAFKA-17584'],
   }),
+  'RET-013': must({
+    title: 'Retention is checked at its interval',
+    text: `An Apache broker MUST check retention once in every log.retention.check.interval.ms, and not more often.`,
+    why: 'Each check looks at all logs.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire', 'time'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#startupWithConfigOverrides'],
+  }),
+  'RET-014': must({
+    title: 'A segment without timestamps is as old as its last append',
+    text: `If no record of a segment has a timestamp, retention MUST count its age from the time of the last append to it.`,
+    why: 'The timestamp −1 means that a record has none, and not that it is from 1969.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire', 'time'],
+    source: [
+      'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogSegment.java#largestTimestamp',
+    ],
+  }),
 });

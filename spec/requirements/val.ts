@@ -273,4 +273,15 @@ export const val = area('VAL', {
     seenBy: ['wire'],
     source: [validator],
   }),
+  'VAL-022': must({
+    title: 'The size limit also applies after a change of the codec',
+    text: `If a batch is larger than max.message.bytes in the codec of the topic, an Apache broker MUST return
+      MESSAGE_TOO_LARGE (10) and MUST NOT append it. A batch of exactly that size MUST be accepted.`,
+    why: 'Consumers and followers size their requests by this limit.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala#append'],
+  }),
 });

@@ -16,9 +16,10 @@ export default defineCase({
 
   async run({ client, cluster, expect, topicName }) {
     const [node] = cluster.nodes;
-    expect('CFG-032', await errorsOf(client, [[BROKER, '', [[name, SET, stored]]]]), 'error codes')
-      .equals([0])
-      .orStop();
+    for (const resource of ['', String(node)]) {
+      const codes = await errorsOf(client, [[BROKER, resource, [[name, SET, stored]]]]);
+      expect('CFG-032', codes, `error codes for broker "${resource}"`).equals([0]).orStop();
+    }
     await untilValue(client, [BROKER, String(node), name], stored);
     await cluster.stop(node!, 'clean');
     await cluster.start(node!, { 'log.cleaner.threads': '4', [name]: fromFile });

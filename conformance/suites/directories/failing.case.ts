@@ -3,7 +3,7 @@ import { batch, records } from '../support/batches.ts';
 import { served } from '../support/log-contents.ts';
 import { untilServed } from '../support/offsets.ts';
 import { wallClock } from '../support/refusal.ts';
-import { describe, directoryNumber, threeDirectories } from './directories.ts';
+import { describe, directoryNumber, move, threeDirectories } from './directories.ts';
 
 const [lost, lastPartition] = [1, 5];
 
@@ -31,12 +31,37 @@ async function untilOffline(context: CaseContext, topic: string, partition: numb
   }
 }
 
+/** Nothing moves into the directory or out of it. */
+async function expectNoMoves(
+  { client, expect }: CaseContext,
+  topic: string,
+  gone: number,
+  other: number,
+): Promise<void> {
+  const paths = (await describe(client, [])).map(({ path }) => path);
+  for (const [partition, to, what] of [
+    [gone, 0, 'out of'],
+    [other, lost, 'into'],
+  ] as const) {
+    const codes = await move(client, paths.find((path) => directoryNumber(path) === to) ?? '', topic, [
+      partition,
+    ]);
+    expect('DIR-026', codes.get(partition), `error code of a move ${what} the directory`).isError(
+      'KAFKA_STORAGE_ERROR',
+    );
+  }
+  const { errorCode } = await client.fetch(topic, gone, 0n, { version: 5 });
+  expect('DIR-026', errorCode, 'error code of Fetch v5').isError('NOT_LEADER_OR_FOLLOWER');
+  const later = await client.fetch(topic, gone, 0n, { version: 6 });
+  expect('DIR-026', later.errorCode, 'error code of Fetch v6').isError('KAFKA_STORAGE_ERROR');
+}
+
 export default defineCase({
   id: 'directories/failing',
   why: 'When one log directory fails, only its partitions are affected, and they return with it.',
-  checks: ['RCV-011', 'DIR-005', 'DIR-013'],
+  checks: ['RCV-011', 'DIR-005', 'DIR-013', 'DIR-026'],
   needs: ['disk', 'lifecycle'],
-  apis: { DescribeLogDirs: 0 },
+  apis: { DescribeLogDirs: 0, AlterReplicaLogDirs: 0 },
   config: {
     ...threeDirectories,
     // The broker notices a lost disk at the next write, which comes soon in this case.
@@ -80,6 +105,7 @@ export default defineCase({
       expect('DIR-013', replicas.length > 0, `whether ${path} lists replicas`).equals(!isLost);
     }
 
+    await expectNoMoves(context, topic, gone, places.get(0)?.[0] ?? gone);
     await cluster.stop(node!, 'clean');
     await cluster.mendDirectory(node!, lost);
     await cluster.start(node!);

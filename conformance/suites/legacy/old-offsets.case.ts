@@ -42,6 +42,7 @@ export default defineCase({
     ).equals(all);
     expect('OLD-028', await offsets(-1n, 2), 'two of the latest').equals(all.slice(0, 2));
     expect('OLD-028', await offsets(1n, 5), 'a time before everything').equals([]);
+    expect('OLD-028', await offsets(now + 3_600_000n, 100), 'a time after everything').equals(all);
     const unknown = await ask(-1n, 1, `${topic}-not-there`);
     expect('OLD-028', unknown.errorCode, 'error code of an unknown topic').isError(
       'UNKNOWN_TOPIC_OR_PARTITION',

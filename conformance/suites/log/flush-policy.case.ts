@@ -7,6 +7,9 @@ import { wallClock } from '../support/refusal.ts';
 const logs: readonly (readonly [string, Readonly<Record<string, string>>, number])[] = [
   ['count', { 'flush.messages': '5' }, 5],
   ['time', { 'flush.ms': '200' }, 7],
+  ['twice', { 'flush.messages': '2' }, 7],
+  ['one-missing', { 'flush.messages': '3' }, 5],
+  ['later', { 'flush.ms': '3600000' }, 0],
   ['never', {}, 0],
 ];
 

@@ -32,5 +32,12 @@ export default defineCase({
       ).equals([0n, 2n]);
       evidence('logs');
     }
+
+    let rolled = 0;
+    for (let partition = 0; partition < partitions; partition++) {
+      await client.store(topic, partition, timed([first + 2n * segmentMs]));
+      rolled += (await segmentsOf(disk, topic, partition)).length - 2;
+    }
+    expect('LOG-016', rolled, 'partitions that roll 1 ms before segment.ms').atLeast(1);
   },
 });

@@ -10,6 +10,8 @@ const head = [0, 0, 0, 2, 0x6b, 2, 0x76];
 /** Puts the length before the record, as a zig-zag varint of one byte. */
 const led = (body: readonly number[], length = body.length) => [length * 2, ...body];
 const sound = [...head, 0];
+/** The number 0 in this many bytes. */
+const overlong = (bytes: number): number[] => [...new Array<number>(bytes - 1).fill(0x80), 0];
 const intMax = [0xfe, 0xff, 0xff, 0xff, 0x0f];
 
 export const damages: Readonly<
@@ -23,6 +25,15 @@ export const damages: Readonly<
   'headers −1': { payload: led([...head, 1]) },
   'headers without end': { payload: led([...head, ...intMax]) },
   'header key null': { payload: led([...head, 2, 1, 1]) },
+  'timestamp delta of 11 bytes': { payload: led([0, ...overlong(11), ...sound.slice(2)]) },
+  'timestamp delta without end': { payload: led([0, 0x80]) },
+  'offset delta of 6 bytes': { payload: led([0, 0, ...overlong(6), ...sound.slice(3)]) },
+  'value one byte too long': { payload: led([0, 0, 0, 2, 0x6b, 6, 0x76, 0]) },
+  'number of headers missing': { payload: led(head) },
+  'number of headers without end': { payload: led([...head, 0x80]) },
+  'header missing': { payload: led([...head, 4, 0, 1]) },
+  'header key one byte too long': { payload: led([...head, 2, 4, 0x68]) },
+  'header value one byte too long': { payload: led([...head, 2, 0, 4, 0x68]) },
   'fewer records than counted': { payload: led(sound), count: 2 },
   'bytes left over': { payload: [...led(sound), 0, 0, 0] },
 };

@@ -33,6 +33,10 @@ export default defineCase({
     });
     expect('REP-010', partition.divergingEpoch, 'diverging epoch').equals({ epoch: 0, endOffset: 3n });
     expect('REP-010', await highWatermark(), 'high watermark after a diverging Fetch').equals(0n);
+    const ahead = await fetchAsFollower(context, follower, { node, topic, offset: 3n, lastFetchedEpoch: 1 });
+    expect('REP-010', ahead.errorCode, 'error code after a later epoch than that of the leader').isError(
+      'OFFSET_OUT_OF_RANGE',
+    );
     await fetchAsFollower(context, follower, { node, topic, offset: 3n, lastFetchedEpoch: 0 });
     expect('REP-010', await highWatermark(), 'high watermark after a Fetch from the end').equals(3n);
 

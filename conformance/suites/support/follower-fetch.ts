@@ -9,6 +9,8 @@ export interface FollowerFetch {
   readonly offset?: bigint;
   /** The leader epoch of the record before `offset`. */
   readonly lastFetchedEpoch?: number;
+  /** Where the log of the follower begins. */
+  readonly logStartOffset?: bigint;
 }
 
 /** Fetches partition 0 of the topic from the node. The follower is a `PuppetBroker` or a `ZkPuppet`. */

@@ -12,9 +12,11 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Listener, NodeRequest } from '../../driver/client.ts';
+import { lastOffset, parseBatches } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { batch, concat } from './batches.ts';
 import { absentBroker, nextLeaderEpoch } from './leader-epochs.ts';
+import { endOf, type Log } from './log-scripts.ts';
 import { createOn, PuppetBroker, unusedId } from './puppet-broker.ts';
 
 /** What a follower says in a Fetch. */
@@ -32,11 +34,13 @@ const pauseMs = 20;
 export class PuppetLeader {
   readonly #context: CaseContext;
   readonly #listener: Listener;
-  readonly #topic: string;
+  readonly topic: string;
   /** A broker that helps to raise the leader epoch. */
   readonly #absent: number;
-  /** The leader epoch of each record, from offset 0 on. */
-  epochs: readonly number[] = [];
+  /** Its log. */
+  batches: Log = [];
+  /** At most so many batches are in one answer. */
+  batchesInAnswer = Number.POSITIVE_INFINITY;
   leaderEpoch = 0;
   logStartOffset = 0n;
   highWatermark = 0n;
@@ -47,23 +51,42 @@ export class PuppetLeader {
   private constructor(context: CaseContext, listener: Listener, topic: string, absent: number) {
     this.#context = context;
     this.#listener = listener;
-    this.#topic = topic;
+    this.topic = topic;
     this.#absent = absent;
   }
 
   /** Registers a broker, and creates a topic that it leads and that the first broker of the cluster follows. */
-  static async of(context: CaseContext, topic: string): Promise<PuppetLeader> {
+  static async of(
+    context: CaseContext,
+    topic: string,
+    configs: Readonly<Record<string, string>> = {},
+  ): Promise<PuppetLeader> {
     const { client, cluster } = context;
     const listener = await client.listen();
     const { id } = await PuppetBroker.join(context, unusedId(context), listener);
     const leader = new PuppetLeader(context, listener, topic, await absentBroker(context));
-    await createOn(context, topic, [id, cluster.nodes[0]!]);
+    const replicas = [id, cluster.nodes[0]!];
+    await createOn(context, topic, replicas, replicas, configs);
     return leader;
+  }
+
+  /** Makes its log one batch with one record for each of these leader epochs, from offset 0 on. */
+  set epochs(epochs: readonly number[]) {
+    this.batches = epochs.flatMap((partitionLeaderEpoch, at) => {
+      const place = { baseOffset: BigInt(at), partitionLeaderEpoch };
+      return parseBatches(batch([{ value: `record of epoch ${partitionLeaderEpoch}` }], place));
+    });
+  }
+
+  /** Answers the Fetch that `until` has found now, with these fields of the partition in place of the right ones. */
+  async answerWith(fields: Tree): Promise<void> {
+    for (const [request] of this.#answers.splice(0))
+      await this.#listener.answer(request, this.#answerTo(request, fields));
   }
 
   /** Leads on in the next leader epoch, which the metadata of the follower have afterwards. */
   async nextEpoch(): Promise<void> {
-    this.leaderEpoch = await nextLeaderEpoch(this.#context, this.#topic, this.#absent);
+    this.leaderEpoch = await nextLeaderEpoch(this.#context, this.topic, this.#absent);
   }
 
   /** Answers requests until the follower asks from such a position, and returns it. */
@@ -88,14 +111,16 @@ export class PuppetLeader {
   }
 
   get #endOffset(): bigint {
-    return BigInt(this.epochs.length);
+    return endOf(this.batches);
   }
 
-  #answerTo({ api, body }: NodeRequest): Tree {
+  #answerTo({ api, body }: NodeRequest, changed: Tree = {}): Tree {
     const isFetch = api === 'Fetch';
     const topics = (body.topics as readonly Tree[]).map((topic) => ({
       ...topic,
-      partitions: (topic.partitions as readonly Tree[]).map(isFetch ? this.#fetched : this.#listed),
+      partitions: (topic.partitions as readonly Tree[]).map((asked) =>
+        isFetch ? { ...this.#fetched(asked), ...changed } : this.#listed(asked),
+      ),
     }));
     return isFetch ? { responses: topics } : { topics };
   }
@@ -112,7 +137,7 @@ export class PuppetLeader {
     const common = this.#endOf(lastFetchedEpoch);
     const isDiverging = common.epoch < lastFetchedEpoch || common.endOffset < fetchOffset;
     if (lastFetchedEpoch >= 0 && isDiverging) return { ...found, divergingEpoch: common };
-    return { ...found, records: this.#recordsFrom(Number(fetchOffset)) };
+    return { ...found, records: this.#recordsFrom(fetchOffset) };
   };
 
   readonly #listed = ({ partitionIndex, timestamp }: Tree): Tree => ({
@@ -123,17 +148,13 @@ export class PuppetLeader {
 
   /** The largest epoch up to this one that has records, and the offset behind them. */
   #endOf(epoch: number): { readonly epoch: number; readonly endOffset: bigint } {
-    const last = this.epochs.findLastIndex((one) => one <= epoch);
-    return { epoch: this.epochs[last] ?? epoch, endOffset: BigInt(last + 1) };
+    const upTo = this.batches.filter(({ partitionLeaderEpoch }) => partitionLeaderEpoch <= epoch);
+    return { epoch: upTo.at(-1)?.partitionLeaderEpoch ?? epoch, endOffset: endOf(upTo) };
   }
 
-  /** One batch for each record. */
-  #recordsFrom(offset: number): Uint8Array {
-    const batches = this.epochs.slice(offset).map((partitionLeaderEpoch, at) => {
-      const place = { baseOffset: BigInt(offset + at), partitionLeaderEpoch };
-      return batch([{ value: `record of epoch ${partitionLeaderEpoch}` }], place);
-    });
-    return concat(...batches);
+  #recordsFrom(offset: bigint): Uint8Array {
+    const behind = this.batches.filter((one) => lastOffset(one) >= offset);
+    return concat(...behind.slice(0, this.batchesInAnswer).map(({ bytes }) => bytes));
   }
 }
 

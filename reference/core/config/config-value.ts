@@ -43,7 +43,7 @@ export function parseConfigValue(definition: ConfigDefinition, text: string | nu
   // A default is Kafka's own word: some break the validator of their own release
   // (controller.quorum.bootstrap.servers).
   if (text === null || definition.valid === undefined) return { value };
-  const broken = violation(definition, definition.valid, value);
+  const broken = violation(definition, definition.valid, value); // CFG-039
   return broken === undefined ? { value } : refused(definition.name, broken.shown, broken.reason);
 }
 

@@ -136,7 +136,7 @@ const HEARTBEAT_RULES: readonly CrossRule[] = ['consumer', 'share'].map((group) 
 
 /** The first rule that these values break, or `undefined`. */
 export function brokenRule(config: BrokerConfig): CrossRule | undefined {
-  return [...RULES, ...GROUP_RULES, ...HEARTBEAT_RULES].find((rule) => !rule.isKept(config)); // CFG-029
+  return [...RULES, ...GROUP_RULES, ...HEARTBEAT_RULES].find((rule) => !rule.isKept(config)); // CFG-029, CFG-043
 }
 
 /** In the finest unit that is set; only its being 0 matters here. */

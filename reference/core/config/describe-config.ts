@@ -147,7 +147,7 @@ function brokerSynonyms(name: string, broker: BrokerConfig): DescribedSynonym[] 
     }),
   );
   const first = all.findIndex((each) => each.name === name);
-  return first < 0 ? [] : all.slice(first);
+  return first < 0 ? [] : all.slice(first); // CFG-041
 }
 
 function shownAs(definition: ConfigDefinition | undefined, text: string): string | null {

@@ -50,7 +50,7 @@ export function dynamicFault(
   const next = parsedLayers({ ...broker.layers, [layer]: settings });
   const broken = brokenRule(next);
   if (broken !== undefined) return `requirement failed: ${broken.sentence}`; // CFG-029
-  return topicDefaultFault(next)?.sentence ?? changeFault(broker, next);
+  return topicDefaultFault(next)?.sentence ?? changeFault(broker, next); // CFG-040
 }
 
 /** A stored setting that has no effect. */

@@ -35,7 +35,7 @@ const definitionsOf = ({ layers }: BrokerConfig): ReadonlyMap<string, ConfigDefi
 /** Apache Kafka 3.9 has none. */
 export const hasGroupSettings = (broker: BrokerConfig): boolean => definitionsOf(broker).size > 0;
 
-/** Why a group cannot have these settings. */
+/** Why a group cannot have these settings. @requirement CFG-042 */
 export function groupSettingsFault(
   groupId: string,
   settings: Settings,

@@ -136,7 +136,7 @@ function readSized(bytes: Uint8Array, at: number, end: number): Uint8Array | nul
   if (at + 4 > end) return undefined;
   const length = readInt32(bytes, at);
   if (length < 0) return null;
-  return length > end - at - 4 ? undefined : bytes.subarray(at + 4, at + 4 + length);
+  return length > end - at - 4 ? undefined : bytes.subarray(at + 4, at + 4 + length); // OLD-030
 }
 
 /** The messages inside a wrapper: of the wrapper's own format, and not wrappers themselves. */

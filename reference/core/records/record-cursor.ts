@@ -160,7 +160,7 @@ export class RecordCursor {
       if (this.at >= this.limit) break;
       const byte = this.bytes[this.at++]!;
       zigzag |= (byte & 0x7f) << shift;
-      if (byte < 0x80) return (zigzag >>> 1) ^ -(zigzag & 1);
+      if (byte < 0x80) return (zigzag >>> 1) ^ -(zigzag & 1); // BAT-015
     }
     this.broken = true; // BAT-005: more than five bytes, or cut.
     return 0;

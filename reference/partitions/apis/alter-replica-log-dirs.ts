@@ -16,7 +16,7 @@ import type { PartitionContext } from './partition-context.ts';
 
 type Body = Messages['AlterReplicaLogDirsRequest'];
 
-/** @requirement DIR-014 DIR-015 */
+/** @requirement DIR-014 DIR-015 DIR-026 */
 export function alterReplicaLogDirsHandler({
   replicas,
 }: PartitionContext): ApiHandler<'AlterReplicaLogDirs'> {

@@ -106,7 +106,7 @@ export class Fetchers implements Actor {
     if (this.#leaders.get(key) === leader && this.#byLeader.get(leader)?.follows(key, leaderEpoch)) return;
     this.#forget(key);
     const followed = new FollowedPartition(partition, leaderEpoch, now.monotonicMs);
-    const effect = followed.begin(now);
+    const effect = followed.begin(now); // REP-023
     if (effect === 'stopped') return;
     if (effect === 'truncated') truncated.push(partition.log);
     this.#leaders.set(key, leader);

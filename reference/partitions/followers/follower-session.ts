@@ -56,7 +56,7 @@ export class FollowerSession {
     if (asked !== undefined) asked.isDoubtful = true;
   }
 
-  /** The request for these partitions and no others. @requirement REP-016 */
+  /** The request for these partitions and no others. @requirement REP-016 REP-024 */
   next(wanted: readonly FollowedPartition[], partitionMaxBytes: number): SessionRequest {
     const changed = this.#epoch === FIRST_EPOCH ? undefined : this.#changed(wanted);
     const isFull = changed === undefined;

@@ -14,7 +14,7 @@ export interface ReadableFollower {
   readonly lastCaughtUpMs: number;
 }
 
-/** @requirement FET-034 */
+/** @requirement FET-034 FET-040 */
 export function closestReplica(
   clientRack: string,
   leaderRack: string | null | undefined,

@@ -29,7 +29,7 @@ export interface WholeRequestError {
 
 /**
  * Before anything else the first batch of every partition is looked at, to see whether it is transactional.
- * @requirement PRD-024
+ * @requirement PRD-024 PRD-035
  */
 export function firstLook(
   topics: readonly TopicProduceData[],

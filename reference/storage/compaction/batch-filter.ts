@@ -74,7 +74,7 @@ export class BatchFilter {
     }
     const isMarker = header.isControlBatch(bytes, at);
     const isVoid = this.#isVoid(batch, isMarker);
-    const isDropped = isMarker ? isVoid && this.#isPastHorizon(bytes, at) : isVoid;
+    const isDropped = isMarker ? isVoid && this.#isPastHorizon(bytes, at) : isVoid; // CMP-032
     const kept = isDropped ? NOTHING : this.#choose(batch, isMarker);
     if (kept.count > 0) return this.#rewritten(batch, kept, isMarker && isVoid);
     // CMP-007, CMP-008

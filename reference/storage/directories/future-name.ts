@@ -10,7 +10,7 @@ import { directoryKind } from '../log/names.ts';
 
 const LONGEST_NAME = 255;
 
-/** The name, or `undefined` if the topic name is too long for the suffix. @requirement DIR-016 */
+/** The name, or `undefined` if the topic name is too long for the suffix. @requirement DIR-016 DIR-025 */
 export function futureDirectory(topic: string, partition: number, uuidHex: string): string | undefined {
   const name = `${topic}-${partition}.${uuidHex}-future`;
   return name.length > LONGEST_NAME ? undefined : name;

@@ -206,7 +206,7 @@ export class LogManager {
   deleteLog(topic: string, partition: number, now: Now, isStray = false): LogError | undefined {
     const log = this.get(topic, partition);
     if (log === undefined) return undefined;
-    this.#moves.cancel(topic, partition, now);
+    this.#moves.cancel(topic, partition, now); // DIR-024
     this.#logs.delete(partitionKey(topic, partition));
     const refused = this.#retire(log, now, isStray);
     for (const watcher of this.#watchers) watcher.gone(log);
@@ -341,8 +341,8 @@ export class LogManager {
       logDir.disk.rename(log.directory, path); // LOG-009
       logDir.disk.syncDirectory(logDir.path);
       const dueAt = later(now.monotonicMs, log.config.fileDeleteDelayMs);
-      if (!isStray) logDir.removals.add(logDir, dueAt, () => logDir.disk.removeTree(path));
-      this.#outdated.add(this.#directoryOf(logDir));
+      if (!isStray) logDir.removals.add(logDir, dueAt, () => logDir.disk.removeTree(path)); // LOG-019
+      this.#outdated.add(this.#directoryOf(logDir)); // CKP-021
       return undefined;
     });
   }

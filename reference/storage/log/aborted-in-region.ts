@@ -25,7 +25,7 @@ export function abortedIn(
   const at = floorSegment(segments, offset(Math.max(from, firstBatchOffset)));
   const segment = segments[at]!;
   const bound = offsetBehind(segment, region.position + region.length) ?? segments[at + 1]?.baseOffset;
-  const upTo = Math.min(bound ?? upperBoundOffset, upperBoundOffset);
+  const upTo = Math.min(bound ?? upperBoundOffset, upperBoundOffset); // MARK-030
   const indexes = segments.slice(at).map((one) => one.txnIndex);
   return abortedBetween(indexes, from, upTo);
 }

@@ -43,6 +43,7 @@ export function appendFetched(
   }
   const refused = appendFollower(state, records.subarray(0, sound), now);
   if (state.logEndOffset < state.logStartOffset) state.logEndOffset = state.logStartOffset; // It was refused.
+  if (first !== undefined) state.epochs.truncateFromStart(state.logStartOffset); // CKP-006
   return refused;
 }
 

@@ -30,7 +30,7 @@ import { activeSegment, type LogState } from './log-state.ts';
 export function appendFollower(state: LogState, slice: Uint8Array, now: Now): LogError | undefined {
   for (const at of batchesIn(slice).positions) {
     const bytes = slice.subarray(at, at + sizeInBytes(slice, at));
-    const refused = magic(bytes, 0) < 2 ? appendOld(state, bytes, now) : appendBatch(state, bytes, now);
+    const refused = magic(bytes, 0) < 2 ? appendOld(state, bytes, now) : appendBatch(state, bytes, now); // REP-022
     if (refused !== undefined) return refused;
   }
   return undefined;
@@ -44,7 +44,7 @@ function appendBatch(state: LogState, bytes: Uint8Array, now: Now): LogError | u
     maxTimestampMs: maxTimestamp(bytes, 0),
   };
   const refused = prepare(state, batch, leaderEpoch(partitionLeaderEpoch(bytes, 0)), now);
-  if (refused === undefined) write(state, batch, now); // GUA-020, GUA-021
+  if (refused === undefined) write(state, batch, now); // GUA-020, GUA-021, REP-019
   return refused;
 }
 

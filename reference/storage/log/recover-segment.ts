@@ -34,7 +34,7 @@ export interface RecoveredBatch {
 let buffer = new Uint8Array(64 * 1024);
 
 /**
- * @requirement RCV-001
+ * @requirement RCV-001 RCV-034
  */
 export function recoverSegment(
   segment: LogSegment,

@@ -34,13 +34,13 @@ export function mustRoll(view: RollView, config: LogConfig, nowMs: number): bool
   if (view.sizeBytes === 0) return false;
   if (view.sizeBytes > config.segmentBytes - incoming.sizeBytes) return true; // LOG-004
   if (waitedMs(view, nowMs) > effectiveSegmentMs(config) - view.rollJitterMs) return true; // LOG-005
-  return view.indexesAreFull; // LOG-013
+  return view.indexesAreFull; // LOG-013, LOG-018
 }
 
 /** Since when the segment has waited, by the clock of its records where they have one. */
 function waitedMs({ firstBatchTimestampMs, incoming, createdAtMs }: RollView, nowMs: number): number {
   // LOG-005
-  return firstBatchTimestampMs >= 0 ? incoming.maxTimestampMs - firstBatchTimestampMs : nowMs - createdAtMs;
+  return firstBatchTimestampMs >= 0 ? incoming.maxTimestampMs - firstBatchTimestampMs : nowMs - createdAtMs; // LOG-020
 }
 
 /** A compacted topic rolls in time for its oldest record to be cleaned. */

@@ -37,7 +37,7 @@ export function flushAll(state: LogState, nowMs: number): undefined {
   state.durability.flush(activeSegment(state), state.logEndOffset, nowMs);
 }
 
-/** Producer state at the log end offset; false if nothing came since the last one. @requirement IDM-007 */
+/** Producer state at the log end offset; false if nothing came since the last one. @requirement IDM-007 RCV-035 */
 export function takeSnapshot(state: LogState, durable: boolean): boolean {
   if (state.logEndOffset <= state.lastSnapshotOffset) return false;
   const { ports, directory } = state;

@@ -28,7 +28,7 @@ export function retire(state: LogState, gone: readonly LogSegment[], now: Now): 
   state.durability.forget(gone);
   const dueAt = later(now.monotonicMs, state.config.fileDeleteDelayMs);
   for (const segment of gone) {
-    segment.moveTo('deleted'); // LOG-010
+    segment.moveTo('deleted'); // LOG-010, REP-020
     segment.close();
     state.logDir.removals.add(state, dueAt, () => segment.remove());
   }

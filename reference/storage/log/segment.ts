@@ -141,7 +141,7 @@ export class LogSegment {
 
   /** What retention by time compares: the greatest timestamp, or when the file was written if no record has one. */
   get largestTimestampMs(): number {
-    return this.maxTimestampMs >= 0 ? this.maxTimestampMs : this.modifiedAtMs;
+    return this.maxTimestampMs >= 0 ? this.maxTimestampMs : this.modifiedAtMs; // RET-014
   }
 
   /** Greatest timestamp of the first batch; −1 for an empty segment. */
@@ -175,7 +175,7 @@ export class LogSegment {
     this.#indexesChecked = true;
     const endOfPossible = offset(this.baseOffset + LARGEST_RELATIVE_OFFSET + 1);
     const isSane = this.offsetIndex.isSane(this.#sizeBytes) && this.timeIndex.isSane(endOfPossible);
-    if (!isSane || (this.timeIndex.count === 0 && this.#sizeBytes > 0)) this.rebuildIndexes();
+    if (!isSane || (this.timeIndex.count === 0 && this.#sizeBytes > 0)) this.rebuildIndexes(); // RCV-033
   }
 
   /**
@@ -237,7 +237,7 @@ export class LogSegment {
       this.#offsetOfMaxTimestamp = last;
     }
     if (this.#bytesSinceLastEntry > this.indexIntervalBytes) {
-      this.offsetIndex.append(last, position); // IDX-001, IDX-002
+      this.offsetIndex.append(last, position); // IDX-001, IDX-002, IDX-007
       this.timeIndex.maybeAppend(this.maxTimestampMs, this.#offsetOfMaxTimestamp); // IDX-003
       this.#bytesSinceLastEntry = 0;
     }

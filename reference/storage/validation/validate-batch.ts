@@ -133,6 +133,7 @@ function storedForm(batch: Uint8Array, context: ValidationContext): ValidBatch |
   const bytes = rebuildBatch(batch, target, context);
   if ('error' in bytes) return bytes;
   // Row 18: after a rebuild the new size is what counts.
+  // VAL-022
   return bytes.length > context.config.maxMessageBytes
     ? tooLarge(bytes.length, context)
     : described(bytes, context);

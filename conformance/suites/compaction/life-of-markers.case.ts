@@ -1,0 +1,95 @@
+import { type CaseContext, defineCase } from '../../case.ts';
+import { abortedEntry, abortedEntryBytes } from '../../inspect/index-entries.ts';
+import { deleteHorizonMs, lastOffset, type ParsedBatch } from '../../wire/batch.ts';
+import { markersApi, verificationOff } from '../markers/transactions.ts';
+import { expectProducers } from '../support/derived-state.ts';
+import { type Log, replayed, writeScript } from '../support/log-scripts.ts';
+import { filesOf } from '../support/partition-directory.ts';
+import { untilBorder } from './borders.ts';
+import { rowsOf, Table } from './table.ts';
+
+/** The last transactions of `a` and `b` have data, and those of `c` and `d` end with the next producer epoch. */
+const script = 'a1 b2 a- i1 b+ c1 a2 b1 c+ b- a+ d! i2 c2 a1 b1 a1 c! a- b+ b-';
+
+/** Data is removed, then its marker gets a delete horizon, then that is removed, and then nothing changes. */
+const rounds = 4;
+
+const shown = (offset: bigint, isEmpty: boolean, hasHorizon: boolean): string =>
+  `${offset}${isEmpty ? ' empty' : ''}${hasHorizon ? ' with horizon' : ''}`;
+
+/** What stays of the log when all its keys have later values. */
+function remains(log: Log, isPastHorizon: boolean): string[] {
+  const { producers } = replayed(log);
+  const withData = new Set<bigint>();
+  return log.flatMap((one) => {
+    const producer = producers.get(one.producerId)!;
+    if (!one.control) {
+      if (lastOffset(one) !== producer.lastOffset) return [];
+      withData.add(one.producerId);
+      return [shown(one.baseOffset, true, false)];
+    }
+    if (withData.delete(one.producerId)) return [shown(one.baseOffset, false, false)];
+    if (!isPastHorizon) return [shown(one.baseOffset, false, true)];
+    const isAllOfItsEpoch = producer.lastOffset < 0n && one.producerEpoch === producer.epoch;
+    return isAllOfItsEpoch ? [shown(one.baseOffset, true, false)] : [];
+  });
+}
+
+/** The offsets of the markers in all transaction indexes. */
+async function indexedMarkers({ cluster }: CaseContext, topic: string): Promise<bigint[]> {
+  const disk = cluster.disk(cluster.nodes[0]!);
+  const markers: bigint[] = [];
+  for (const name of (await filesOf(disk, topic)).filter((one) => one.endsWith('.txnindex'))) {
+    const bytes = await disk.read(`${topic}-0/${name}`);
+    for (let at = 0; at + abortedEntryBytes <= bytes.length; at += abortedEntryBytes)
+      markers.push(abortedEntry(bytes.subarray(at)).lastOffset);
+  }
+  return markers;
+}
+
+const hasProducer = ({ producerId }: ParsedBatch): boolean => producerId >= 0n;
+
+export default defineCase({
+  id: 'compaction/life-of-markers',
+  why: 'A compacted topic with transactions would fill with markers, but consumers and producers need the last ones.',
+  checks: ['CMP-032', 'CMP-007', 'MARK-016'],
+  since: '3.9',
+  needs: ['disk'],
+  apis: { ...markersApi, DescribeProducers: 0 },
+  waitsFor: ['compaction'],
+  config: verificationOff,
+  axes: { deleteRetentionMs: [0, 3_600_000] },
+
+  async run(context) {
+    const { client, expect, axis, topicName } = context;
+    const table = await Table.create(context, topicName(), {
+      'delete.retention.ms': String(axis.deleteRetentionMs),
+    });
+    const { topic } = table;
+    const log = await writeScript(context, topic, script);
+    for (let round = 0; round < rounds; round++) {
+      await table.send(rowsOf(7, 7, round));
+      await table.close();
+      await untilBorder(context, topic, 0, (border) => border === table.closedBelow);
+    }
+
+    const left = (await client.fetchAll(topic, 0)).filter(hasProducer);
+    const found = left.map((one) =>
+      shown(one.baseOffset, one.recordsCount === 0, deleteHorizonMs(one) !== undefined),
+    );
+    expect('CMP-032', found, 'batches of producers').equals(remains(log, axis.deleteRetentionMs === 0));
+    await expectProducers(context, 'CMP-007', {
+      topic,
+      log,
+      what: 'after cleaning',
+      connection: await client.connect(),
+    });
+    const { lastOffset: lastAbort } = replayed(log).aborted.at(-1)!;
+    const indexed = await indexedMarkers(context, topic);
+    expect(
+      'MARK-016',
+      indexed.includes(lastAbort),
+      `the transaction index has the marker at ${lastAbort}`,
+    ).equals(true);
+  },
+});

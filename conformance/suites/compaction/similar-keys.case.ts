@@ -1,0 +1,37 @@
+import { defineCase } from '../../case.ts';
+import { wallClock } from '../support/refusal.ts';
+import { Table } from './table.ts';
+
+/** Around the ends of the blocks of common hash functions. */
+const lengths = [1, 2, 3, 4, 5, 55, 56, 63, 64, 65, 128, 135];
+
+/** Keys that differ in one byte at any position, in the order of two bytes, or only in their length. */
+const similar = lengths.flatMap((length) => [
+  '\0'.repeat(length),
+  ...Array.from({ length }, (_, at) => `${'a'.repeat(at)}b`.padEnd(length, 'a')),
+]);
+
+/** More keys than their compressed bytes suggest. */
+const short = Array.from({ length: 1_500 }, (_, at) => `${at}`);
+
+export default defineCase({
+  id: 'compaction/similar-keys',
+  why: 'A cleaner that takes two keys for one removes the last value of the first.',
+  checks: ['CMP-001', 'CMP-002', 'CMP-019'],
+  waitsFor: ['compaction'],
+
+  async run(context) {
+    const timestamp = await wallClock(context.client);
+    const table = await Table.create(context, context.topicName(), {}, 65_536);
+    const keys = ['', ...similar, ...short];
+    const send = async (some: readonly string[], value: string) =>
+      await table.sendRecords(
+        some.map((key) => ({ key, value, timestamp })),
+        { codec: 'gzip' },
+      );
+    await send(keys, 'first');
+    await send(keys.filter((_, at) => at % 3 === 0).reverse(), '');
+    await table.close();
+    table.expectWhole(await table.cleaned('CMP-019'), 'after cleaning');
+  },
+});

@@ -1,0 +1,53 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { BROKER, DELETE, described, errorsOf, SET, TOPIC, until, untilValue, valuesOf } from './configs.ts';
+import { fileAtLimits } from './limits.ts';
+
+const [millis, minutes, hours] = ['log.retention.ms', 'log.retention.minutes', 'log.retention.hours'];
+
+const synonymsOf = (entry: Tree | undefined): string[] =>
+  ((entry?.synonyms ?? []) as readonly Tree[]).map(
+    ({ name, value, source }) => `${name}=${value} (${source})`,
+  );
+
+export default defineCase({
+  id: 'config/coarser-units',
+  why: 'Most files give the retention in hours, and topics have it in milliseconds.',
+  checks: ['CFG-041'],
+  since: '3.9',
+  apis: { IncrementalAlterConfigs: 0, DescribeConfigs: 1 },
+  needs: ['config'],
+  config: fileAtLimits,
+
+  async run({ client, cluster, expect, topicName }) {
+    const [topic, node] = [topicName(), String(cluster.nodes[0])];
+    await client.createTopic(topic, { subjectDefaults: true });
+    const converted = {
+      'retention.ms': '5400000',
+      'segment.ms': '18000000',
+      'segment.jitter.ms': '3600000',
+      'flush.ms': '7000',
+    };
+    expect('CFG-041', await valuesOf(client, topic, Object.keys(converted)), 'values').equals(converted);
+
+    const coarser = [`${minutes}=90 (4)`, `${hours}=168 (5)`];
+    const entries = await described(client, BROKER, node, null, { includeSynonyms: true });
+    for (const [name, synonyms] of [
+      [minutes, coarser],
+      [hours, coarser.slice(1)],
+      ['log.roll.hours', ['log.roll.hours=5 (4)', 'log.roll.hours=168 (5)']],
+      ['log.cleaner.threads', ['log.cleaner.threads=4 (4)', 'log.cleaner.threads=1 (5)']],
+    ] as const)
+      expect('CFG-041', synonymsOf(entries.get(name)), `synonyms of ${name}`).equals(synonyms);
+
+    const codes = await errorsOf(client, [[BROKER, node, [[millis, SET, '7000000']]]]);
+    expect('CFG-041', codes, 'error codes of the change').equals([0]).orStop();
+    const finer = await until(client, [TOPIC, topic, 'retention.ms'], (entry) => entry?.value === '7000000');
+    expect('CFG-041', synonymsOf(finer), `synonyms of retention.ms with ${millis}`).equals([
+      `${millis}=7000000 (2)`,
+      ...coarser,
+    ]);
+    await errorsOf(client, [[BROKER, node, [[millis, DELETE, null]]]]);
+    await untilValue(client, [TOPIC, topic, 'retention.ms'], converted['retention.ms']);
+  },
+});

@@ -1,0 +1,59 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { described, errorsOf, SET, until } from './configs.ts';
+import { between, expectLimits, fileAtLimits, type Trial, trialsOf } from './limits.ts';
+
+const GROUP = 32;
+const [interval, timeout] = ['consumer.heartbeat.interval.ms', 'consumer.session.timeout.ms'];
+
+/** The limits of consumer groups are those of the file, the others those of Kafka. */
+const trials: readonly Trial[] = [
+  ...between(interval, 2_000, 12_000),
+  ...between(timeout, 10_000, 30_000),
+  ...trialsOf(interval, [9_999], [10_000, 10_001, 'often'], { [timeout]: 10_000 }),
+  ...between('share.heartbeat.interval.ms', 5_000, 15_000),
+  ...between('share.record.lock.duration.ms', 15_000, 60_000),
+  ...between('streams.session.timeout.ms', 45_000, 60_000),
+  ...between('streams.num.standby.replicas', 0, 2),
+  ...trialsOf('streams.initial.rebalance.delay.ms', [0, 2 ** 31 - 1], [-1]),
+  ...trialsOf('share.auto.offset.reset', ['earliest', 'by_duration:P1DT2H'], ['first', 'by_duration:1h']),
+  ...trialsOf('share.isolation.level', ['read_committed'], ['by_duration:P1D']),
+];
+
+const shown = (entry: Tree | undefined): readonly unknown[] => [
+  entry?.value,
+  entry?.configSource,
+  entry?.readOnly,
+  entry?.isSensitive,
+];
+
+export default defineCase({
+  id: 'config/group-limits',
+  why: 'The operator of a broker limits the timeouts that applications choose for their groups.',
+  checks: ['CFG-042'],
+  since: '4.3',
+  apis: { IncrementalAlterConfigs: 0, DescribeConfigs: 1 },
+  needs: ['config'],
+  config: fileAtLimits,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const group = topicName('group');
+    await expectLimits(context, 'CFG-042', [GROUP, group], ['INVALID_CONFIG'], trials);
+    await expectLimits(context, 'CFG-042', [GROUP, ''], ['INVALID_REQUEST'], trialsOf(interval, [], [5_000]));
+
+    const codes = await errorsOf(client, [[GROUP, group, [[interval, SET, '2000']]]]);
+    expect('CFG-042', codes, 'error codes of the change').equals([0]).orStop();
+    await until(client, [GROUP, group, interval], (entry) => entry?.value === '2000');
+    const entries = await described(client, GROUP, group);
+    for (const [name, value, source] of [
+      [interval, '2000', 8],
+      [timeout, '20000', 4],
+      ['share.session.timeout.ms', '45000', 5],
+      ['share.isolation.level', 'read_uncommitted', 5],
+    ] as const) {
+      const what = `value, source, read_only and is_sensitive of ${name}`;
+      expect('CFG-042', shown(entries.get(name)), what).equals([value, source, false, false]);
+    }
+  },
+});

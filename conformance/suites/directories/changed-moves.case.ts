@@ -1,0 +1,150 @@
+import { type CaseContext, defineCase } from '../../case.ts';
+import { BROKER, DELETE, errorsOf, SET, untilValue } from '../config/configs.ts';
+import { markersApi, verificationOff } from '../markers/transactions.ts';
+import { deleteRecords } from '../retention/deleting.ts';
+import { expectLeader } from '../support/derived-state.ts';
+import { expectInspected, inspected } from '../support/inspected.ts';
+import { type Log, markerBytes, writeScript } from '../support/log-scripts.ts';
+import { untilServed } from '../support/offsets.ts';
+import { createInSmallSegments } from '../support/partition-directory.ts';
+import { eventually } from '../support/replicas.ts';
+import {
+  anotherThan,
+  directoryNumber,
+  expectMoved,
+  move,
+  placeOf,
+  placesOf,
+  threeDirectories,
+} from './directories.ts';
+
+const rate = 'replica.alter.log.dirs.io.max.bytes.per.second';
+const transactions = 'a2 i2 b1 b- i3 a1 c1 b2 a- p1 c+ a1 d! b- i1 c2 p3 p1 p2 p1';
+const plain = new Array<string>(16).fill('p3').join(' ');
+
+interface Moving {
+  readonly topic: string;
+  readonly from: string;
+  to: string;
+  log: Log;
+  logStartOffset: bigint;
+}
+
+async function written(
+  context: CaseContext,
+  name: string,
+  script: string,
+  logStartOffset = 0n,
+): Promise<Moving> {
+  const topic = context.topicName(name);
+  await createInSmallSegments(context, topic, 14 * markerBytes, {
+    configs: { 'segment.index.bytes': '1024' },
+  });
+  const log = script === '' ? [] : await writeScript(context, topic, script);
+  await deleteRecords(context.client, topic, logStartOffset);
+  const from = (await placeOf(context, topic)).path;
+  return { topic, from, to: await anotherThan(context, from), log, logStartOffset };
+}
+
+/** Asks for the move, and returns the directories of the partition. */
+async function ask(context: CaseContext, { topic, to }: Moving): Promise<string[]> {
+  const codes = await move(context.client, to, topic, [0]);
+  context.expect('DIR-024', codes.get(0), `error code of the move of ${topic}`).equals(0).orStop();
+  return await placesOf(context, topic);
+}
+
+/** Changes moves that are under way, and returns them. */
+async function interfere(context: CaseContext): Promise<Moving[]> {
+  const { client, expect, untestable } = context;
+  const begun = async (name: string, script: string): Promise<[Moving, string[]]> => {
+    const moving = await written(context, name, script);
+    const places = await ask(context, moving);
+    if (!places.some((place) => place.endsWith('-future'))) untestable('the move has ended at once');
+    return [moving, places];
+  };
+  const [repeated, before] = await begun('repeated', transactions);
+  expect('DIR-024', await ask(context, repeated), 'directories after the same request').equals(before);
+  repeated.log = await writeScript(context, repeated.topic, 'a- b1 i1', repeated.log);
+
+  const [cancelled] = await begun('cancelled', plain);
+  cancelled.to = cancelled.from;
+  await ask(context, cancelled);
+  await expectMoved(context, 'DIR-024', cancelled.from, cancelled.topic);
+
+  const [redirected] = await begun('redirected', plain);
+  redirected.to = await anotherThan(context, redirected.from, [directoryNumber(redirected.to)]);
+  await ask(context, redirected);
+
+  const [overtaken] = await begun('overtaken', plain);
+  overtaken.logStartOffset = 40n;
+  await deleteRecords(client, overtaken.topic, overtaken.logStartOffset);
+
+  const [deleted] = await begun('deleted', plain);
+  await client.deleteTopic(deleted.topic);
+  const left = await eventually(
+    client,
+    async () => await placesOf(context, deleted.topic),
+    ({ length }) => length === 0,
+  );
+  expect('DIR-024', left, 'directories of a topic that was deleted during its move').equals([]);
+  return [repeated, cancelled, redirected, overtaken];
+}
+
+async function expectStates(context: CaseContext, all: readonly Moving[], when: string): Promise<void> {
+  const connection = await context.client.connect();
+  for (const { topic, log, logStartOffset, to } of all) {
+    await untilServed(context.client, topic);
+    await expectMoved(context, 'DIR-024', to, topic);
+    await expectLeader(context, 'DIR-024', {
+      topic,
+      log,
+      logStartOffset,
+      connection,
+      what: `of ${topic} ${when}`,
+    });
+  }
+}
+
+export default defineCase({
+  id: 'directories/changed-moves',
+  why: 'A move takes hours. Meanwhile clients write and delete, operators change their plans, and brokers restart.',
+  checks: ['DIR-024', ...inspected],
+  since: '3.9',
+  needs: ['disk', 'lifecycle'],
+  apis: {
+    ...markersApi,
+    AlterReplicaLogDirs: 0,
+    DescribeLogDirs: 0,
+    DescribeProducers: 0,
+    DeleteRecords: 0,
+    IncrementalAlterConfigs: 0,
+  },
+  config: { ...threeDirectories, ...verificationOff, 'replica.fetch.max.bytes': '400' },
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster } = context;
+    const node = cluster.nodes[0]!;
+    const whole = [
+      await written(context, 'transactions', transactions),
+      await written(context, 'inside', plain, 25n),
+      await written(context, 'emptied', 'p3 p3', 6n),
+      await written(context, 'empty', ''),
+    ];
+    for (const moving of whole) await ask(context, moving);
+    await expectStates(context, whole, 'after the move');
+
+    await errorsOf(client, [[BROKER, `${node}`, [[rate, SET, '1']]]]);
+    await untilValue(client, [BROKER, `${node}`, rate], '1');
+    const all = [...whole, ...(await interfere(context))];
+    await cluster.restart(node, 'clean');
+    await errorsOf(client, [[BROKER, `${node}`, [[rate, DELETE, null]]]]);
+    await expectStates(context, all, 'after a restart');
+
+    for (const { topic, log } of all) await writeScript(context, topic, 'p1 i1', log);
+    await cluster.stop(node, 'clean');
+    const topics = all.map(({ topic }) => topic);
+    for (const at of [0, 1, 2])
+      await expectInspected(context, cluster.disk(node, at), topics, `of directory ${at}`);
+  },
+});

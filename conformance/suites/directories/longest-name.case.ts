@@ -1,0 +1,32 @@
+import { defineCase } from '../../case.ts';
+import { anotherThan, expectMoved, move, placeOf, threeDirectories } from './directories.ts';
+
+/** The copy of partition 0 has 42 characters more, and a file name at most 255. */
+const longest = 213;
+
+export default defineCase({
+  id: 'directories/longest-name',
+  why: 'A directory that cannot be made would count as a failed disk.',
+  checks: ['DIR-025'],
+  since: '3.9',
+  needs: ['disk'],
+  apis: { AlterReplicaLogDirs: 0, DescribeLogDirs: 0 },
+  config: threeDirectories,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    for (const length of [longest, longest + 1]) {
+      const topic = topicName('x'.repeat(length - topicName('x').length + 1));
+      await client.createTopic(topic);
+      const from = (await placeOf(context, topic)).path;
+      const to = await anotherThan(context, from);
+      const code = (await move(client, to, topic, [0])).get(0);
+      const fits = length === longest;
+      expect('DIR-025', code, `error code for a name of ${length} characters`).isError(
+        fits ? 'NONE' : 'INVALID_TOPIC_EXCEPTION',
+      );
+      await expectMoved(context, 'DIR-025', fits ? to : from, topic);
+    }
+    await client.expectAlive();
+  },
+});

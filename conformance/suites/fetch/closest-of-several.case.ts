@@ -1,0 +1,66 @@
+import { defineCase } from '../../case.ts';
+import { batch, records } from '../support/batches.ts';
+import { fetchAsFollower } from '../support/follower-fetch.ts';
+import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
+import { wallClock } from '../support/refusal.ts';
+import { eventually } from '../support/replicas.ts';
+
+const rackId = 'far';
+
+/** Where the logs of the two followers begin and end, the offset of the consumer, and the number of the preferred one. */
+const rows: readonly (readonly [
+  first: readonly bigint[],
+  second: readonly bigint[],
+  offset: bigint,
+  preferred?: number,
+])[] = [
+  [[0n, 3n], [0n, 2n], 2n, 0],
+  [[0n, 3n], [0n, 4n], 2n, 1],
+  [[0n, 3n], [2n, 4n], 2n, 1],
+  [[0n, 3n], [2n, 4n], 1n, 0],
+  [[1n, 3n], [2n, 4n], 0n],
+  [[1n, 3n], [2n, 4n], 4n, 1],
+  [[1n, 3n], [2n, 4n], 5n],
+];
+
+export default defineCase({
+  id: 'fetch/closest-of-several',
+  why: 'A consumer that is sent to a follower without its offset comes back with an error.',
+  checks: ['FET-040'],
+  since: '3.9',
+  controllers: 1,
+  apis: { Fetch: 15 },
+  config: {
+    ...puppetConfig,
+    'replica.selector.class': 'org.apache.kafka.common.replica.RackAwareReplicaSelector',
+  },
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const [node, topic] = [cluster.nodes[0]!, topicName()];
+    const followers = [
+      await PuppetBroker.open(context, unusedId(context)),
+      await PuppetBroker.open(context, unusedId(context)),
+    ];
+    for (const follower of followers) {
+      await follower.register('first', { rack: rackId });
+      await eventually(
+        client,
+        async () => await follower.heartbeat(),
+        ({ isFenced }) => !isFenced,
+      );
+    }
+    await createOn(context, topic, [node, ...followers.map(({ id }) => id)]);
+    await client.store(topic, 0, batch(records(6, await wallClock(client))), { acks: 1 });
+
+    for (const [first, second, from, preferred] of rows) {
+      for (const [at, [logStartOffset = 0n, offset = 0n]] of [first, second].entries())
+        await fetchAsFollower(context, followers[at]!, { node, topic, offset, logStartOffset });
+      const { partition } = await client.fetch(topic, 0, from, { rackId, maxWaitMs: 0 });
+      const what = `preferred replica for offset ${from} with followers at ${first.join('..')} and ${second.join('..')}`;
+      expect('FET-040', partition.preferredReadReplica, what).equals(
+        preferred === undefined ? -1 : followers[preferred]!.id,
+      );
+    }
+  },
+});

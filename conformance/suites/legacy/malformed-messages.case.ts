@@ -1,0 +1,96 @@
+import { defineCase } from '../../case.ts';
+import { crc32 } from '../../wire/crc32c.ts';
+import { concat, contents } from '../support/batches.ts';
+import { expectAppended, expectRefused, wallClock } from '../support/refusal.ts';
+import {
+  type Format,
+  type Message,
+  message,
+  messageSet,
+  seenOf,
+  three,
+  wrapped,
+  wrapper,
+} from './messages.ts';
+
+/** The first `length` bytes of the message, with a size and a checksum that fit them. */
+function shortened(bytes: Uint8Array, length: number): Uint8Array {
+  const cut = bytes.slice(0, length);
+  const view = new DataView(cut.buffer);
+  view.setInt32(8, length - 12);
+  view.setUint32(12, crc32(cut.subarray(16)));
+  return cut;
+}
+
+function malformed(format: Format, timestamp: bigint): Record<string, Uint8Array> {
+  const whole = message(format, { key: 'long key', value: 'v', timestamp });
+  const empty = message(format, { timestamp });
+  return {
+    'a value without its last byte': shortened(whole, whole.length - 1),
+    'a value without the last byte of its length': shortened(whole, whole.length - 2),
+    'a key without its last byte': shortened(whole, whole.length - 6),
+    'one byte less than the shortest message': shortened(empty, empty.length - 1),
+  };
+}
+
+/** Lengths at their limits, and records without a time among others. */
+const edges = (timestamp: bigint): Message[] => [
+  { key: null, value: null, timestamp },
+  { key: '', value: '', timestamp: -1n },
+  { key: 'k', value: null, timestamp: timestamp - 1n },
+  { key: null, value: 'v'.repeat(300), timestamp: timestamp + 1n },
+];
+
+export default defineCase({
+  id: 'legacy/malformed-messages',
+  why: 'A checksum shows that a message arrived as it was sent, and not that its lengths are right.',
+  checks: ['OLD-030', 'OLD-001'],
+  since: '3.9',
+  until: '4.0',
+  axes: { format: [0, 1] },
+
+  async run(context) {
+    const { client, expect, axis, topicName } = context;
+    const [format, version] = [axis.format as Format, 2];
+    const topic = topicName();
+    await client.createTopic(topic);
+    const now = await wallClock(client);
+    const sound = messageSet(format, three(now));
+    const refuse = async (what: string, bytes: Uint8Array) =>
+      await expectRefused(context, 'OLD-030', topic, bytes, { what, version });
+    for (const [what, bytes] of Object.entries(malformed(format, now))) {
+      await refuse(`${what} behind other messages`, concat(sound, bytes));
+      await refuse(`${what} in a wrapper`, wrapped(format, 'gzip', concat(sound, bytes), { offset: 3n }));
+    }
+    const tooSmall = shortened(message(format, {}), 25);
+    await refuse('a size of 13 behind other messages', concat(sound, tooSmall));
+    await refuse(
+      'a size of 13 in a wrapper',
+      wrapped(format, 'gzip', concat(sound, tooSmall), { offset: 3n }),
+    );
+    for (const attributes of [1, 2, 3])
+      await refuse(
+        `a wrapper of codec ${attributes} with three bytes`,
+        message(format, { attributes, value: 'abc', timestamp: now }),
+      );
+    if (format === 1)
+      await refuse('a wrapper before its last message', wrapper(1, 'gzip', three(now), { offset: 1n }));
+
+    const shortest = edges(now).slice(0, 1);
+    for (const [what, specs, bytes] of [
+      ['the shortest message', shortest, messageSet(format, shortest)],
+      ['a wrapper of one message', shortest, wrapper(format, 'gzip', shortest)],
+      ['messages at the limits', edges(now), messageSet(format, edges(now))],
+      ['a wrapper of messages at the limits', edges(now), wrapper(format, 'lz4', edges(now))],
+    ] as const) {
+      const { errorCode, baseOffset } = await expectAppended(context, 'OLD-001', topic, bytes, {
+        what,
+        version,
+      });
+      if (errorCode !== 0) continue;
+      const batches = await client.fetchAll(topic, 0, baseOffset);
+      expect('OLD-001', contents(batches), `records of ${what}`).equals(seenOf(format, specs, baseOffset));
+    }
+    await client.expectAlive();
+  },
+});

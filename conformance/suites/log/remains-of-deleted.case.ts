@@ -1,0 +1,68 @@
+import { defineCase } from '../../case.ts';
+import { deleteRecords } from '../retention/deleting.ts';
+import { expectUnchanged, served } from '../support/log-contents.ts';
+import { fill } from '../support/logs.ts';
+import { timed, untilServed } from '../support/offsets.ts';
+import { namesIn, segmentsOf } from '../support/partition-directory.ts';
+import { wallClock } from '../support/refusal.ts';
+import { eventually } from '../support/replicas.ts';
+
+const hourMs = 3_600_000n;
+const leftover = `earlier-0.${'0123456789abcdef'.repeat(2)}-delete`;
+
+export default defineCase({
+  id: 'log/remains-of-deleted',
+  why: 'The log start offset of a deleted topic would cut off the records of the next topic of its name.',
+  checks: ['CKP-021', 'LOG-019', 'LOG-005'],
+  since: '3.9',
+  needs: ['disk', 'lifecycle'],
+  apis: { DeleteRecords: 0, DeleteTopics: 0 },
+  config: { 'log.segment.delete.delay.ms': '500', 'log.initial.task.delay.ms': '0' },
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const [node, topic, rolling] = [cluster.nodes[0]!, topicName(), topicName('rolling')];
+    const disk = cluster.disk(node);
+    await client.createTopic(topic);
+    await fill(client, topic, { batches: 3, recordsEach: 3 });
+    await deleteRecords(client, topic, 7n);
+    await client.createTopic(rolling, { configs: { 'segment.ms': String(hourMs) } });
+    const first = (await wallClock(client)) - 2n * hourMs;
+    for (const timestamps of [[first - 5n, first], [first + 9n]])
+      await client.store(rolling, 0, timed(timestamps));
+    await cluster.restart(
+      node,
+      'clean',
+      async () => await disk.write(`${leftover}/00000000000000000000.log`, timed([first])),
+    );
+
+    await untilServed(client, rolling);
+    for (const afterMs of [hourMs, hourMs + 1n]) await client.store(rolling, 0, timed([first + afterMs]));
+    const bases = (await segmentsOf(disk, rolling)).map(({ base }) => base);
+    expect('LOG-005', bases, 'base offsets of a log that began before the restart').equals([0n, 4n]);
+    const isThere = await eventually(
+      client,
+      async () => (await namesIn(disk, '.')).includes(leftover),
+      (found) => !found,
+    );
+    expect('LOG-019', isThere, 'a directory that was to be removed before the restart is there').equals(
+      false,
+    );
+
+    await client.deleteTopic(topic);
+    await eventually(
+      client,
+      async () => await namesIn(disk, '.'),
+      (names) => !names.includes(`${topic}-0`),
+    );
+    await client.createTopic(topic);
+    await fill(client, topic, { batches: 2, recordsEach: 2 });
+    const before = await served(context, topic);
+    await cluster.restart(node, 'kill');
+    await untilServed(client, topic);
+    const { offset } = await client.listOffset(topic, 0, -2n);
+    expect('CKP-021', offset, 'log start offset of the new topic after a kill').equals(0n).orStop();
+    await expectUnchanged(context, 'CKP-021', topic, before);
+  },
+});

@@ -1,0 +1,77 @@
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { defineCase } from '../../case.ts';
+import { listOffsetsBody, readListOffset } from '../../driver/data-requests.ts';
+import { fetchAsFollower } from '../support/follower-fetch.ts';
+import { absentBroker, nextLeaderEpoch } from '../support/leader-epochs.ts';
+import { special, timed } from '../support/offsets.ts';
+import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
+import { wallClock } from '../support/refusal.ts';
+import { eventually } from '../support/replicas.ts';
+
+const consumer = -1;
+const notAvailable = [errorCodes.OFFSET_NOT_AVAILABLE, -1n];
+
+export default defineCase({
+  id: 'offsets/above-the-high-watermark',
+  why: 'A consumer is told only committed offsets. A follower needs the end of the whole log.',
+  checks: ['LOF-004', 'LOF-016', 'LOF-018'],
+  since: '3.9',
+  controllers: 1,
+  apis: { Fetch: 15, ListOffsets: 7 },
+  config: puppetConfig,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const [node, topic] = [cluster.nodes[0]!, topicName()];
+    const follower = await PuppetBroker.join(context, unusedId(context));
+    await createOn(context, topic, [node, follower.id]);
+    const now = await wallClock(client);
+    for (const timestamp of [now - 2n, now - 1n, now])
+      await client.store(topic, 0, timed([timestamp]), { acks: 1 });
+    await fetchAsFollower(context, follower, { node, topic, offset: 2n });
+    const listed = async (replicaId: number, timestamp: bigint, currentLeaderEpoch = -1) => {
+      const body = listOffsetsBody(7, { topic, partition: 0, timestamp, currentLeaderEpoch });
+      const { errorCode, offset } = readListOffset(
+        await client.request('ListOffsets', 7, { ...body, replicaId }),
+        7,
+      );
+      return [errorCode, offset];
+    };
+    const expectOfAll = async (when: string): Promise<void> => {
+      expect('LOF-018', await listed(consumer, now - 1n), `the last committed record ${when}`).equals([
+        0,
+        1n,
+      ]);
+      expect('LOF-018', await listed(consumer, special.earliest), `the earliest offset ${when}`).equals([
+        0,
+        0n,
+      ]);
+      expect('LOF-018', await listed(follower.id, special.latest), `the end for a follower ${when}`).equals([
+        0,
+        3n,
+      ]);
+      expect('LOF-018', await listed(follower.id, now), `the last record for a follower ${when}`).equals([
+        0,
+        2n,
+      ]);
+    };
+
+    await expectOfAll('in the first epoch');
+    expect('LOF-004', await listed(consumer, now), 'the record that is not committed').equals([0, -1n]);
+
+    const epoch = await nextLeaderEpoch(context, topic, await absentBroker(context));
+    await eventually(
+      client,
+      async () => await listed(consumer, special.earliest, epoch),
+      ([code]) => code === 0,
+    );
+    await expectOfAll('in a new epoch');
+    for (const timestamp of [special.latest, now, now + 1n])
+      expect('LOF-016', await listed(consumer, timestamp), `timestamp ${timestamp} in a new epoch`).equals(
+        notAvailable,
+      );
+
+    await fetchAsFollower(context, follower, { node, topic, offset: 3n });
+    expect('LOF-004', await listed(consumer, now + 1n), 'a time after all records').equals([0, -1n]);
+  },
+});

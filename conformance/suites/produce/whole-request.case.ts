@@ -1,0 +1,76 @@
+import { defineCase } from '../../case.ts';
+import type { BatchSpec } from '../../wire/batch.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { batch, concat, records } from '../support/batches.ts';
+import { endOffset, wallClock } from '../support/refusal.ts';
+
+interface Row {
+  readonly first?: Uint8Array;
+  readonly second: Uint8Array;
+  readonly transactionalId?: string;
+  readonly failsAll: boolean;
+}
+
+function rows(now: bigint): Readonly<Record<string, Row>> {
+  const made = (spec: BatchSpec = {}): Uint8Array => batch(records(1, now), spec);
+  const cut = (batchLength: number): Uint8Array => made({ batchLength }).slice(0, 12 + batchLength);
+  const inTransaction = (producerId: bigint, producerEpoch: number): Uint8Array =>
+    made({ producerId, producerEpoch, baseSequence: 0, transactional: true });
+  const twoProducers = { first: inTransaction(7n, 0), transactionalId: 'two', failsAll: true };
+  return {
+    'a length of 13': { second: made({ batchLength: 13 }), failsAll: true },
+    'a length of 13 and nothing else': { second: made({ batchLength: 13 }).slice(0, 12), failsAll: true },
+    'format 3': { second: made({ magic: 3 }), failsAll: true },
+    'format −1': { second: made({ magic: -1 }), failsAll: true },
+    'format 3 and nothing else': { second: made({ magic: 3 }).slice(0, 17), failsAll: true },
+    'a transaction without an id': { second: inTransaction(7n, 0), failsAll: true },
+    'another producer id': { ...twoProducers, second: inTransaction(8n, 0) },
+    'another producer epoch': { ...twoProducers, second: inTransaction(7n, 1) },
+    'a batch that ends before its length': {
+      second: made({ batchLength: 13 }).slice(0, 11),
+      failsAll: false,
+    },
+    'a batch that ends before its format': { second: made({ magic: 3 }).slice(0, 16), failsAll: false },
+    'a batch that is shorter than its header': { second: cut(48), failsAll: false },
+    'format 3 in a second batch': { second: concat(made(), made({ magic: 3 })), failsAll: false },
+  };
+}
+
+export default defineCase({
+  id: 'produce/whole-request',
+  why: 'A producer repeats the batch of a partition that got an error, so none of them may be in the log.',
+  checks: ['PRD-035'],
+  since: '3.9',
+
+  async run({ client, cluster, expect, topicName }) {
+    const topic = topicName();
+    await client.createTopic(topic, { partitions: 2, replicas: [cluster.nodes[0]!] });
+    const now = await wallClock(client);
+    const sound = batch(records(1, now));
+    let appended = 0n;
+    for (const [what, { first = sound, second, transactionalId = null, failsAll }] of Object.entries(
+      rows(now),
+    )) {
+      const partitionData = [first, second].map((bytes, index) => ({ index, records: bytes }));
+      const body = {
+        transactionalId,
+        acks: -1,
+        timeoutMs: 15_000,
+        topicData: [{ name: topic, partitionData }],
+      };
+      const answer = await client.request('Produce', client.version('Produce', 11), body);
+      const results = (answer.responses as readonly Tree[]).flatMap(
+        (one) => one.partitionResponses as readonly Tree[],
+      );
+      const [one, other] = [0, 1].map((index) => results.find((result) => result.index === index)?.errorCode);
+      expect('PRD-035', other, `error code for ${what}`).notEquals(0);
+      expect('PRD-035', one, `error code of the partition beside ${what}`).equals(failsAll ? other : 0);
+      if (transactionalId !== null)
+        expect('PRD-035', one, `error code for ${what}`).isError('INVALID_PRODUCER_ID_MAPPING');
+      if (!failsAll) appended++;
+      const ends = [await endOffset(client, topic, 0), await endOffset(client, topic, 1)];
+      expect('PRD-035', ends, `log end offsets after ${what}`).equals([appended, 0n]).orStop();
+    }
+    await client.expectAlive();
+  },
+});

@@ -1,0 +1,44 @@
+import { defineCase } from '../../case.ts';
+import { parseBatches } from '../../wire/batch.ts';
+import { batch, contents } from '../support/batches.ts';
+import { firstAtOrAfter } from '../support/offsets.ts';
+import { wallClock } from '../support/refusal.ts';
+import { anyTime, extremes } from './extremes.ts';
+
+export default defineCase({
+  id: 'records/extreme-values',
+  why: 'A broker that writes a batch anew has to encode every length and every timestamp as the producer did.',
+  checks: ['BAT-001', 'VAL-009', 'LOF-003'],
+  since: '3.6',
+  apis: { ListOffsets: 1 },
+  axes: { codecs: ['kept', 'gzip to none', 'none to gzip'] },
+
+  async run({ client, expect, axis, topicName }) {
+    const codec = axis.codecs === 'gzip to none' ? 'gzip' : 'none';
+    const stored = axis.codecs === 'none to gzip' ? 'gzip' : 'uncompressed';
+    const topic = topicName();
+    await client.createTopic(topic, { configs: { ...anyTime, 'compression.type': stored } });
+    const all = extremes(await wallClock(client));
+
+    for (const [what, sent] of Object.entries(all)) {
+      const { errorCode, baseOffset } = await client.produce(topic, 0, batch(sent, { codec }));
+      expect('BAT-001', errorCode, `error code for ${what}`).equals(0).orStop();
+      const batches = await client.fetchAll(topic, 0, baseOffset);
+      const wanted = parseBatches(batch(sent, { baseOffset }));
+      expect('BAT-001', contents(batches), `records with ${what}`).equals(contents(wanted));
+      const flaws = batches.filter(({ error, crcValid }) => error !== undefined || !crcValid);
+      expect('BAT-001', flaws.length, `malformed batches with ${what}`).equals(0);
+      expect('VAL-009', batches[0]?.maxTimestamp, `max timestamp with ${what}`).equals(
+        wanted[0]!.maxTimestamp,
+      );
+    }
+
+    const rising = all['rising timestamps']!.map(({ timestamp }) => timestamp!);
+    for (const target of rising) {
+      const { offset, timestamp } = await client.listOffset(topic, 0, target);
+      expect('LOF-003', { offset, timestamp }, `record for the time ${target}`).equals(
+        firstAtOrAfter(rising, target),
+      );
+    }
+  },
+});

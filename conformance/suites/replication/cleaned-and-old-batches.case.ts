@@ -1,0 +1,60 @@
+import { defineCase } from '../../case.ts';
+import { parseBatches } from '../../wire/batch.ts';
+import { bytesOf, everyShape } from '../legacy/planted.ts';
+import { batch, concat, records } from '../support/batches.ts';
+import { endOf } from '../support/log-scripts.ts';
+import { puppetConfig } from '../support/puppet-broker.ts';
+import { PuppetLeader } from '../support/puppet-leader.ts';
+import { wallClock } from '../support/refusal.ts';
+import { readUpTo } from '../support/replicas.ts';
+
+/** What compaction leaves: gaps between and inside batches, a batch without records, and more offsets than one segment can hold. */
+function cleaned(now: bigint, partitionLeaderEpoch: number): Uint8Array {
+  const at = (baseOffset: bigint, lastOffsetDelta: number) => ({
+    baseOffset,
+    lastOffsetDelta,
+    partitionLeaderEpoch,
+  });
+  return concat(
+    batch([{ key: 'k', value: 'v', timestamp: now, offsetDelta: 2 }], at(25n, 4)),
+    batch([], { ...at(30n, 2), maxTimestamp: now }),
+    batch(records(2, now), { ...at(40n, 1), codec: 'gzip' }),
+    batch(records(1, now), at(2n ** 32n, 0)),
+  );
+}
+
+export default defineCase({
+  id: 'replication/cleaned-and-old-batches',
+  why: 'A new replica of an old or compacted partition gets batches that no producer could send.',
+  checks: ['REP-022', 'REP-023'],
+  since: '3.9',
+  controllers: 1,
+  needs: ['listen'],
+  apis: { Fetch: 11 },
+  config: puppetConfig,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const leader = await PuppetLeader.of(context, topicName());
+    const now = await wallClock(client);
+    const old = bytesOf(everyShape(now));
+    leader.batches = parseBatches(old);
+    leader.batchesInAnswer = 1;
+    leader.highWatermark = 9n;
+    const copied = await leader.until(({ fetchOffset }) => fetchOffset >= 19n);
+    expect('REP-022', copied?.fetchOffset, 'fetch offset after the old messages').equals(19n).orStop();
+
+    await leader.nextEpoch();
+    const first = await leader.until((one) => one.currentLeaderEpoch === leader.leaderEpoch);
+    expect('REP-023', first?.fetchOffset, 'first fetch offset in the next leader epoch').equals(9n);
+
+    const whole = concat(old, cleaned(now, leader.leaderEpoch));
+    leader.batches = parseBatches(whole);
+    const end = endOf(leader.batches);
+    leader.highWatermark = end;
+    const last = await leader.until(({ fetchOffset }) => fetchOffset >= end);
+    expect('REP-022', last?.fetchOffset, 'fetch offset after all batches').equals(end).orStop();
+    const read = await readUpTo(client, leader.topic, end);
+    expect('REP-022', concat(...read.map(({ bytes }) => bytes)), 'batches of the follower').equals(whole);
+  },
+});

@@ -1,0 +1,68 @@
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { brokerSetting } from '../support/broker-settings.ts';
+import { puppetConfig } from '../support/puppet-broker.ts';
+import { SessionLeader } from './session-leader.ts';
+
+async function expectSettings(context: CaseContext, leader: SessionLeader): Promise<void> {
+  const { cluster, expect } = context;
+  const body = leader.waiting?.body ?? {};
+  const replicaId = (body.replicaState as Tree | undefined)?.replicaId ?? body.replicaId;
+  expect('REP-025', replicaId, 'replica id').equals(cluster.nodes[0]);
+  for (const [name, sent] of [
+    ['replica.fetch.wait.max.ms', body.maxWaitMs],
+    ['replica.fetch.min.bytes', body.minBytes],
+    ['replica.fetch.response.max.bytes', body.maxBytes],
+    ['replica.fetch.max.bytes', leader.listed[0]?.partitionMaxBytes],
+  ] as const)
+    expect('REP-025', String(sent), `${name} in the Fetch`).equals(await brokerSetting(context, name));
+}
+
+export default defineCase({
+  id: 'replication/several-partitions',
+  why: 'A leader knows of a follower only what its session says, and one partition in trouble must not stop the others.',
+  checks: ['REP-016', 'REP-024', 'REP-025'],
+  since: '3.9',
+  controllers: 1,
+  needs: ['listen'],
+  apis: { Fetch: 13, DescribeConfigs: 1, DeleteTopics: 0 },
+  config: puppetConfig,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const leader = await SessionLeader.open(context);
+    const followed = async (what: string): Promise<void> => {
+      await leader.serve();
+      expect('REP-024', leader.known, `log start and fetch offsets in the session ${what}`)
+        .equals(leader.wanted)
+        .orStop();
+    };
+    const [a, b] = await leader.lead(topicName('first'), 2);
+    await followed('at the start');
+    await expectSettings(context, leader);
+
+    b!.logEndOffset = 3n;
+    await followed('after records for one partition');
+    b!.logStartOffset = 1n;
+    await followed('after a new log start offset');
+    const [c] = await leader.lead(topicName('second'), 1);
+    c!.logEndOffset = 1n;
+    await followed('with another topic');
+    await client.deleteTopic(topicName('second'));
+    leader.partitions.delete(`${topicName('second')}-0`);
+    await followed('after a topic was deleted');
+    expect('REP-016', leader.listedUnchanged, 'partitions that were listed without a change').equals([]);
+
+    a!.errorCode = errorCodes.NOT_LEADER_OR_FOLLOWER;
+    [a!.logEndOffset, b!.logEndOffset] = [4n, 5n];
+    await followed('after an error of one partition');
+    await leader.hangUp();
+    await followed('after a closed connection');
+    a!.logEndOffset = 2n;
+    await followed('after the log of the leader became shorter');
+    Object.assign(a!, { logStartOffset: 7n, logEndOffset: 8n });
+    Object.assign(b!, { logStartOffset: 6n, logEndOffset: 6n });
+    await followed('after both logs began later');
+  },
+});

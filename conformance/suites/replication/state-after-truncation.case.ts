@@ -1,0 +1,102 @@
+import { type CaseContext, defineCase } from '../../case.ts';
+import { snapshotsOf } from '../log/exact-files.ts';
+import { concat } from '../support/batches.ts';
+import { expectReplica } from '../support/derived-state.ts';
+import { expectInspected, inspected } from '../support/inspected.ts';
+import { endOf, type Log, markerBytes, scripted } from '../support/log-scripts.ts';
+import { checkpointRows, leaderEpochs, segmentsOf, textOf } from '../support/partition-directory.ts';
+import { puppetConfig } from '../support/puppet-broker.ts';
+import { PuppetLeader } from '../support/puppet-leader.ts';
+import { wallClock } from '../support/refusal.ts';
+import { eventually } from '../support/replicas.ts';
+import { segmentSetting } from '../support/segments.ts';
+
+/** The first segment has the first six batches, the second the next six. */
+const first = 'a2 i2 b1 b- i3 a- c1 b2 p1 c+ a1 d! b- i1 c2 a+ b1 c-';
+
+/** How many batches the leader of the next epoch has in common with the follower, and those that it appends. */
+const steps: readonly (readonly [kept: number, script: string, where: string])[] = [
+  [17, 'c+ b- d1 i2 d-', 'before a marker'],
+  [12, 'b+ a- i1 c1 p2 c- a1 a-', 'at the start of a segment'],
+  [13, 'i3 a+ d2 d-', 'at the start of an epoch'],
+  [4, 'a- b1 i2 b- p1 a1 c1 a+ c-', 'in the first segment'],
+  [0, 'b1 i2 a1 b- a- p1 i1 c1 p2 c-', 'at the start of the log'],
+];
+
+/** Lets the follower copy this log and learn that it is committed, and compares its state and its segments with it. */
+async function follow(context: CaseContext, leader: PuppetLeader, log: Log, what: string): Promise<void> {
+  const { client, cluster, expect } = context;
+  const [topic, end] = [leader.topic, endOf(log)];
+  leader.batches = log;
+  leader.highWatermark = end;
+  const isAtEnd = async () =>
+    await leader.until((one) => one.fetchOffset === end && one.currentLeaderEpoch === leader.leaderEpoch);
+  await isAtEnd();
+  const position = await isAtEnd();
+  expect('REP-019', [position?.fetchOffset, position?.lastFetchedEpoch], `position ${what}`)
+    .equals([end, log.at(-1)?.partitionLeaderEpoch ?? -1])
+    .orStop();
+
+  const { logStartOffset } = leader;
+  const connection = await client.connect(cluster.nodes[0]!);
+  await expectReplica(context, 'REP-019', { topic, log, what, connection, logStartOffset });
+  const segments = await segmentsOf(cluster.disk(cluster.nodes[0]!), topic);
+  const stored = segments.flatMap(({ stream }) => stream.batches.map(({ bytes }) => bytes));
+  expect('REP-020', concat(...stored), `bytes of the segments ${what}`).equals(
+    concat(...log.map(({ bytes }) => bytes)),
+  );
+  const behind = [...segments.map(({ base }) => base), ...(await snapshotsOf(context, topic))].filter(
+    (at) => at > end,
+  );
+  expect('REP-020', behind, `segments and snapshots behind the end ${what}`).equals([]);
+  const lateEpochs = async (): Promise<string[][]> => {
+    const text = await textOf(cluster.disk(cluster.nodes[0]!), `${topic}-0/${leaderEpochs}`);
+    return (checkpointRows(text, 2) ?? []).filter(([, start]) => Number(start) >= end);
+  };
+  const late = await eventually(client, lateEpochs, ({ length }) => length === 0);
+  expect('LEC-002', late, `leader epochs behind the end ${what}`).equals([]);
+}
+
+export default defineCase({
+  id: 'replication/state-after-truncation',
+  why: 'A follower that is elected after a truncation must not know a producer or a transaction by the batches that it has removed.',
+  checks: ['REP-019', 'REP-020', 'LEC-002', ...inspected],
+  since: '3.9',
+  controllers: 1,
+  needs: ['listen', 'disk', 'lifecycle'],
+  apis: { Fetch: 11, DescribeProducers: 0 },
+  config: puppetConfig,
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, topicName, untestable } = context;
+    const topic = topicName();
+    const size =
+      (await segmentSetting(client, topic, 10 * markerBytes)) ??
+      untestable('the subject rejects small segments');
+    const configs = { ...size, 'index.interval.bytes': '100', 'segment.index.bytes': '1024' };
+    const leader = await PuppetLeader.of(context, topic, configs);
+    leader.batchesInAnswer = 1;
+    const now = await wallClock(client);
+    let log = scripted([], first, { now, leaderEpoch: 0 });
+    await follow(context, leader, log, 'of the first copy');
+
+    for (const [kept, script, where] of steps) {
+      await leader.nextEpoch();
+      await follow(context, leader, log.slice(0, kept), `after a truncation ${where}`);
+      log = scripted(log.slice(0, kept), script, { now, leaderEpoch: leader.leaderEpoch });
+      await follow(context, leader, log, `with new batches ${where}`);
+    }
+
+    await leader.nextEpoch();
+    leader.logStartOffset = endOf(log) + 21n;
+    const later = scripted(log, 'p3 p3 p3 p3 p3 p3 p2 p3 d1 a1 d- p1', {
+      now,
+      leaderEpoch: leader.leaderEpoch,
+    });
+    await follow(context, leader, later.slice(log.length + 7), 'after the log began anew inside a batch');
+
+    await cluster.stop(cluster.nodes[0]!, 'clean');
+    await expectInspected(context, cluster.disk(cluster.nodes[0]!), [topic], 'of the follower');
+  },
+});

@@ -1,0 +1,88 @@
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { defineCase } from '../../case.ts';
+import type { BatchSpec } from '../../wire/batch.ts';
+import { message } from '../legacy/messages.ts';
+import { batch, concat } from '../support/batches.ts';
+import { brokerSetting } from '../support/broker-settings.ts';
+import { puppetConfig } from '../support/puppet-broker.ts';
+import { PuppetLeader } from '../support/puppet-leader.ts';
+
+const next = (spec: BatchSpec = {}, count = 1): Uint8Array =>
+  batch(new Array(count).fill({ value: 'next' }), { baseOffset: 2n, partitionLeaderEpoch: 0, ...spec });
+
+/** The follower has the offsets 0 and 1. */
+const damaged: Readonly<Record<string, Uint8Array>> = {
+  'a wrong checksum': next({ crc: 1 }),
+  'an old message with a wrong checksum': message(1, { offset: 2n, value: 'next', crc: 1 }),
+  'format 3': next({ magic: 3 }),
+  'format −1': next({ magic: -1 }),
+  'a length of 13': next({ batchLength: 13 }),
+  'a length below that of a header': next({ batchLength: 48 }).slice(0, 60),
+  'an offset that it has': next({ baseOffset: 1n }),
+  'offsets across its end': next({ baseOffset: 1n }, 3),
+  'only a part of a batch': next().slice(0, -1),
+};
+
+const passingErrors = ['NOT_LEADER_OR_FOLLOWER', 'UNKNOWN_LEADER_EPOCH', 'KAFKA_STORAGE_ERROR'] as const;
+
+export default defineCase({
+  id: 'replication/wrong-answers',
+  why: 'One wrong answer of a leader must neither reach the log of a follower nor end the replication.',
+  checks: ['REP-004', 'REP-012', 'REP-021'],
+  since: '3.9',
+  controllers: 1,
+  needs: ['listen'],
+  apis: { Fetch: 11 },
+  config: puppetConfig,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const leader = await PuppetLeader.of(context, topicName());
+    leader.epochs = [0, 0];
+    await leader.until(({ fetchOffset }) => fetchOffset === 2n);
+    const known = async (): Promise<bigint[]> => {
+      const { logStartOffset, highWatermark } = await client.fetch(leader.topic, 0, 2n, { maxWaitMs: 0 });
+      return [logStartOffset, highWatermark];
+    };
+
+    const backoffMs = Number((await brokerSetting(context, 'replica.fetch.backoff.ms')) ?? 0);
+    for (const error of passingErrors) {
+      const before = await client.now();
+      await leader.answerWith({ errorCode: errorCodes[error], records: next(), highWatermark: 2n });
+      const position = await leader.until(() => true);
+      const waitedMs = (await client.now()).monotonicMs - before.monotonicMs;
+      expect('REP-021', [position?.fetchOffset, ...(await known())], `offsets after ${error}`).equals([
+        2n,
+        0n,
+        0n,
+      ]);
+      expect('REP-021', waitedMs, `milliseconds until the Fetch after ${error}`).atLeast(0.9 * backoffMs);
+    }
+
+    for (const [logStartOffset, highWatermark, wanted] of [
+      [1n, 1n, [1n, 1n]],
+      [0n, 9n, [1n, 2n]],
+    ] as const) {
+      await leader.answerWith({ logStartOffset, highWatermark });
+      await leader.until(() => true);
+      const what = `log start offset and high watermark after an answer with ${logStartOffset} and ${highWatermark}`;
+      expect('REP-012', await known(), what).equals(wanted);
+    }
+
+    leader.highWatermark = 2n;
+    for (const [what, records] of Object.entries(damaged)) {
+      await leader.answerWith({ records });
+      // An Apache follower gives up a partition with wrong offsets until the next leader epoch.
+      await leader.nextEpoch();
+      const position = await leader.until((one) => one.currentLeaderEpoch === leader.leaderEpoch);
+      expect('REP-004', position?.fetchOffset, `fetch offset after ${what}`).equals(2n).orStop();
+    }
+
+    await leader.answerWith({ records: concat(next(), next({ baseOffset: 3n }).slice(0, 20)) });
+    const position = await leader.until(() => true);
+    expect('REP-004', position?.fetchOffset, 'fetch offset after a batch and a part of the next').oneOf([
+      2n,
+      3n,
+    ]);
+  },
+});

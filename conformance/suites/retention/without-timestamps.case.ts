@@ -1,0 +1,26 @@
+import { defineCase } from '../../case.ts';
+import { sizedBatch } from '../support/batches.ts';
+import { afterRetention, batchBytesOf, createSegmented, dayMs, earliest } from './looks.ts';
+
+const shortMs = 500;
+
+export default defineCase({
+  id: 'retention/without-timestamps',
+  why: 'The timestamp −1 means that a record has none, and not that it is from 1969.',
+  checks: ['RET-014'],
+  waitsFor: ['retention'],
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const [long, short] = [topicName('long'), topicName('short')];
+    await createSegmented(context, long, { 'retention.ms': String(dayMs) });
+    await createSegmented(context, short, { 'retention.ms': String(shortMs) });
+    const bytes = sizedBatch(await batchBytesOf(context), -1n);
+    for (const topic of [long, long, short, short]) await client.store(topic, 0, bytes);
+
+    await client.sleep(2 * shortMs);
+    await afterRetention(context, 'age');
+    expect('RET-014', await earliest(context, long), 'earliest offset with a retention of a day').equals(0n);
+    expect('RET-014', await earliest(context, short), `earliest offset with ${shortMs} ms`).atLeast(1n);
+  },
+});
