@@ -134,6 +134,21 @@ export const storage: Readonly<Record<string, Picture>> = {
     }),
     legend: { red: 'below the log start offset 150', yellow: 'beyond retention.bytes=1200', green: 'kept' },
   },
+  tiered: {
+    title: 'The remote tier has the segments 0 to 15, the disk has 15 and 20, and the log begins at offset 0',
+    drawing: logs({
+      head: ['segment', 0, 5, 10, 15, '20, active'],
+      rows: [
+        ['remote tier', ...cells('blue', '0–4', '5–9', '10–14', '15–19')],
+        ['disk', ...cells('absent', '', '', ''), ...cells('green', '15–19'), ...cells('yellow', '20–22')],
+      ],
+      marks: [
+        [0, 'log start\noffset 0'],
+        [3, 'local log start\noffset 15'],
+      ],
+    }),
+    legend: { blue: 'copy', green: 'copied, kept by the local retention', yellow: 'not copied yet' },
+  },
   compaction: {
     title:
       'A cleaning removes the records whose key has a later offset in the offset map, and moves no record',
