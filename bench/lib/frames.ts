@@ -1,9 +1,9 @@
 /**
- * Builds Produce requests for the raw client, with the runner's codec.
+ * Builds Produce and Fetch requests for the raw client, with the runner's codec.
  *
  * Shape   `produceFrame` returns a whole frame with its length; `acknowledged` sends one and reads the error code of every
  *         partition.
- * Units   values have 100 bytes.
+ * Units   values have 100 bytes, unless `valueBytes` is given.
  * Errors  a rejected batch ends the benchmark.
  */
 import type { RawClient } from '../../conformance/clients/raw-client.ts';
@@ -13,14 +13,15 @@ import { decodeResponse, encodeRequest } from '../../conformance/wire/request.ts
 import type { Tree } from '../../conformance/wire/tree.ts';
 
 const version = 9;
+const fetchVersion = 11;
 
 /** One request that writes to the partitions 0 to `partitions`, exclusive. */
 export function produceFrame(
   topic: string,
-  size: { readonly partitions: number; readonly recordsEach: number },
+  size: { readonly partitions: number; readonly recordsEach: number; readonly valueBytes?: number },
 ): Uint8Array {
   const now = BigInt(Date.now());
-  const value = Uint8Array.from({ length: 100 }, (_, at) => 97 + (at % 26));
+  const value = Uint8Array.from({ length: size.valueBytes ?? 100 }, (_, at) => 97 + (at % 26));
   const records = Array.from({ length: size.recordsEach }, () => ({ key: null, value, timestamp: now }));
   const batch = buildBatch({ records });
   const partitionData = Array.from({ length: size.partitions }, (_, index) => ({ index, records: batch }));
@@ -30,7 +31,28 @@ export function produceFrame(
     timeoutMs: 30_000,
     topicData: [{ name: topic, partitionData }],
   };
-  const request = encodeRequest('Produce', version, body, { correlationId: 1, clientId: 'bench' });
+  return frameOf('Produce', version, body);
+}
+
+/** One request for partition 0, which does not wait for records. */
+export function fetchFrame(topic: string, offset: number, maxBytes: number): Uint8Array {
+  const asked = { partition: 0, currentLeaderEpoch: -1, fetchOffset: BigInt(offset), logStartOffset: -1n };
+  return frameOf('Fetch', fetchVersion, {
+    replicaId: -1,
+    maxWaitMs: 0,
+    minBytes: 0,
+    maxBytes,
+    isolationLevel: 0,
+    sessionId: 0,
+    sessionEpoch: -1,
+    topics: [{ topic, partitions: [{ ...asked, partitionMaxBytes: maxBytes }] }],
+    forgottenTopicsData: [],
+    rackId: '',
+  });
+}
+
+function frameOf(api: string, apiVersion: number, body: Tree): Uint8Array {
+  const request = encodeRequest(api, apiVersion, body, { correlationId: 1, clientId: 'bench' });
   const length = new Uint8Array(4);
   new DataView(length.buffer).setInt32(0, request.length);
   return joinBytes([length, request]);
@@ -44,4 +66,12 @@ export async function acknowledged(client: RawClient, frame: Uint8Array): Promis
       if (errorCode !== 0) throw new Error(`partition ${index} answered Produce with error ${errorCode}`);
     }
   }
+}
+
+/** Sends the frame of a Fetch once and checks that its answer has records. */
+export async function fetched(client: RawClient, frame: Uint8Array): Promise<void> {
+  const { body } = decodeResponse('Fetch', fetchVersion, await client.exchange(frame.subarray(4)));
+  const { errorCode, records } = ((body.responses as Tree[])[0]!.partitions as Tree[])[0]!;
+  if (!(records as Uint8Array | null)?.length)
+    throw new Error(`a Fetch had no records, and the error ${errorCode}`);
 }

@@ -16,6 +16,7 @@ const titles = [
   'Consumer groups',
   'Storage',
   'Lookups against the number of segments',
+  'Tiered storage',
   'Codec',
   'Failover of the active controller',
   'One change of the metadata',
