@@ -5,7 +5,7 @@
  * Units   epochs are numbers, offsets bigint.
  * Errors  `SubjectUnavailable` if a toolchain is missing; `OperationFailed` if an operation fails.
  */
-import type { NodeDisk } from '../../conformance/driver/cluster.ts';
+import type { NodeDisk, RemoteObjects } from '../../conformance/driver/cluster.ts';
 import { deadlinesOf } from '../../conformance/driver/deadlines.ts';
 import { KafkaClient } from '../../conformance/driver/kafka-client.ts';
 import { makeCluster } from '../../conformance/driver/node-control.ts';
@@ -85,6 +85,11 @@ export class Partner {
   /** The files of the node. */
   get disk(): NodeDisk {
     return this.#cluster().disk(this.#node);
+  }
+
+  /** The objects of its remote tier. */
+  get remote(): RemoteObjects {
+    return this.#cluster().remote;
   }
 
   /** Starts the node, if it is not up. */

@@ -17,6 +17,10 @@ import propertiesOnePartition from '../properties/one-partition.property.ts';
 import propertiesReplicatedCoordinatorsWithFaults from '../properties/replicated-coordinators-with-faults.property.ts';
 import propertiesReplicatedPartitionWithFaults from '../properties/replicated-partition-with-faults.property.ts';
 import propertiesReplicatedPartition from '../properties/replicated-partition.property.ts';
+import propertiesTieredPartitionWithFaults from '../properties/tiered-partition-with-faults.property.ts';
+import propertiesTieredPartition from '../properties/tiered-partition.property.ts';
+import propertiesTieredReplicasWithFaults from '../properties/tiered-replicas-with-faults.property.ts';
+import propertiesTieredReplicas from '../properties/tiered-replicas.property.ts';
 import propertiesTopicsWithFaults from '../properties/topics-with-faults.property.ts';
 import propertiesTopics from '../properties/topics.property.ts';
 import propertiesTransactionsWithFaults from '../properties/transactions-with-faults.property.ts';
@@ -806,6 +810,7 @@ import tieredLookupByTime from './tiered/lookup-by-time.case.ts';
 import tieredMetadataTopic from './tiered/metadata-topic.case.ts';
 import tieredMissingObject from './tiered/missing-object.case.ts';
 import tieredNewLeader from './tiered/new-leader.case.ts';
+import tieredNewReplicaProducers from './tiered/new-replica-producers.case.ts';
 import tieredNewReplica from './tiered/new-replica.case.ts';
 import tieredOneSegment from './tiered/one-segment.case.ts';
 import tieredOpenTransaction from './tiered/open-transaction.case.ts';
@@ -820,6 +825,8 @@ import tieredRetentionByTime from './tiered/retention-by-time.case.ts';
 import tieredSameName from './tiered/same-name.case.ts';
 import tieredSettings from './tiered/settings.case.ts';
 import tieredSeveralPartitions from './tiered/several-partitions.case.ts';
+import tieredShortenedObject from './tiered/shortened-object.case.ts';
+import tieredTieredAgain from './tiered/tiered-again.case.ts';
 import tieredTurnedOff from './tiered/turned-off.case.ts';
 import tieredUncleanElection from './tiered/unclean-election.case.ts';
 import tieredUnwritableTier from './tiered/unwritable-tier.case.ts';
@@ -900,6 +907,10 @@ export const cases: readonly CaseDefinition[] = [
   propertiesReplicatedCoordinatorsWithFaults,
   propertiesReplicatedPartitionWithFaults,
   propertiesReplicatedPartition,
+  propertiesTieredPartitionWithFaults,
+  propertiesTieredPartition,
+  propertiesTieredReplicasWithFaults,
+  propertiesTieredReplicas,
   propertiesTopicsWithFaults,
   propertiesTopics,
   propertiesTransactionsWithFaults,
@@ -1689,6 +1700,7 @@ export const cases: readonly CaseDefinition[] = [
   tieredMetadataTopic,
   tieredMissingObject,
   tieredNewLeader,
+  tieredNewReplicaProducers,
   tieredNewReplica,
   tieredOneSegment,
   tieredOpenTransaction,
@@ -1703,6 +1715,8 @@ export const cases: readonly CaseDefinition[] = [
   tieredSameName,
   tieredSettings,
   tieredSeveralPartitions,
+  tieredShortenedObject,
+  tieredTieredAgain,
   tieredTurnedOff,
   tieredUncleanElection,
   tieredUnwritableTier,

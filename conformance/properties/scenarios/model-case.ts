@@ -15,7 +15,7 @@ const mostAttempts = 150;
 const lastStepMs = 100_000;
 
 function factsOf(model: Model, withFaults: boolean): Omit<CaseDefinition, 'id' | 'run'> {
-  const { why, checks, apis, since, nodes, waitsFor, faults } = model;
+  const { why, checks, apis, since, nodes, needs, waitsFor, faults } = model;
   return {
     why,
     apis,
@@ -24,7 +24,8 @@ function factsOf(model: Model, withFaults: boolean): Omit<CaseDefinition, 'id' |
     ...(since === undefined ? {} : { since }),
     ...(nodes === undefined ? {} : { nodes }),
     ...(waitsFor === undefined ? {} : { waitsFor }),
-    ...(withFaults ? { needs: ['lifecycle', 'crash'], destructive: true } : {}),
+    ...(needs === undefined ? {} : { needs }),
+    ...(withFaults ? { needs: [...(needs ?? []), 'lifecycle', 'crash'], destructive: true } : {}),
   };
 }
 

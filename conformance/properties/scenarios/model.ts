@@ -45,7 +45,7 @@ export interface StepKind<State> {
 export type StepKinds<State> = Readonly<Record<string, StepKind<State>>>;
 
 export interface Model<State = unknown>
-  extends Pick<CaseDefinition, 'why' | 'checks' | 'since' | 'nodes' | 'waitsFor'> {
+  extends Pick<CaseDefinition, 'why' | 'checks' | 'since' | 'nodes' | 'needs' | 'waitsFor'> {
   readonly name: string;
   readonly apis: Readonly<Record<string, number>>;
   /** Two correct brokers may answer the same steps differently, so that `ktck compare` leaves it out. */

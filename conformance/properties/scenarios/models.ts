@@ -11,6 +11,8 @@ import { oneGroup } from '../models/one-group.ts';
 import { onePartition } from '../models/one-partition.ts';
 import { replicatedCoordinators } from '../models/replicated-coordinators.ts';
 import { replicatedPartition } from '../models/replicated-partition.ts';
+import { tieredPartition } from '../models/tiered-partition.ts';
+import { tieredReplicas } from '../models/tiered-replicas.ts';
 import { topics } from '../models/topics.ts';
 import { transactions } from '../models/transactions.ts';
 import { kindsOf, type Model, stepField } from './model.ts';
@@ -29,6 +31,8 @@ export const models: readonly Model[] = [
   fetchSessions,
   replicatedPartition,
   replicatedCoordinators,
+  tieredPartition,
+  tieredReplicas,
 ];
 
 /** Far more than a shortened scenario has. */

@@ -1,0 +1,312 @@
+/**
+ * Producers, some with transactions, write a tiered partition while its segments move to the remote tier, and consumers read it anywhere.
+ *
+ * Shape   it keeps clear of the known faults of Apache Kafka: it adds no replica, never turns tiering off, and damages no object.
+ * Units   a place is thousandths of the records from the log start offset on.
+ */
+import { errorName } from '../../../spec/protocol/errors.ts';
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import { deleteRecords } from '../../suites/retention/deleting.ts';
+import { special, untilServed } from '../../suites/support/offsets.ts';
+import { fetchCommitted } from '../../suites/tiered/committed-rows.ts';
+import { type Row, rowsOf } from '../../suites/tiered/rows.ts';
+import { isRetriableError } from '../../suites/tiered/tier.ts';
+import { TieredTopic, type Writing } from '../../suites/tiered/tiered-topic.ts';
+import { transactionApis } from '../../suites/transactions/producers.ts';
+import { parseBatches } from '../../wire/batch.ts';
+import { between, oneOf } from '../scenarios/fields.ts';
+import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
+import {
+  endVersion,
+  prepareRestart,
+  produceVersion,
+  type Transaction,
+  TransactionalWriter,
+} from './transactional-writer.ts';
+
+/** No segment has more batches with records. */
+const batchesPerSegment = 5;
+
+interface Stored {
+  readonly offset: bigint;
+  readonly timestamp: bigint;
+  readonly beginsBatch: boolean;
+  readonly transaction: Transaction | undefined;
+}
+
+export interface TieredState {
+  readonly stage: Stage;
+  readonly topic: TieredTopic;
+  readonly writers: readonly TransactionalWriter[];
+  /** All records, also deleted ones. The offsets between them are markers. */
+  readonly log: Stored[];
+  start: bigint;
+}
+
+const place = between(0, 999);
+const producer = between(0, 1);
+/** Timestamps are a second apart, and a batch may be older than those before it. */
+const content = { batches: between(1, 4), recordsEach: between(1, 2), olderBy: oneOf(0, 0, 3, 20) };
+const reading = { place, maxBytes: oneOf(1_048_576, 1, 450), version: between(4, 12) };
+
+const remaining = ({ log, start }: TieredState): Stored[] => log.filter(({ offset }) => offset >= start);
+
+/** The remaining records below the first open transaction. */
+function stable(state: TieredState): Stored[] {
+  const firstOpen = state.log.find(({ transaction }) => transaction?.result === 'open');
+  return remaining(state).filter(({ offset }) => firstOpen === undefined || offset < firstOpen.offset);
+}
+
+const at = (records: readonly Stored[], thousandths: number): Stored | undefined =>
+  records[Math.floor((records.length * thousandths) / 1_000)];
+
+const writingOf = ({ topic }: TieredState, step: { recordsEach: number; olderBy: number }): Writing => ({
+  recordsEach: step.recordsEach,
+  timestampOf: (index) => topic.timestampOf(index - step.olderBy),
+});
+
+function noteStored(
+  state: TieredState,
+  bytes: Uint8Array,
+  baseOffset: bigint,
+  transaction?: Transaction,
+): void {
+  state.topic.noteStored(bytes, baseOffset);
+  for (const { offset, timestamp } of parseBatches(bytes)[0]!.records)
+    state.log.push({ offset: baseOffset + offset, timestamp, beginsBatch: offset === 0n, transaction });
+}
+
+const write = stepKind(8, content, async (state: TieredState, step) => {
+  const { stage, topic } = state;
+  for (let done = 0; done < step.batches; done++) {
+    const bytes = topic.nextBatch(writingOf(state, step));
+    noteStored(state, bytes, (await stage.client.store(topic.name, 0, bytes)).baseOffset);
+  }
+});
+
+const writeInTransaction = stepKind(
+  5,
+  { ...content, producer, version: produceVersion },
+  async (state: TieredState, step) => {
+    const writer = state.writers[step.producer]!;
+    for (let done = 0; done < step.batches; done++) {
+      const bytes = state.topic.nextBatch(writingOf(state, step));
+      const records = parseBatches(bytes)[0]!.records.map(({ key, value, timestamp, headers }) => ({
+        key,
+        value,
+        timestamp,
+        headers,
+      }));
+      noteStored(state, bytes, await writer.write(0, records, step.version), writer.begin());
+    }
+  },
+);
+
+const endTransaction = stepKind(
+  6,
+  { producer, commit: oneOf(false, true), version: endVersion },
+  async ({ writers }: TieredState, step) => {
+    await writers[step.producer]!.end(step.commit, step.version);
+    await writers[step.producer]!.untilCompleted();
+  },
+);
+
+/** Waits for the records that are certain to be in closed segments below the last stable offset. */
+async function untilRemote(state: TieredState): Promise<void> {
+  const last = stable(state)
+    .filter(({ beginsBatch }) => beginsBatch)
+    .at(-batchesPerSegment - 1);
+  if (last) await state.topic.untilRemote(last.offset + 1n);
+}
+
+const optionsOf = (
+  { stage }: TieredState,
+  step: { maxBytes: number; version: number },
+): { partitionMaxBytes: number; version: number } => ({
+  partitionMaxBytes: step.maxBytes,
+  version: stage.version('Fetch', step.version),
+});
+
+const fetch = stepKind(6, reading, async (state: TieredState, step) => {
+  const { stage, topic } = state;
+  const from = at(remaining(state), step.place)?.offset;
+  if (from === undefined) return;
+  const options = optionsOf(state, step);
+  // A new leader may have a lower high watermark at first.
+  const answer = await stage.eventually(
+    async () => await topic.fetch(from, options),
+    ({ errorCode, highWatermark }) => errorCode !== 0 || highWatermark > from,
+  );
+  stage.check('TIR-022', `the error code at offset ${from}`, errorName(answer.errorCode), 'NONE');
+  const rows = rowsOf(answer.batches).filter(({ offset }) => offset >= from);
+  stage.check(
+    'TIR-020',
+    `the records from offset ${from}`,
+    rows,
+    topic.written(from).slice(0, rows.length || 1),
+  );
+  if (options.version >= 5)
+    stage.check('TIR-021', 'the log start offset', answer.logStartOffset, state.start);
+});
+
+/** Returns where a consumer goes on. */
+async function checkCommitted(state: TieredState, from: bigint, options = {}): Promise<bigint> {
+  const { stage, topic } = state;
+  const { errorCode, served, delivered, next } = await stage.eventually(
+    async () => await fetchCommitted(topic, from, options),
+    (answer) => answer.errorCode !== 0 || answer.next > from,
+  );
+  stage.check('TIR-022', `the error code at offset ${from}`, errorName(errorCode), 'NONE');
+  stage.check(
+    'TIR-020',
+    `the records from offset ${from}`,
+    served,
+    topic.written(from).slice(0, served.length || 1),
+  );
+  const visible = stable(state).filter(({ transaction }) => transaction?.result !== 'aborted');
+  const offsetsOf = (records: readonly (Row | Stored)[]): bigint[] => records.map(({ offset }) => offset);
+  const expected = offsetsOf(visible).filter((offset) => offset >= from && offset < next);
+  stage.check(
+    'TIR-026',
+    `the offsets that a consumer delivers from ${from} on`,
+    offsetsOf(delivered),
+    expected,
+  );
+  return next;
+}
+
+const fetchCommittedAt = stepKind(5, reading, async (state: TieredState, step) => {
+  const from = at(stable(state), step.place)?.offset;
+  if (from !== undefined) await checkCommitted(state, from, optionsOf(state, step));
+});
+
+/** A marker has the time of its broker, which is later than all times of the model, so a lookup may stop at one. */
+async function checkLookup(state: TieredState, time: bigint): Promise<void> {
+  const { stage, topic, log, start } = state;
+  const records = remaining(state);
+  const expected = records.find(({ timestamp }) => timestamp >= time)?.offset;
+  // Apache Kafka searches only the first local segment with such a time, also if that time is of a deleted record or marker.
+  const deleted = log.filter(({ offset }) => offset < start);
+  const mayMiss = BigInt(deleted.length) < start || deleted.some(({ timestamp }) => timestamp >= time);
+  if (expected === undefined || mayMiss) return;
+  const isEarlierMarker = (offset: bigint | string): boolean =>
+    typeof offset === 'bigint' &&
+    offset >= start &&
+    offset < expected &&
+    !records.some((record) => record.offset === offset);
+  const found = await stage.eventually(
+    async () => await topic.offset(time),
+    (offset) => offset !== -1n,
+  );
+  stage.check('TIR-031', `the offset for time ${time}`, isEarlierMarker(found) ? expected : found, expected);
+}
+
+const listTime = stepKind(5, { place, laterMs: oneOf(0, 1, -1) }, async (state: TieredState, step) => {
+  const record = at(remaining(state), step.place);
+  if (record) await checkLookup(state, record.timestamp + BigInt(step.laterMs));
+});
+
+async function checkEnds(
+  { stage, topic, log, start }: TieredState,
+  requirement: RequirementId,
+): Promise<void> {
+  stage.check(requirement, 'the log start offset', await topic.offset(special.earliest), start);
+  const end = (log.at(-1)?.offset ?? -1n) + 1n;
+  const latest = await topic.untilOffset(special.latest, end);
+  // Markers may follow the last record.
+  stage.check(
+    'TIR-028',
+    'the end of the records',
+    typeof latest === 'bigint' && latest > end ? end : latest,
+    end,
+  );
+}
+
+async function deleteBefore(state: TieredState, offset: bigint): Promise<void> {
+  const { stage, topic } = state;
+  const { errorCode } = await stage.eventually(
+    async () => await deleteRecords(stage.client, topic.name, offset),
+    (answer) => !isRetriableError(answer.errorCode),
+  );
+  stage.check('TIR-014', `the error code of DeleteRecords to ${offset}`, errorCode, 0);
+  state.start = offset;
+}
+
+const trim = stepKind(2, { place: between(0, 400) }, async (state: TieredState, step) => {
+  const { stage, topic } = state;
+  const offset = at(stable(state), step.place)?.offset ?? 0n;
+  if (offset <= state.start) return;
+  await checkEnds(state, 'TIR-028');
+  await deleteBefore(state, offset);
+  await checkEnds(state, 'TIR-014');
+  stage.check(
+    'TIR-014',
+    'the error code below the log start offset',
+    (await topic.fetch(offset - 1n)).errorCode,
+    1,
+  );
+});
+
+/** Reads all records. */
+export async function verify(state: TieredState, requirement: RequirementId): Promise<void> {
+  const { stage, topic, start } = state;
+  await checkEnds(state, requirement);
+  stage.check(requirement, 'all records', await topic.read(start), topic.written(start));
+}
+
+const restart = stepKind(2, { how: oneOf('clean', 'kill') }, async (state: TieredState, step) => {
+  const { stage, topic, writers, start } = state;
+  const { client, cluster } = stage;
+  await prepareRestart(writers);
+  await cluster.restart(await client.leaderOf(topic.name), step.how);
+  await untilServed(client, topic.name);
+  // A kill may lose a log start offset that no checkpoint has yet.
+  if (step.how === 'kill' && start > 0n) await deleteBefore(state, start);
+  await verify(state, 'TIR-039');
+});
+
+export async function beginTiered(stage: Stage, replicas?: readonly number[]): Promise<TieredState> {
+  const topic = await TieredTopic.create(stage, { configs: stage.durable, ...(replicas && { replicas }) });
+  const writers = [];
+  for (const name of ['p0', 'p1']) writers.push(await TransactionalWriter.open(stage, topic.name, name));
+  return { stage, topic, writers, log: [], start: 0n };
+}
+
+export const tieredPartition: Model<TieredState> = {
+  name: 'tiered-partition',
+  why: 'A tiered partition returns exactly its records, by offset and by time, wherever the boundary between the tiers is.',
+  checks: ['TIR-020', 'TIR-014', 'TIR-021', 'TIR-022', 'TIR-026', 'TIR-028', 'TIR-031', 'TXN-005', 'TXN-006'],
+  apis: { ...transactionApis, Produce: 3, Fetch: 4, ListOffsets: 1, DeleteRecords: 0 },
+  since: '3.9',
+  needs: ['remote'],
+  hasFreeAnswers: true,
+  steps: {
+    write,
+    'write-in-transaction': writeInTransaction,
+    'end-transaction': endTransaction,
+    'wait-for-remote': stepKind(3, {}, untilRemote),
+    fetch,
+    'fetch-committed': fetchCommittedAt,
+    'list-time': listTime,
+    'list-ends': stepKind(2, {}, async (state: TieredState) => await checkEnds(state, 'TIR-028')),
+    'delete-records': trim,
+  },
+  faults: { checks: ['TIR-039', 'TXN-011'], steps: { restart } },
+
+  begin: async (stage) => await beginTiered(stage),
+
+  /** With as many records as possible in the remote tier, it reads all of them in every way. */
+  async end(state) {
+    for (const writer of state.writers) {
+      await writer.end(false);
+      await writer.untilCompleted();
+    }
+    await untilRemote(state);
+    await verify(state, 'TIR-020');
+    const records = remaining(state);
+    let next = state.start;
+    for (const { offset } of records) if (offset >= next) next = await checkCommitted(state, offset);
+    for (const { timestamp } of records.filter((_, index) => index % 4 === 0))
+      await checkLookup(state, timestamp);
+  },
+};

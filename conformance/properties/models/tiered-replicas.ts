@@ -1,0 +1,49 @@
+/**
+ * The model of a tiered partition on three brokers, whose leader changes.
+ *
+ * Shape   nothing is written while a broker is lost. So no follower has to begin at the leader's local log start offset, where Apache Kafka
+ *         has a known fault.
+ */
+import { Partition } from '../../suites/guarantees/partition-requests.ts';
+import { between } from '../scenarios/fields.ts';
+import { type Model, stepKind } from '../scenarios/model.ts';
+import { Failover, follower } from './failover.ts';
+import { beginTiered, type TieredState, tieredPartition, verify } from './tiered-partition.ts';
+import { prepareRestart } from './transactional-writer.ts';
+
+interface State extends TieredState {
+  readonly failover: Failover;
+}
+
+const moveLeader = stepKind(3, { to: between(0, 1) }, async (state: State, step) => {
+  const { failover, topic } = state;
+  await failover.move(new Partition(failover.brokers, topic.name), follower(step.to));
+  await verify(state, 'TIR-020');
+});
+
+const killLeader = stepKind(1, {}, async (state: State) => {
+  const { stage, failover, topic, writers } = state;
+  await prepareRestart(writers);
+  await failover.lose(await stage.client.leaderOf(topic.name), 'kill');
+  await verify(state, 'TIR-020');
+  await failover.regain();
+});
+
+export const tieredReplicas: Model<State> = {
+  ...tieredPartition,
+  name: 'tiered-replicas',
+  why: 'Every leader of a tiered partition returns exactly its records, whichever broker has copied them.',
+  nodes: 3,
+  steps: { ...tieredPartition.steps, 'move-leader': moveLeader },
+  faults: {
+    checks: [...tieredPartition.faults!.checks, 'GUA-009'],
+    steps: { 'kill-leader': killLeader },
+  },
+
+  async begin(stage) {
+    const state = await beginTiered(stage, stage.cluster.nodes.slice(0, 3));
+    return { ...state, failover: new Failover(stage, [state.topic.name]) };
+  },
+
+  restore: async ({ failover }) => await failover.regain(),
+};

@@ -1,0 +1,4 @@
+import { tieredReplicas } from './models/tiered-replicas.ts';
+import { drawnCaseWithFaults } from './scenarios/model-case.ts';
+
+export default drawnCaseWithFaults(tieredReplicas);

@@ -1,0 +1,121 @@
+/**
+ * Goal    a known fault excuses its own failure on its own releases of Apache Kafka and nothing else, and every format shows it.
+ * Method  each recorded fault, with results that are made from its record as the runner makes them.
+ */
+import { Ajv2020 } from 'ajv/dist/2020.js';
+import { describe, expect, test } from 'vitest';
+import challengeSchema from '../../spec/schemas/challenge.schema.json' with { type: 'json' };
+import resultSchema from '../../spec/schemas/result.schema.json' with { type: 'json' };
+import { committedVerdicts } from '../ledger/verdict-file.ts';
+import { caseResult } from '../runner/case-result.ts';
+import { headerOf } from '../runner/header.ts';
+import { knownFaults, violatedBy } from '../runner/known-faults.ts';
+import { summarise } from '../runner/summary.ts';
+import { judge } from '../runner/verdicts.ts';
+import { changed, marked } from './baseline/baseline.ts';
+import { failedCases } from './failed-cases.ts';
+import { formats } from './formats/formats.ts';
+import { renderHtml } from './html/html.ts';
+import { findingsText, knownFaultsText, summaryLine } from './terminal.ts';
+
+const screen = { write: () => undefined, isTTY: false, colour: false, columns: 10_000 };
+const claims = { profiles: ['protocol'], release: '4.3.1' };
+const isResult = new Ajv2020({ strict: true, strictRequired: false })
+  .addSchema([resultSchema, challengeSchema])
+  .getSchema(`${resultSchema.$id}#/$defs/case`);
+
+test('each known fault has an id of its own', () => {
+  expect(new Set(knownFaults.map(({ id }) => id)).size).toBe(knownFaults.length);
+});
+
+describe.each(knownFaults)('$id', async (fault) => {
+  const { default: definition } = await import(`../suites/${fault.case}.case.ts`);
+  const observations = fault.failures.map(({ req, path, actual }) => ({
+    requirement: req,
+    passed: false,
+    diagnosis: 'equals',
+    expected: 'another value',
+    actual,
+    at: path,
+  }));
+
+  function reportOf(address = 'apache-kafka@4.3.1', trace = {}) {
+    const judgement = judge(definition, { observations, counters: {}, ...trace }, claims);
+    const timing = { startedAt: 0, durationMs: 1, attempt: 1 };
+    const run = { subject: { address }, seed: 1, claims };
+    const cases = [caseResult({ definition, axis: {}, judgement, evidence: [], timing, counters: {}, run })];
+    const subject = { name: 'Apache Kafka', version: '4.3.1', address, kind: 'started', capabilities: [] };
+    const invocation = { argv: ['run', address], seed: 1, jobs: 1, select: [], skip: [], timeoutScale: 1 };
+    const header = headerOf(subject, [], claims, invocation, { version: '0.0.0', commit: 'x' });
+    const footer = { complete: true, finishedAt: header.startedAt, eventCount: 3, digest: '' };
+    return { header, cases, summary: summarise(cases, [], false), footer };
+  }
+
+  test('names requirements that its case checks', () => {
+    expect(definition.checks).toEqual(expect.arrayContaining(violatedBy(fault)));
+  });
+
+  test.each([...fault.reproducedOn, '4.3.1?controllers=3'])(
+    'does not count on apache-kafka@%s',
+    (release) => {
+      const { cases, summary } = reportOf(`apache-kafka@${release}`);
+      expect([cases[0].verdict, cases[0].knownFault, summary.exitCode]).toEqual(['fail', fault, 0]);
+      expect(failedCases({ cases })).toEqual([]);
+      expect(isResult(cases[0])).toBe(true);
+    },
+  );
+
+  test.each([
+    'builtin:reference',
+    'tcp:127.0.0.1:9092',
+    'file:apache-kafka@4.3.1',
+    'apache-kafka@3.9.2?mode=mixed',
+    'apache-kafka@3.3.1',
+    `apache-kafka@${fault.until}.0`,
+  ])('counts on %s', (address) => {
+    const { cases, summary } = reportOf(address);
+    expect([cases[0].knownFault, summary.exitCode]).toEqual([undefined, 1]);
+  });
+
+  test.each([
+    ['another value', { observations: [{ ...observations[0], actual: 'something else' }] }],
+    [
+      'a further failed check',
+      { observations: [...observations, { ...observations[0], at: 'another field' }] },
+    ],
+    ['a closed connection', { ending: { kind: 'unexpected', diagnosis: 'closed', message: 'closed' } }],
+    ['a crash', { ending: { kind: 'gone', how: 'crash', message: 'gone' } }],
+  ])('does not excuse %s', (_, trace) => {
+    const { cases, summary } = reportOf(undefined, trace);
+    expect([cases[0].knownFault, summary.exitCode]).toEqual([undefined, 1]);
+  });
+
+  test('is shown with its evidence in every format', () => {
+    const report = reportOf();
+    const { badge, ...others } = formats;
+    const texts = [knownFaultsText(report.cases, screen), renderHtml(report, new Map())];
+    for (const text of [...texts, ...Object.values(others).map((format) => format(report))]) {
+      expect(text).toMatch(/known fault/i);
+      expect(text).toContain(fault.id);
+      expect(text).toContain(fault.evidence[0].shows);
+    }
+    expect(JSON.parse(badge(report))).toMatchObject({ color: 'yellow' });
+    expect(findingsText(report.cases, screen)).toBe('');
+    expect(summaryLine(report.summary, 'x')).toBe('1 known fault; exit 0; report: x');
+  });
+
+  test('is a state of its own in the committed verdicts, on Apache Kafka only', () => {
+    const [requirement] = violatedBy(fault);
+    const committed = (address?) => committedVerdicts(reportOf(address), () => new Uint8Array(0));
+    expect(committed().requirements[requirement]).toBe('known-fault');
+    expect(committed().failures).toMatchObject([{ knownFault: fault.id }]);
+    expect(committed('builtin:reference').requirements[requirement]).toBe('covered-fail');
+  });
+
+  test('needs no row in a baseline', () => {
+    const { cases } = reportOf();
+    const empty = { schemaVersion: 1, failures: [] };
+    expect(marked(empty, cases[0])).toEqual(cases[0]);
+    expect(changed(empty, { results: cases, exists: () => true, reason: 'x' })).toEqual(empty);
+  });
+});

@@ -1,0 +1,61 @@
+import { defineCase } from '../../case.ts';
+import { TxnWriter } from '../markers/writers.ts';
+import { special } from '../support/offsets.ts';
+import { fetchCommitted } from './committed-rows.ts';
+import { moveToNewReplica } from './leaders.ts';
+import type { Row } from './rows.ts';
+import { isRetriableError, untilTiered } from './tier.ts';
+import { TieredTopic } from './tiered-topic.ts';
+
+/** A batch has about this many bytes besides the value of its record. */
+const overheadBytes = 80;
+
+export default defineCase({
+  id: 'tiered/new-replica-producers',
+  why: 'A new replica sees the end of a transaction without its beginning, and no batch of an earlier producer.',
+  checks: ['TIR-044'],
+  since: '3.9',
+  needs: ['remote'],
+  nodes: 3,
+  apis: { AlterPartitionReassignments: 0, Fetch: 4, InitProducerId: 0 },
+
+  async run(context) {
+    const { client, cluster, expect, untestable } = context;
+    const [first, added] = cluster.nodes as [number, number];
+    const topic = await TieredTopic.create(context, { replicas: [first] });
+    const numbered = topic.nextBatch({ spec: { ...(await client.initProducerId()), baseSequence: 0 } });
+    topic.noteStored(numbered, (await client.store(topic.name, 0, numbered)).baseOffset);
+    await topic.write(2);
+    const writer = await TxnWriter.open(context, topic.name, 'writer');
+    const aborted: bigint[] = [];
+    while (aborted.length < 9) aborted.push(await writer.add(1, topic.batchBytes - overheadBytes));
+    const marker = await writer.end(false);
+    await topic.untilRemote(aborted[7]!);
+    if (!(await moveToNewReplica(context, topic, added))) untestable('the reassignment has not ended');
+
+    const delivered: Row[] = [];
+    for (let offset = 0n; offset <= marker.baseOffset; ) {
+      const answer = await fetchCommitted(topic, offset);
+      expect('TIR-044', answer.errorCode, `error code at offset ${offset}`).equals(0).orStop();
+      expect('TIR-044', answer.next, `end of the batches from offset ${offset} on`)
+        .atLeast(offset + 1n)
+        .orStop();
+      delivered.push(...answer.delivered);
+      offset = answer.next;
+    }
+    const isAborted = ({ offset }: Row): boolean => aborted.includes(offset);
+    const abortedOffsets = delivered.filter(isAborted).map(({ offset }) => offset);
+    expect('TIR-044', abortedOffsets, 'offsets of aborted records that a consumer gets').equals([]);
+    expect(
+      'TIR-044',
+      delivered.filter((row) => !isAborted(row)),
+      'the other records',
+    ).equals(topic.written());
+
+    const end = await topic.offset(special.latest);
+    const repeat = async (): Promise<number> => (await client.produce(topic.name, 0, numbered)).errorCode;
+    await untilTiered(context, repeat, (errorCode) => !isRetriableError(errorCode));
+    const copies = (await topic.read(typeof end === 'bigint' ? end : marker.baseOffset + 1n)).length;
+    expect('TIR-044', copies, 'number of records that a repeated batch appends').equals(0);
+  },
+});

@@ -1,0 +1,56 @@
+import { type CaseContext, defineCase } from '../../case.ts';
+import { allKeys, objectsWith } from './objects.ts';
+import { rowsOf } from './rows.ts';
+import { untilTiered } from './tier.ts';
+import { mostlyRemote, type TieredTopic } from './tiered-topic.ts';
+
+/** A correct broker may answer without records for ever, so a slow one gets only this long. */
+const patienceMs = 3_000;
+
+/** The Fetch may fail, wait, or be served from a cache. */
+async function expectNoSkip(context: CaseContext, topic: TieredTopic, offset: bigint): Promise<void> {
+  const { client, expect } = context;
+  const { errorCode, batches } = await untilTiered(
+    context,
+    async () => await client.fetch(topic.name, 0, offset, { maxWaitMs: 0 }),
+    (answer) => answer.errorCode !== 0 || answer.batches.length > 0,
+    patienceMs,
+  );
+  expect('TIR-035', errorCode, `error code of a Fetch at the lost offset ${offset}`).notEquals(1);
+  const rows = rowsOf(batches).filter((row) => row.offset >= offset);
+  const first = rows[0]?.offset ?? offset;
+  expect('TIR-035', first, `first offset of a Fetch at the lost offset ${offset}`).equals(offset);
+  expect('TIR-035', rows, `records from offset ${first} on`).equals(
+    topic.written(first).slice(0, rows.length),
+  );
+}
+
+export default defineCase({
+  id: 'tiered/shortened-object',
+  why: 'The end of a shortened object looks like a gap that compaction has left.',
+  checks: ['TIR-035'],
+  since: '3.9',
+  needs: ['remote', 'objects'],
+  apis: { Fetch: 4 },
+  destructive: true,
+
+  async run(context) {
+    const { remote } = context.cluster;
+    const older = await allKeys(context);
+    const topic = await mostlyRemote(context);
+    const beforeLabel = Buffer.from(topic.nextBatch()).indexOf(topic.labelOf(23));
+
+    // In the middle of a batch, and between two batches if the object has Kafka's format.
+    for (const [index, earlier] of [
+      [12, 0],
+      [7, beforeLabel],
+    ] as const) {
+      const objects = await objectsWith(context, topic, index, older);
+      for (const { key, bytes, position } of objects)
+        await remote.write(key, bytes.subarray(0, Math.max(0, position - earlier)));
+      await expectNoSkip(context, topic, BigInt(index));
+      await expectNoSkip(context, topic, BigInt(index + 2));
+      for (const { key, bytes } of objects) await remote.write(key, bytes);
+    }
+  },
+});

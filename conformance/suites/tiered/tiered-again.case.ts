@@ -1,0 +1,43 @@
+import { defineCase } from '../../case.ts';
+import { special } from '../support/offsets.ts';
+import { untilRemovedBelow } from './objects.ts';
+import { hasLocalRetention, untilTiered } from './tier.ts';
+import { afterTiering, TieredTopic } from './tiered-topic.ts';
+
+export default defineCase({
+  id: 'tiered/tiered-again',
+  why: 'A broker that remembers its deleted copies removes local segments that exist nowhere else.',
+  checks: ['TIR-019'],
+  since: '3.9',
+  needs: ['remote'],
+  apis: { ListOffsets: 9, IncrementalAlterConfigs: 0 },
+
+  async run(context) {
+    const { expect, offers, untestable } = context;
+    if (!hasLocalRetention(context)) untestable('remoteTier.topicConfig has no local.retention.bytes');
+    const topic = await TieredTopic.create(context, { tiering: 'keep-local' });
+    await topic.write(23);
+    await topic.untilCopied(19n);
+
+    await topic.change({ 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' });
+    await untilTiered(
+      context,
+      async () => await topic.offset(special.latestTiered),
+      (offset) => offset === -1n,
+    );
+    if (offers('objects')) await untilRemovedBelow(context, topic, 20n);
+    await afterTiering(context);
+    const start = await topic.offset(special.earliest);
+    if (start !== 0n)
+      untestable(`with tiering turned off the log begins at ${start}, although all records were local`);
+
+    await topic.evict();
+    await topic.untilRemote(20n);
+    expect(
+      'TIR-019',
+      await topic.offset(special.earliest),
+      'log start offset when the topic is tiered again',
+    ).equals(0n);
+    expect('TIR-019', await topic.read(), 'records when the topic is tiered again').equals(topic.written());
+  },
+});
