@@ -26,6 +26,8 @@ export interface PlantedBug extends Replacement {
   readonly within?: number;
   /** That of the simulation. Cases run in KRaft mode. */
   readonly mode?: 'zk' | 'quorum';
+  /** The simulated brokers have a remote tier. */
+  readonly isTiered?: boolean;
   /** The replication rules with the same mistake: their counterexample loses a record here too. */
   readonly model?: VariantName;
   /** The case that fails on it. */
@@ -263,6 +265,24 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     kinds: ['slow'],
     within: 100,
   },
+  // A copy counts as finished though one of its objects could not be written.
+  'copy-without-all-objects': {
+    file: `${PARTITIONS}/tiered/segment-writer.ts`,
+    from: 'if (failure === undefined && isWanted())',
+    to: 'if (isWanted())',
+    isTiered: true,
+    kinds: ['remote'],
+    within: 10,
+  },
+  // KAFKA-15241: after an unclean election the segments of the former leader counted as copies of the new leader's records.
+  'copies-of-another-lineage': {
+    file: 'reference/storage/tiered/remote-segments.ts',
+    from: 'Math.max(end, agreedEndOffset(segment, log))',
+    to: 'Math.max(end, Math.min(segment.endOffset, log.endOffset))',
+    isTiered: true,
+    kinds: ['crash', 'cut', 'pause'],
+    within: 40,
+  },
 };
 
 const DURATION_MS = 30_000;
@@ -277,9 +297,9 @@ async function main(name = '', first?: string): Promise<void> {
   const { planRun } = await import('../../reference/simulation/run-plan.ts');
   const start = Number(first ?? bug.seed ?? 1);
   for (let seed = start; seed < start + (bug.within ?? MOST_SEEDS); seed++) {
-    const { kinds, mode = 'kraft', client } = bug;
+    const { kinds, mode = 'kraft', client, isTiered = false } = bug;
     const nodes = mode === 'quorum' ? { brokers: 0, controllers: 3 } : { brokers: 3 };
-    const plan = planRun({ ...nodes, seed, durationMs: DURATION_MS, kinds, mode });
+    const plan = planRun({ ...nodes, seed, durationMs: DURATION_MS, kinds, mode, isTiered });
     if (client !== undefined && !plan.clients.includes(client)) continue;
     const clients = plan.clients.filter((one) =>
       one === 'intruder' ? one === client : client !== undefined || !OF_GROUPS.test(one),
