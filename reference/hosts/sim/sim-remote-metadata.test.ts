@@ -13,7 +13,7 @@ import { clusterLayout } from '../cluster-layout.ts';
 import { nodeCompression } from '../node/ports/compression.ts';
 import { nodeDigest } from '../node/ports/digest.ts';
 import { SimCluster } from './sim-cluster.ts';
-import { nodeMaker } from './start-simulated.ts';
+import { nodeMaker, startSimulated } from './start-simulated.ts';
 
 const TOPIC = '__remote_log_metadata';
 const SETTINGS = {
@@ -164,4 +164,25 @@ test('brokers log in to each other for the topic', () => {
   const { states, write } = start(THREE, WITH_LOGIN);
   for (const id of [1, 2, 3]) expect(write(id, newSegment(id, 0, 10))).toBe(true);
   expect(states(3)).toHaveLength(3);
+});
+
+test('a client that names the topic before it exists does not give it a retention', () => {
+  const cluster = startSimulated({ brokers: 1, controllers: 0 }, { seed: 1, config: SETTINGS });
+  expect(shown(cluster, 1, TOPIC)).toBe(3);
+  ask(cluster, 1, 'Metadata', 12, { topics: [{ name: TOPIC }], allowAutoTopicCreation: true });
+  cluster.advance(100);
+  expect(describedSetting(cluster, 1, { topic: TOPIC }, 'retention.ms')).toBe('-1');
+});
+
+test('a broker with a damaged batch in the topic knows no segments, and goes on', () => {
+  const { cluster, restart, states, write } = start({ brokers: 1, controllers: 0 });
+  for (const number of [1, 2]) write(1, newSegment(number, 0, 10));
+  cluster.stopNode(1, 'clean');
+  const file = cluster.disk(1).open(`data/${TOPIC}-0/00000000000000000000.log`, 'write');
+  file.write(80, [Uint8Array.of(0x55, 0x55)]);
+  file.close();
+  restart(1);
+  cluster.advance(1_000);
+  expect(states(1)).toBeUndefined();
+  expect(cluster.alive(1)).toEqual({ alive: true });
 });

@@ -10,6 +10,8 @@
  */
 import type { NewTopic } from '../../cluster/metadata/admin.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
+import { hasRemoteTier } from '../../core/config/remote-settings.ts';
+import { metadataTopic, REMOTE_METADATA_TOPIC } from '../../partitions/remote-metadata/metadata-topic.ts';
 
 interface InternalTopic {
   /** The broker settings of its partitions and replicas. */
@@ -51,6 +53,8 @@ const INTERNAL_TOPICS: ReadonlyMap<string, InternalTopic> = new Map([
 const MOST_REPLICAS = 0x7fff;
 
 export function creatableTopic(name: string, config: BrokerConfig, brokers: number): NewTopic {
+  // OURS: a client that names the topic first must not give it a retention.
+  if (name === REMOTE_METADATA_TOPIC && hasRemoteTier(config)) return metadataTopic(config, brokers);
   const internal = INTERNAL_TOPICS.get(name);
   if (internal === undefined) {
     const own = (setting: string): number => (config.texts.has(setting) ? config.number(setting) : -1); // META-019

@@ -89,7 +89,8 @@ export class MetadataConsumer {
       if (leader < 0 || this.#asked[api].has(leader) || position.retryAt !== undefined) continue;
       if (!isWanted(position)) continue;
       position.askedAt[api] = leader;
-      byLeader.set(leader, [...(byLeader.get(leader) ?? []), position]);
+      if (!byLeader.has(leader)) byLeader.set(leader, []);
+      byLeader.get(leader)!.push(position);
     }
     for (const leader of byLeader.keys()) this.#asked[api].add(leader);
     return byLeader;

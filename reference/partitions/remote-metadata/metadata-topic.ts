@@ -35,7 +35,7 @@ export const BACKOFF_MS = 100;
 const WARN_AFTER_MS = 10_000;
 
 /** With a replica on each of so many brokers. @requirement TIR-049 */
-function metadataTopic(config: BrokerConfig, brokers: number): NewTopic {
+export function metadataTopic(config: BrokerConfig, brokers: number): NewTopic {
   const { partitions, replicationFactor, minIsr, retentionMs } = remoteMetadataSettings(config);
   const replicas = Math.min(replicationFactor, brokers);
   const configs = {
@@ -85,11 +85,15 @@ export class TopicCreation {
   /** Asks the controller if the topic is missing. */
   advance(now: Now): void {
     const { image, config } = this.#options;
+    if (image().topics.has(REMOTE_METADATA_TOPIC)) {
+      this.#retryAt = undefined;
+      return;
+    }
     const settings = remoteMetadataSettings(config());
     const brokers = [...liveBrokers(image())].length;
     // OURS: Kafka insists on the replication factor, by default 3. This broker waits for more brokers only until the topic is needed.
     const hasBrokers = brokers >= (this.#isNeeded ? 1 : settings.replicationFactor);
-    if (image().topics.has(REMOTE_METADATA_TOPIC) || !hasBrokers) this.#retryAt = undefined;
+    if (!hasBrokers) this.#retryAt = undefined;
     else if (now.monotonicMs >= (this.#retryAt ?? now.monotonicMs)) {
       this.#retryAt = later(now.monotonicMs, Math.max(1, settings.retryIntervalMs));
       this.#warnAt ??= later(now.monotonicMs, WARN_AFTER_MS);

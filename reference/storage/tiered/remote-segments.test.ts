@@ -100,9 +100,12 @@ test('events in any order give the finished segments of a plain list', () => {
 
 test('a lookup among ten times as many segments looks at fewer than twice as many', () => {
   const looks = (count: number): number => {
+    const fromFuture = newSegment(count, 0, 1, { maxTimestampMs: 2 ** 50 });
     const segments = copied(
+      fromFuture,
       ...Array.from({ length: count }, (_, at) => newSegment(at, 10 * at, 10 * at + 10)),
     );
+    segments.apply({ ...fromFuture, state: 'delete-started' });
     let counted = 0;
     for (const segment of segments.finished()) {
       const { endOffset } = segment;
