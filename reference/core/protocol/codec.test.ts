@@ -19,6 +19,7 @@ import {
 import { readInt64, readInt64Clamped, safeInt64, writeInt64 } from './int64.ts';
 import { decodeUtf8, utf8Size } from './strings.ts';
 import { uuidFromBase64, uuidToBase64 } from './uuid.ts';
+import { kept } from './writer.ts';
 
 const unhex = (text: string): Uint8Array => new Uint8Array(Buffer.from(text.replaceAll(' ', ''), 'hex'));
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
@@ -115,6 +116,17 @@ describe('messages', () => {
     expect(end).toBe(whole.length);
     expect(value.responses[0]!.partitions.map(({ records }) => records?.length)).toEqual([1_000, 2, 1_000]);
     expect(() => fetch.encode(message)).toThrow(InvariantBroken);
+  });
+
+  test('sends kept records without a copy, in the same frame', () => {
+    const records = unhex('0a0b0c0d').subarray(1, 3);
+    const answerWith = (bytes: Uint8Array) =>
+      encodeAnswer('FetchResponse', 1, 12, 5, {
+        responses: [{ topic: 't', partitions: [{ records: bytes }] }],
+      }) as Uint8Array[];
+    const parts = answerWith(kept(records));
+    expect(parts[1]!.buffer).toBe(records.buffer);
+    expect(hex(Buffer.concat(parts))).toBe(hex(Buffer.concat(answerWith(records))));
   });
 });
 

@@ -15,7 +15,7 @@ import type { Int64 } from './int64.ts';
 import type { Reader } from './reader.ts';
 import type { Scalar } from './schema.ts';
 import { utf8Size } from './strings.ts';
-import { uvarintSize, type Writer } from './writer.ts';
+import { isCopied, uvarintSize, type Writer } from './writer.ts';
 
 /** Reads, measures and writes values of one type. */
 export interface ValueCodec<T = unknown> {
@@ -140,10 +140,10 @@ function recordsCodec(compact: boolean, nullable: boolean): ValueCodec<Uint8Arra
   return variable<Uint8Array | FileRegion>(form, nullable, {
     read: (reader, length) => reader.view(length),
     length: (value) => value.length,
-    inline: (value) => value instanceof Uint8Array,
+    inline: isCopied,
     write(writer, value, length) {
       writeLength(writer, form, length);
-      if (value instanceof Uint8Array) writer.raw(value);
+      if (isCopied(value)) writer.raw(value);
       else writer.region(value);
     },
   });

@@ -9,7 +9,7 @@
  * Source  kafka@1eb7644:…/common/protocol/{ByteBufferAccessor,SendBuilder}.java
  */
 import { assert, InvariantBroken } from '../base/assert.ts';
-import type { FileRegion, OutgoingPart } from '../ports/network.ts';
+import type { OutgoingPart } from '../ports/network.ts';
 import { type Int64, writeInt32, writeInt64 } from './int64.ts';
 import { utf8Size, writeUtf8 } from './strings.ts';
 import { LONGEST_TEXT_BYTES, TextTooLong } from './text-too-long.ts';
@@ -33,6 +33,15 @@ export function allocate(sizeBytes: number): Uint8Array {
   return new Uint8Array(slab, at, sizeBytes);
 }
 
+class KeptBytes extends Uint8Array {}
+
+/** Records that never change again. Like a region of a file they are a part of their own, and are not copied into the message. */
+export const kept = ({ buffer, byteOffset, length }: Uint8Array): Uint8Array =>
+  new KeptBytes(buffer as ArrayBuffer, byteOffset, length);
+
+export const isCopied = (part: OutgoingPart): part is Uint8Array =>
+  part instanceof Uint8Array && !(part instanceof KeptBytes);
+
 /** How many bytes an unsigned varint takes. */
 export function uvarintSize(value: number): number {
   if (value >>> 0 < 0x80) return 1;
@@ -50,7 +59,7 @@ export class Writer {
   readonly bytes: Uint8Array;
   /** The next byte to be written. */
   at: number;
-  private regions: { readonly at: number; readonly region: FileRegion }[] | undefined = undefined;
+  private regions: { readonly at: number; readonly region: OutgoingPart }[] | undefined = undefined;
 
   constructor(bytes: Uint8Array, at = 0) {
     this.bytes = bytes;
@@ -130,8 +139,8 @@ export class Writer {
     this.at += size;
   }
 
-  /** Notes that the bytes of a file come here. */
-  region(region: FileRegion): void {
+  /** Notes that the bytes of a file, or kept bytes, come here. */
+  region(region: OutgoingPart): void {
     this.regions ??= [];
     this.regions.push({ at: this.at, region });
   }
