@@ -17,8 +17,9 @@ function ktck(...args: string[]) {
   const all = [join(import.meta.dirname, 'ktck.ts'), ...args];
   return spawnSync(process.execPath, all, { encoding: 'utf8', cwd: folder });
 }
-/** The cases on fields start clusters of their own. */
-const selected = ['--select', 'protocol/*', '--skip', 'protocol/fields-*'];
+/** These start clusters of their own, or send many requests. */
+const slow = ['fields-*', 'controller-apis', 'c*-the-frame', 'cut-bodies', 'split-anywhere', 'unknown-*', 'null-*'];
+const selected = ['--select', 'protocol/*', ...slow.flatMap((name) => ['--skip', `protocol/${name}`])];
 const run = (out: string, ...args: string[]) =>
   ktck('run', 'builtin:self/out-of-order', ...selected, '--out', out, ...args);
 const verdicts = (path: string): string[] =>

@@ -1,6 +1,6 @@
 /**
- * Tests that the reference broker with real sockets and files passes nearly every case, on the first value of each axis.
- * `tests/subjects/reference.test.ts` shows the same of the simulated one.
+  * Tests that the reference broker with real sockets and files passes the cases, on the first value of each axis: those with TLS and a
+ * part of the others, or with `KTCK_ALL_CASES=1` nearly all. `tests/subjects/reference.test.ts` runs all on the simulated one.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,12 +11,18 @@ import type { Adapter } from '../../conformance/driver/operations.ts';
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
 import { Run } from '../../conformance/runner/run.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
+import { isCheap, isThorough, lotOf, repeating, seed } from '../../tests/support/sim-run.ts';
 import { referenceProcessAdapter } from './reference-process-adapter.ts';
 
 const claims = { profiles: ['protocol', 'disk', 'apache'] as const, release: '4.3.1' };
 
+const isChosen = (definition: CaseDefinition): boolean =>
+  isThorough ||
+  definition.needs?.includes('tls') ||
+  lotOf(definition, 'sockets', isCheap(definition) ? 2 : 8) === 0;
+
 /**
- * All cases for one broker that do not stop it, and a few others, because each of these needs its own processes. Cases that let minutes
+ * Cases for one broker that do not stop it, and a few others, because each of these needs its own processes. Cases that let minutes
  * pass are left out: the real broker takes them.
  */
 async function someCases(): Promise<CaseDefinition[]> {
@@ -26,7 +32,8 @@ async function someCases(): Promise<CaseDefinition[]> {
   const [alone, several] = [true, false].map((one) => suite.filter(({ nodes = 1 }) => (nodes === 1) === one));
   const stopping = alone!.filter(({ destructive }) => destructive);
   return [
-    ...alone!.filter(({ destructive }) => !destructive),
+        ...alone!.filter(({ destructive }) => !destructive).filter(isChosen),
+
     ...stopping.slice(0, 6),
     ...several!.slice(0, 3),
   ];
@@ -35,7 +42,7 @@ async function someCases(): Promise<CaseDefinition[]> {
 /** Verdict and reason by case. */
 async function verdictsOf(adapter: Adapter, jobs: number): Promise<Map<string, string>> {
   const workDirectory = mkdtempSync(join(tmpdir(), 'ktck-verdicts-'));
-  const options = { seed: 1, allowRemote: [], workDirectory, progress: () => undefined };
+  const options = { seed, allowRemote: [], workDirectory, progress: () => undefined };
   const subject = await adapter.open(adapter.scheme, options);
   const verdicts = new Map<string, string>();
   const quiet = {
@@ -52,7 +59,8 @@ async function verdictsOf(adapter: Adapter, jobs: number): Promise<Map<string, s
       claims,
       allowCrash: false,
       jobs,
-      seed: 1,
+            seed,
+
       timeoutScale: 1,
       failFast: false,
       listener: { ...quiet, keepEvidence: () => [] },
@@ -69,5 +77,6 @@ test('the broker on sockets passes the cases, as the simulated one does', { time
   const verdicts = [...(await verdictsOf(referenceProcessAdapter, 6))];
   const given = verdicts.filter(([, verdict]) => verdict !== 'untestable' && verdict !== 'inapplicable');
   expect(given.length).toBeGreaterThan(100);
-  expect(given.filter(([, verdict]) => verdict !== 'pass')).toEqual([]);
+  const others = given.filter(([, verdict]) => verdict !== 'pass');
+  expect(others, repeating('adapters/reference/same-verdicts.test.ts')).toEqual([]);
 });

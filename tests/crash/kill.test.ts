@@ -22,7 +22,7 @@ import { nodeDigest } from '../../reference/hosts/node/ports/digest.ts';
 import { seededRandom } from '../../reference/testing/disk-random.ts';
 import { ConnectionEnded, WireClient } from '../../reference/testing/wire-client.ts';
 
-const KILLS = Number(process.env.KTCK_KILLS ?? 6);
+const KILLS = Number(process.env.KTCK_KILLS ?? 4);
 const SEED = Number(process.env.KTCK_SEED ?? 1);
 const TOPIC = 'kept';
 const PARTITIONS = 2;

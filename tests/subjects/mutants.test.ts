@@ -32,7 +32,7 @@ test('selects a mutant when its code, its case or a helper of its case changes',
   const record = Object.fromEntries(mutants.map((mutant) => [mutant.id, digestOf(mutant)]));
   const [first, ...others] = mutants;
   const sample = selectChanged(mutants, record, 'a commit');
-  expect(sample).toMatchObject({ changed: 0, leftOut: mutants.length - 40 });
+  expect(sample).toMatchObject({ changed: 0, leftOut: mutants.length - 15 });
   expect(selectChanged(mutants, record, 'a commit')).toEqual(sample);
   expect(selectChanged(mutants, record, 'another')).not.toEqual(sample);
   const changed = { ...first, to: `${first.to} ` };

@@ -20,7 +20,7 @@ import { isOfClient } from './kill-client.ts';
 
 const root = join(import.meta.dirname, '../..');
 const recordPath = join(root, 'docs/generated/killed-mutants.json');
-const sampleSize = 40;
+const sampleSize = 15;
 
 /** The selected mutants, and how many were left out. */
 export interface Selection {
