@@ -179,4 +179,12 @@ export const committedOffsetMutants: readonly Mutant[] = [
     to: '',
     killedBy: 'committed-offsets/expiry-with-members',
   },
+  {
+    id: 'GOF-020-a',
+    requirement: 'GOF-020',
+    file: 'reference/coordinators/log/partition-writer.ts',
+    from: 'written(errorCodes.UNKNOWN_SERVER_ERROR, now, NOT_APPENDED);',
+    to: 'written(errorCodes.NONE, now, NOT_APPENDED);',
+    killedBy: 'groups/too-large',
+  },
 ];

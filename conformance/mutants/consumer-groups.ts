@@ -306,4 +306,20 @@ export const consumerGroupMutants: readonly Mutant[] = [
     to: "size > tools.config().number('group.consumer.max.size');",
     killedBy: 'consumer-groups/full',
   },
+  {
+    id: 'CGP-030-a',
+    requirement: 'CGP-030',
+    file: 'reference/coordinators/groups/consumer-group-shard.ts',
+    from: 'if (!isAppended) undo();',
+    to: '',
+    killedBy: 'consumer-groups/too-large',
+  },
+  {
+    id: 'CGP-031-a',
+    requirement: 'CGP-031',
+    file: 'reference/coordinators/consumer-groups/offset-rules.ts',
+    from: 'generation < 0 && group.members.size === 0',
+    to: 'generation < 0',
+    killedBy: 'consumer-groups/offsets-of-others',
+  },
 ];

@@ -342,4 +342,28 @@ export const groupMutants: readonly Mutant[] = [
     to: '',
     killedBy: 'groups/moved-coordinator',
   },
+  {
+    id: 'GRP-036-a',
+    requirement: 'GRP-036',
+    file: 'reference/coordinators/groups/sync.ts',
+    from: '    if (errorCode !== errorCodes.NONE) {\n      refuseSyncs',
+    to: '    if (false) {\n      refuseSyncs',
+    killedBy: 'groups/too-large',
+  },
+  {
+    id: 'GRP-036-b',
+    requirement: 'GRP-036',
+    file: 'reference/coordinators/groups/join.ts',
+    from: 'if (firstOffset === NOT_APPENDED) {',
+    to: 'if (false) {',
+    killedBy: 'groups/too-large',
+  },
+  {
+    id: 'GRP-037-a',
+    requirement: 'GRP-037',
+    file: 'reference/coordinators/groups/rebalance.ts',
+    from: 'joinError(errorCodes.UNKNOWN_MEMBER_ID, \'\')',
+    to: 'joinError(errorCodes.NONE, \'\')',
+    killedBy: 'groups/removed-while-waiting',
+  },
 ];

@@ -360,4 +360,20 @@ export const transactionMutants: readonly Mutant[] = [
     to: 'refusals.set(nameOf({ topic, partition: 0 }),',
     killedBy: 'transactions/several-partitions-at-once',
   },
+  {
+    id: 'TXN-038-a',
+    requirement: 'TXN-038',
+    file: 'reference/coordinators/apis/add-offsets-to-txn.ts',
+    from: 'body.transactionalId === \'\'',
+    to: 'false',
+    killedBy: 'transactions/empty-id',
+  },
+  {
+    id: 'TXN-039-a',
+    requirement: 'TXN-039',
+    file: 'reference/coordinators/transactions/transaction.ts',
+    from: 'epoch >= GREATEST_EPOCH - 1;',
+    to: 'epoch >= GREATEST_EPOCH;',
+    killedBy: 'transactions/last-epoch',
+  },
 ];

@@ -168,6 +168,22 @@ const mutants: readonly Omit<Mutant, 'mode' | 'release'>[] = [
     to: 'if (errorCode === errorCodes.NONE || errorCode === errorCodes.STALE_CONTROLLER_EPOCH) {',
     killedBy: 'leader-and-isr/stale-epochs',
   },
+  {
+    id: 'STM-023-a',
+    requirement: 'STM-023',
+    file: 'reference/node/zookeeper/znode-isr-changes.ts',
+    from: ' && found.data.join() === data.join()',
+    to: '',
+    killedBy: 'state-machines/isr-in-the-znode',
+  },
+  {
+    id: 'MEM-014-a',
+    requirement: 'MEM-014',
+    file: 'reference/zookeeper/znodes/config.ts',
+    from: 'version === 1 && (type',
+    to: 'version === 0 && (type',
+    killedBy: 'zookeeper-membership/changes-while-away',
+  },
 ];
 
 /** All of them run in ZooKeeper mode, which ended with this release line. */

@@ -382,6 +382,30 @@ const mutants: readonly Omit<Mutant, 'mode' | 'release'>[] = [
     to: 'before',
     killedBy: 'broker-failure/unclean-by-request',
   },
+  {
+    id: 'STM-021-a',
+    requirement: 'STM-021',
+    file: 'reference/cluster/zk-controller/failover.ts',
+    from: '!config().boolean(\'delete.topic.enable\')',
+    to: 'false',
+    killedBy: 'state-machines/deletion-switched-off',
+  },
+  {
+    id: 'STM-022-a',
+    requirement: 'STM-022',
+    file: 'reference/cluster/zk-controller/topics.ts',
+    from: 'yield* storeTopics(control, [name]);',
+    to: '',
+    killedBy: 'state-machines/refused-deletion',
+  },
+  {
+    id: 'MEM-013-a',
+    requirement: 'MEM-013',
+    file: 'reference/cluster/zk-controller/brokers.ts',
+    from: 'if (isSame) return;',
+    to: 'return;',
+    killedBy: 'zookeeper-membership/changed-registration',
+  },
 ];
 
 /** All of them run in ZooKeeper mode, which ended with this release line. */

@@ -341,4 +341,27 @@ export const cgp = area('CGP', {
     seenBy: ['wire'],
     source: [MANAGER, 'KIP-848'],
   }),
+  'CGP-030': must({
+    title: 'A heartbeat whose records are too large changes nothing',
+    text: `If the records for a ConsumerGroupHeartbeat would exceed max.message.bytes of __consumer_offsets, it MUST get an error and
+      the group MUST go on unchanged.`,
+    why: 'The group in memory would differ from its records, and change with the next coordinator.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#consumerGroupHeartbeat'],
+  }),
+  'CGP-031': must({
+    title: 'Other clients read the offsets of a group, and commit only while it is empty',
+    text: `OffsetFetch without a member id MUST return the offsets of a consumer group, and with an unknown one UNKNOWN_MEMBER_ID (25).
+      OffsetCommit without a member id MUST get UNKNOWN_MEMBER_ID (25) while the group has members, and MUST be accepted when it
+      has none.`,
+    why: 'Tools show the lag of running consumers, and reset the offsets of stopped ones.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/modern/consumer/ConsumerGroup.java#validateOffsetCommit'],
+  }),
 });

@@ -248,4 +248,15 @@ export const gof = area('GOF', {
     seenBy: ['wire', 'time'],
     source: ['KIP-211', 'KAFKA-13636'],
   }),
+  'GOF-020': must({
+    title: 'Offsets that do not fit into one batch are refused together',
+    text: `If the offsets of an OffsetCommit together exceed max.message.bytes of __consumer_offsets, each partition MUST get an error,
+      and the offsets MUST NOT be stored.`,
+    why: 'The offsets of one request are written as one batch, so that a crash keeps all of them or none.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/OffsetMetadataManager.java#commitOffset'],
+  }),
 });

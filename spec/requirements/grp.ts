@@ -443,4 +443,26 @@ export const grp = area('GRP', {
     seenBy: ['wire'],
     source: [`${MANAGER}#onUnloaded`],
   }),
+  'GRP-036': must({
+    title: 'What does not fit into the record of a group is refused',
+    text: `If the record of a group would exceed max.message.bytes of __consumer_offsets, the SyncGroup of the leader MUST fail and a
+      rebalance MUST start. The JoinGroup of a restarted static member MUST fail too, and the former member MUST stay.`,
+    why: 'Members would read by an assignment that the next coordinator does not know.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#classicGroupSync'],
+  }),
+  'GRP-037': must({
+    title: 'A removed member gets an answer to its waiting JoinGroup',
+    text: `When LeaveGroup removes a member whose JoinGroup waits, this JoinGroup MUST be answered with UNKNOWN_MEMBER_ID (25), and the
+      member MUST NOT be in the next generation.`,
+    why: 'The client would wait until its request times out, and could not join again meanwhile.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#removeCurrentMemberFromClassicGroup'],
+  }),
 });

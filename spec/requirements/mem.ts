@@ -151,4 +151,25 @@ export const mem = area('MEM', {
     source: [`${CLIENT}#retryRequestsUntilConnected`],
     observed: ['3.9.2: as stated'],
   }),
+  'MEM-013': must({
+    title: 'A changed registration reaches all brokers',
+    text: `When the endpoints in the znode of a registered broker change, Metadata MUST come to list the broker with the new ones.`,
+    why: 'advertised.listeners can be changed while a broker runs.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['zk'], since: '2.8', until: '4.0' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/controller/KafkaController.scala#processBrokerModification'],
+  }),
+  'MEM-014': must({
+    title: 'A broker applies the settings that were changed during its absence',
+    text: `A broker MUST apply the settings of a topic that a notification of version 1 or 2 in /config/changes names, also if it was
+      written while the broker had no session.`,
+    why: 'The watches of a broker end with its session.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['zk'], since: '2.8', until: '4.0' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/common/ZkNodeChangeNotificationListener.scala'],
+  }),
 });

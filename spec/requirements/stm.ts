@@ -223,4 +223,38 @@ export const stm = area('STM', {
     seenBy: ['wire'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ZkAdminManager.scala#createPartitions'],
   }),
+  'STM-021': must({
+    title: 'With delete.topic.enable=false orders to delete are dropped',
+    text: `With delete.topic.enable=false the controller MUST delete the znodes in /admin/delete_topics, also those that it finds after
+      its election, and MUST keep their topics.`,
+    why: 'The setting protects against tools that write to ZooKeeper directly, too.',
+    profile: 'apache',
+    harm: 'data',
+    applies: { modes: ['zk'], since: '2.8', until: '4.0' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/controller/KafkaController.scala#processTopicDeletion'],
+  }),
+  'STM-022': must({
+    title: 'A deletion that a broker has refused goes on when it registers again',
+    text: `While a deletion waits for a broker that has refused StopReplica, the controller MUST remove partitions that are added to the
+      znode of the topic. When this broker registers again, the deletion MUST go on.`,
+    why: 'Otherwise the name of the topic would stay taken, or a new partition would outlive its topic.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['zk'], since: '2.8', until: '4.0' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/controller/KafkaController.scala#processPartitionModifications'],
+  }),
+  'STM-023': must({
+    title: 'Before protocol version 2.7 the leader writes the ISR itself',
+    text: `With an inter.broker.protocol.version below 2.7, a leader MUST write a new ISR to the state znode, only if that has the
+      version that the leader knows, and MUST keep its ISR if it has not. It MUST report the change in /isr_change_notification.
+      The controller MUST then send UpdateMetadata and delete the notification.`,
+    why: 'A leader that was replaced must not shrink the ISR to itself and acknowledge records alone.',
+    profile: 'apache',
+    harm: 'data',
+    applies: { modes: ['zk'], since: '2.8', until: '4.0' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ZkAlterPartitionManager.scala'],
+  }),
 });

@@ -450,4 +450,26 @@ export const txn = area('TXN', {
     seenBy: ['wire'],
     source: [`${COORDINATOR}#handleVerifyPartitionsInTransaction`, 'KIP-890'],
   }),
+  'TXN-038': must({
+    title: 'An empty transactional id is refused',
+    text: `AddPartitionsToTxn, AddOffsetsToTxn, EndTxn and DescribeTransactions MUST return INVALID_REQUEST (42) for an empty
+      transactional id.`,
+    why: 'No producer can have this id, and an error that is retried would keep the client busy.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala#handleAddPartitionsToTransaction'],
+  }),
+  'TXN-039': must({
+    title: 'A producer whose epochs are used up gets a new producer id',
+    text: `The last epoch that a producer gets MUST be 32,766. Where the next one would follow, InitProducerId, and EndTxn from version
+      5 on, MUST return a new producer id with epoch 0. A repeated request that names the former id and epoch MUST return the same.`,
+    why: 'The epoch has 16 bits, and the coordinator keeps the greatest one to fence the producer.',
+    profile: 'apache',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala#prepareInitProducerIdTransit'],
+  }),
 });

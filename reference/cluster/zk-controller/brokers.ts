@@ -116,7 +116,7 @@ function* loseBrokers(control: Control, ids: readonly number[]): Steps<void> {
 export const replicasOn = ({ cluster }: Control, brokerId: number): Replica[] =>
   [...cluster.partitionsOn(brokerId)].map((partition) => ({ partition, brokerId }));
 
-/** The znode of a broker that stays has new data. */
+/** The znode of a broker that stays has new data. @requirement MEM-013 */
 export function* changeBroker(control: Control, id: number): Steps<void> {
   const { brokers } = control.cluster;
   const answer = yield* ask({ op: 'getData', path: brokerPath(id), watch: true });

@@ -81,7 +81,7 @@ export function* changeTopic(control: Control, name: string): Steps<void> {
   const added = [...stored.partitions].filter(([number]) => !topic.partitions.has(number));
   if (added.length === 0) return;
   if (cluster.deletedTopics.has(name)) {
-    yield* storeTopics(control, [name]); // A topic that is being deleted does not grow.
+    yield* storeTopics(control, [name]); // STM-022: a topic that is being deleted does not grow.
     return;
   }
   const partitions = added.map(([number, assignment]) => cluster.assign(name, number, assignment));
@@ -109,7 +109,7 @@ export function* deleteTopics(control: Control): Steps<void> {
   yield* deleteAll(control, unknown.map(deleteTopicPath));
   const known = names.filter((name) => cluster.topics.has(name));
   if (!config().boolean('delete.topic.enable')) {
-    yield* deleteAll(control, known.map(deleteTopicPath));
+    yield* deleteAll(control, known.map(deleteTopicPath)); // STM-021
     return;
   }
   if (known.length === 0) return;

@@ -16,7 +16,7 @@ export const addOffsetsToTxnHandler =
   ({ transactions, groups, config }: CoordinatorContext): ApiHandler<'AddOffsetsToTxn'> =>
   ({ apiVersion, body }, respond, now) => {
     if (body.transactionalId === '') {
-      respond.answer({ errorCode: errorCodes.INVALID_REQUEST });
+      respond.answer({ errorCode: errorCodes.INVALID_REQUEST }); // TXN-038
       return;
     }
     const partition =

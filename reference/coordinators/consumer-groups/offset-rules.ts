@@ -27,7 +27,7 @@ export function mayCommitAsConsumer(
   partitions: readonly CommittedPartition[],
   apiVersion: number | undefined,
 ): number {
-  if (generation < 0 && group.members.size === 0) return errorCodes.NONE;
+  if (generation < 0 && group.members.size === 0) return errorCodes.NONE; // CGP-031
   const namesNobody = generation === -1 && memberId === '' && instanceId === null;
   if (apiVersion === undefined && namesNobody) return errorCodes.NONE;
   const member = group.members.get(memberId);

@@ -109,7 +109,7 @@ export class ConsumerGroupShard implements ConsumerGroupTools {
     let isAppended = false;
     const make = () => encoded(group.id, records, replaced);
     const done: Written = (errorCode, then) => {
-      if (!isAppended) undo();
+      if (!isAppended) undo(); // CGP-030
       written(errorCode, then);
     };
     const appended = (): void => {

@@ -188,6 +188,6 @@ export function forgetMember(group: Group, member: Member, tools: GroupTools): v
   group.remove(member);
   member.join = undefined;
   member.sync = undefined;
-  join?.(joinError(errorCodes.UNKNOWN_MEMBER_ID, ''));
+  join?.(joinError(errorCodes.UNKNOWN_MEMBER_ID, '')); // GRP-037
   sync?.(syncError(errorCodes.UNKNOWN_MEMBER_ID));
 }

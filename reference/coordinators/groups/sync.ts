@@ -63,7 +63,7 @@ function assign(group: Group, { generation, assignments }: SyncCommand, tools: G
   tools.store(group, assignments, now, (errorCode, then) => {
     if (group.state !== 'CompletingRebalance' || group.generation !== generation) return;
     if (errorCode !== errorCodes.NONE) {
-      refuseSyncs(group, errorCode, tools, then);
+      refuseSyncs(group, errorCode, tools, then); // GRP-036
       membersChanged(group, tools, then);
       return;
     }

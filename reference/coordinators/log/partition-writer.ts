@@ -109,7 +109,7 @@ export class PartitionWriter {
     const records = this.#records(make);
     const batch = records && this.#batch(records, now, transaction);
     if (records === undefined || batch === undefined) {
-      written(errorCodes.UNKNOWN_SERVER_ERROR, now, NOT_APPENDED);
+      written(errorCodes.UNKNOWN_SERVER_ERROR, now, NOT_APPENDED); // GOF-020
       return;
     }
     const info = partition.appendRecords(batch, now);

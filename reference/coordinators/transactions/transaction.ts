@@ -71,7 +71,7 @@ const NONE = -1;
 const GREATEST_EPOCH = 0x7fff;
 const noPartitions: Partitions = new Map();
 
-/** One epoch is kept, so that a producer can always be fenced. */
+/** One epoch is kept, so that a producer can always be fenced. @requirement TXN-039 */
 export const isExhausted = (epoch: number): boolean => epoch >= GREATEST_EPOCH - 1;
 
 /** An id of which nothing was known. */

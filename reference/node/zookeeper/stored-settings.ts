@@ -178,7 +178,7 @@ export class StoredSettings implements Actor, ZkSessionListener {
     this.#steps.turn(now);
   }
 
-  /** @requirement CFG-014 */
+  /** @requirement CFG-014 MEM-014 */
   *#readChanges(wallMs: number): Steps<readonly ReadEntity[]> {
     const listed = yield* ask({ op: 'getChildren', path: CONFIG_CHANGES_PATH, watch: true });
     const names = (isZkFailure(listed) ? [] : listed.children)

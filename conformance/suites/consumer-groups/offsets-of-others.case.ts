@@ -1,0 +1,60 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { commit, fetchOffset } from '../committed-offsets/offsets.ts';
+import { expectNoEffect, firstErrorIn } from '../support/no-effect.ts';
+import { consumerApis, consumersSince, openOnTopic, untilAssigned } from './consumers.ts';
+
+export default defineCase({
+  id: 'consumer-groups/offsets-of-others',
+  why: 'Tools read and reset offsets without being members, and must not do it under running consumers.',
+  checks: ['CGP-031', 'GOF-012'],
+  since: consumersSince,
+  apis: { ...consumerApis, OffsetCommit: 9, OffsetFetch: 9, OffsetDelete: 0 },
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const [topic, member] = await openOnTopic(context, 1, 1);
+    const unread = topicName('unread');
+    await client.createTopic(unread);
+    await untilAssigned(context, [member!], 1);
+    const { groupId, id: memberId, epoch } = member!;
+    const own = { memberId, generationIdOrMemberEpoch: epoch };
+    const commitAs = async (who: Tree, offset: bigint, name = topic): Promise<unknown> =>
+      (await commit(client, groupId, [{ topic: name, offset }], 9, who))[0];
+    const fetchAs = async (who: Tree): Promise<number> => {
+      const groups = [{ groupId, topics: [{ name: topic, partitionIndexes: [0] }], ...who }];
+      return firstErrorIn(await client.request('OffsetFetch', 9, { groups }));
+    };
+    const remove = async (name: string): Promise<number> => {
+      const topics = [{ name, partitions: [{ partitionIndex: 0 }] }];
+      return firstErrorIn(await client.request('OffsetDelete', 0, { groupId, topics }));
+    };
+    const offsetOf = async (name = topic): Promise<unknown> =>
+      (await fetchOffset(client, groupId, name)).committedOffset;
+    for (const name of [topic, unread]) await commitAs(own, 5n, name);
+
+    expect('CGP-031', await offsetOf(), 'offset for a client outside of the group').equals(5n);
+    const unknown = 'UNKNOWN_MEMBER_ID';
+    await expectNoEffect(context, offsetOf, [
+      { id: 'CGP-031', what: 'OffsetCommit without a member', error: unknown, send: () => commitAs({}, 6n) },
+      {
+        id: 'CGP-031',
+        what: 'OffsetFetch of an unknown member',
+        error: unknown,
+        send: () => fetchAs({ memberId: 'unknown', memberEpoch: epoch }),
+      },
+      {
+        id: 'GOF-012',
+        what: 'OffsetDelete for a topic of the member',
+        error: 'GROUP_SUBSCRIBED_TO_TOPIC',
+        send: () => remove(topic),
+      },
+    ]);
+    expect('GOF-012', await remove(unread), 'error code of OffsetDelete for another topic').isError('NONE');
+    expect('GOF-012', await offsetOf(unread), 'its offset').equals(-1n);
+
+    await member!.leave();
+    expect('CGP-031', await commitAs({}, 7n), 'error code of OffsetCommit in the empty group').isError('NONE');
+    expect('CGP-031', await offsetOf(), 'offset after it').equals(7n);
+  },
+});

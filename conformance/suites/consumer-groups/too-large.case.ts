@@ -1,0 +1,32 @@
+import { defineCase } from '../../case.ts';
+import { limitedRecords, tooManyBytes } from '../groups/record-limit.ts';
+import { consumerApis, consumersSince, openOnTopic, partitionsOf, settle, untilAssigned } from './consumers.ts';
+import { describeConsumers } from './described.ts';
+
+const nameBytes = 200;
+
+export default defineCase({
+  id: 'consumer-groups/too-large',
+  why: 'A group that differs from its records changes when its coordinator restarts.',
+  checks: ['CGP-030'],
+  since: consumersSince,
+  apis: { ...consumerApis, ConsumerGroupDescribe: 0 },
+  config: limitedRecords,
+
+  async run(context) {
+    const { client, expect } = context;
+    const [topic, member, newcomer] = await openOnTopic(context, 2, 2);
+    await untilAssigned(context, [member!], 2);
+    const before = await describeConsumers(client, member!.groupId);
+    const others = Array.from({ length: tooManyBytes / nameBytes }, (_, at) => String(at).padEnd(nameBytes, 'x'));
+
+    for (const [who, consumer] of [['a member', member!], ['a new member', newcomer!]] as const) {
+      const { errorCode } = await consumer.beat({ subscribedTopicNames: [topic, ...others] });
+      expect('CGP-030', errorCode, `error code of the large heartbeat of ${who}`).notEquals(0);
+      expect('CGP-030', await describeConsumers(client, member!.groupId), 'group after it').equals(before);
+    }
+    await settle(context, [member!, newcomer!], 2);
+    const assigned = [...member!.has(), ...newcomer!.has()].sort();
+    expect('CGP-030', assigned, 'partitions of both members later').equals(partitionsOf(topic, 2));
+  },
+});

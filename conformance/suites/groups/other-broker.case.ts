@@ -1,0 +1,55 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { fetchOffset, offsetApis, storeOffsets } from '../committed-offsets/offsets.ts';
+import { expectNoEffect, firstErrorIn } from '../support/no-effect.ts';
+import { findGroup, groupApis, subscription } from './members.ts';
+
+/** Each API, the highest version that has this form, and a request about the group. */
+function requestsAbout(groupId: string, name: string): readonly (readonly [string, number, Tree])[] {
+  const member = { groupId, memberId: 'member', generationId: 1 };
+  const protocols = [{ name: 'range', metadata: subscription(name) }];
+  const asked = [{ name, partitionIndexes: [0] }];
+  const committed = [{ name, partitions: [{ partitionIndex: 0, committedOffset: 9n, committedMetadata: '' }] }];
+  const newcomer = { groupId, memberId: '' };
+  return [
+    ['JoinGroup', 9, { ...newcomer, sessionTimeoutMs: 60_000, protocolType: 'consumer', protocols }],
+    ['SyncGroup', 4, { ...member, assignments: [] }],
+    ['LeaveGroup', 2, { groupId, memberId: 'member' }],
+    ['DescribeGroups', 6, { groups: [groupId] }],
+    ['DeleteGroups', 2, { groupsNames: [groupId] }],
+    ['OffsetCommit', 9, { ...newcomer, generationIdOrMemberEpoch: -1, topics: committed }],
+    ['OffsetFetch', 1, { groupId, topics: asked }],
+    ['OffsetFetch', 7, { groupId, topics: asked }],
+    ['OffsetDelete', 0, { groupId, topics: [{ name, partitions: [{ partitionIndex: 0 }] }] }],
+  ];
+}
+
+export default defineCase({
+  id: 'groups/other-broker',
+  why: 'A client that asks the wrong broker must be sent on, and not be told that its group or offset is missing.',
+  checks: ['GRP-002'],
+  nodes: 3,
+  apis: { ...groupApis, ...offsetApis },
+
+  async run(context) {
+    const { client, cluster, topicName, untestable } = context;
+    const topic = topicName();
+    await client.createTopic(topic);
+    const { id } = await findGroup(context);
+    await storeOffsets(client, id, [{ topic, offset: 5n }]);
+    const coordinator = await client.coordinatorOf('group', id);
+    const other = await client.connect(cluster.nodes.find((node) => node !== coordinator)!);
+    const find = await other.request('FindCoordinator', client.version('FindCoordinator', 3), { key: id });
+    if (find.nodeId !== coordinator) untestable('the brokers name different coordinators');
+
+    const refusals = requestsAbout(id, topic)
+      .filter(([api, atMost]) => (client.versions(api)?.min ?? atMost + 1) <= atMost)
+      .map(([api, atMost, body]) => ({
+        id: 'GRP-002' as const,
+        what: `${api} v${client.version(api, atMost)} at another broker`,
+        error: ['NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE', 'COORDINATOR_LOAD_IN_PROGRESS'],
+        send: async () => firstErrorIn(await other.request(api, client.version(api, atMost), body)),
+      }));
+    await expectNoEffect(context, async () => (await fetchOffset(client, id, topic)).committedOffset, refusals);
+  },
+});

@@ -1,0 +1,42 @@
+import { defineCase } from '../../case.ts';
+import { eventually } from '../support/replicas.ts';
+import { findGroup, groupApis } from './members.ts';
+
+/** Long enough for a request to arrive before one on another connection. */
+const arrivalMs = 500;
+
+export default defineCase({
+  id: 'groups/removed-while-waiting',
+  why: 'A client whose request is never answered waits for its whole request timeout.',
+  checks: ['GRP-012', 'GRP-037'],
+  apis: { ...groupApis, JoinGroup: 5, SyncGroup: 3, Heartbeat: 3, LeaveGroup: 3, DescribeGroups: 0 },
+
+  async run(context) {
+    const { client, expect, untestable } = context;
+    const group = await findGroup(context);
+    const [leader, former] = [await group.member(), await group.member({ instanceId: 'static' })];
+    await group.gather([leader, former]);
+    if (leader.joined.leader !== leader.id) untestable('the first member is not the leader');
+
+    await former.sendSync();
+    if ((await former.poll(arrivalMs)) !== undefined) untestable('SyncGroup does not wait for the leader');
+    const next = await group.member({ instanceId: 'static' });
+    await next.sendJoin();
+    const synced = await former.receiveSync();
+    expect('GRP-012', synced.errorCode, 'error code of the SyncGroup that waited').isError('FENCED_INSTANCE_ID');
+
+    await eventually(
+      client,
+      async () => (await group.describe()).groupState,
+      (state) => state === 'PreparingRebalance',
+    );
+    const members = [{ memberId: '', groupInstanceId: 'static' }];
+    await client.request('LeaveGroup', client.version('LeaveGroup'), { groupId: group.id, members });
+    const joined = await next.receiveJoin();
+    expect('GRP-037', joined.errorCode, 'error code of the JoinGroup that waited').isError('UNKNOWN_MEMBER_ID');
+    expect('GRP-037', (await leader.join()).members, 'members of the next generation').holds(
+      (members: readonly unknown[]) => members.length === 1,
+      'only the leader is left',
+    );
+  },
+});

@@ -1,0 +1,40 @@
+import { defineCase } from '../../case.ts';
+import { ZooKeeper } from '../../driver/zookeeper.ts';
+import { eventually, readUpTo, SteadyProducer, valuesOf } from '../support/replicas.ts';
+import { withoutController } from '../support/zk-controller.ts';
+
+const orders = '/admin/delete_topics';
+
+export default defineCase({
+  id: 'state-machines/deletion-switched-off',
+  why: 'An order that stayed would delete its topic on the day on which deletion is switched on.',
+  checks: ['STM-021'],
+  needs: ['zookeeper'],
+  config: { 'delete.topic.enable': 'false' },
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const zookeeper = await ZooKeeper.open(context);
+    const topic = topicName();
+    await client.createTopic(topic);
+    const producer = await SteadyProducer.open(client, topic);
+    await producer.write(1, 'kept');
+    const expectIgnored = async (when: string): Promise<void> => {
+      const look = async (): Promise<string[]> => await zookeeper.children(orders);
+      const left = await eventually(client, look, ({ length }) => length === 0);
+      expect('STM-021', left, `children of ${orders} ${when}`).equals([]).orStop();
+      expect('STM-021', await zookeeper.children('/brokers/topics'), `topics ${when}`)
+        .holds((names: readonly string[]) => names.includes(topic), 'the topic stays')
+        .orStop();
+      expect('STM-021', valuesOf(await readUpTo(client, topic, 1n)), `records ${when}`).equals(['kept0']);
+    };
+
+    await zookeeper.change({ create: `${orders}/${topic}` });
+    await expectIgnored('with an active controller');
+
+    await withoutController({ client, zookeeper }, cluster.nodes);
+    await zookeeper.change({ create: `${orders}/${topic}` }, { delete: '/controller' });
+    await expectIgnored('after an election');
+  },
+});

@@ -1,0 +1,89 @@
+import { defineCase } from '../../case.ts';
+import type { NodeRequest } from '../../driver/client.ts';
+import { jsonOf } from '../../driver/zookeeper.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { batch, records } from '../support/batches.ts';
+import { fetchAsFollower } from '../support/follower-fetch.ts';
+import { wallClock } from '../support/refusal.ts';
+import { eventually, sorted, untilInSync } from '../support/replicas.ts';
+import { goodAnswer, ZkPuppet } from '../support/zk-puppet.ts';
+import { createAssigned, statePath, storedPartition, untilStored } from '../support/zk-topics.ts';
+
+const follower = 901;
+const lagMs = 3_000;
+
+/** These versions have one list of partitions, each with the name of its topic. */
+const listed = ({ body }: NodeRequest): readonly Tree[] =>
+  (body.ungroupedPartitionStates ?? body.ungroupedPartitions ?? []) as readonly Tree[];
+
+function oldAnswer(request: NodeRequest): Tree {
+  if (request.api !== 'LeaderAndIsr' && request.api !== 'StopReplica') return goodAnswer(request);
+  const partitionErrors = listed(request).map(({ topicName, partitionIndex }) => ({
+    topicName: topicName!,
+    partitionIndex: partitionIndex!,
+    errorCode: 0,
+  }));
+  return { errorCode: 0, partitionErrors };
+}
+
+export default defineCase({
+  id: 'state-machines/isr-in-the-znode',
+  why: 'A cluster keeps its old protocol version until all brokers are upgraded, and its controller takes no AlterPartition.',
+  checks: ['STM-023', 'STM-012'],
+  needs: ['zookeeper', 'listen'],
+  apis: { Fetch: 15 },
+  config: { 'inter.broker.protocol.version': '2.1', 'replica.lag.time.max.ms': String(lagMs) },
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const [node] = cluster.nodes as [number];
+    const topic = topicName();
+    const puppet = await ZkPuppet.register(context, follower);
+    puppet.answerTo = oldAnswer;
+    const { zookeeper } = puppet;
+    await puppet.until((requests) => requests.length > 0);
+    await createAssigned({ client, zookeeper }, topic, [[node, follower]]);
+    const write = async (timeoutMs: number): Promise<number> =>
+      (await client.produce(topic, 0, batch(records(1, await wallClock(client))), { timeoutMs })).errorCode;
+    await client.store(topic, 0, batch(records(1, await wallClock(client))));
+
+    const shrunk = await untilStored({ client, zookeeper }, topic, 0, ({ isr }) => isr.length === 1);
+    expect('STM-023', shrunk, 'state after the follower has lagged').equals({
+      leader: node,
+      leaderEpoch: 0,
+      isr: [node],
+      controllerEpoch: 1,
+      partitionEpoch: 1,
+    });
+    expect('STM-023', (await untilInSync(client, topic, [node])).isr, 'ISR in Metadata').equals([node]);
+    const look = async (): Promise<string[]> => await zookeeper.children('/isr_change_notification');
+    expect('STM-023', await eventually(client, look, ({ length }) => length === 0), 'notifications').equals([]);
+
+    const grown = await eventually(
+      client,
+      async () => {
+        await fetchAsFollower(context, puppet, { node, topic, offset: 1n });
+        return await storedPartition(zookeeper, topic);
+      },
+      (state) => state?.isr.length === 2,
+    );
+    expect('STM-023', sorted(grown?.isr ?? []), 'ISR after it has caught up').equals(sorted([node, follower]));
+
+    // Another node writes the znode. A leader that has removed the follower again before is not stopped by that.
+    const path = statePath(topic);
+    const data = JSON.stringify({ ...jsonOf(await zookeeper.get(path)), leader: follower, leader_epoch: 1 });
+    if ((await zookeeper.tryChange({ set: path, data, version: grown!.partitionEpoch })) === undefined) {
+      expect('STM-023', await write(3 * lagMs), 'error code of Produce after the write of another').notEquals(0);
+      expect('STM-023', (await zookeeper.get(path))?.data, 'state after it').equals(data);
+    }
+
+    await zookeeper.change({ create: `/admin/delete_topics/${topic}` });
+    const stops = (requests: readonly NodeRequest[]): unknown[] =>
+      requests
+        .filter((request) => request.api === 'StopReplica' && listed(request)[0]?.topicName === topic)
+        .map(({ body }) => body.deletePartitions);
+    const seen = stops(await puppet.until((requests) => stops(requests).includes(true)));
+    expect('STM-012', seen, 'delete_partitions of StopReplica').equals([false, true]);
+  },
+});

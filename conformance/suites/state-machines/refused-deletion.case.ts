@@ -1,0 +1,64 @@
+import { defineCase } from '../../case.ts';
+import type { NodeRequest } from '../../driver/client.ts';
+import { jsonOf } from '../../driver/zookeeper.ts';
+import { eventually } from '../support/replicas.ts';
+import { goodAnswer, partitionsOf, ZkPuppet } from '../support/zk-puppet.ts';
+import { createAssigned } from '../support/zk-topics.ts';
+
+const follower = 901;
+const storageError = 56;
+
+const deletes = (request: NodeRequest): boolean =>
+  request.api === 'StopReplica' && partitionsOf(request)[0]?.deletePartition === true;
+
+export default defineCase({
+  id: 'state-machines/refused-deletion',
+  why: 'A broker that could not delete its replica still has the records.',
+  checks: ['STM-012', 'STM-022'],
+  needs: ['zookeeper', 'listen'],
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const [node] = cluster.nodes as [number];
+    const topic = topicName();
+    const path = `/brokers/topics/${topic}`;
+    const puppet = await ZkPuppet.register(context, follower);
+    const { zookeeper } = puppet;
+    await createAssigned({ client, zookeeper }, topic, [[node, follower]]);
+    await puppet.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
+    const stored = jsonOf(await zookeeper.get(path));
+
+    puppet.answerTo = (request) => goodAnswer(request, deletes(request) ? storageError : 0);
+    await zookeeper.change({ create: `/admin/delete_topics/${topic}` });
+    await puppet.until((requests) => requests.some(deletes));
+    // The controller reads a response before it sends this broker the next request.
+    const later = topicName('later');
+    await createAssigned({ client, zookeeper }, later, [[node, follower]]);
+    await puppet.until((requests) => requests.flatMap(partitionsOf).some((one) => one.topic === later));
+    expect('STM-012', (await zookeeper.get(path)) !== undefined, 'the topic has its znode after the refusal')
+      .equals(true)
+      .orStop();
+
+    const partitions = { 0: [node, follower], 1: [node, follower] };
+    await zookeeper.change({ set: path, data: JSON.stringify({ ...stored, partitions }) });
+    const kept = await eventually(
+      client,
+      async () => Object.keys(jsonOf(await zookeeper.get(path)).partitions ?? {}),
+      ({ length }) => length < 2,
+    );
+    expect('STM-022', kept, 'partitions in the znode after one was added').equals(['0']);
+
+    puppet.answerTo = (request) => goodAnswer(request);
+    await puppet.register(context);
+    const left = await eventually(
+      client,
+      async () => {
+        await puppet.look();
+        return await zookeeper.get(path);
+      },
+      (znode) => znode === undefined,
+    );
+    expect('STM-022', left, 'znode of the topic after the broker has registered again').equals(undefined);
+  },
+});

@@ -1,0 +1,95 @@
+import { type CaseContext, defineCase } from '../../case.ts';
+import { produceBody, readProduce } from '../../driver/data-requests.ts';
+import { batch } from '../support/batches.ts';
+import { committedValues } from '../support/committed.ts';
+import { partitionOfKey, partitionsOf } from '../support/internal-topics.ts';
+import { wallClock } from '../support/refusal.ts';
+import { type Identity, newProducer, openProducer, type Producer, transactionApis, untilDone } from './producers.ts';
+
+const internal = '__transaction_state';
+const lastEpoch = 32_766;
+/** Behind version and producer id. */
+const epochAt = 2 + 8;
+
+/** Asking for so many epochs takes minutes, so the case writes the last record of the id again, with another epoch. */
+async function storeEpoch({ client, untestable }: CaseContext, id: string, epoch: number): Promise<void> {
+  const { length } = await partitionsOf(client, internal);
+  if (length === 0) untestable(`the subject has no topic ${internal}`);
+  const partition = partitionOfKey(id, length);
+  const stored = (await client.fetchAll(internal, partition))
+    .flatMap(({ records }) => records)
+    .findLast(({ key }) => key && new TextDecoder().decode(key.subarray(4)) === id);
+  if (!stored?.value) return untestable(`${internal} has no record of the transactional id`);
+  const value = stored.value.slice();
+  new DataView(value.buffer).setInt16(epochAt, epoch);
+  const records = batch([{ key: stored.key, value, timestamp: await wallClock(client) }]);
+  const version = client.version('Produce', 12);
+  const body = produceBody(version, { topic: internal, id: '', partition, records });
+  const answer = await client.request('Produce', version, body, { clientId: '__admin_client' });
+  if (readProduce(answer).errorCode !== 0) untestable(`the subject takes no record for ${internal}`);
+}
+
+export default defineCase({
+  id: 'transactions/last-epoch',
+  why: 'With an epoch for each transaction, a busy producer uses up its epochs within an hour.',
+  checks: ['TXN-039'],
+  apis: { ...transactionApis, InitProducerId: 3 },
+  needs: ['lifecycle'],
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const topic = topicName();
+    await client.createTopic(topic);
+    const epochs = { restarting: lastEpoch - 1, recovering: lastEpoch, ending: lastEpoch };
+    const identities = new Map<string, Identity>();
+    const coordinators = new Set<number>();
+    for (const [name, producerEpoch] of Object.entries(epochs)) {
+      const { transactionalId, producerId } = await openProducer(context, { name });
+      await storeEpoch(context, transactionalId, producerEpoch);
+      identities.set(name, { producerId, producerEpoch });
+      coordinators.add(await client.coordinatorOf('transaction', transactionalId));
+    }
+    for (const node of coordinators) await cluster.restart(node, 'clean');
+
+    const reopen = async (name: string): Promise<Producer> => {
+      const producer = await newProducer(context, { name });
+      producer.take(identities.get(name)!);
+      return producer;
+    };
+    const expectNewId = (before: Identity, after: Identity, what: string): void => {
+      const isNew = after.producerId >= 0n && after.producerId !== before.producerId;
+      expect('TXN-039', [isNew, after.producerEpoch], `new producer id, and epoch, of ${what}`).equals([true, 0]);
+    };
+    const init = async (producer: Producer, known?: Identity): Promise<Identity> =>
+      await untilDone(client, 'InitProducerId', async () => await producer.tryInit(undefined, known));
+
+    const restarting = await reopen('restarting');
+    const last = await init(restarting);
+    expect('TXN-039', [last.producerId, last.producerEpoch], 'producer id and the last epoch').equals([
+      restarting.producerId,
+      lastEpoch,
+    ]);
+    expectNewId(last, await init(restarting), 'InitProducerId');
+
+    const recovering = await reopen('recovering');
+    const recovered = await init(recovering, recovering);
+    expectNewId(recovering, recovered, 'InitProducerId with the last epoch');
+    expect('TXN-039', await init(recovering, recovering), 'response to its repetition').equals(recovered);
+
+    if ((client.versions('EndTxn')?.max ?? 0) < 5) return;
+    const ending = await reopen('ending');
+    const end = async (): Promise<Identity> =>
+      await untilDone(client, 'EndTxn', async () => await ending.tryEnd(true, 5));
+    await ending.add(topic);
+    await ending.write(topic, 'last');
+    const next = await end();
+    expectNewId(ending, next, 'EndTxn');
+    expect('TXN-039', await end(), 'response to its repetition').equals(next);
+    ending.take(next);
+    await ending.add(topic);
+    await ending.write(topic, 'first');
+    await end();
+    expect('TXN-039', await committedValues(client, topic, 2), 'committed records').equals(['last0', 'first0']);
+  },
+});

@@ -1,0 +1,35 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { eventually } from '../support/replicas.ts';
+import { ZkPuppet } from '../support/zk-puppet.ts';
+
+const id = 901;
+
+export default defineCase({
+  id: 'zookeeper-membership/changed-registration',
+  why: 'A broker whose advertised listeners are changed while it runs writes its znode again.',
+  checks: ['MEM-013'],
+  needs: ['zookeeper', 'listen'],
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect } = context;
+    const puppet = await ZkPuppet.register(context, id);
+    await puppet.until((requests) => requests.length > 0);
+    const registration = await puppet.registration(cluster.nodes[0]!);
+    const listed = async (): Promise<Tree | undefined> => {
+      await puppet.look();
+      const { brokers } = await client.request('Metadata', client.version('Metadata', 12), { topics: [] });
+      return rowsOf(brokers).find(({ nodeId }) => nodeId === id);
+    };
+
+    // The second change shows that the controller watches the znode again.
+    for (const { port } of [await client.listen(), await client.listen()]) {
+      const endpoints = (registration.endpoints as readonly string[]).map((one) => one.replace(/\d+$/, String(port)));
+      await puppet.zookeeper.change({ set: puppet.path, data: JSON.stringify({ ...registration, port, endpoints }) });
+      const found = await eventually(client, listed, (broker) => broker?.port === port);
+      expect('MEM-013', found?.port, 'port of the broker in Metadata').equals(port).orStop();
+    }
+  },
+});

@@ -1,0 +1,52 @@
+import { defineCase } from '../../case.ts';
+import { ZooKeeper } from '../../driver/zookeeper.ts';
+import { batch, records, sizedBatch } from '../support/batches.ts';
+import { wallClock } from '../support/refusal.ts';
+import { eventually } from '../support/replicas.ts';
+
+const messageTooLarge = 10;
+
+export default defineCase({
+  id: 'zookeeper-membership/changes-while-away',
+  why: 'ZooKeeper tells nothing to a client whose session has ended.',
+  checks: ['MEM-014'],
+  needs: ['zookeeper', 'links'],
+  config: { 'zookeeper.session.timeout.ms': '6000' },
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const [node] = cluster.nodes as [number];
+    const zookeeper = await ZooKeeper.open(context);
+    const topic = topicName();
+    await client.createTopic(topic, { replicas: [node] });
+    await client.store(topic, 0, batch(records(1, await wallClock(client))));
+    const limit = async (bytes: number, notification: object): Promise<void> => {
+      const data = JSON.stringify({ version: 1, config: { 'max.message.bytes': String(bytes) } });
+      await zookeeper.change(
+        { set: `/config/topics/${topic}`, data },
+        { create: '/config/changes/config_change_', data: JSON.stringify(notification), isSequential: true },
+      );
+    };
+    const refusalOf = async (bytes: number): Promise<number> =>
+      await eventually(
+        client,
+        async () => (await client.produce(topic, 0, sizedBatch(bytes, await wallClock(client)))).errorCode,
+        (errorCode) => errorCode === messageTooLarge,
+      );
+
+    await limit(500, { version: 1, entity_type: 'topics', entity_name: topic });
+    expect('MEM-014', await refusalOf(600), 'error code after a notification of version 1').isError('MESSAGE_TOO_LARGE');
+
+    const server = cluster.zookeeper!;
+    await cluster.cut(node, server);
+    await cluster.cut(server, node);
+    const registered = async (): Promise<boolean> => (await zookeeper.get(`/brokers/ids/${node}`)) !== undefined;
+    await eventually(client, registered, (is) => !is);
+    await limit(200, { version: 2, entity_path: `topics/${topic}` });
+    await cluster.mend(node, server);
+    await cluster.mend(server, node);
+    await eventually(client, registered, (is) => is);
+    expect('MEM-014', await refusalOf(300), 'error code after a change during its absence').isError('MESSAGE_TOO_LARGE');
+  },
+});
