@@ -344,4 +344,12 @@ export const authorizationMutants: readonly Mutant[] = [
     to: "allows('Alter', 'Cluster', CLUSTER)",
     killedBy: 'authorization/delete-on-cluster',
   },
+  {
+    id: 'ACL-033-a',
+    requirement: 'ACL-033',
+    file: 'reference/node/apis/topic-permissions.ts',
+    from: 'if (image.topics.has(name)) return',
+    to: 'if (true) return',
+    killedBy: 'authorization/refused-deletions',
+  },
 ];

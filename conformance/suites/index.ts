@@ -79,6 +79,7 @@ import authorizationNoEffect from './authorization/no-effect.case.ts';
 import authorizationPatterns from './authorization/patterns.case.ts';
 import authorizationPrincipals from './authorization/principals.case.ts';
 import authorizationProducerId from './authorization/producer-id.case.ts';
+import authorizationRefusedDeletions from './authorization/refused-deletions.case.ts';
 import authorizationRevoked from './authorization/revoked.case.ts';
 import authorizationSettingsOfNewTopic from './authorization/settings-of-new-topic.case.ts';
 import authorizationSubscriptions from './authorization/subscriptions.case.ts';
@@ -191,6 +192,7 @@ import consumerGroupsKeptPartitions from './consumer-groups/kept-partitions.case
 import consumerGroupsLeaving from './consumer-groups/leaving.case.ts';
 import consumerGroupsLostResponse from './consumer-groups/lost-response.case.ts';
 import consumerGroupsNewPartitions from './consumer-groups/new-partitions.case.ts';
+import consumerGroupsOffsetsOfOthers from './consumer-groups/offsets-of-others.case.ts';
 import consumerGroupsOffsets from './consumer-groups/offsets.case.ts';
 import consumerGroupsOtherProtocolType from './consumer-groups/other-protocol-type.case.ts';
 import consumerGroupsRevokedInTime from './consumer-groups/revoked-in-time.case.ts';
@@ -202,6 +204,7 @@ import consumerGroupsStateAfterAKill from './consumer-groups/state-after-a-kill.
 import consumerGroupsStaticMembers from './consumer-groups/static-members.case.ts';
 import consumerGroupsStoredRecords from './consumer-groups/stored-records.case.ts';
 import consumerGroupsSubscriptions from './consumer-groups/subscriptions.case.ts';
+import consumerGroupsTooLarge from './consumer-groups/too-large.case.ts';
 import consumerGroupsTransactionalOffsets from './consumer-groups/transactional-offsets.case.ts';
 import consumerGroupsUnconfirmedRevocation from './consumer-groups/unconfirmed-revocation.case.ts';
 import controllerElectionDeletedController from './controller-election/deleted-controller.case.ts';
@@ -336,15 +339,18 @@ import groupsIdOfAnotherKind from './groups/id-of-another-kind.case.ts';
 import groupsJoinAgain from './groups/join-again.case.ts';
 import groupsLeaving from './groups/leaving.case.ts';
 import groupsMovedCoordinator from './groups/moved-coordinator.case.ts';
+import groupsOtherBroker from './groups/other-broker.case.ts';
 import groupsProtocols from './groups/protocols.case.ts';
 import groupsRefusalsChangeNothing from './groups/refusals-change-nothing.case.ts';
 import groupsRemovedStaticMembers from './groups/removed-static-members.case.ts';
+import groupsRemovedWhileWaiting from './groups/removed-while-waiting.case.ts';
 import groupsRestartedLeader from './groups/restarted-leader.case.ts';
 import groupsSilentMember from './groups/silent-member.case.ts';
 import groupsSlowFollowers from './groups/slow-followers.case.ts';
 import groupsSlowMembers from './groups/slow-members.case.ts';
 import groupsStateAfterAKill from './groups/state-after-a-kill.case.ts';
 import groupsStaticMembers from './groups/static-members.case.ts';
+import groupsTooLarge from './groups/too-large.case.ts';
 import groupsUndisturbed from './groups/undisturbed.case.ts';
 import groupsUnusedId from './groups/unused-id.case.ts';
 import groupsWaitingMembers from './groups/waiting-members.case.ts';
@@ -787,9 +793,12 @@ import stateMachinesAnswersToALeader from './state-machines/answers-to-a-leader.
 import stateMachinesBusyTopic from './state-machines/busy-topic.case.ts';
 import stateMachinesConfigurationsOfADeletedTopic from './state-machines/configurations-of-a-deleted-topic.case.ts';
 import stateMachinesDeletedTopic from './state-machines/deleted-topic.case.ts';
+import stateMachinesDeletionSwitchedOff from './state-machines/deletion-switched-off.case.ts';
+import stateMachinesIsrInTheZnode from './state-machines/isr-in-the-znode.case.ts';
 import stateMachinesIsrWithoutTopicIds from './state-machines/isr-without-topic-ids.case.ts';
 import stateMachinesOldOrders from './state-machines/old-orders.case.ts';
 import stateMachinesReassignment from './state-machines/reassignment.case.ts';
+import stateMachinesRefusedDeletion from './state-machines/refused-deletion.case.ts';
 import stateMachinesTopicZnodes from './state-machines/topic-znodes.case.ts';
 import stateMachinesWaitingPartition from './state-machines/waiting-partition.case.ts';
 import tieredAbortedTransactions from './tiered/aborted-transactions.case.ts';
@@ -840,8 +849,10 @@ import transactionsAtomic from './transactions/atomic.case.ts';
 import transactionsCoordinator from './transactions/coordinator.case.ts';
 import transactionsDeletedTopic from './transactions/deleted-topic.case.ts';
 import transactionsEarlyBatch from './transactions/early-batch.case.ts';
+import transactionsEmptyId from './transactions/empty-id.case.ts';
 import transactionsEpochs from './transactions/epochs.case.ts';
 import transactionsExpiry from './transactions/expiry.case.ts';
+import transactionsLastEpoch from './transactions/last-epoch.case.ts';
 import transactionsListFilters from './transactions/list-filters.case.ts';
 import transactionsLostLeader from './transactions/lost-leader.case.ts';
 import transactionsOffsetsOfTwoProducers from './transactions/offsets-of-two-producers.case.ts';
@@ -881,6 +892,8 @@ import validationTimestampZero from './validation/timestamp-zero.case.ts';
 import validationTopicCodec from './validation/topic-codec.case.ts';
 import validationUndecompressable from './validation/undecompressable.case.ts';
 import validationWrongDeltas from './validation/wrong-deltas.case.ts';
+import zookeeperMembershipChangedRegistration from './zookeeper-membership/changed-registration.case.ts';
+import zookeeperMembershipChangesWhileAway from './zookeeper-membership/changes-while-away.case.ts';
 import zookeeperMembershipJoiningBroker from './zookeeper-membership/joining-broker.case.ts';
 import zookeeperMembershipMalformedRegistration from './zookeeper-membership/malformed-registration.case.ts';
 import zookeeperMembershipOlderRegistrations from './zookeeper-membership/older-registrations.case.ts';
@@ -969,6 +982,7 @@ export const cases: readonly CaseDefinition[] = [
   authorizationPatterns,
   authorizationPrincipals,
   authorizationProducerId,
+  authorizationRefusedDeletions,
   authorizationRevoked,
   authorizationSettingsOfNewTopic,
   authorizationSubscriptions,
@@ -1081,6 +1095,7 @@ export const cases: readonly CaseDefinition[] = [
   consumerGroupsLeaving,
   consumerGroupsLostResponse,
   consumerGroupsNewPartitions,
+  consumerGroupsOffsetsOfOthers,
   consumerGroupsOffsets,
   consumerGroupsOtherProtocolType,
   consumerGroupsRevokedInTime,
@@ -1092,6 +1107,7 @@ export const cases: readonly CaseDefinition[] = [
   consumerGroupsStaticMembers,
   consumerGroupsStoredRecords,
   consumerGroupsSubscriptions,
+  consumerGroupsTooLarge,
   consumerGroupsTransactionalOffsets,
   consumerGroupsUnconfirmedRevocation,
   controllerElectionDeletedController,
@@ -1226,15 +1242,18 @@ export const cases: readonly CaseDefinition[] = [
   groupsJoinAgain,
   groupsLeaving,
   groupsMovedCoordinator,
+  groupsOtherBroker,
   groupsProtocols,
   groupsRefusalsChangeNothing,
   groupsRemovedStaticMembers,
+  groupsRemovedWhileWaiting,
   groupsRestartedLeader,
   groupsSilentMember,
   groupsSlowFollowers,
   groupsSlowMembers,
   groupsStateAfterAKill,
   groupsStaticMembers,
+  groupsTooLarge,
   groupsUndisturbed,
   groupsUnusedId,
   groupsWaitingMembers,
@@ -1677,9 +1696,12 @@ export const cases: readonly CaseDefinition[] = [
   stateMachinesBusyTopic,
   stateMachinesConfigurationsOfADeletedTopic,
   stateMachinesDeletedTopic,
+  stateMachinesDeletionSwitchedOff,
+  stateMachinesIsrInTheZnode,
   stateMachinesIsrWithoutTopicIds,
   stateMachinesOldOrders,
   stateMachinesReassignment,
+  stateMachinesRefusedDeletion,
   stateMachinesTopicZnodes,
   stateMachinesWaitingPartition,
   tieredAbortedTransactions,
@@ -1730,8 +1752,10 @@ export const cases: readonly CaseDefinition[] = [
   transactionsCoordinator,
   transactionsDeletedTopic,
   transactionsEarlyBatch,
+  transactionsEmptyId,
   transactionsEpochs,
   transactionsExpiry,
+  transactionsLastEpoch,
   transactionsListFilters,
   transactionsLostLeader,
   transactionsOffsetsOfTwoProducers,
@@ -1771,6 +1795,8 @@ export const cases: readonly CaseDefinition[] = [
   validationTopicCodec,
   validationUndecompressable,
   validationWrongDeltas,
+  zookeeperMembershipChangedRegistration,
+  zookeeperMembershipChangesWhileAway,
   zookeeperMembershipJoiningBroker,
   zookeeperMembershipMalformedRegistration,
   zookeeperMembershipOlderRegistrations,

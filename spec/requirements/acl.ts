@@ -353,4 +353,15 @@ export const acl = area('ACL', {
     seenBy: ['mechanism'],
     source: [CONTROLLER, 'KIP-590'],
   }),
+  'ACL-033': must({
+    title: 'DeleteTopics tells a principal with Describe whether the topic exists',
+    text: `For a principal that has Describe and lacks Delete, DeleteTopics MUST return TOPIC_AUTHORIZATION_FAILED (29) for a topic that
+      exists, by name or id, and UNKNOWN_TOPIC_OR_PARTITION (3) or UNKNOWN_TOPIC_ID (100) for one that does not.`,
+    why: 'Metadata shows this principal the same.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['kraft'], since: '3.3' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala#deleteTopics'],
+  }),
 });

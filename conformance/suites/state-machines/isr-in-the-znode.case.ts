@@ -1,9 +1,10 @@
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client.ts';
+import { fetchBody } from '../../driver/data-requests.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { batch, records } from '../support/batches.ts';
-import { fetchAsFollower } from '../support/follower-fetch.ts';
+
 import { wallClock } from '../support/refusal.ts';
 import { eventually, sorted, untilInSync } from '../support/replicas.ts';
 import { goodAnswer, ZkPuppet } from '../support/zk-puppet.ts';
@@ -11,6 +12,9 @@ import { createAssigned, statePath, storedPartition, untilStored } from '../supp
 
 const follower = 901;
 const lagMs = 3_000;
+/** That of followers under this protocol version. */
+const fetchVersion = 10;
+
 
 /** These versions have one list of partitions, each with the name of its topic. */
 const listed = ({ body }: NodeRequest): readonly Tree[] =>
@@ -31,7 +35,8 @@ export default defineCase({
   why: 'A cluster keeps its old protocol version until all brokers are upgraded, and its controller takes no AlterPartition.',
   checks: ['STM-023', 'STM-012'],
   needs: ['zookeeper', 'listen'],
-  apis: { Fetch: 15 },
+    apis: { Fetch: fetchVersion },
+
   config: { 'inter.broker.protocol.version': '2.1', 'replica.lag.time.max.ms': String(lagMs) },
   destructive: true,
 
@@ -60,10 +65,12 @@ export default defineCase({
     const look = async (): Promise<string[]> => await zookeeper.children('/isr_change_notification');
     expect('STM-023', await eventually(client, look, ({ length }) => length === 0), 'notifications').equals([]);
 
+        const toLeader = await client.connect(node);
+    const atTheEnd = fetchBody(fetchVersion, { topic, id: '', partition: 0, offset: 1n, maxWaitMs: 0 });
     const grown = await eventually(
       client,
       async () => {
-        await fetchAsFollower(context, puppet, { node, topic, offset: 1n });
+        await toLeader.request('Fetch', fetchVersion, { ...atTheEnd, replicaId: follower });
         return await storedPartition(zookeeper, topic);
       },
       (state) => state?.isr.length === 2,

@@ -27,8 +27,14 @@ export default defineCase({
     // The second change shows that the controller watches the znode again.
     for (const { port } of [await client.listen(), await client.listen()]) {
       const endpoints = (registration.endpoints as readonly string[]).map((one) => one.replace(/\d+$/, String(port)));
-      await puppet.zookeeper.change({ set: puppet.path, data: JSON.stringify({ ...registration, port, endpoints }) });
-      const found = await eventually(client, listed, (broker) => broker?.port === port);
+            const data = JSON.stringify({ ...registration, port, endpoints });
+      // The controller begins to watch the znode a moment after its first request.
+      const writeAndLook = async (): Promise<Tree | undefined> => {
+        await puppet.zookeeper.change({ set: puppet.path, data });
+        return await listed();
+      };
+      const found = await eventually(client, writeAndLook, (broker) => broker?.port === port);
+
       expect('MEM-013', found?.port, 'port of the broker in Metadata').equals(port).orStop();
     }
   },

@@ -74,6 +74,6 @@ function refusalOfDeletion(
   const mayDescribe = access.allows('Describe', 'Topic', name);
   if (access.allows('Delete', 'Topic', name) && (mayDescribe || asked.name === undefined)) return undefined;
   if (!mayDescribe) return { ...echo, ...FORBIDDEN };
-  if (image.topics.has(name)) return { ...echo, name, ...FORBIDDEN };
+  if (image.topics.has(name)) return { ...echo, name, ...FORBIDDEN }; // ACL-033
   return { ...echo, errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: null };
 }
