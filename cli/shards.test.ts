@@ -18,7 +18,15 @@ function ktck(...args: string[]) {
   return spawnSync(process.execPath, all, { encoding: 'utf8', cwd: folder });
 }
 /** These start clusters of their own, or send many requests. */
-const slow = ['fields-*', 'controller-apis', 'c*-the-frame', 'cut-bodies', 'split-anywhere', 'unknown-*', 'null-*'];
+const slow = [
+  'fields-*',
+  'controller-apis',
+  'c*-the-frame',
+  'cut-bodies',
+  'split-anywhere',
+  'unknown-*',
+  'null-*',
+];
 const selected = ['--select', 'protocol/*', ...slow.flatMap((name) => ['--skip', `protocol/${name}`])];
 const run = (out: string, ...args: string[]) =>
   ktck('run', 'builtin:self/out-of-order', ...selected, '--out', out, ...args);

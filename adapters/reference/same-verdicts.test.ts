@@ -1,5 +1,5 @@
 /**
-  * Tests that the reference broker with real sockets and files passes the cases, on the first value of each axis: those with TLS and a
+ * Tests that the reference broker with real sockets and files passes the cases, on the first value of each axis: those with TLS and a
  * part of the others, or with `KTCK_ALL_CASES=1` nearly all. `tests/subjects/reference.test.ts` runs all on the simulated one.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -32,7 +32,7 @@ async function someCases(): Promise<CaseDefinition[]> {
   const [alone, several] = [true, false].map((one) => suite.filter(({ nodes = 1 }) => (nodes === 1) === one));
   const stopping = alone!.filter(({ destructive }) => destructive);
   return [
-        ...alone!.filter(({ destructive }) => !destructive).filter(isChosen),
+    ...alone!.filter(({ destructive }) => !destructive).filter(isChosen),
 
     ...stopping.slice(0, 6),
     ...several!.slice(0, 3),
@@ -59,7 +59,7 @@ async function verdictsOf(adapter: Adapter, jobs: number): Promise<Map<string, s
       claims,
       allowCrash: false,
       jobs,
-            seed,
+      seed,
 
       timeoutScale: 1,
       failFast: false,

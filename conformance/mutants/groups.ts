@@ -362,8 +362,8 @@ export const groupMutants: readonly Mutant[] = [
     id: 'GRP-037-a',
     requirement: 'GRP-037',
     file: 'reference/coordinators/groups/rebalance.ts',
-    from: 'joinError(errorCodes.UNKNOWN_MEMBER_ID, \'\')',
-    to: 'joinError(errorCodes.NONE, \'\')',
+    from: "joinError(errorCodes.UNKNOWN_MEMBER_ID, '')",
+    to: "joinError(errorCodes.NONE, '')",
     killedBy: 'groups/removed-while-waiting',
   },
 ];

@@ -364,7 +364,7 @@ export const transactionMutants: readonly Mutant[] = [
     id: 'TXN-038-a',
     requirement: 'TXN-038',
     file: 'reference/coordinators/apis/add-offsets-to-txn.ts',
-    from: 'body.transactionalId === \'\'',
+    from: "body.transactionalId === ''",
     to: 'false',
     killedBy: 'transactions/empty-id',
   },

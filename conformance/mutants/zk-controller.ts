@@ -386,7 +386,7 @@ const mutants: readonly Omit<Mutant, 'mode' | 'release'>[] = [
     id: 'STM-021-a',
     requirement: 'STM-021',
     file: 'reference/cluster/zk-controller/failover.ts',
-    from: '!config().boolean(\'delete.topic.enable\')',
+    from: "!config().boolean('delete.topic.enable')",
     to: 'false',
     killedBy: 'state-machines/deletion-switched-off',
   },

@@ -350,7 +350,10 @@ export const cgp = area('CGP', {
     harm: 'client',
     applies: { modes: ['kraft'], since: '4.0' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#consumerGroupHeartbeat'],
+    source: [
+      'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#consumerGroupHeartbeat',
+    ],
+    observed: ['4.3.1: as stated, but ConsumerGroupDescribe then lists the member twice'],
   }),
   'CGP-031': must({
     title: 'Other clients read the offsets of a group, and commit only while it is empty',
@@ -362,6 +365,8 @@ export const cgp = area('CGP', {
     harm: 'client',
     applies: { modes: ['kraft'], since: '4.0' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/modern/consumer/ConsumerGroup.java#validateOffsetCommit'],
+    source: [
+      'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/modern/consumer/ConsumerGroup.java#validateOffsetCommit',
+    ],
   }),
 });

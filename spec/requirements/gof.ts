@@ -257,6 +257,8 @@ export const gof = area('GOF', {
     harm: 'client',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/OffsetMetadataManager.java#commitOffset'],
+    source: [
+      'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/OffsetMetadataManager.java#commitOffset',
+    ],
   }),
 });

@@ -452,7 +452,9 @@ export const grp = area('GRP', {
     harm: 'client',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#classicGroupSync'],
+    source: [
+      'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#classicGroupSync',
+    ],
   }),
   'GRP-037': must({
     title: 'A removed member gets an answer to its waiting JoinGroup',
@@ -463,6 +465,8 @@ export const grp = area('GRP', {
     harm: 'client',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#removeCurrentMemberFromClassicGroup'],
+    source: [
+      'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/GroupMetadataManager.java#removeCurrentMemberFromClassicGroup',
+    ],
   }),
 });

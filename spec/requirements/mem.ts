@@ -159,7 +159,9 @@ export const mem = area('MEM', {
     harm: 'client',
     applies: { modes: ['zk'], since: '2.8', until: '4.0' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/controller/KafkaController.scala#processBrokerModification'],
+    source: [
+      'kafka@1eb7644:core/src/main/scala/kafka/controller/KafkaController.scala#processBrokerModification',
+    ],
   }),
   'MEM-014': must({
     title: 'A broker applies the settings that were changed during its absence',

@@ -243,7 +243,9 @@ export const stm = area('STM', {
     harm: 'other',
     applies: { modes: ['zk'], since: '2.8', until: '4.0' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/controller/KafkaController.scala#processPartitionModifications'],
+    source: [
+      'kafka@1eb7644:core/src/main/scala/kafka/controller/KafkaController.scala#processPartitionModifications',
+    ],
   }),
   'STM-023': must({
     title: 'Before protocol version 2.7 the leader writes the ISR itself',

@@ -459,7 +459,9 @@ export const txn = area('TXN', {
     harm: 'other',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala#handleAddPartitionsToTransaction'],
+    source: [
+      'kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala#handleAddPartitionsToTransaction',
+    ],
   }),
   'TXN-039': must({
     title: 'A producer whose epochs are used up gets a new producer id',
@@ -470,6 +472,8 @@ export const txn = area('TXN', {
     harm: 'data',
     applies: { modes: ['zk', 'kraft'], since: '2.8' },
     seenBy: ['wire'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala#prepareInitProducerIdTransit'],
+    source: [
+      'kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala#prepareInitProducerIdTransit',
+    ],
   }),
 });

@@ -11,7 +11,6 @@ import { Progress } from '../../conformance/reports/terminal.ts';
 import { requirements } from '../../spec/requirements/index.ts';
 import { briefSuite, isThorough, lotOf } from '../support/sim-run.ts';
 
-
 const out = mkdtempSync(join(tmpdir(), 'ktck-reference-'));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
 const limits = { timeout: 400_000 };
@@ -49,7 +48,7 @@ const isOfOlderReleases = ({ until, needs, checks }) =>
   until || needs?.includes('zookeeper') || checks.some((id) => requirements[id].applies.until);
 
 test('in ZooKeeper mode no case fails on the reference', limits, async () => {
-    const select = (await briefSuite())
+  const select = (await briefSuite())
     .filter((each) => isThorough || isOfOlderReleases(each) || lotOf(each, 'mode', 3) === 0)
     .map(({ id }) => id);
   const found = await verdictsOf('builtin:reference?mode=zk', select);

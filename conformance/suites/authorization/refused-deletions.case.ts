@@ -23,7 +23,10 @@ export default defineCase({
     await acls.set(allow(ann, 'Describe', 'Topic', topic), allow(ann, 'Describe', 'Topic', missing));
     const errorOf = async (named: Tree): Promise<unknown> => {
       const topics = [{ name: null, topicId: noId, ...named }];
-      return valuesAt(await asAnn.request('DeleteTopics', 6, { topics, timeoutMs: 30_000 }), 'responses.errorCode')[0];
+      return valuesAt(
+        await asAnn.request('DeleteTopics', 6, { topics, timeoutMs: 30_000 }),
+        'responses.errorCode',
+      )[0];
     };
     await acls.soon(async () => [await errorOf({ name: missing })], [3]);
 
@@ -36,7 +39,12 @@ export default defineCase({
     await expectNoEffect(
       context,
       async () => await describeError(client, topic),
-      rows.map(([what, named, error]) => ({ id: 'ACL-033', what: `DeleteTopics with ${what}`, error, send: () => errorOf(named) })),
+      rows.map(([what, named, error]) => ({
+        id: 'ACL-033',
+        what: `DeleteTopics with ${what}`,
+        error,
+        send: () => errorOf(named),
+      })),
     );
   },
 });

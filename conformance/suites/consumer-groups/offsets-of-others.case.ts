@@ -54,7 +54,9 @@ export default defineCase({
     expect('GOF-012', await offsetOf(unread), 'its offset').equals(-1n);
 
     await member!.leave();
-    expect('CGP-031', await commitAs({}, 7n), 'error code of OffsetCommit in the empty group').isError('NONE');
+    expect('CGP-031', await commitAs({}, 7n), 'error code of OffsetCommit in the empty group').isError(
+      'NONE',
+    );
     expect('CGP-031', await offsetOf(), 'offset after it').equals(7n);
   },
 });

@@ -1,7 +1,14 @@
 import { defineCase } from '../../case.ts';
 import { limitedRecords, tooManyBytes } from '../groups/record-limit.ts';
 import { rowsOf } from '../guarantees/brokers.ts';
-import { consumerApis, consumersSince, openOnTopic, partitionsOf, settle, untilAssigned } from './consumers.ts';
+import {
+  consumerApis,
+  consumersSince,
+  openOnTopic,
+  partitionsOf,
+  settle,
+  untilAssigned,
+} from './consumers.ts';
 import { describeConsumers } from './described.ts';
 
 const nameBytes = 200;
@@ -18,16 +25,21 @@ export default defineCase({
     const { client, expect } = context;
     const [topic, member, newcomer] = await openOnTopic(context, 2, 2);
     await untilAssigned(context, [member!], 2);
-        // After a failed write Apache Kafka 4.3.1 may list a member twice, with equal fields.
+    // After a failed write Apache Kafka 4.3.1 may list a member twice, with equal fields.
     const look = async (): Promise<unknown> => {
       const { members, ...group } = await describeConsumers(client, member!.groupId);
       return { ...group, members: [...new Map(rowsOf(members).map((one) => [one.memberId, one])).values()] };
     };
     const before = await look();
 
-    const others = Array.from({ length: tooManyBytes / nameBytes }, (_, at) => String(at).padEnd(nameBytes, 'x'));
+    const others = Array.from({ length: tooManyBytes / nameBytes }, (_, at) =>
+      String(at).padEnd(nameBytes, 'x'),
+    );
 
-    for (const [who, consumer] of [['a member', member!], ['a new member', newcomer!]] as const) {
+    for (const [who, consumer] of [
+      ['a member', member!],
+      ['a new member', newcomer!],
+    ] as const) {
       const { errorCode } = await consumer.beat({ subscribedTopicNames: [topic, ...others] });
       expect('CGP-030', errorCode, `error code of the large heartbeat of ${who}`).notEquals(0);
       expect('CGP-030', await look(), 'group after it').equals(before);

@@ -9,7 +9,9 @@ function requestsAbout(groupId: string, name: string): readonly (readonly [strin
   const member = { groupId, memberId: 'member', generationId: 1 };
   const protocols = [{ name: 'range', metadata: subscription(name) }];
   const asked = [{ name, partitionIndexes: [0] }];
-  const committed = [{ name, partitions: [{ partitionIndex: 0, committedOffset: 9n, committedMetadata: '' }] }];
+  const committed = [
+    { name, partitions: [{ partitionIndex: 0, committedOffset: 9n, committedMetadata: '' }] },
+  ];
   const newcomer = { groupId, memberId: '' };
   return [
     ['JoinGroup', 9, { ...newcomer, sessionTimeoutMs: 60_000, protocolType: 'consumer', protocols }],
@@ -50,6 +52,10 @@ export default defineCase({
         error: ['NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE', 'COORDINATOR_LOAD_IN_PROGRESS'],
         send: async () => firstErrorIn(await other.request(api, client.version(api, atMost), body)),
       }));
-    await expectNoEffect(context, async () => (await fetchOffset(client, id, topic)).committedOffset, refusals);
+    await expectNoEffect(
+      context,
+      async () => (await fetchOffset(client, id, topic)).committedOffset,
+      refusals,
+    );
   },
 });

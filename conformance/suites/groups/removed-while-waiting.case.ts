@@ -23,7 +23,9 @@ export default defineCase({
     const next = await group.member({ instanceId: 'static' });
     await next.sendJoin();
     const synced = await former.receiveSync();
-    expect('GRP-012', synced.errorCode, 'error code of the SyncGroup that waited').isError('FENCED_INSTANCE_ID');
+    expect('GRP-012', synced.errorCode, 'error code of the SyncGroup that waited').isError(
+      'FENCED_INSTANCE_ID',
+    );
 
     await eventually(
       client,
@@ -33,7 +35,9 @@ export default defineCase({
     const members = [{ memberId: '', groupInstanceId: 'static' }];
     await client.request('LeaveGroup', client.version('LeaveGroup'), { groupId: group.id, members });
     const joined = await next.receiveJoin();
-    expect('GRP-037', joined.errorCode, 'error code of the JoinGroup that waited').isError('UNKNOWN_MEMBER_ID');
+    expect('GRP-037', joined.errorCode, 'error code of the JoinGroup that waited').isError(
+      'UNKNOWN_MEMBER_ID',
+    );
     expect('GRP-037', (await leader.join()).members, 'members of the next generation').holds(
       (members: readonly unknown[]) => members.length === 1,
       'only the leader is left',

@@ -29,8 +29,7 @@ export default defineCase({
         true,
         [again.id],
       ]);
-    else
-      expect('GRP-033', [leader === again.id, ids], 'it is the leader, and members').equals([false, []]);
+    else expect('GRP-033', [leader === again.id, ids], 'it is the leader, and members').equals([false, []]);
     await again.sync();
 
     const changed = await group.member({ ...options, protocols: [other!] });

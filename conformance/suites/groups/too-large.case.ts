@@ -18,7 +18,9 @@ export default defineCase({
     const [leader, follower] = [await group.member(), await group.member({ instanceId: 'static' })];
     await group.gather([leader, follower]);
     await leader.sendSync({ [follower.id]: new Uint8Array(tooManyBytes) });
-    expect('GRP-036', (await leader.receiveSync()).errorCode, 'error code of the large SyncGroup').notEquals(0);
+    expect('GRP-036', (await leader.receiveSync()).errorCode, 'error code of the large SyncGroup').notEquals(
+      0,
+    );
     expect('GRP-036', await follower.heartbeatUntilError(), 'error code of Heartbeat after it')
       .isError('REBALANCE_IN_PROGRESS')
       .orStop();
@@ -31,16 +33,27 @@ export default defineCase({
     const protocols = [{ name: 'range', metadata: new Uint8Array(tooManyBytes) }];
     const large = await group.member({ instanceId: 'static', protocols });
     expect('GRP-036', (await large.join()).errorCode, 'error code of the large JoinGroup').notEquals(0);
-    expect('GRP-036', await follower.heartbeat(), 'error code of Heartbeat of the static member').isError('NONE');
+    expect('GRP-036', await follower.heartbeat(), 'error code of Heartbeat of the static member').isError(
+      'NONE',
+    );
 
     const [topic, groupId] = [topicName(), topicName('without-members')];
     const partitions = tooManyBytes / metadataBytes;
     await client.createTopic(topic, { partitions });
     const metadata = 'm'.repeat(metadataBytes);
-    const offsets = Array.from({ length: partitions }, (_, partition) => ({ topic, partition, offset: 7n, metadata }));
+    const offsets = Array.from({ length: partitions }, (_, partition) => ({
+      topic,
+      partition,
+      offset: 7n,
+      metadata,
+    }));
     for (const code of await commit(client, groupId, offsets))
       expect('GOF-020', code, 'error code of a partition').notEquals(0);
     expect('GOF-020', (await fetchOffset(client, groupId, topic)).committedOffset, 'offset').equals(-1n);
-    expect('GOF-020', await commit(client, groupId, offsets.slice(0, 2)), 'error codes of fewer offsets').equals([0, 0]);
+    expect(
+      'GOF-020',
+      await commit(client, groupId, offsets.slice(0, 2)),
+      'error codes of fewer offsets',
+    ).equals([0, 0]);
   },
 });

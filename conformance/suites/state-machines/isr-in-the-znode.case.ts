@@ -15,7 +15,6 @@ const lagMs = 3_000;
 /** That of followers under this protocol version. */
 const fetchVersion = 10;
 
-
 /** These versions have one list of partitions, each with the name of its topic. */
 const listed = ({ body }: NodeRequest): readonly Tree[] =>
   (body.ungroupedPartitionStates ?? body.ungroupedPartitions ?? []) as readonly Tree[];
@@ -35,7 +34,7 @@ export default defineCase({
   why: 'A cluster keeps its old protocol version until all brokers are upgraded, and its controller takes no AlterPartition.',
   checks: ['STM-023', 'STM-012'],
   needs: ['zookeeper', 'listen'],
-    apis: { Fetch: fetchVersion },
+  apis: { Fetch: fetchVersion },
 
   config: { 'inter.broker.protocol.version': '2.1', 'replica.lag.time.max.ms': String(lagMs) },
   destructive: true,
@@ -63,9 +62,11 @@ export default defineCase({
     });
     expect('STM-023', (await untilInSync(client, topic, [node])).isr, 'ISR in Metadata').equals([node]);
     const look = async (): Promise<string[]> => await zookeeper.children('/isr_change_notification');
-    expect('STM-023', await eventually(client, look, ({ length }) => length === 0), 'notifications').equals([]);
+    expect('STM-023', await eventually(client, look, ({ length }) => length === 0), 'notifications').equals(
+      [],
+    );
 
-        const toLeader = await client.connect(node);
+    const toLeader = await client.connect(node);
     const atTheEnd = fetchBody(fetchVersion, { topic, id: '', partition: 0, offset: 1n, maxWaitMs: 0 });
     const grown = await eventually(
       client,
@@ -75,13 +76,17 @@ export default defineCase({
       },
       (state) => state?.isr.length === 2,
     );
-    expect('STM-023', sorted(grown?.isr ?? []), 'ISR after it has caught up').equals(sorted([node, follower]));
+    expect('STM-023', sorted(grown?.isr ?? []), 'ISR after it has caught up').equals(
+      sorted([node, follower]),
+    );
 
     // Another node writes the znode. A leader that has removed the follower again before is not stopped by that.
     const path = statePath(topic);
     const data = JSON.stringify({ ...jsonOf(await zookeeper.get(path)), leader: follower, leader_epoch: 1 });
     if ((await zookeeper.tryChange({ set: path, data, version: grown!.partitionEpoch })) === undefined) {
-      expect('STM-023', await write(3 * lagMs), 'error code of Produce after the write of another').notEquals(0);
+      expect('STM-023', await write(3 * lagMs), 'error code of Produce after the write of another').notEquals(
+        0,
+      );
       expect('STM-023', (await zookeeper.get(path))?.data, 'state after it').equals(data);
     }
 

@@ -4,7 +4,14 @@ import { batch } from '../support/batches.ts';
 import { committedValues } from '../support/committed.ts';
 import { partitionOfKey, partitionsOf } from '../support/internal-topics.ts';
 import { wallClock } from '../support/refusal.ts';
-import { type Identity, newProducer, openProducer, type Producer, transactionApis, untilDone } from './producers.ts';
+import {
+  type Identity,
+  newProducer,
+  openProducer,
+  type Producer,
+  transactionApis,
+  untilDone,
+} from './producers.ts';
 
 const internal = '__transaction_state';
 const lastEpoch = 32_766;
@@ -59,7 +66,10 @@ export default defineCase({
     };
     const expectNewId = (before: Identity, after: Identity, what: string): void => {
       const isNew = after.producerId >= 0n && after.producerId !== before.producerId;
-      expect('TXN-039', [isNew, after.producerEpoch], `new producer id, and epoch, of ${what}`).equals([true, 0]);
+      expect('TXN-039', [isNew, after.producerEpoch], `new producer id, and epoch, of ${what}`).equals([
+        true,
+        0,
+      ]);
     };
     const init = async (producer: Producer, known?: Identity): Promise<Identity> =>
       await untilDone(client, 'InitProducerId', async () => await producer.tryInit(undefined, known));
@@ -90,6 +100,9 @@ export default defineCase({
     await ending.add(topic);
     await ending.write(topic, 'first');
     await end();
-    expect('TXN-039', await committedValues(client, topic, 2), 'committed records').equals(['last0', 'first0']);
+    expect('TXN-039', await committedValues(client, topic, 2), 'committed records').equals([
+      'last0',
+      'first0',
+    ]);
   },
 });

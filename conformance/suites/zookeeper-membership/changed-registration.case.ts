@@ -26,8 +26,10 @@ export default defineCase({
 
     // The second change shows that the controller watches the znode again.
     for (const { port } of [await client.listen(), await client.listen()]) {
-      const endpoints = (registration.endpoints as readonly string[]).map((one) => one.replace(/\d+$/, String(port)));
-            const data = JSON.stringify({ ...registration, port, endpoints });
+      const endpoints = (registration.endpoints as readonly string[]).map((one) =>
+        one.replace(/\d+$/, String(port)),
+      );
+      const data = JSON.stringify({ ...registration, port, endpoints });
       // The controller begins to watch the znode a moment after its first request.
       const writeAndLook = async (): Promise<Tree | undefined> => {
         await puppet.zookeeper.change({ set: puppet.path, data });

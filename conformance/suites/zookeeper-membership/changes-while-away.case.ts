@@ -36,17 +36,22 @@ export default defineCase({
       );
 
     await limit(500, { version: 1, entity_type: 'topics', entity_name: topic });
-    expect('MEM-014', await refusalOf(600), 'error code after a notification of version 1').isError('MESSAGE_TOO_LARGE');
+    expect('MEM-014', await refusalOf(600), 'error code after a notification of version 1').isError(
+      'MESSAGE_TOO_LARGE',
+    );
 
     const server = cluster.zookeeper!;
     await cluster.cut(node, server);
     await cluster.cut(server, node);
-    const registered = async (): Promise<boolean> => (await zookeeper.get(`/brokers/ids/${node}`)) !== undefined;
+    const registered = async (): Promise<boolean> =>
+      (await zookeeper.get(`/brokers/ids/${node}`)) !== undefined;
     await eventually(client, registered, (is) => !is);
     await limit(200, { version: 2, entity_path: `topics/${topic}` });
     await cluster.mend(node, server);
     await cluster.mend(server, node);
     await eventually(client, registered, (is) => is);
-    expect('MEM-014', await refusalOf(300), 'error code after a change during its absence').isError('MESSAGE_TOO_LARGE');
+    expect('MEM-014', await refusalOf(300), 'error code after a change during its absence').isError(
+      'MESSAGE_TOO_LARGE',
+    );
   },
 });

@@ -74,7 +74,7 @@ export class ZnodeIsrChanges implements Actor, IsrPort {
     this.#latestAt = undefined;
   }
 
-    /** @requirement STM-023 */
+  /** @requirement STM-023 */
   *#write(proposal: IsrProposal): Steps<IsrAnswer> {
     const { brokerId, controllerEpoch } = this.#options;
     const { topic, partition, leaderEpoch, partitionEpoch } = proposal;
