@@ -12,13 +12,8 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import { type AskedPartition, type FetchParams, type FetchTarget, hasTopic } from './fetch-params.ts';
-import {
-  failed,
-  type PartitionResult,
-  type RemoteAnswer,
-  readPartition,
-  releaseRecords,
-} from './read-partition.ts';
+import { failed, type PartitionResult, readPartition, releaseRecords } from './read-partition.ts';
+import type { RemoteAnswer } from './remote-answer.ts';
 
 /** From this version on limits give way to one batch (KIP-74). */
 const PROGRESS_SINCE_VERSION = 3;

@@ -9,12 +9,10 @@
  *         kafka/cluster/Partition.scala#fetchRecords
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { type LeaderEpoch, leaderEpoch, type Offset, offset, ZERO_UUID } from '../../core/base/ids.ts';
+import { leaderEpoch, type Offset, offset, ZERO_UUID } from '../../core/base/ids.ts';
 import type { OutgoingPart } from '../../core/ports/network.ts';
-import { isLogError, type LogError } from '../../storage/log/log-results.ts';
-import type { PartitionLog } from '../../storage/log/partition-log.ts';
+import { isLogError } from '../../storage/log/log-results.ts';
 import type { AbortedTransaction } from '../../storage/markers/aborted-transaction.ts';
-import { type RemoteRecords, withinLimit } from '../../storage/tiered/read-remote.ts';
 import { Partition } from '../replication/partition.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import {
@@ -24,6 +22,7 @@ import {
   isFollower,
   mayReadFollower,
 } from './fetch-params.ts';
+import { behindGap, type RemoteAnswer, remoteFields } from './remote-answer.ts';
 
 export interface DivergingEpoch {
   readonly epoch: number;
@@ -45,13 +44,6 @@ export interface PartitionResult {
   readonly preferredReplica?: number | undefined;
   /** The offset is only in the remote tier, and its records have not been read. */
   readonly isRemote?: boolean;
-}
-
-/** What a remote read has brought, and the state of the replica when it began. */
-export interface RemoteAnswer {
-  readonly log: PartitionLog;
-  readonly leaderEpoch: LeaderEpoch;
-  readonly outcome: RemoteRecords | LogError;
 }
 
 /** Lets go of the segment that a result holds. */
@@ -127,32 +119,26 @@ export function readPartition(
     result.preferredReplica = partition.closestReplica(clientRack, target.fetchOffset);
   if (result.preferredReplica !== undefined) return result;
   const upperBoundOffset = boundOf(partition, params); // FET-003, FET-036
-  const fetchOffset = behindGap(partition, target, remote);
+  const fetchOffset = behindGap(partition, target.fetchOffset, remote);
   if (fetchOffset < 0) return failed(target, errorCodes.OFFSET_OUT_OF_RANGE); // FET-001
   if (fetchOffset === upperBoundOffset && fetchOffset >= result.logStartOffset) return result; // The client has everything.
   const maxBytes = Math.min(target.maxBytes, limits.bytesLeft);
   if (maxBytes < 0 && fetchOffset >= result.logStartOffset && fetchOffset < upperBoundOffset) {
     return failed(target, errorCodes.UNKNOWN_SERVER_ERROR); // FET-032: only where there are records.
   }
-  const read = partition.log.read(offset(fetchOffset), {
+  const readLimits = {
     maxBytes: Math.max(0, maxBytes),
     minOneBatch: limits.minOneBatch, // FET-004
     upperBoundOffset,
-  });
+  };
+  const read = partition.log.read(offset(fetchOffset), readLimits);
   if (isLogError(read)) {
     if (read.error !== errorCodes.OFFSET_MOVED_TO_TIERED_STORAGE)
-      return failed(target, shownTo(params.version, read.error)); // TIR-021
+      return failed(target, shownTo(params.version, read.error));
     if (isFollower(params)) return { ...result, errorCode: read.error, lastStableOffset: -1 }; // TIR-041
-    if (fetchOffset > upperBoundOffset) return result;
-    const outcome = outcomeOf(partition, remote);
-    if (outcome === undefined) return { ...result, isRemote: true }; // TIR-020, TIR-022
-    if (isLogError(outcome)) return failed(target, remoteError(params, outcome)); // TIR-036
-    const { batches } = withinLimit(outcome.batches, {
-      maxBytes,
-      minOneBatch: limits.minOneBatch,
-      upperBoundOffset,
-    });
-    return batches.length === 0 ? result : { ...result, records: batches, aborted: outcome.aborted };
+    const fields = fetchOffset < upperBoundOffset ? remoteFields(partition, remote, readLimits) : {};
+    if (typeof fields === 'number') return failed(target, shownTo(params.version, fields));
+    return { ...result, ...fields }; // TIR-021
   }
   if (read.firstBatchIncomplete) {
     read.region?.release(); // FET-006: part of a first batch is no batch; the client comes back.
@@ -168,29 +154,6 @@ export function readPartition(
   result.aborted = aborted;
   return result;
 }
-
-/** A remote read counts only for the log and the leader epoch in which it began. */
-const outcomeOf = (
-  partition: Partition,
-  remote: RemoteAnswer | undefined,
-): RemoteAnswer['outcome'] | undefined =>
-  remote?.log === partition.log && remote.leaderEpoch === partition.leaderEpoch ? remote.outcome : undefined;
-
-/** The offset to read from: a later one if the remote tier has found no batch before it. @requirement TIR-027 */
-function behindGap(
-  partition: Partition,
-  { fetchOffset }: FetchTarget,
-  remote: RemoteAnswer | undefined,
-): number {
-  if (remote === undefined || fetchOffset < partition.log.logStartOffset) return fetchOffset;
-  const outcome = outcomeOf(partition, remote);
-  const isGap = outcome !== undefined && !isLogError(outcome) && outcome.batches.length === 0;
-  return isGap ? outcome.nextOffset : fetchOffset;
-}
-
-/** Consumers do not expect error 7 for a partition of a Fetch. */
-const remoteError = ({ version }: FetchParams, { error }: LogError): number =>
-  error === errorCodes.REQUEST_TIMED_OUT ? errorCodes.UNKNOWN_SERVER_ERROR : shownTo(version, error);
 
 /** Up to where this client may see. @requirement MARK-003 */
 export function boundOf(partition: Partition, params: FetchParams): Offset {

@@ -17,7 +17,8 @@ import type { RemoteReader } from '../tiered/remote-reader.ts';
 import type { Leave, ReadListener } from '../tiered/shared-reads.ts';
 import { type FetchOutcome, readAll } from './fetch.ts';
 import type { FetchParams, FetchTarget } from './fetch-params.ts';
-import { boundOf, type RemoteAnswer } from './read-partition.ts';
+import { boundOf } from './read-partition.ts';
+import type { RemoteAnswer } from './remote-answer.ts';
 
 export interface FetchInProgress {
   readonly replicas: ReplicaManager;

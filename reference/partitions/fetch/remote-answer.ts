@@ -1,0 +1,62 @@
+/**
+ * What a remote read has brought for one partition of a Fetch, as the read at the end of the wait uses it.
+ *
+ * Shape   functions from the answer, which may be missing, to the records of the response.
+ * Units   offsets count records; limits are bytes.
+ * Errors  error codes as values.
+ * Source  kafka@3.9:core/src/main/scala/kafka/server/DelayedRemoteFetch.scala#onComplete
+ */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import type { LeaderEpoch } from '../../core/base/ids.ts';
+import { isLogError, type LogError, type ReadLimits } from '../../storage/log/log-results.ts';
+import type { PartitionLog } from '../../storage/log/partition-log.ts';
+import type { AbortedTransaction } from '../../storage/markers/aborted-transaction.ts';
+import { type RemoteRecords, withinLimit } from '../../storage/tiered/read-remote.ts';
+import type { Partition } from '../replication/partition.ts';
+
+/** It counts only for the log and the leader epoch in which the read began. */
+export interface RemoteAnswer {
+  readonly log: PartitionLog;
+  readonly leaderEpoch: LeaderEpoch;
+  readonly outcome: RemoteRecords | LogError;
+}
+
+/** The fields of a result that come from the remote tier. */
+interface RemoteFields {
+  readonly isRemote?: boolean;
+  readonly records?: Uint8Array;
+  readonly aborted?: readonly AbortedTransaction[];
+}
+
+const outcomeOf = (
+  partition: Partition,
+  remote: RemoteAnswer | undefined,
+): RemoteAnswer['outcome'] | undefined =>
+  remote?.log === partition.log && remote.leaderEpoch === partition.leaderEpoch ? remote.outcome : undefined;
+
+/** The offset to read from: a later one if the remote tier has found no batch before it. @requirement TIR-027 */
+export function behindGap(
+  partition: Partition,
+  fetchOffset: number,
+  remote: RemoteAnswer | undefined,
+): number {
+  if (remote === undefined || fetchOffset < partition.log.logStartOffset) return fetchOffset;
+  const outcome = outcomeOf(partition, remote);
+  const isGap = outcome !== undefined && !isLogError(outcome) && outcome.batches.length === 0;
+  return isGap ? outcome.nextOffset : fetchOffset;
+}
+
+/** For a consumer whose offset is only in the remote tier; or the error code of its partition. */
+export function remoteFields(
+  partition: Partition,
+  remote: RemoteAnswer | undefined,
+  limits: ReadLimits,
+): RemoteFields | number {
+  const outcome = outcomeOf(partition, remote);
+  if (outcome === undefined) return { isRemote: true }; // TIR-020, TIR-022, TIR-037
+  // Consumers do not expect error 7 for a partition of a Fetch.
+  if (isLogError(outcome))
+    return outcome.error === errorCodes.REQUEST_TIMED_OUT ? errorCodes.UNKNOWN_SERVER_ERROR : outcome.error; // TIR-036
+  const { batches } = withinLimit(outcome.batches, limits); // TIR-023
+  return batches.length === 0 ? {} : { records: batches, aborted: outcome.aborted };
+}
