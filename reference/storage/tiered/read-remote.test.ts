@@ -241,6 +241,14 @@ test('the search for aborted transactions does not visit the segments after all 
   expect(rig.gets).toEqual(['index', 'log', 'snapshot']);
 });
 
+test('a segment of a former leader is served only as far as it has the records of the log', () => {
+  const former = tieredLog([20, 19, 0, 0, 0, 0, 0, 0, 0, 0]);
+  const { log } = tieredLog([20, 19, 'epoch', 18, 17, 16, 15, 14, 13, 12, 11]);
+  const tiered = { ...former.open(), log };
+  expect(former.read(tiered, 0, 1e6, false)).toMatchObject({ nextOffset: 4 });
+  expect(former.read(tiered, 4, 1e6, false)).toMatchObject({ errorCode: 9 });
+});
+
 test('an offset whose segment is not known gets a retriable error', () => {
   const rig = tieredLog(EXAMPLE);
   const last = segmentsOf(rig).at(-1)!;
