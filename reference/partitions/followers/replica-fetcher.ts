@@ -126,6 +126,7 @@ export class ReplicaFetcher {
       ...(usesTopicIds
         ? { replicaState: { replicaId: nodeId, replicaEpoch: brokerEpoch() } }
         : { replicaId: nodeId }),
+      // REP-025
       maxWaitMs: settings.number('replica.fetch.wait.max.ms'),
       minBytes: settings.number('replica.fetch.min.bytes'),
       maxBytes: settings.number('replica.fetch.response.max.bytes'),
@@ -265,7 +266,7 @@ export class ReplicaFetcher {
       if (!this.#isCurrent(followed)) continue;
       const { partition } = followed;
       if (effect !== 'progress' && effect !== 'nothing-new') this.#session.doubt(partition.key);
-      if (effect === 'retry') followed.readyAt = retryAt;
+      if (effect === 'retry') followed.readyAt = retryAt; // REP-021
       else if (effect === 'stopped') this.forget(partition.key);
       else if (effect === 'truncated') truncated.push(partition.log);
       else if (effect === 'progress') {

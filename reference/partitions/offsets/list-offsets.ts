@@ -171,7 +171,7 @@ const notAvailable = ({ version }: OffsetQuery): OffsetAnswer =>
       : errorCodes.LEADER_NOT_AVAILABLE,
   );
 
-/** Up to where the asker may see. */
+/** Up to where the asker may see. @requirement LOF-018 */
 function boundOf(partition: Partition, query: OffsetQuery): number {
   if (query.replicaId !== CONSUMER_REPLICA_ID) return partition.log.logEndOffset;
   return query.readCommitted ? partition.lastStableOffset : partition.highWatermark;
