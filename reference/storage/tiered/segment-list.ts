@@ -11,73 +11,72 @@
 import type { Offset } from '../../core/base/ids.ts';
 import type { RemoteSegment } from './remote-segment.ts';
 
-interface Entry {
-  readonly segment: RemoteSegment;
-  largestEndOffset: number;
-  largestTimestampMs: number;
-}
-
 export class SegmentList {
-  #entries: Entry[] = [];
+  #segments: RemoteSegment[] = [];
+  // Arrays of numbers beside the segments: a search then touches few lines of the processor's cache.
+  #largestEndOffsets: number[] = [];
+  #largestTimestampsMs: number[] = [];
   /** The entries before it are removed. Retention removes the oldest segment, which must not move all others. */
   #first = 0;
   #hasStaleTimestamps = false;
 
   add(segment: RemoteSegment): void {
-    const entries = this.#entries;
-    const position = this.#search((entry) => entry.segment.startOffset > segment.startOffset);
-    const before = position > this.#first ? entries[position - 1] : undefined;
-    const largestEndOffset = Math.max(segment.endOffset, before?.largestEndOffset ?? -Infinity);
-    const largestTimestampMs = Math.max(segment.maxTimestampMs, before?.largestTimestampMs ?? -Infinity);
-    entries.splice(position, 0, { segment, largestEndOffset, largestTimestampMs });
-    for (const entry of entries.slice(position + 1)) {
-      entry.largestEndOffset = Math.max(entry.largestEndOffset, largestEndOffset);
-      entry.largestTimestampMs = Math.max(entry.largestTimestampMs, largestTimestampMs);
-    }
+    const position = this.#search((at) => this.#segments[at]!.startOffset > segment.startOffset);
+    this.#segments.splice(position, 0, segment);
+    this.#insertLargest(this.#largestEndOffsets, position, segment.endOffset);
+    this.#insertLargest(this.#largestTimestampsMs, position, segment.maxTimestampMs);
   }
 
   /** The segment is in the list. */
   remove({ id, startOffset, maxTimestampMs }: RemoteSegment): void {
-    const entries = this.#entries;
-    let position = this.#search((entry) => entry.segment.startOffset >= startOffset);
-    while (entries[position]!.segment.id !== id) position += 1;
-    if (maxTimestampMs > (entries[position + 1]?.segment.maxTimestampMs ?? Infinity))
+    let position = this.#search((at) => this.#segments[at]!.startOffset >= startOffset);
+    while (this.#segments[position]!.id !== id) position += 1;
+    if (maxTimestampMs > (this.#segments[position + 1]?.maxTimestampMs ?? -Infinity))
       this.#hasStaleTimestamps = true;
-    entries.copyWithin(this.#first + 1, this.#first, position);
+    for (const column of [this.#segments, this.#largestEndOffsets, this.#largestTimestampsMs])
+      column.copyWithin(this.#first + 1, this.#first, position);
     this.#first += 1;
-    if (this.#first * 2 < entries.length) return;
-    this.#entries = entries.slice(this.#first);
+    if (this.#first * 2 < this.#segments.length) return;
+    this.#segments = this.#segments.slice(this.#first);
+    this.#largestEndOffsets = this.#largestEndOffsets.slice(this.#first);
+    this.#largestTimestampsMs = this.#largestTimestampsMs.slice(this.#first);
     this.#first = 0;
   }
 
   /** The segments that end after the offset, and have a record with this timestamp or a later one. */
-  *from(at: Offset, timestampMs: number): Generator<RemoteSegment, void, undefined> {
+  *from(offset: Offset, timestampMs: number): Generator<RemoteSegment, void, undefined> {
     if (this.#hasStaleTimestamps && timestampMs > -Infinity) this.#renewTimestamps();
     const first = this.#search(
-      (entry) => entry.largestEndOffset > at && entry.largestTimestampMs >= timestampMs,
+      (at) => this.#largestEndOffsets[at]! > offset && this.#largestTimestampsMs[at]! >= timestampMs,
     );
-    for (let position = first; position < this.#entries.length; position += 1) {
-      const { segment } = this.#entries[position]!;
-      if (segment.endOffset > at && segment.maxTimestampMs >= timestampMs) yield segment;
+    for (let position = first; position < this.#segments.length; position += 1) {
+      const segment = this.#segments[position]!;
+      if (segment.endOffset > offset && segment.maxTimestampMs >= timestampMs) yield segment;
     }
   }
 
   #renewTimestamps(): void {
     let largest = -Infinity;
-    for (const entry of this.#entries.slice(this.#first)) {
-      largest = Math.max(largest, entry.segment.maxTimestampMs);
-      entry.largestTimestampMs = largest;
+    for (let position = this.#first; position < this.#segments.length; position += 1) {
+      largest = Math.max(largest, this.#segments[position]!.maxTimestampMs);
+      this.#largestTimestampsMs[position] = largest;
     }
     this.#hasStaleTimestamps = false;
   }
 
-  /** The position of the first entry that passes a test which all later entries pass, too. */
-  #search(passes: (entry: Entry) => boolean): number {
+  #insertLargest(column: number[], position: number, value: number): void {
+    const largest = position > this.#first ? Math.max(value, column[position - 1]!) : value;
+    column.splice(position, 0, largest);
+    for (let at = position + 1; at < column.length && column[at]! < largest; at += 1) column[at] = largest;
+  }
+
+  /** The first position that passes a test which all later positions pass, too. */
+  #search(passes: (position: number) => boolean): number {
     let low = this.#first;
-    let high = this.#entries.length;
+    let high = this.#segments.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (passes(this.#entries[middle]!)) high = middle;
+      if (passes(middle)) high = middle;
       else low = middle + 1;
     }
     return low;
