@@ -444,7 +444,8 @@ export const tir = area('TIR', {
   }),
   'TIR-038': must({
     title: 'A damaged file in the index cache is fetched again',
-    text: `If a file in remote-log-index-cache is damaged, the broker MUST start, and MUST serve the segment with the index from the remote tier.`,
+    text: `If a crash has left a segment in remote-log-index-cache with one index missing and another damaged, the broker MUST serve the segment
+      with the indexes from the remote tier.`,
     why: 'The cache is not synced, and holds only copies.',
     profile: 'disk',
     harm: 'client',
@@ -465,15 +466,17 @@ export const tir = area('TIR', {
   }),
   'TIR-040': must({
     title: 'A broker does not answer from a part of the remote metadata',
-    text: `Until a broker knows all remote segments of a partition, it MUST answer a Fetch or a lookup by time that needs them with a retriable error,
-      without records, or correctly. It MUST NOT answer with OFFSET_OUT_OF_RANGE (1) or with a later offset.`,
+    text: `Until a broker knows all remote segments of a partition, it MUST answer a Fetch or a lookup by time that needs them with an error or with no
+      records, unless it has the right answer. It MUST NOT answer with OFFSET_OUT_OF_RANGE (1) or with another offset.`,
     why: 'After a start or a change of the leader the metadata takes a while to load.',
     profile: 'protocol',
     harm: 'data',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
     source: [`${metadata}/RemotePartitionMetadataStore.java`, 'KAFKA-15181'],
-    observed: ['4.3.1: REPLICA_NOT_AVAILABLE (9), and −1 for ListOffsets −5'],
+    observed: [
+      '4.3.1: first UNKNOWN_SERVER_ERROR (−1), then REPLICA_NOT_AVAILABLE (9); offset −1 for ListOffsets −5',
+    ],
   }),
   'TIR-041': must({
     title: 'A follower that fetches below the local log start offset gets error 109',
@@ -563,7 +566,10 @@ export const tir = area('TIR', {
     harm: 'data',
     applies: both,
     seenBy: ['wire'],
-    source: [`${metadata}/RemoteLogMetadataTopicPartitioner.java`, `${metadata}/serialization/RemoteLogMetadataSerde.java`],
+    source: [
+      `${metadata}/RemoteLogMetadataTopicPartitioner.java`,
+      `${metadata}/serialization/RemoteLogMetadataSerde.java`,
+    ],
   }),
   'TIR-049': must({
     title: '__remote_log_metadata keeps all of its records',
@@ -596,7 +602,10 @@ export const tir = area('TIR', {
     harm: 'data',
     applies: both,
     seenBy: ['disk', 'lifecycle'],
-    source: ['kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#checkpointLogStartOffsetsInDir', 'KAFKA-16146'],
+    source: [
+      'kafka@1eb7644:core/src/main/scala/kafka/log/LogManager.scala#checkpointLogStartOffsetsInDir',
+      'KAFKA-16146',
+    ],
   }),
   'TIR-052': should({
     title: 'DescribeLogDirs counts only local bytes',

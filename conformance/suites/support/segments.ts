@@ -13,6 +13,9 @@ type Configs = Readonly<Record<string, string>>;
 
 /** The smallest `segment.bytes` that every release accepts. */
 const regularSegmentBytes = 1_048_576;
+/** A cluster that has just started answers so while all of its brokers are fenced. */
+const invalidReplicationFactor = 38;
+const [mostLooks, betweenLooksMs] = [50, 100];
 
 /** The topic setting for segments of this size, or `undefined` if the subject rejects it. It creates no topic. */
 export async function segmentSetting(
@@ -22,16 +25,23 @@ export async function segmentSetting(
 ): Promise<Configs | undefined> {
   for (const key of ['segment.bytes', 'internal.segment.bytes']) {
     const value = String(segmentBytes);
-    const answer = await client.request('CreateTopics', client.version('CreateTopics', 4), {
-      topics: [
-        { name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [{ name: key, value }] },
-      ],
-      timeoutMs: 30_000,
-      validateOnly: true,
-    });
-    if ((answer.topics as readonly Tree[])[0]?.errorCode === 0) return { [key]: value };
+    let code = await errorOfValidation(client, name, { name: key, value });
+    for (let looks = 1; code === invalidReplicationFactor && looks < mostLooks; looks++) {
+      await client.sleep(betweenLooksMs);
+      code = await errorOfValidation(client, name, { name: key, value });
+    }
+    if (code === 0) return { [key]: value };
   }
   return undefined;
+}
+
+async function errorOfValidation(client: Client, name: string, config: Tree): Promise<unknown> {
+  const answer = await client.request('CreateTopics', client.version('CreateTopics', 4), {
+    topics: [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [config] }],
+    timeoutMs: 30_000,
+    validateOnly: true,
+  });
+  return (answer.topics as readonly Tree[])[0]?.errorCode;
 }
 
 /** Creates a topic with segments of the wanted size, or else of the regular one. Returns the size. */

@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../retention/deleting.ts';
 import { leaderEpochOf, untilServed } from '../support/offsets.ts';
 import { checkpointRows, leaderEpochs, logStarts, textOf } from '../support/partition-directory.ts';
-import { mostlyRemote, TieredTopic } from './tiered-topic.ts';
+import { afterTiering, mostlyRemote, TieredTopic } from './tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/checkpoints',
@@ -20,6 +20,7 @@ export default defineCase({
     const local = await TieredTopic.create(context, { suffix: 'local' });
     await local.write(3);
     await deleteRecords(client, trimmed.name, 7n);
+    await afterTiering(context);
     const epoch = String(await leaderEpochOf(client, whole.name));
     const node = await client.leaderOf(whole.name);
 

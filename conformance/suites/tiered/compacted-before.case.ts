@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { patienceFor } from '../support/patience.ts';
+import { expectRows, rowsOf } from './rows.ts';
 import { hasLocalRetention, localBytes, tieredConfigs, untilTiered } from './tier.ts';
 import { TieredTopic } from './tiered-topic.ts';
 
@@ -17,7 +18,7 @@ export default defineCase({
   waitsFor: ['compaction'],
 
   async run(context) {
-    const { cluster, expect, untestable } = context;
+    const { client, cluster, untestable } = context;
     const topic = await TieredTopic.create(context, { tiering: 'off' });
     await topic.write(28, { keyOf });
     await topic.change({ 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01' });
@@ -26,7 +27,7 @@ export default defineCase({
     const patienceMs = patienceFor(cluster.waits.compactionMs);
     const compacted = await untilTiered(
       context,
-      async () => await topic.read(),
+      async () => rowsOf(await client.fetchAll(topic.name, 0)),
       (rows) => !rows.some(isReplaced),
       patienceMs,
     );
@@ -38,9 +39,13 @@ export default defineCase({
     await topic.untilRemote(20n);
     for (const offset of replaced.map(BigInt)) {
       const left = topic.written(offset).filter((row) => !isReplaced(row));
-      expect('TIR-027', await topic.read(offset), `records from the removed offset ${offset} on`)
-        .equals(left)
-        .orStop();
+      expectRows(
+        context,
+        'TIR-027',
+        `the records from the removed offset ${offset} on`,
+        await topic.read(offset),
+        left,
+      ).orStop();
     }
   },
 });

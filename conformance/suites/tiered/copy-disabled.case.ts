@@ -20,7 +20,7 @@ export default defineCase({
     await topic.write(10);
     await afterTiering(context);
     expect('TIR-017', await topic.offset(special.latestTiered), 'highest copied offset').equals(19n);
-    expect('TIR-017', await topic.read(), 'records').equals(topic.written());
+    await topic.expectRead('TIR-017', 'the records');
 
     await topic.change({ 'retention.bytes': String(28 * topic.batchBytes) });
     expect(
@@ -34,6 +34,6 @@ export default defineCase({
       .equals(29n)
       .orStop();
     await topic.untilRemote(30n);
-    expect('TIR-017', await topic.read(5n), 'records afterwards').equals(topic.written(5n));
+    await topic.expectRead('TIR-017', 'the records afterwards', 5n);
   },
 });

@@ -30,6 +30,6 @@ export default defineCase({
       await topic.untilOffset(special.latestTiered, 24n),
       'the same once segment 20 is closed',
     ).equals(24n);
-    expect('TIR-006', await topic.read(), 'records').equals(topic.written());
+    await topic.expectRead('TIR-006', 'the records');
   },
 });

@@ -4,10 +4,15 @@ import { namesIn } from '../support/partition-directory.ts';
 import { mostlyRemote } from './tiered-topic.ts';
 
 const cache = 'remote-log-index-cache';
+/** By the base offset of the segment. */
+const harms: Readonly<Record<string, { readonly damaged: string; readonly missing: string }>> = {
+  0: { damaged: 'index', missing: 'timeindex' },
+  5: { damaged: 'timeindex', missing: 'index' },
+};
 
 export default defineCase({
   id: 'tiered/damaged-index-cache',
-  why: 'The cache is not synced, so a crash can leave any part of a file.',
+  why: 'The cache is not synced, so a crash can leave some files of a segment, with any content.',
   checks: ['TIR-038'],
   since: '3.9',
   needs: ['remote', 'disk', 'lifecycle'],
@@ -22,17 +27,24 @@ export default defineCase({
 
     await cluster.restart(await client.leaderOf(topic.name), 'clean', async (disk) => {
       for (const name of await namesIn(disk, cache)) {
-        const bytes = await disk.read(`${cache}/${name}`);
-        if (!/^(0_.*\.index|5_.*\.timeindex)$/.test(name) || bytes.length === 0) continue;
-        await disk.truncate(`${cache}/${name}`, bytes.length - 3);
-        evidence('damaged');
+        const path = `${cache}/${name}`;
+        const [, base, suffix] = /^(\d+)_.*\.(\w+)$/.exec(name) ?? [];
+        const { damaged, missing } = harms[base ?? ''] ?? {};
+        if (suffix !== undefined && suffix === missing) await disk.remove(path);
+        if (suffix === undefined || suffix !== damaged) continue;
+        // The last byte of an entry is the lowest of its position, or of its offset.
+        const bytes = await disk.read(path);
+        const entryBytes = suffix === 'index' ? 8 : 12;
+        await disk.write(
+          path,
+          bytes.map((byte, at) => (at % entryBytes === entryBytes - 1 ? byte + 7 : byte)),
+        );
+        if (bytes.length > 0) evidence('damaged');
       }
     });
     await untilServed(client, topic.name);
     for (const offset of [0n, 4n, 8n])
-      expect('TIR-038', await topic.read(offset), `records from offset ${offset} on`).equals(
-        topic.written(offset),
-      );
+      await topic.expectRead('TIR-038', `the records from offset ${offset} on`, offset);
     expect('TIR-038', await topic.offset(topic.timestampOf(8)), 'offset of a lookup by time').equals(8n);
   },
 });

@@ -31,7 +31,7 @@ export default defineCase({
         (await topic.fetch(start - 1n)).errorCode,
         `error code of a Fetch below ${start}`,
       ).isError('OFFSET_OUT_OF_RANGE');
-      expect('TIR-014', await topic.read(start), `records from ${start} on`).equals(topic.written(start));
+      await topic.expectRead('TIR-014', `the records from ${start} on`, start);
     }
   },
 });

@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
 import { special } from '../support/offsets.ts';
+import { steadyBrokers } from './leaders.ts';
 import { mostlyRemote } from './tiered-topic.ts';
 
 export default defineCase({
@@ -10,6 +11,7 @@ export default defineCase({
   since: '3.9',
   needs: ['remote'],
   nodes: 3,
+  optionalConfig: steadyBrokers,
   apis: { ListOffsets: 8 },
 
   async run(context) {

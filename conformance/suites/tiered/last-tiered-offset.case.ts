@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { special } from '../support/offsets.ts';
-import { moveToNewReplica, movingApis } from './leaders.ts';
+import { moveToNewReplica, movingApis, steadyBrokers } from './leaders.ts';
 import { localBytes } from './tier.ts';
 import { TieredTopic } from './tiered-topic.ts';
 
@@ -11,6 +11,7 @@ export default defineCase({
   since: '4.3',
   needs: ['remote'],
   nodes: 3,
+  optionalConfig: steadyBrokers,
   apis: { ...movingApis, ListOffsets: 11, IncrementalAlterConfigs: 0 },
   config: { 'follower.fetch.last.tiered.offset.enable': 'true' },
 
@@ -27,6 +28,6 @@ export default defineCase({
       .equals(true)
       .orStop();
     expect('TIR-045', await topic.offset(special.earliestLocal), 'its local log start offset').equals(20n);
-    expect('TIR-045', await topic.read(), 'its records').equals(topic.written());
+    await topic.expectRead('TIR-045', 'its records');
   },
 });

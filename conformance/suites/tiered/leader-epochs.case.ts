@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { epochsOf, moveLeader, movingApis } from './leaders.ts';
+import { epochsOf, moveLeader, movingApis, steadyBrokers } from './leaders.ts';
 import { TieredTopic } from './tiered-topic.ts';
 
 export default defineCase({
@@ -9,6 +9,7 @@ export default defineCase({
   since: '3.9',
   needs: ['remote'],
   nodes: 3,
+  optionalConfig: steadyBrokers,
   apis: { ...movingApis, IncrementalAlterConfigs: 0 },
 
   async run(context) {

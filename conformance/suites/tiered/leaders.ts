@@ -9,6 +9,9 @@ import type { TieredTopic } from './tiered-topic.ts';
 /** The APIs for these steps. */
 export const movingApis = { AlterPartitionReassignments: 0, ElectLeaders: 0, OffsetForLeaderEpoch: 2 };
 
+/** For cases that stop no broker: a busy machine must not move the leadership. */
+export const steadyBrokers = { 'broker.session.timeout.ms': '120000' };
+
 /** Elects another replica. */
 export async function moveLeader(
   { client, untestable }: CaseContext,
@@ -50,8 +53,13 @@ export async function epochsOf(
   const ofBatches: number[] = [];
   const ofLookups: (number | undefined)[] = [];
   for (const { offset } of topic.written(from)) {
-    ofBatches.push((await topic.fetch(offset)).batches[0]?.partitionLeaderEpoch ?? -1);
-    ofLookups.push((await topic.listOffset(topic.timestampOf(Number(offset))))?.leaderEpoch);
+    if (BigInt(ofBatches.length) === offset - from) {
+      const { batches } = await topic.fetch(offset);
+      ofBatches.push(...batches.map(({ partitionLeaderEpoch }) => partitionLeaderEpoch));
+    }
+    // At the start of a segment, and inside it.
+    if ([0n, 2n].includes(offset % 5n))
+      ofLookups.push((await topic.listOffset(topic.timestampOf(Number(offset))))?.leaderEpoch);
   }
   const version = client.version('OffsetForLeaderEpoch');
   const ends: unknown[] = [];

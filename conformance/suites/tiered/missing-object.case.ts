@@ -47,7 +47,7 @@ async function expectOthersServed(
   ).equals(local.written());
   if (boundaryOf(context) === 'none') return;
   await topic.write(1);
-  expect('TIR-036', await topic.read(23n), 'a new record of the same partition').equals(topic.written(23n));
+  await topic.expectRead('TIR-036', 'the a new record of the same partition', 23n);
 }
 
 export default defineCase({
@@ -60,7 +60,7 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
-    const { client, cluster, expect } = context;
+    const { client, cluster } = context;
     const older = await allKeys(context);
     const topic = await mostlyRemote(context, {
       partitions: 2,
@@ -82,11 +82,6 @@ export default defineCase({
       await expectNoSkip(context, topic, Number(baseOffset) + 3, `the ${suffix}`);
       await cluster.remote.write(key, bytes);
     }
-    const read = await untilTiered(
-      context,
-      async () => await topic.read(),
-      (rows) => rows.length === topic.written().length,
-    );
-    expect('TIR-034', read, 'records when the objects are back').equals(topic.written());
+    await topic.expectRead('TIR-034', 'records when the objects are back');
   },
 });

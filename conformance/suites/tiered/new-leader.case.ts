@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { special } from '../support/offsets.ts';
-import { moveLeader, movingApis } from './leaders.ts';
+import { moveLeader, movingApis, steadyBrokers } from './leaders.ts';
 import { segmentObjects } from './objects.ts';
 import { TieredTopic } from './tiered-topic.ts';
 
@@ -11,6 +11,7 @@ export default defineCase({
   since: '3.9',
   needs: ['remote'],
   nodes: 3,
+  optionalConfig: steadyBrokers,
   apis: { ...movingApis, ListOffsets: 9, IncrementalAlterConfigs: 0 },
 
   async run(context) {
@@ -32,7 +33,7 @@ export default defineCase({
       .orStop();
     await topic.evict();
     await topic.untilRemote(20n);
-    expect('TIR-046', await topic.read(), 'records').equals(topic.written());
+    await topic.expectRead('TIR-046', 'the records');
 
     const logs = offers('objects')
       ? (await segmentObjects(context, topic)).filter(({ suffix }) => suffix === 'log')

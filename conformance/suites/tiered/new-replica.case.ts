@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../retention/deleting.ts';
 import { special } from '../support/offsets.ts';
-import { epochsOf, moveLeader, moveToNewReplica, movingApis } from './leaders.ts';
+import { epochsOf, moveLeader, moveToNewReplica, movingApis, steadyBrokers } from './leaders.ts';
 import { hasLocalRetention, localBytes } from './tier.ts';
 import { TieredTopic } from './tiered-topic.ts';
 
@@ -12,6 +12,7 @@ export default defineCase({
   since: '3.9',
   needs: ['remote'],
   nodes: 3,
+  optionalConfig: steadyBrokers,
   apis: { ...movingApis, IncrementalAlterConfigs: 0, DeleteRecords: 0 },
   // The first local record has the first leader epoch, begins a later one, or is inside one.
   axes: { laterEpochAt: [12, 10, 7] },
@@ -35,9 +36,7 @@ export default defineCase({
     if (!isLeader) untestable('the reassignment has not ended');
     expect('TIR-042', await topic.offset(special.earliestLocal), 'its local log start offset').equals(10n);
     expect('TIR-043', await topic.offset(special.earliest), 'its log start offset').equals(2n);
-    expect('TIR-043', await topic.read(2n), 'its records')
-      .equals(topic.written(2n))
-      .orStop();
+    (await topic.expectRead('TIR-043', 'its records', 2n)).orStop();
     expect('TIR-043', await epochsOf(context, topic, 2n), 'its leader epochs').equals(epochs);
   },
 });

@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { TxnWriter } from '../markers/writers.ts';
 import { special } from '../support/offsets.ts';
+import { expectRows } from './rows.ts';
 import { boundaryOf } from './tier.ts';
 import { afterTiering, TieredTopic } from './tiered-topic.ts';
 
@@ -28,7 +29,7 @@ export default defineCase({
     if (boundaryOf(context) === 'visible') await topic.untilOffset(special.latestTiered, stable);
     expect('TIR-007', await topic.offset(special.latestTiered), 'highest copied offset').equals(stable);
     const others = (await topic.read()).filter(({ offset }) => offset !== open);
-    expect('TIR-008', others, 'records while the transaction is open').equals(topic.written());
+    expectRows(context, 'TIR-008', 'the records while the transaction is open', others, topic.written());
 
     await writer.end(true);
     if (boundaryOf(context) === 'visible')

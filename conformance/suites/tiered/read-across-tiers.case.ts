@@ -67,9 +67,7 @@ export default defineCase({
     await expectOffsetsInFetch(context, topic, end);
     const { min = 0, max = 0 } = client.versions('Fetch') ?? {};
     for (const version of [...versions, max].filter((each) => each >= min && each <= max))
-      expect('TIR-020', await topic.read(0n, { version }), `records in Fetch v${version}`).equals(
-        topic.written(),
-      );
+      await topic.expectRead('TIR-020', `the records in Fetch v${version}`, 0n, { version });
 
     if (hasLocalRetention(context)) {
       await topic.change({ 'local.retention.ms': String(minuteMs) });
@@ -81,6 +79,6 @@ export default defineCase({
     ]);
     await topic.write(1);
     expect('TIR-028', topic.written().at(-1)?.offset, 'offset of the next record').equals(end);
-    expect('TIR-020', await topic.read(), 'records with the fewest local ones').equals(topic.written());
+    await topic.expectRead('TIR-020', 'the records with the fewest local ones');
   },
 });

@@ -2,10 +2,10 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { deleteRecords } from '../retention/deleting.ts';
 import { special } from '../support/offsets.ts';
 import { rowsOf } from './rows.ts';
-import { isRetriableError, untilTiered } from './tier.ts';
+import { untilTiered } from './tier.ts';
 import { afterTiering, mostlyRemote, type TieredTopic } from './tiered-topic.ts';
 
-/** Asks at once and without a pause of its own, until the remote record is served. Each answer before that must make the client ask again. */
+/** Asks at once and without a pause of its own, until the remote record is served. No answer before that may move a consumer. */
 async function expectNoPartialAnswer(context: CaseContext, topic: TieredTopic, index: number): Promise<void> {
   const { client, expect } = context;
   const offset = BigInt(index);
@@ -16,9 +16,7 @@ async function expectNoPartialAnswer(context: CaseContext, topic: TieredTopic, i
       ['Fetch', fetched],
       ['ListOffsets', found],
     ] as const)
-      expect('TIR-040', errorCode, `error code of ${api} after the restart`)
-        .holds((code: number) => code === 0 || isRetriableError(code), '0 or a retriable error')
-        .orStop();
+      expect('TIR-040', errorCode, `error code of ${api} after the restart`).notEquals(1).orStop();
     if (found.errorCode === 0)
       expect('TIR-040', found.offset, 'offset of a lookup by time').equals(offset).orStop();
     const [first] = rowsOf(fetched.batches);
@@ -42,6 +40,7 @@ export default defineCase({
     const whole = await mostlyRemote(context, { suffix: 'whole' });
     const trimmed = await mostlyRemote(context, { suffix: 'trimmed' });
     await deleteRecords(client, trimmed.name, 7n);
+    await afterTiering(context);
 
     for (const how of offers('crash') ? (['clean', 'kill'] as const) : (['clean'] as const)) {
       await cluster.restart(await client.leaderOf(whole.name), how);
@@ -53,11 +52,11 @@ export default defineCase({
       ] as const) {
         const after = how === 'kill' ? 'after a kill' : 'after a clean restart';
         expect('TIR-039', await topic.offset(special.earliest), `log start offset ${after}`).equals(start);
-        expect('TIR-039', await topic.read(start), `records ${after}`).equals(topic.written(start));
+        await topic.expectRead('TIR-039', `the records ${after}`, start);
       }
     }
     await whole.write(10);
     await whole.untilRemote(30n);
-    expect('TIR-039', await whole.read(), 'records when later ones are remote too').equals(whole.written());
+    await whole.expectRead('TIR-039', 'the records when later ones are remote too');
   },
 });

@@ -41,7 +41,7 @@ export default defineCase({
       const what = `log start offset of 23 batches of ${topic.batchBytes} bytes under retention.bytes=${13 * topic.batchBytes + more}`;
       expect('TIR-012', start, what).atLeast(least);
       expect('TIR-012', start, what).atMost(most);
-      expect('TIR-012', await topic.read(most), 'the records that must stay').equals(topic.written(most));
+      await topic.expectRead('TIR-012', 'the records that must stay', most);
     }
   },
 });

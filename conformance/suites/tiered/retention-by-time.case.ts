@@ -24,7 +24,7 @@ export default defineCase({
     const start = await topic.offset(special.earliest);
     expect('TIR-013', start, 'log start offset when 14 records have expired, five to a segment').atLeast(10n);
     expect('TIR-013', start, 'log start offset when 14 records have expired').atMost(14n);
-    expect('TIR-013', await topic.read(14n), 'the younger records').equals(topic.written(14n));
+    await topic.expectRead('TIR-013', 'the younger records', 14n);
     expect('TIR-013', (await topic.fetch(9n)).errorCode, 'error code at an expired offset').isError(
       'OFFSET_OUT_OF_RANGE',
     );
@@ -34,6 +34,6 @@ export default defineCase({
     expect('TIR-013', await topic.offset(special.latest), 'log end offset').equals(23n);
     await topic.write(1);
     expect('TIR-013', topic.written().at(-1)?.offset, 'offset of the next record').equals(23n);
-    expect('TIR-013', await topic.read(23n), 'records afterwards').equals(topic.written(23n));
+    await topic.expectRead('TIR-013', 'the records afterwards', 23n);
   },
 });

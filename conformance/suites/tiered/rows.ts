@@ -3,6 +3,9 @@
  *
  * Shape   a value is a label, a space, and bytes that no codec makes shorter: a broker that compresses its objects counts the same sizes.
  */
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import type { CaseContext } from '../../case.ts';
+import type { Outcome } from '../../driver/expect.ts';
 import type { BatchSpec, ParsedBatch } from '../../wire/batch.ts';
 import { crc32c } from '../../wire/crc32c.ts';
 import { batch } from '../support/batches.ts';
@@ -70,3 +73,20 @@ export const rowsOf = (batches: readonly ParsedBatch[]): Row[] =>
         ].join(' '),
       })),
     );
+
+/** Expects the same rows. A failure shows the first one that differs. */
+export function expectRows(
+  { expect }: CaseContext,
+  id: RequirementId,
+  what: string,
+  actual: readonly Row[],
+  expected: readonly Row[],
+): Outcome {
+  const isSame = ({ offset, content }: Row, at: number): boolean =>
+    actual[at]?.offset === offset && actual[at].content === content;
+  const differing = expected.findIndex((row, at) => !isSame(row, at));
+  const at = differing < 0 ? expected.length : differing;
+  return expect(id, actual[at] ?? 'no record', `the first difference in ${what}`).equals(
+    expected[at] ?? 'no record',
+  );
+}

@@ -21,7 +21,7 @@ export default defineCase({
     expect('TIR-016', ends, 'log start and end offset of the new topic').equals([0n, 0n]).orStop();
     await second.write(13, { recordsEach: 2 });
     await second.untilRemote(20n);
-    expect('TIR-016', await second.read(), 'records of the new topic').equals(second.written());
-    expect('TIR-016', await second.read(13n), 'its records from offset 13 on').equals(second.written(13n));
+    await second.expectRead('TIR-016', 'the records of the new topic');
+    await second.expectRead('TIR-016', 'its records from offset 13 on', 13n);
   },
 });

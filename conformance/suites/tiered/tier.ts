@@ -14,7 +14,9 @@ export type Configs = Readonly<Record<string, string>>;
 export const localBytes = 'local.retention.bytes';
 const kafkaConfigs = { 'remote.storage.enable': 'true', [localBytes]: '1' };
 const [smallSegmentBytes, regularSegmentBytes] = [1_024, 1_048_576];
-const pollMs = 100;
+/** Looks begin at the short pause, and become rarer when a wait is long. */
+const [shortPauseMs, longPauseMs] = [100, 2_000];
+const unknownServerError = -1;
 
 /** The topic settings with which records move to the remote tier as soon as possible. */
 export const tieredConfigs = ({ cluster }: CaseContext): Configs =>
@@ -46,8 +48,9 @@ export async function segmentsFor(context: CaseContext): Promise<{ bytes: number
   );
 }
 
-/** Whether clients ask again after this error. */
-export const isRetriableError = (code: number): boolean => errorRow(code)?.retriable ?? false;
+/** Whether consumers ask again after this error. Apache Kafka answers UNKNOWN_SERVER_ERROR until it has opened its metadata topic. */
+export const isRetriableError = (code: number): boolean =>
+  code === unknownServerError || (errorRow(code)?.retriable ?? false);
 
 /** Looks again until the value is as wanted or the time for tiering is up, and returns the last one. */
 export async function untilTiered<Value>(
@@ -57,8 +60,14 @@ export async function untilTiered<Value>(
   patienceMs = patienceFor(cluster.waits.tieringMs),
 ): Promise<Value> {
   let value = await look();
-  for (let waitedMs = 0; waitedMs < patienceMs && !isWanted(value); waitedMs += pollMs) {
-    await client.sleep(pollMs);
+  for (let waitedMs = 0; waitedMs < patienceMs && !isWanted(value); ) {
+    const pauseMs = Math.min(
+      longPauseMs,
+      Math.max(shortPauseMs, Math.floor(waitedMs / 10)),
+      patienceMs - waitedMs,
+    );
+    await client.sleep(pauseMs);
+    waitedMs += pauseMs;
     value = await look();
   }
   return value;

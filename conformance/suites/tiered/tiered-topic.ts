@@ -4,20 +4,23 @@
  *     const topic = await TieredTopic.create(context);
  *     await topic.write(23); // the segments 0, 5, 10, 15 and 20
  *     await topic.untilRemote(20n);
- *     expect('TIR-020', await topic.read(), 'records').equals(topic.written());
+ *     await topic.expectRead('TIR-020', 'records');
  *
  * Shape   five batches fill a segment. Methods take partition 0; `partition(n)` gives another one.
  * Errors  `untilRemote` and `untilCopied` end the case as untestable if the subject does not get there.
  */
 import { errorName } from '../../../spec/protocol/errors.ts';
+import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, FetchResult, TopicOptions } from '../../driver/client.ts';
+import { CaseEnded } from '../../driver/endings.ts';
+import type { Outcome } from '../../driver/expect.ts';
 import { type BatchSpec, parseBatches } from '../../wire/batch.ts';
 import { errorsOf, SET, TOPIC } from '../config/configs.ts';
 import { nextOffset } from '../support/logs.ts';
 import { special } from '../support/offsets.ts';
 import { wallClock } from '../support/refusal.ts';
-import { filledBatch, type Row, rowsOf } from './rows.ts';
+import { expectRows, filledBatch, type Row, rowsOf } from './rows.ts';
 import {
   boundaryOf,
   type Configs,
@@ -135,11 +138,23 @@ export class TieredTopic {
   async write(batches: number, writing: Writing = {}): Promise<void> {
     for (let done = 0; done < batches; done++) {
       const bytes = this.nextBatch(writing);
-      this.noteStored(
-        bytes,
-        (await this.#context.client.store(this.name, this.#partition, bytes)).baseOffset,
-      );
+      const { baseOffset } = await this.#context.client.store(this.name, this.#partition, bytes);
+      const expectedOffset = (this.#rows.at(-1)?.offset ?? -1n) + 1n;
+      this.noteStored(bytes, baseOffset);
+      if (baseOffset > expectedOffset) await this.#endIfRepeated(baseOffset);
     }
+  }
+
+  /** A Produce that was repeated after a change of the leader may have been stored both times. */
+  async #endIfRepeated(baseOffset: bigint): Promise<void> {
+    const before = rowsOf((await this.fetch(baseOffset - 1n)).batches).find(
+      ({ offset }) => offset === baseOffset - 1n,
+    );
+    if (before?.content === this.#rows.at(-1)?.content)
+      throw new CaseEnded({
+        kind: 'inconclusive',
+        reason: 'a Produce had to be repeated, and was stored twice',
+      });
   }
 
   /** The records that were written at this offset or later. */
@@ -261,6 +276,11 @@ export class TieredTopic {
       if (next <= offset) return [...rows, { offset, content: 'no records below the high watermark' }];
       offset = next;
     }
+  }
+
+  /** Expects that a consumer reads from this offset on what was written. */
+  async expectRead(id: RequirementId, what: string, from = 0n, options: FetchOptions = {}): Promise<Outcome> {
+    return expectRows(this.#context, id, what, await this.read(from, options), this.written(from));
   }
 }
 

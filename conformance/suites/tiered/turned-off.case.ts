@@ -28,9 +28,7 @@ export default defineCase({
 
     await topic.write(10);
     await afterTiering(context);
-    expect('TIR-018', await topic.read(20n), 'local records, with local.retention.bytes=1 still set').equals(
-      topic.written(20n),
-    );
+    await topic.expectRead('TIR-018', 'the local records, with local.retention.bytes=1 still set', 20n);
     if (offers('objects'))
       expect('TIR-018', await segmentObjects(context, topic), 'remote objects of later segments').equals([]);
   },

@@ -34,14 +34,12 @@ export default defineCase({
     const end = await topic.offset(special.latest);
     expect('TIR-047', end, 'log end offset of the new leader').atLeast(0n).orStop();
     topic.forgetFrom(end as bigint);
-    expect('TIR-047', await topic.read(), 'records after the election').equals(topic.written());
+    await topic.expectRead('TIR-047', 'the records after the election');
 
     await topic.write(21);
     await topic.untilRemote((end as bigint) + 16n);
     for (const offset of [0n, 5n, 7n, 10n, 19n])
-      expect('TIR-047', await topic.read(offset), `records from offset ${offset} on`)
-        .equals(topic.written(offset))
-        .orStop();
+      (await topic.expectRead('TIR-047', `the records from offset ${offset} on`, offset)).orStop();
     const replacing = topic.written(end as bigint)[0]?.offset;
     expect(
       'TIR-047',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { special } from '../support/offsets.ts';
-import { boundaryOf, untilTiered } from './tier.ts';
+import { boundaryOf } from './tier.ts';
 import { TieredTopic } from './tiered-topic.ts';
 
 /** Many rounds of copying and of retention, where broker settings have made them frequent. */
@@ -30,8 +30,7 @@ export default defineCase({
     }
     await client.sleep(cluster.waits.tieringMs ?? outageMs);
     const local = topic.written(10n);
-    if (local.length > 0)
-      expect('TIR-009', await topic.read(10n), 'local records during the outage').equals(local);
+    if (local.length > 0) await topic.expectRead('TIR-009', 'the local records during the outage', 10n);
     const { errorCode, offset } = await client.listOffset(topic.name, 0, topic.timestampOf(12));
     expect(
       'TIR-032',
@@ -40,18 +39,14 @@ export default defineCase({
     ).equals([0, 12n]);
 
     await cluster.remote.setDown(false);
-    const isKept = async (): Promise<boolean> => (await topic.read()).length === topic.written().length;
-    await untilTiered(context, isKept, Boolean);
-    expect('TIR-008', await topic.read(), 'records after the outage')
-      .equals(topic.written())
-      .orStop();
+    (await topic.expectRead('TIR-008', 'the records after the outage')).orStop();
     if (boundaryOf(context) !== 'visible' || local.length < 13) return;
     expect(
       'TIR-009',
       await topic.untilOffset(special.earliestLocal, 15n),
       'local log start offset afterwards',
     ).atLeast(15n);
-    expect('TIR-009', await topic.read(), 'records once they are remote').equals(topic.written());
+    await topic.expectRead('TIR-009', 'the records once they are remote');
     expect(
       'TIR-032',
       await topic.offset(topic.timestampOf(7)),
