@@ -7,12 +7,16 @@ export const tieredMetadataMutants: readonly Mutant[] = [
   {
     id: 'TIR-040-a',
     requirement: 'TIR-040',
-    file: `${folder}/metadata-consumer.ts`,
-    from: 'else for (const waiter of waiting) waiter.endOffset = offset;',
-    to: `else for (const waiter of waiting) {
-          waiter.endOffset = offset;
-          if (waiter.deadline === undefined) position.offset = offset;
-        }`,
+    // One node reads its metadata before a client can connect, so the mutant lets the first read after a restart come too early.
+    file: 'reference/partitions/tiered/remote-reader.ts',
+    from: `    if (segments === undefined)
+      throw new RemoteFault('the remote metadata is not read yet', errorCodes.REPLICA_NOT_AVAILABLE);`,
+    to: `    const [oldest] = segments?.all() ?? [];
+    const hasRestarted = oldest?.brokerId === partition.leader && oldest.leaderEpochs[0].epoch < partition.leaderEpoch;
+    const isFirst = this.hasRead === undefined;
+    this.hasRead = true;
+    if (segments === undefined || (hasRestarted && isFirst))
+      throw new RemoteFault('the remote metadata is not read yet', errorCodes.OFFSET_OUT_OF_RANGE);`,
     killedBy: 'tiered/restart',
   },
   {
