@@ -112,11 +112,6 @@ export const exemptions: Partial<Record<RequirementId, Exemption>> = {
   'REG-012': notSetUp(
     'It takes a start on the directory of a node with another role. A unit test covers it.',
   ),
-  'REG-039': {
-    missing: ['case', 'mutant'],
-    reason: 'environment',
-    why: 'The clusters that adapters start have a later metadata.version. A unit test covers it.',
-  },
   'MEM-002': {
     missing: ['case', 'mutant'],
     reason: 'environment',
