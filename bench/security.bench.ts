@@ -12,7 +12,6 @@ import { flagsOf, refuse } from '../tools/flags.ts';
 import { type BenchBroker, startApache, startReference } from './lib/brokers.ts';
 import { buildClients, type Clients } from './lib/clients.ts';
 import { choice, conclude } from './lib/ending.ts';
-import { median } from './lib/measure.ts';
 import { publish } from './lib/page.ts';
 import { comparison, type Measured } from './lib/rows.ts';
 import { aclTopic, addAcls, produceCpuUs } from './security/acls.ts';
@@ -34,7 +33,8 @@ const share = flags.tiny ? 0.01 : 1;
 const records = 1_000_000 * share;
 const logins = 1_000 * share;
 const acls = 10_000 * share;
-const produceSeconds = 1.5 * share;
+/** Short, so that the speed of the machine changes little between the two brokers of a product. */
+const produceSeconds = 0.5 * share;
 
 /** Apache Kafka, then the reference. */
 type Pair<Value> = readonly [Value, Value];
@@ -62,7 +62,7 @@ const row = (title: string, digits: number, [apache, reference]: readonly number
 });
 
 async function tlsRows(clients: Clients, brokers: Pair<BenchBroker>): Promise<Measured[]> {
-  const costs = await inTurns('TLS', brokers, { warm: 2, rounds: 3 }, (broker, round) =>
+  const costs = await inTurns('TLS', brokers, { warm: 2, rounds: 7 }, (broker, round) =>
     tlsCost(clients, broker, `tls-${round}`, records),
   );
   const of = (work: keyof TlsCost): number[][] => costs.map((all) => all.map((cost) => cost[work]));
@@ -95,11 +95,11 @@ async function aclRows(
     client.close();
   }
   for (const broker of secured) await addAcls(broker, acls);
-  const costs = await inTurns('ACLs', [...open, ...secured], { warm: 5, rounds: 7 }, (broker) =>
+  const costs = await inTurns('ACLs', [...open, ...secured], { warm: 14, rounds: 25 }, (broker) =>
     produceCpuUs(clients, broker, produceSeconds),
   );
   const [without, among] = [costs.slice(0, 2), costs.slice(2)];
-  const percent = among.map((all, at) => all.map((cpuUs) => (100 * cpuUs) / median(without[at]!)));
+  const percent = among.map((all, at) => all.map((cpuUs, round) => (100 * cpuUs) / without[at]![round]!));
   return [
     row('Produce of one record without an authorizer: broker CPU µs', 1, without),
     row(`the same with ${acls.toLocaleString('en')} ACLs`, 1, among),
