@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { clientNames } from '../../reference/simulation/clients/client-node.ts';
-import { faultKinds } from '../../reference/simulation/planned-fault.ts';
+import { faultKinds, tieredFaultKinds } from '../../reference/simulation/planned-fault.ts';
 import { planRun } from '../../reference/simulation/run-plan.ts';
 import { shrink } from '../../reference/simulation/shrink.ts';
 import { simulate } from '../../reference/simulation/simulation.ts';
@@ -54,7 +54,7 @@ test.each([
   { mode: 'migration', controllers: 3 },
 ] as const)('saved simulations may have all clients and faults: %o', (size) => {
   const path = join(folder, `${size.mode}.json`);
-  const drawn = planRun({ brokers: 3, ...size, seed: 1, durationMs: 600_000, kinds: faultKinds });
+  const drawn = planRun({ brokers: 3, ...size, seed: 1, durationMs: 600_000, kinds: tieredFaultKinds });
   const plan = { ...drawn, clients: clientNames };
   const saved = { schemaVersion: 1, violation: 'lost', trace: '0123456789abcdef', plan };
   writeFileSync(path, JSON.stringify(saved));
