@@ -8,6 +8,7 @@
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { LeaderEpoch } from '../../core/base/ids.ts';
+import { kept } from '../../core/protocol/writer.ts';
 import { isLogError, type LogError, type ReadLimits } from '../../storage/log/log-results.ts';
 import type { PartitionLog } from '../../storage/log/partition-log.ts';
 import type { AbortedTransaction } from '../../storage/markers/aborted-transaction.ts';
@@ -58,5 +59,5 @@ export function remoteFields(
   if (isLogError(outcome))
     return outcome.error === errorCodes.REQUEST_TIMED_OUT ? errorCodes.UNKNOWN_SERVER_ERROR : outcome.error; // TIR-036
   const { batches } = withinLimit(outcome.batches, limits); // TIR-023
-  return batches.length === 0 ? {} : { records: batches, aborted: outcome.aborted };
+  return batches.length === 0 ? {} : { records: kept(batches), aborted: outcome.aborted };
 }
