@@ -168,12 +168,15 @@ export const tieredReadMutants: readonly Mutant[] = [
     killedBy: 'tiered/missing-object',
   },
   {
-    // What a damaged file says is believed: here, that the second byte begins a batch.
+    // A file is believed without its checksum, and again after every failed read.
     id: 'TIR-038-a',
     requirement: 'TIR-038',
     file: 'reference/storage/tiered/index-cache.ts',
-    from: 'digest.crc32c(bytes) === checksum ? bytes : undefined;',
-    to: 'digest.crc32c(bytes) === checksum ? bytes : Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 1);',
+    from: 'const file = this.#files.get(name);',
+    to: `const file = this.#files.get(name);
+    const found = file && readWholeFile(this.#options.disk, this.#options.directory + '/' + name);
+    if (found !== undefined) this.remove = () => undefined;
+    if (found !== undefined) return found;`,
     killedBy: 'tiered/damaged-index-cache',
   },
   {
