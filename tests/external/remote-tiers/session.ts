@@ -19,6 +19,7 @@ import { SubjectUnavailable } from '../../../conformance/driver/operations.ts';
 import type { Tree } from '../../../conformance/wire/tree.ts';
 import type { StartedNode } from '../../../reference/hosts/node/launch/started-cluster.ts';
 import { openRemoteStore } from '../../../reference/hosts/node/remote/open-remote-store.ts';
+import { CREDENTIALS } from '../../../reference/hosts/node/remote/remote-settings.ts';
 import { remoteStoreContract, StoreCalls } from '../../../reference/testing/remote-store-contract.ts';
 import { SECRET, type TierServer } from './servers.ts';
 
@@ -96,9 +97,13 @@ async function makeMistakes(server: TierServer, home: string): Promise<void> {
 async function readAfterKill({ remote }: TierServer, home: string): Promise<number> {
   process.stdout.write('three brokers copy their segments, and the leader is killed\n');
   const where = ['--data', join(home, 'cluster'), '--brokers', '3', '--remote', remote];
-  const cluster = new ManagedProcess(process.execPath, [ktck, 'reference', ...where, ...brokerSettings]);
+  const { env, settings } = credentialsAsSettings();
+  const args = [ktck, 'reference', ...where, ...brokerSettings, ...settings];
+  const cluster = new ManagedProcess(process.execPath, args, { env });
   try {
-    const { nodes } = JSON.parse(await cluster.firstLine(WAIT_MS)) as { nodes: StartedNode[] };
+    const ready = await cluster.firstLine(WAIT_MS);
+    assert.ok(!ready.includes(SECRET), 'the arguments of a node have the secret');
+    const { nodes } = JSON.parse(ready) as { nodes: StartedNode[] };
     const [leader, ...followers] = nodes as [StartedNode, ...StartedNode[]];
     const lines = Array.from({ length: RECORDS }, (_, offset) => lineOf(offset));
     await createTopic(nodes);
@@ -126,6 +131,17 @@ async function readAfterKill({ remote }: TierServer, home: string): Promise<numb
   } finally {
     await cluster.stop('clean', WAIT_MS);
   }
+}
+
+/** The cluster must pass these settings to its nodes by their environment. */
+function credentialsAsSettings(): { env: NodeJS.ProcessEnv; settings: string[] } {
+  const env = { ...process.env };
+  const settings: string[] = [];
+  for (const [name, variable] of Object.entries(CREDENTIALS)) {
+    if (env[variable] !== undefined) settings.push('--config', `rsm.config.${name}=${env[variable]}`);
+    delete env[variable];
+  }
+  return { env, settings };
 }
 
 /** The first broker leads. */

@@ -48,25 +48,24 @@ export function parseClusterConfig(
 
 /** The nodes of a cluster have the same settings, and say the same about them. */
 const written = new Set<string>();
+/** A remote tier that is down causes a new warning for each attempt. */
+const MOST_LINES = 100;
+let writtenInMinute = 0;
 
-/** Writes a line to standard error, unless this process has written it before. */
+/** Writes a line to standard error, unless this process has written it, or very many others, in this minute. */
 export function reportOnce(line: string): void {
-  if (written.has(line)) return;
+  const minute = Math.floor(performance.now() / 60_000);
+  if (minute !== writtenInMinute) written.clear();
+  writtenInMinute = minute;
+  if (written.has(line) || written.size === MOST_LINES) return;
   written.add(line);
   process.stderr.write(`${line}\n`);
+  if (written.size === MOST_LINES)
+    process.stderr.write('Warning: Further warnings of this minute are left out.\n');
 }
 
 /** Text of users stands in a warning: control characters are left out. */
-function warningLine(warning: string): string {
-  const line = warning.replace(/\p{Cc}/gu, ' ');
-  return `Warning: ${line}${/[.?]$/.test(line) ? '' : '.'}`;
-}
-
 export function warnOnce(warning: string): void {
-  reportOnce(warningLine(warning));
-}
-
-/** For events while the node runs. */
-export function warn(warning: string): void {
-  process.stderr.write(`${warningLine(warning)}\n`);
+  const line = warning.replace(/\p{Cc}/gu, ' ');
+  reportOnce(`Warning: ${line}${/[.?]$/.test(line) ? '' : '.'}`);
 }

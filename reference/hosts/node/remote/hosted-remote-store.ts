@@ -2,7 +2,7 @@
  * The port of the remote tier on a real machine: makes calls with results from the promises of an `ObjectStore`.
  *
  * Shape   after each result `wake` gives the actors their turns. After `close` no result is delivered.
- * Errors  a rejection becomes the result `failed`. Failures and missing objects are warned of, once a minute at most.
+ * Errors  a rejection becomes the result `failed`.
  */
 import type { OutgoingPart } from '../../../core/ports/network.ts';
 import type {
@@ -17,7 +17,6 @@ import { Content } from './content.ts';
 import type { ObjectStore } from './object-store.ts';
 
 interface Call<Result> {
-  readonly verb: 'write' | 'read' | 'delete';
   readonly key: string;
   readonly perform: (signal: AbortSignal) => Promise<Result | RemoteFailure>;
   readonly done: (result: Result | RemoteFailure) => void;
@@ -26,23 +25,19 @@ interface Call<Result> {
 
 /** Keys are made from records of a topic that clients can write to, and must not lead out of the root. */
 const KEY = /^(?!\.\.?\/)[\w.-]+\/\w[\w.-]*$/;
-const WARNING_INTERVAL_MS = 60_000;
 /** So long `close` waits for cancelled calls to clean up. */
 const CLOSE_TIMEOUT_MS = 2_000;
 const DONE = { kind: 'done' } as const;
 
 export class HostedRemoteStore implements RemoteStore {
   readonly #objects: ObjectStore;
-  readonly #warn: (sentence: string) => void;
   /** The calls that still work, also cancelled ones, and their ends. */
   readonly #running = new Map<RemoteCall, Promise<void>>();
   #wake = (): void => undefined;
   #isClosed = false;
-  #warnedAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(objects: ObjectStore, warn: (sentence: string) => void) {
+  constructor(objects: ObjectStore) {
     this.#objects = objects;
-    this.#warn = warn;
   }
 
   attach(wake: () => void): void {
@@ -52,7 +47,7 @@ export class HostedRemoteStore implements RemoteStore {
   put(key: string, parts: readonly OutgoingPart[], done: (result: RemoteWriteResult) => void): RemoteCall {
     const perform = (signal: AbortSignal): Promise<RemoteWriteResult> =>
       this.#objects.put(key, new Content(parts), signal).then(() => DONE);
-    return this.#call({ verb: 'write', key, perform, done, parts });
+    return this.#call({ key, perform, done, parts });
   }
 
   get(key: string, range: ByteRange | undefined, done: (result: RemoteReadResult) => void): RemoteCall {
@@ -60,13 +55,13 @@ export class HostedRemoteStore implements RemoteStore {
       const bytes = await this.#objects.get(key, range, signal);
       return bytes === undefined ? { kind: 'missing' } : { kind: 'done', bytes };
     };
-    return this.#call({ verb: 'read', key, perform, done });
+    return this.#call({ key, perform, done });
   }
 
   remove(key: string, done: (result: RemoteWriteResult) => void): RemoteCall {
     const perform = (signal: AbortSignal): Promise<RemoteWriteResult> =>
       this.#objects.remove(key, signal).then(() => DONE);
-    return this.#call({ verb: 'delete', key, perform, done });
+    return this.#call({ key, perform, done });
   }
 
   async close(): Promise<void> {
@@ -81,7 +76,7 @@ export class HostedRemoteStore implements RemoteStore {
     this.#objects.close?.();
   }
 
-  #call<Result extends RemoteReadResult | RemoteWriteResult>(asked: Call<Result>): RemoteCall {
+  #call<Result>(asked: Call<Result>): RemoteCall {
     const abort = new AbortController();
     let isOver = false;
     const end = (): void => {
@@ -100,24 +95,11 @@ export class HostedRemoteStore implements RemoteStore {
       this.#running.delete(call);
       if (isOver) return;
       end();
-      this.#report(asked, result);
       asked.done(result);
       this.#wake();
     });
     this.#running.set(call, ended);
     return call;
-  }
-
-  #report(
-    { verb, key }: Pick<Call<never>, 'verb' | 'key'>,
-    result: RemoteReadResult | RemoteWriteResult,
-  ): void {
-    // Only a segment with an aborted transaction has a transaction index.
-    if (result.kind === 'done' || (result.kind === 'missing' && key.endsWith('.txnindex'))) return;
-    if (performance.now() < this.#warnedAtMs + WARNING_INTERVAL_MS) return;
-    this.#warnedAtMs = performance.now();
-    const reason = result.kind === 'failed' ? result.reason : 'it is missing';
-    this.#warn(`Cannot ${verb} ${key} in the remote tier: ${reason}`);
   }
 }
 

@@ -8,7 +8,7 @@
 import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { makeDirectories } from '../launch/node-directory.ts';
-import { warn, warnOnce } from '../launch/settings.ts';
+import { warnOnce } from '../launch/settings.ts';
 import { reasonOf, StartRefused } from '../launch/start-refused.ts';
 import { Content } from './content.ts';
 import { DirectoryStore, rootIn } from './directory-store.ts';
@@ -32,7 +32,7 @@ export async function openRemoteStore(
   warnOfUnused(texts, location);
   if (location === undefined) {
     warnOnce(`Tiered storage is on, but ${NO_TIER}: all segments stay local. Name one with --remote`);
-    return new HostedRemoteStore({ put: failing, get: failing, remove: failing }, warn);
+    return new HostedRemoteStore({ put: failing, get: failing, remove: failing });
   }
   const objects = await storeAt(location);
   const timeout = AbortSignal.timeout(TRIAL_TIMEOUT_MS);
@@ -46,7 +46,7 @@ export async function openRemoteStore(
     const reason = timeout.aborted ? `no answer within ${TRIAL_TIMEOUT_MS / 1000} seconds` : messageOf(error);
     warnOnce(`The remote tier ${location.name} is down (${reason}). Segments stay local until it works`);
   }
-  return new HostedRemoteStore(objects, warn);
+  return new HostedRemoteStore(objects);
 }
 
 async function storeAt(location: RemoteLocation): Promise<ObjectStore> {

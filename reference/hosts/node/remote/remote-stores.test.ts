@@ -113,12 +113,11 @@ describe('a directory', () => {
     expect(readdirSync(join(root, 't-0-id'))).toEqual([]);
   });
 
-  test('fails all calls while its root is gone, with one warning, and then works again', async () => {
+  test('fails all calls while its root is gone and then works again', async () => {
     const { calls, root } = await directoryTier();
     renameSync(root, `${root}-away`);
     const results = [await calls.put(key, one), await calls.get(key), await calls.remove(key)];
     expect(results.map(({ kind }) => kind)).toEqual(['failed', 'failed', 'failed']);
-    expect(warnings).toEqual([expect.stringContaining(`Cannot write ${key} in the remote tier: ENOENT`)]);
     renameSync(`${root}-away`, root);
     expect(await calls.put(key, one)).toEqual({ kind: 'done' });
   });
