@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { TxnWriter } from '../markers/writers.ts';
 import { special } from '../support/offsets.ts';
 import { fetchCommitted } from './committed-rows.ts';
-import { moveToNewReplica } from './leaders.ts';
+import { moveToNewReplica, steadyBrokers } from './leaders.ts';
 import type { Row } from './rows.ts';
 import { isRetriableError, untilTiered } from './tier.ts';
 import { TieredTopic } from './tiered-topic.ts';
@@ -17,6 +17,7 @@ export default defineCase({
   since: '3.9',
   needs: ['remote'],
   nodes: 3,
+  optionalConfig: steadyBrokers,
   apis: { AlterPartitionReassignments: 0, Fetch: 4, InitProducerId: 0 },
 
   async run(context) {
