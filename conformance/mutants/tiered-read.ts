@@ -14,6 +14,15 @@ const state = 'reference/storage/tiered/state-after-segment.ts';
 
 export const tieredReadMutants: readonly Mutant[] = [
   {
+    // As Apache Kafka 4.3.1: the highest offset that was ever copied counts, although its segment is deleted.
+    id: 'TIR-019-a',
+    requirement: 'TIR-019',
+    file: 'reference/storage/tiered/remote-extent.ts',
+    from: 'return earlier < logStartOffset ? earlier : NOTHING_COPIED;',
+    to: 'return earlier;',
+    killedBy: 'tiered/tiered-again',
+  },
+  {
     id: 'TIR-020-a',
     requirement: 'TIR-020',
     file: partition,
