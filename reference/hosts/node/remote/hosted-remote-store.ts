@@ -15,6 +15,7 @@ import type {
 } from '../../../core/ports/remote-store.ts';
 import { Content } from './content.ts';
 import type { ObjectStore } from './object-store.ts';
+import { noteBuffer } from './young-buffers.ts';
 
 interface Call<Result> {
   readonly key: string;
@@ -53,6 +54,7 @@ export class HostedRemoteStore implements RemoteStore {
   get(key: string, range: ByteRange | undefined, done: (result: RemoteReadResult) => void): RemoteCall {
     const perform = async (signal: AbortSignal): Promise<RemoteReadResult> => {
       const bytes = await this.#objects.get(key, range, signal);
+      noteBuffer(bytes?.length ?? 0);
       return bytes === undefined ? { kind: 'missing' } : { kind: 'done', bytes };
     };
     return this.#call({ key, perform, done });
