@@ -34,6 +34,9 @@ const bugs: Readonly<Record<string, readonly string[]>> = {
   'replicated-partition': ['GUA-020-a'],
   'replicated-partition-with-faults': ['GUA-017-a'],
   'replicated-coordinators-with-faults': ['GUA-036-a'],
+  'tiered-partition': ['TIR-020-a', 'TIR-026-a'],
+  'tiered-partition-with-faults': ['TIR-039-a'],
+  'tiered-replicas': ['TIR-028-a'],
 };
 const mostSeeds = 6;
 const mostSteps = 12;
