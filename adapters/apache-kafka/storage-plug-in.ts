@@ -3,11 +3,12 @@
  *
  * Shape   the jar is resolved when the first case needs it, into the cache of the release.
  * Errors  a jar that Maven cannot download is `START_REFUSED`: the other cases still run.
- * Source  Maven Central, org.apache.kafka:kafka-storage with the classifier `test`; LocalTieredStorage.
+ * Source  Maven Central, org.apache.kafka:kafka-storage with the classifier `test`, from 4.4 on `test-fixtures`; LocalTieredStorage.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { appliesTo } from '../../conformance/driver/releases.ts';
 import { Refused } from '../common/subject.ts';
 import type { Config } from './cluster.ts';
 import { cacheRoot, whyUnresolved } from './toolchain.ts';
@@ -20,14 +21,15 @@ export const storagePlugInSettings = (release: string, progress: (line: string) 
 });
 
 function plugInJar(release: string, progress: (line: string) => void): string {
-  const name = `kafka-storage-${release}-test.jar`;
+  const classifier = appliesTo(release, '4.4', undefined) ? 'test-fixtures' : 'test';
+  const name = `kafka-storage-${release}-${classifier}.jar`;
   const jar = join(cacheRoot(), release, name);
   if (existsSync(jar)) return jar;
   progress(`Resolving the storage plug-in of Apache Kafka ${release} from Maven Central (once) …`);
   const draft = join(cacheRoot(), release, `plug-in.draft-${process.pid}`);
   mkdirSync(draft, { recursive: true });
   try {
-    const artifact = `-Dartifact=org.apache.kafka:kafka-storage:${release}:jar:test`;
+    const artifact = `-Dartifact=org.apache.kafka:kafka-storage:${release}:jar:${classifier}`;
     const args = ['-q', '-B', 'dependency:copy', artifact, `-DoutputDirectory=${draft}`];
     const ran = spawnSync('mvn', args, { cwd: draft, encoding: 'utf8' });
     if (ran.status !== 0) throw new Refused('START_REFUSED', whyUnresolved(release, ran.stdout ?? ''));
