@@ -812,12 +812,14 @@ import tieredDeleteRecords from './tiered/delete-records.case.ts';
 import tieredDisablingSettings from './tiered/disabling-settings.case.ts';
 import tieredFetchLimits from './tiered/fetch-limits.case.ts';
 import tieredFollowerFetch from './tiered/follower-fetch.case.ts';
+import tieredLargeSegments from './tiered/large-segments.case.ts';
 import tieredLastTieredOffset from './tiered/last-tiered-offset.case.ts';
 import tieredLeaderEpochs from './tiered/leader-epochs.case.ts';
 import tieredLocalRetention from './tiered/local-retention.case.ts';
 import tieredLookupByTime from './tiered/lookup-by-time.case.ts';
 import tieredMetadataTopic from './tiered/metadata-topic.case.ts';
 import tieredMissingObject from './tiered/missing-object.case.ts';
+import tieredMissingSnapshot from './tiered/missing-snapshot.case.ts';
 import tieredNewLeader from './tiered/new-leader.case.ts';
 import tieredNewReplicaProducers from './tiered/new-replica-producers.case.ts';
 import tieredNewReplica from './tiered/new-replica.case.ts';
@@ -825,6 +827,7 @@ import tieredOneSegment from './tiered/one-segment.case.ts';
 import tieredOpenTransaction from './tiered/open-transaction.case.ts';
 import tieredPendingUpload from './tiered/pending-upload.case.ts';
 import tieredReadAcrossTiers from './tiered/read-across-tiers.case.ts';
+import tieredReadFromFollower from './tiered/read-from-follower.case.ts';
 import tieredReadWhileMoving from './tiered/read-while-moving.case.ts';
 import tieredRemoteFiles from './tiered/remote-files.case.ts';
 import tieredRemovedObjects from './tiered/removed-objects.case.ts';
@@ -1715,12 +1718,14 @@ export const cases: readonly CaseDefinition[] = [
   tieredDisablingSettings,
   tieredFetchLimits,
   tieredFollowerFetch,
+  tieredLargeSegments,
   tieredLastTieredOffset,
   tieredLeaderEpochs,
   tieredLocalRetention,
   tieredLookupByTime,
   tieredMetadataTopic,
   tieredMissingObject,
+  tieredMissingSnapshot,
   tieredNewLeader,
   tieredNewReplicaProducers,
   tieredNewReplica,
@@ -1728,6 +1733,7 @@ export const cases: readonly CaseDefinition[] = [
   tieredOpenTransaction,
   tieredPendingUpload,
   tieredReadAcrossTiers,
+  tieredReadFromFollower,
   tieredReadWhileMoving,
   tieredRemoteFiles,
   tieredRemovedObjects,

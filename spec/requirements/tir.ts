@@ -617,4 +617,25 @@ export const tir = area('TIR', {
     seenBy: ['wire'],
     source: [`${replicas}#describeLogDirs`],
   }),
+  'TIR-053': should({
+    title: 'A follower serves consumers from the remote tier',
+    text: 'A follower SHOULD serve a Fetch of a consumer below its local log start offset from the remote tier, as the leader does.',
+    why: 'A consumer that reads from a follower would otherwise have to return to the leader for old records.',
+    profile: 'apache',
+    harm: 'client',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${replicas}#handleOffsetOutOfRangeError`, 'KIP-392'],
+  }),
+  'TIR-054': should({
+    title: 'A new follower does not join without the remote producer snapshot',
+    text: `While the producer snapshot of the remote segment before its first offset is missing, a new follower SHOULD stay out of the ISR. It SHOULD
+      join when the snapshot is back.`,
+    why: 'As leader it would not know the open transactions and the last sequence numbers.',
+    profile: 'apache',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire', 'disk'],
+    source: [`${follower}#buildProducerSnapshotFile`],
+  }),
 });

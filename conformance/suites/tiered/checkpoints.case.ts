@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../retention/deleting.ts';
-import { leaderEpochOf, untilServed } from '../support/offsets.ts';
+import { leaderEpochOf } from '../support/offsets.ts';
 import { checkpointRows, leaderEpochs, logStarts, textOf } from '../support/partition-directory.ts';
 import { afterTiering, mostlyRemote, TieredTopic } from './tiered-topic.ts';
 
@@ -43,7 +43,8 @@ export default defineCase({
           ).equals([epoch, start]);
         }
       });
-      await untilServed(client, whole.name);
+      // Apache Kafka takes a minute to stop while it still opens its metadata topic.
+      if (stop === 'first') await afterTiering(context);
     }
   },
 });

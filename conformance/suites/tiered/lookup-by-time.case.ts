@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../retention/deleting.ts';
 import { firstAtOrAfter } from '../support/offsets.ts';
-import { untilTiered } from './tier.ts';
+import { boundaryOf, untilTiered } from './tier.ts';
 import { TieredTopic } from './tiered-topic.ts';
 
 /** Seconds after the first record: they rise, apart from some that are early and some that are late, also across batches and segments. */
@@ -38,7 +38,13 @@ export default defineCase({
     await expectLookups([0n, ...timestamps.flatMap((timestamp) => [timestamp, timestamp + 1n])], 0);
     await deleteRecords(client, topic.name, 15n); // Inside a batch.
     // Apache Kafka finds no record while the first local segment is below the log start offset.
-    await untilTiered(context, async () => await topic.offset(0n), (offset) => offset !== -1n);
+    await untilTiered(
+      context,
+      async () => await topic.offset(0n),
+      (offset) => offset !== -1n,
+    );
     await expectLookups([0n, timestamps[12]!, timestamps[14]!, timestamps[15]!, timestamps[20]!], 15);
+    // The largest timestamp of the first remote segment is below the log start offset.
+    if (boundaryOf(context) !== 'none') await expectLookups([timestamps[13]!], 15);
   },
 });

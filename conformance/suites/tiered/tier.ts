@@ -32,13 +32,16 @@ export function boundaryOf({ client, cluster }: CaseContext): NonNullable<Remote
 }
 
 /** The size of a segment, and the topic settings for it. */
-export async function segmentsFor(context: CaseContext): Promise<{ bytes: number; configs: Configs }> {
+export async function segmentsFor(
+  context: CaseContext,
+  isLarge: boolean,
+): Promise<{ bytes: number; configs: Configs }> {
   const { client, cluster, topicName } = context;
   const stated = cluster.remoteTier?.segmentBytes;
   if (stated !== undefined) return { bytes: stated, configs: {} };
   // Small segments would otherwise have empty indexes.
   const indexed = cluster.remoteTier ? {} : { 'index.interval.bytes': '300' };
-  for (const bytes of [smallSegmentBytes, regularSegmentBytes]) {
+  for (const bytes of isLarge ? [regularSegmentBytes] : [smallSegmentBytes, regularSegmentBytes]) {
     const setting = await segmentSetting(client, topicName('probe'), bytes);
     if (setting) return { bytes, configs: { ...indexed, ...setting } };
   }

@@ -34,6 +34,8 @@ import {
 export interface TieredOptions extends TopicOptions {
   /** Of its name. */
   readonly suffix?: string;
+  /** Segments of 1 MiB, unless the subject states their size. */
+  readonly isLarge?: boolean;
   /** `keep-local`: copied segments stay on the disk, if the subject has Kafka's settings. `off`: an ordinary topic. Both end with `evict`. */
   readonly tiering?: 'keep-local' | 'off';
 }
@@ -86,11 +88,11 @@ export class TieredTopic {
 
   static async create(
     context: CaseContext,
-    { suffix, tiering, ...options }: TieredOptions = {},
+    { suffix, tiering, isLarge = false, ...options }: TieredOptions = {},
   ): Promise<TieredTopic> {
     const { client, topicName, random } = context;
     const name = topicName(suffix);
-    const segments = await segmentsFor(context);
+    const segments = await segmentsFor(context, isLarge);
     const { [localBytes]: _, ...keepingLocal } = tieredConfigs(context);
     const tiered = tiering === undefined ? tieredConfigs(context) : tiering === 'off' ? {} : keepingLocal;
     const configs = { 'retention.ms': '-1', ...segments.configs, ...tiered, ...options.configs };

@@ -41,10 +41,12 @@ export default defineCase({
     for (const offset of [0n, 5n, 7n, 10n, 19n])
       (await topic.expectRead('TIR-047', `the records from offset ${offset} on`, offset)).orStop();
     const replacing = topic.written(end as bigint)[0]?.offset;
-    expect(
-      'TIR-047',
-      await topic.offset(topic.timestampOf(23)),
-      'offset for the time of the first new record',
-    ).equals(replacing);
+    // The times of the last lost record in the shared segment, of a later lost one, and of the first new one.
+    for (const index of [9, 17, 23].filter((each) => each >= (end as bigint)))
+      expect(
+        'TIR-047',
+        await topic.offset(topic.timestampOf(index)),
+        `offset for the time of record ${index}`,
+      ).equals(replacing);
   },
 });

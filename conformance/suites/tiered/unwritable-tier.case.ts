@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { special } from '../support/offsets.ts';
-import { boundaryOf } from './tier.ts';
+import { boundaryOf, untilTiered } from './tier.ts';
 import { TieredTopic } from './tiered-topic.ts';
 
 /** Many rounds of copying and of retention, where broker settings have made them frequent. */
@@ -9,7 +9,7 @@ const outageMs = 3_000;
 export default defineCase({
   id: 'tiered/unwritable-tier',
   why: 'An outage of the remote tier must cost only disk space.',
-  checks: ['TIR-008', 'TIR-009', 'TIR-032'],
+  checks: ['TIR-008', 'TIR-009', 'TIR-032', 'TIR-036'],
   since: '3.9',
   needs: ['remote', 'objects'],
   destructive: true,
@@ -37,6 +37,10 @@ export default defineCase({
       [errorCode, offset],
       'error code and offset for a time in a segment whose copy fails',
     ).equals([0, 12n]);
+
+    const errorOfFetch = async (): Promise<number> => (await client.fetch(topic.name, 0, 0n)).errorCode;
+    const code = await untilTiered(context, errorOfFetch, (each) => each !== 0, outageMs);
+    expect('TIR-036', code, 'error code of a remote Fetch during the outage').notEquals(0);
 
     await cluster.remote.setDown(false);
     (await topic.expectRead('TIR-008', 'the records after the outage')).orStop();
