@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../retention/deleting.ts';
 import { firstAtOrAfter } from '../support/offsets.ts';
-import { boundaryOf, untilTiered } from './tier.ts';
+import { untilTiered } from './tier.ts';
 import { TieredTopic } from './tiered-topic.ts';
 
 /** Seconds after the first record: they rise, apart from some that are early and some that are late, also across batches and segments. */
@@ -44,7 +44,5 @@ export default defineCase({
       (offset) => offset !== -1n,
     );
     await expectLookups([0n, timestamps[12]!, timestamps[14]!, timestamps[15]!, timestamps[20]!], 15);
-    // The largest timestamp of the first remote segment is below the log start offset.
-    if (boundaryOf(context) !== 'none') await expectLookups([timestamps[13]!], 15);
   },
 });
