@@ -290,4 +290,20 @@ export const membershipMutants: readonly Mutant[] = [
     to: 'isDisconnected(answer)',
     killedBy: 'membership/played-controller',
   },
+  {
+    id: 'REG-039-a',
+    requirement: 'REG-039',
+    file: 'reference/cluster/membership/register-controller.ts',
+    from: 'errorCodes.UNSUPPORTED_VERSION',
+    to: 'errorCodes.UNKNOWN_SERVER_ERROR',
+    killedBy: 'metadata-snapshots/earlier-levels',
+  },
+  {
+    id: 'REG-022-a',
+    requirement: 'REG-022',
+    file: 'reference/cluster/metadata/apply.ts',
+    from: 'delta, { fenced: true });',
+    to: 'delta, {});',
+    killedBy: 'membership/played-controller',
+  },
 ];

@@ -142,4 +142,28 @@ export const metadataSnapshotMutants: readonly Mutant[] = [
     to: 'now.monotonicMs + this.#lastAt',
     killedBy: 'metadata-snapshots/by-time',
   },
+  {
+    id: 'FEA-006-a',
+    requirement: 'FEA-006',
+    file: 'reference/cluster/metadata/metadata-version.ts',
+    from: 'if (level >= ELIGIBLE_LEADERS) return 2;',
+    to: 'if (level > ELIGIBLE_LEADERS) return 2;',
+    killedBy: 'metadata-snapshots/earlier-levels',
+  },
+  {
+    id: 'FEA-007-a',
+    requirement: 'FEA-007',
+    file: 'reference/cluster/controller/activation.ts',
+    from: 'given.length > 0 ?',
+    to: 'given.length > 9 ?',
+    killedBy: 'metadata-snapshots/earlier-levels',
+  },
+  {
+    id: 'SNP-010-b',
+    requirement: 'SNP-010',
+    file: 'reference/cluster/metadata/image-records.ts',
+    from: 'partition.recoveryState ?? 0',
+    to: '0',
+    killedBy: 'metadata-snapshots/restored-state',
+  },
 ];

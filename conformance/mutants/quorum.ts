@@ -434,4 +434,12 @@ export const quorumMutants: readonly Mutant[] = [
     to: "if (this.#held === undefined || record.type === 'ConfigRecord') this.#applyRecord(record, delta);",
     killedBy: 'quorum/played-leader',
   },
+  {
+    id: 'QUO-091-a',
+    requirement: 'QUO-091',
+    file: 'reference/cluster/quorum/roles/resigned.ts',
+    from: 'isPreVote && isUpToDate',
+    to: 'isPreVote || isUpToDate',
+    killedBy: 'quorum/played-followers',
+  },
 ];

@@ -530,6 +530,7 @@ import membershipUnregistration from './membership/unregistration.case.ts';
 import membershipWishesOfABroker from './membership/wishes-of-a-broker.case.ts';
 import metadataSnapshotsAtRest from './metadata-snapshots/at-rest.case.ts';
 import metadataSnapshotsByTime from './metadata-snapshots/by-time.case.ts';
+import metadataSnapshotsEarlierLevels from './metadata-snapshots/earlier-levels.case.ts';
 import metadataSnapshotsFeatures from './metadata-snapshots/features.case.ts';
 import metadataSnapshotsNoLostMetadata from './metadata-snapshots/no-lost-metadata.case.ts';
 import metadataSnapshotsOldSnapshots from './metadata-snapshots/old-snapshots.case.ts';
@@ -679,6 +680,7 @@ import quorumLostMajority from './quorum/lost-majority.case.ts';
 import quorumNewLeader from './quorum/new-leader.case.ts';
 import quorumObservers from './quorum/observers.case.ts';
 import quorumOneVote from './quorum/one-vote.case.ts';
+import quorumOtherPartitions from './quorum/other-partitions.case.ts';
 import quorumPlayedFollowers from './quorum/played-followers.case.ts';
 import quorumPlayedLeader from './quorum/played-leader.case.ts';
 import quorumRefusedCandidate from './quorum/refused-candidate.case.ts';
@@ -1436,6 +1438,7 @@ export const cases: readonly CaseDefinition[] = [
   membershipWishesOfABroker,
   metadataSnapshotsAtRest,
   metadataSnapshotsByTime,
+  metadataSnapshotsEarlierLevels,
   metadataSnapshotsFeatures,
   metadataSnapshotsNoLostMetadata,
   metadataSnapshotsOldSnapshots,
@@ -1585,6 +1588,7 @@ export const cases: readonly CaseDefinition[] = [
   quorumNewLeader,
   quorumObservers,
   quorumOneVote,
+  quorumOtherPartitions,
   quorumPlayedFollowers,
   quorumPlayedLeader,
   quorumRefusedCandidate,

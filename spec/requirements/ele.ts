@@ -304,8 +304,8 @@ export const ele = area('ELE', {
   'ELE-029': must({
     title: 'A replica that leaves an ISR below the minimum stays eligible',
     text: `A replica that leaves the ISR MUST become an eligible leader replica if the ISR then has fewer replicas than
-      min.insync.replicas and than the partition. It MUST stay one until it is in the ISR, the ISR has the minimum again, or its
-      broker is unregistered. While the partition has no leader, the last one MUST be its last known leader.
+      min.insync.replicas and than the partition. While its broker keeps its registration it MUST
+      stay one until it is in the ISR or the ISR has the minimum again. While the partition has no leader, the last one MUST be its last known leader.
       DescribeTopicPartitions MUST show both lists.`,
     why: 'No record is committed while the ISR is below the minimum, so this replica has all of them.',
     profile: 'apache',

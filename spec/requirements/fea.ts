@@ -47,7 +47,7 @@ export const fea = area('FEA', {
   'FEA-004': must({
     title: 'metadata.version does not fall below records that were written',
     text: `UpdateFeatures MUST return INVALID_UPDATE_VERSION (95) for a lower metadata.version if a level above it introduced records or
-      fields.`,
+      fields, and MUST NOT refuse it for this reason otherwise.`,
     why: 'Metadata in these records would be lost.',
     profile: 'apache',
     harm: 'data',
@@ -67,5 +67,35 @@ export const fea = area('FEA', {
     applies: kraft,
     seenBy: ['wire', 'disk', 'lifecycle'],
     source: [`${FEATURES}#replay`],
+  }),
+  'FEA-006': must({
+    title: 'Records have the versions of the metadata.version',
+    text: `A controller MUST accept a higher metadata.version that all nodes support, and MUST write records in the versions of the
+      present one: RegisterBrokerRecord in version 1 at level 7, 2 from level 8 and 3 from 17; PartitionRecord and
+      PartitionChangeRecord in version 1 from level 17 and 2 from 23. From level 17 on a new partition MUST name the directory of a
+      broker that has one.`,
+    why: 'Nodes of an earlier release cannot read later versions.',
+    profile: 'internal',
+    harm: 'crash',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:server-common/src/main/java/org/apache/kafka/server/common/MetadataVersion.java',
+      'KIP-778',
+    ],
+  }),
+  'FEA-007': must({
+    title: 'A new cluster begins with the level of its formatted directory',
+    text: `A controller that becomes active with an empty metadata log MUST write the metadata.version of its bootstrap.checkpoint as
+      the first feature.`,
+    why: 'An operator chooses an earlier level for a cluster that nodes of an earlier release will join.',
+    profile: 'apache',
+    harm: 'other',
+    applies: kraft,
+    seenBy: ['wire', 'disk', 'lifecycle'],
+    source: [
+      'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ActivationRecordsGenerator.java#recordsForEmptyLog',
+      'KIP-778',
+    ],
   }),
 });

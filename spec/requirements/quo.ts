@@ -104,7 +104,7 @@ export const quo = area('QUO', {
   'QUO-050': must({
     title: 'A request of another quorum is refused',
     text: `To Vote, BeginQuorumEpoch and EndQuorumEpoch a controller MUST answer INCONSISTENT_CLUSTER_ID (104) for another
-      cluster id and INVALID_REQUEST (42) for any partition but that of the metadata log, and MUST keep its epoch and leader.`,
+      cluster id and INVALID_REQUEST (42) for any partition but that of the metadata log, also beside it, and MUST keep its epoch and leader.`,
     why: 'A node with the address of a former cluster must not disturb the new one.',
     profile: 'internal',
     harm: 'data',
@@ -137,7 +137,7 @@ export const quo = area('QUO', {
   }),
   'QUO-053': must({
     title: 'A voter answers only under its own id',
-    text: `To Vote and BeginQuorumEpoch with the voter id of another node a controller MUST answer INVALID_VOTER_KEY (125).`,
+    text: `To Vote and BeginQuorumEpoch with the voter id or the directory id of another node a controller MUST answer INVALID_VOTER_KEY (125).`,
     why: 'Another node had this address before. Its vote must not be counted twice.',
     profile: 'internal',
     harm: 'data',
@@ -159,7 +159,7 @@ export const quo = area('QUO', {
   'QUO-055': must({
     title: 'A voter grants one vote in each epoch, also after a kill',
     text: `A voter that has granted its vote MUST NOT grant a Vote of the same epoch to another candidate, also after it was killed
-      and started again. It MUST grant it again to the same candidate.`,
+      and started again. It MUST grant it again to the same candidate. The same id with another directory is another candidate.`,
     why: 'With two leaders in one epoch, the quorum would have two logs.',
     profile: 'internal',
     harm: 'data',
@@ -449,7 +449,8 @@ export const quo = area('QUO', {
   'QUO-074': must({
     title: 'A leader that stops has another one elected',
     text: `When the leader is stopped in good order, it MUST send EndQuorumEpoch to the other voters, and these MUST elect another leader
-      without waiting for controller.quorum.fetch.timeout.ms.`,
+      without waiting for controller.quorum.fetch.timeout.ms. The second of two preferred candidates MUST leave the first one half of
+      controller.quorum.election.backoff.max.ms.`,
     why: 'No broker that fails in this time is replaced.',
     profile: 'internal',
     harm: 'client',
@@ -530,7 +531,8 @@ export const quo = area('QUO', {
     title: 'The high watermark is the end of what a majority of the voters has',
     text: `The leader MUST raise the high watermark to the largest offset that a majority of the voters has fetched, and answer a change
       when that is above its records, not before. A node with the id of a voter and another directory MUST count as an observer.
-      DescribeQuorum MUST show the directory and the offset of each, and the high watermark −1 before the first commit of the
+      DescribeQuorum MUST show the directory and the offset of each, −1 as offset and times of a voter that has
+      not fetched in the epoch, and the high watermark −1 before the first commit of the
       epoch.`,
     why: 'A voter whose disk was replaced has lost the records that it had confirmed.',
     profile: 'internal',
@@ -622,9 +624,11 @@ export const quo = area('QUO', {
   }),
   'QUO-089': must({
     title: 'The active controller decides on all that it has appended',
-    text: `The active controller MUST decide each request on the state after all records that it has appended, committed or not. When it
+    text: `The active controller MUST decide CreateTopics, CreatePartitions and ElectLeaders on the state after all records that it has
+      appended, committed or not. When it
       has lost its epoch, records that were removed MUST have no effect on its later decisions.`,
     why: 'Requests do not wait for the commit of earlier ones, and must not contradict them.',
+    observed: ['4.3.1: DeleteTopics looks for a name in the committed metadata alone'],
     profile: 'internal',
     harm: 'data',
     applies: kraft,
@@ -648,5 +652,16 @@ export const quo = area('QUO', {
       'kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/loader/MetadataBatchLoader.java',
       'KIP-868',
     ],
+  }),
+  'QUO-091': must({
+    title: 'A voter without a leader grants pre-votes by the log alone',
+    text: `A voter that follows no leader and does not lead MUST grant a pre-vote of its epoch if the log of the candidate is not
+      shorter than its own, also after it has voted, and MUST NOT grant it otherwise.`,
+    why: 'A pre-vote binds nobody, and the next election needs a majority of them.',
+    profile: 'internal',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${RAFT}#handleVoteRequest`, 'KIP-996'],
   }),
 });

@@ -398,4 +398,15 @@ export const reg = area('REG', {
       'KIP-730',
     ],
   }),
+  'REG-022': must({
+    title: 'A broker applies the records with which earlier releases fence brokers',
+    text: `After an UnfenceBrokerRecord a broker MUST list the broker that it names in Metadata, and after a FenceBrokerRecord it MUST
+      NOT.`,
+    why: 'Controllers before release 3.3 have written them, and they stay in the metadata log of an upgraded cluster.',
+    profile: 'internal',
+    harm: 'client',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:metadata/src/main/java/org/apache/kafka/image/ClusterDelta.java', 'KIP-631'],
+  }),
 });

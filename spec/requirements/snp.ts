@@ -15,7 +15,7 @@ export const snp = area('SNP', {
     title: 'A snapshot holds the state before its end offset',
     text: `The records of a snapshot MUST make the same state as the records of the metadata log before the end offset in its
       name: brokers, controllers, topics, partitions, configurations, features, quotas, ACLs, credentials, tokens and the next
-      producer id.`,
+      producer id. Voters and a kraft.version that are in the log MUST be in the snapshot, too.`,
     why: 'The log before the snapshot is deleted, and nodes that load the snapshot must agree with those that read the log.',
     profile: 'disk',
     harm: 'data',
@@ -125,7 +125,7 @@ export const snp = area('SNP', {
   }),
   'SNP-010': must({
     title: 'A controller that starts from a snapshot goes on as before',
-    text: `A controller that starts from a snapshot MUST have the broker epochs, incarnation ids, partition epochs and reassignments from
+    text: `A controller that starts from a snapshot MUST have the broker epochs, incarnation ids, partition epochs, recovery states and reassignments from
       before, and MUST NOT give out a producer id again.`,
     why: 'These fields are in no Metadata response, so a loss shows only in the next change.',
     profile: 'internal',

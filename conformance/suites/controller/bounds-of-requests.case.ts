@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { decodeResponse } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { rowsOf } from '../guarantees/brokers.ts';
 import { expectNoEffect, firstErrorIn, type Refusal } from '../support/no-effect.ts';
@@ -19,19 +20,30 @@ export default defineCase({
     await client.createTopic(name);
     const topicId = await client.topicId(name);
 
-    const sizes = [
-      ['as many records as the limit', [mostRecords - 3, 1], [0, 0]],
-      ['one record more', [mostRecords - 2, 1], [44, 44]],
-      ['more partitions than that', [mostRecords, 1], [44, 44]],
-    ] as const;
-    for (const [what, counts, wanted] of sizes) {
-      const topics = counts.map((numPartitions, at) => aTopic(topicName(`${at}`), { numPartitions }));
-      const results = await createResults(client, 5, topics, { validateOnly: true, timeoutMs: 60_000 });
+    const topicsOf = (numPartitions: number): Tree[] => [
+      aTopic(topicName('large'), { numPartitions }),
+      aTopic(topicName('small')),
+    ];
+    const validation = { validateOnly: true, timeoutMs: 60_000 };
+    const codesOf = (results: unknown): unknown[] => rowsOf(results).map(({ errorCode }) => errorCode);
+    const accepted = await createResults(client, 5, topicsOf(mostRecords - 3), validation);
+    expect(
+      'TOP-048',
+      codesOf(accepted),
+      'error codes of two topics with as many records as the limit',
+    ).equals([0, 0]);
+    const connection = await client.connect();
+    for (const partitions of [mostRecords - 2, mostRecords]) {
+      // The client would take POLICY_VIOLATION for a rule of the operator.
+      await connection.send('CreateTopics', 5, { topics: topicsOf(partitions), ...validation });
+      const reply = await connection.receiveFrame(validation.timeoutMs);
+      const results =
+        reply.kind === 'frame' ? decodeResponse('CreateTopics', 5, reply.frame).body.topics : [];
       expect(
         'TOP-048',
-        results.map(({ errorCode }) => errorCode),
-        `error codes of two topics with ${what}`,
-      ).equals(wanted);
+        codesOf(results),
+        `error codes of topics with ${partitions} partitions and with one`,
+      ).equals([44, 44]);
     }
 
     const deletion = (what: string, topic: Tree, timeoutMs: number): Refusal => ({

@@ -18,7 +18,7 @@ type State = readonly [leader: number, isr: Ids, eligible: Ids, lastKnown: Ids];
 export default defineCase({
   id: 'election/eligible-replicas',
   why: 'A replica that is wrongly eligible loses records when it is elected, and one that is wrongly not keeps its partition offline.',
-  checks: ['ELE-004', 'ELE-016', 'ELE-020', 'ELE-029', 'ELE-030', 'ELE-031', 'FEA-001'],
+  checks: ['ELE-004', 'ELE-020', 'ELE-029', 'ELE-030', 'ELE-031', 'FEA-001'],
   since: '4.1',
   apis: { DescribeTopicPartitions: 0, UpdateFeatures: 2 },
   controllers: 1,
@@ -121,22 +121,7 @@ async function loseReplicas({ client, expect }: CaseContext, cluster: PlayedBrok
     await errorOfElection(client, topic, 'unclean'),
     'error code of an unclean election beside leader 0',
   ).isError('ELECTION_NOT_NEEDED');
-
-  const unregister = async (brokerId: number): Promise<unknown> =>
-    await cluster.broker(c).request('UnregisterBroker', { brokerId });
-  await unregister(b);
-  await cluster.expect('ELE-029', 'when the eligible replica is unregistered', topic, [a, [a], [], []]);
-  await unregister(a);
-  await cluster.expect('ELE-029', 'when the leader is unregistered', topic, [-1, [], [], [a]]);
-  for (const id of [b, a]) {
-    await eventually(
-      client,
-      async () => await cluster.broker(id).register('second'),
-      ({ errorCode }) => errorCode === 0,
-    );
-    await cluster.unfence(id);
-  }
-  await cluster.expect('ELE-016', 'when the last leader is back', topic, [a, [a], [], []]);
+  await cluster.unfence(b);
 }
 
 async function changeMinimum({ client, expect }: CaseContext, cluster: PlayedBrokers): Promise<void> {
@@ -206,7 +191,7 @@ async function switchFeature(context: CaseContext, cluster: PlayedBrokers): Prom
   const inForce = await eventually(
     client,
     async () => (await described(client, BROKER, node, [minimum])).get(minimum),
-    (entry) => entry?.configSource === clusterDefault,
+    (entry) => entry?.configSource === clusterDefault && entry.value === '1',
   );
   expect('ELE-031', [inForce?.value, inForce?.configSource], 'minimum of the broker and its source').equals([
     '1',

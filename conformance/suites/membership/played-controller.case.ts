@@ -5,19 +5,23 @@ import type { Tree } from '../../wire/tree.ts';
 import { SET, TOPIC } from '../config/configs.ts';
 import { aTopic } from '../controller/topics.ts';
 import { rowsOf } from '../guarantees/brokers.ts';
+import { metadataRecord } from '../quorum/played-log.ts';
 import { PlayedQuorum, withPlayedQuorum } from '../quorum/played-quorum.ts';
 import type { Answer, Received } from '../quorum/played-voter.ts';
 import { firstErrorIn } from '../support/no-effect.ts';
+import { uuidOf } from '../support/puppet-broker.ts';
+import { listedBrokers } from '../support/replicas.ts';
 import { hangUp } from '../support/zk-puppet.ts';
 
-/** An error that no broker finds by itself. */
-const policyViolation = 44;
+/** The broker finds no such error in the requests of the case. */
+const invalidConfig = 40;
 
 export default defineCase({
   id: 'membership/played-controller',
   why: 'A real controller answers well, so it never shows what a broker sends and what it does with an error.',
-  checks: ['REG-016', 'REG-019', 'REG-020', 'REG-021'],
+  checks: ['REG-016', 'REG-019', 'REG-020', 'REG-021', 'REG-022'],
   ...withPlayedQuorum,
+  config: { ...withPlayedQuorum.config, 'broker.heartbeat.interval.ms': '1000' },
   needs: ['listen'],
 
   async run(context) {
@@ -29,6 +33,7 @@ export default defineCase({
     await forwardRequests(context, quorum);
     await createTopics(context, quorum);
     await askForProducerIds(context, quorum);
+    await applyEarlierRecords(context, quorum);
   },
 });
 
@@ -42,7 +47,7 @@ async function sendHeartbeats({ client, cluster, expect }: CaseContext, quorum: 
   await quorum.next(controller, 'BrokerHeartbeat', ({ body }) => body.currentMetadataOffset === applied);
   const { monotonicMs } = await client.now();
   // The first ones may have waited for a response to the one before.
-  for (let more = 0; more < 3; more++) await quorum.next(controller, 'BrokerHeartbeat');
+  for (let more = 0; more < 4; more++) await quorum.next(controller, 'BrokerHeartbeat');
   const { body = {} } = (await quorum.next(controller, 'BrokerHeartbeat')) ?? {};
   expect(
     'REG-019',
@@ -54,7 +59,7 @@ async function sendHeartbeats({ client, cluster, expect }: CaseContext, quorum: 
   expect(
     'REG-019',
     (await client.now()).monotonicMs - monotonicMs,
-    'milliseconds for four more heartbeats',
+    'milliseconds for five more heartbeats',
   ).atLeast(1_900);
 }
 
@@ -64,7 +69,7 @@ const requestIn = ({ body }: Received): ReturnType<typeof decodeRequest> =>
 /** The response to an Envelope in which the controller refuses everything. */
 function refusalOf(envelope: Received, shift = 0): Tree {
   const { api, version, header, body } = requestIn(envelope);
-  const errorCode = policyViolation;
+  const errorCode = invalidConfig;
   const answer =
     api === 'CreateTopics'
       ? { topics: rowsOf(body.topics).map(({ name = '' }) => ({ name, errorCode })) }
@@ -89,9 +94,9 @@ const failure =
 
 /** The answers to the Envelopes of one request, and what the client gets. */
 const outcomes: readonly (readonly [string, readonly Answering[], number | 'closed'])[] = [
-  ['a response', [refusalOf], policyViolation],
-  ['NOT_CONTROLLER and then a response', [failure(41), refusalOf], policyViolation],
-  ['a closed connection and then a response', [() => hangUp, refusalOf], policyViolation],
+  ['a response', [refusalOf], invalidConfig],
+  ['NOT_CONTROLLER and then a response', [failure(41), refusalOf], invalidConfig],
+  ['a closed connection and then a response', [() => hangUp, refusalOf], invalidConfig],
   ['CLUSTER_AUTHORIZATION_FAILED', [failure(31)], -1],
   ['a response to another request', [(envelope) => refusalOf(envelope, 1)], -1],
   [
@@ -164,7 +169,7 @@ async function createTopics(
     CreateTopics: ({ body }) => {
       note('CreateTopics', body);
       return {
-        topics: rowsOf(body.topics).map((topic) => ({ name: topic.name ?? '', errorCode: policyViolation })),
+        topics: rowsOf(body.topics).map((topic) => ({ name: topic.name ?? '', errorCode: invalidConfig })),
       };
     },
   };
@@ -219,4 +224,31 @@ async function askForProducerIds(
     [asked[0]?.brokerId, asked[0]?.brokerEpoch],
     'id and epoch in AllocateProducerIds',
   ).equals([node, brokerEpochIn(quorum)]);
+}
+
+async function applyEarlierRecords({ client, expect }: CaseContext, quorum: PlayedQuorum): Promise<void> {
+  const { log } = quorum;
+  const [id, epoch] = [80, log.end.endOffset];
+  const { endPoints = [] } = log.records.find(({ name }) => name === 'RegisterBrokerRecord')?.fields ?? {};
+  const registration = {
+    brokerId: id,
+    brokerEpoch: epoch,
+    incarnationId: uuidOf('a process'),
+    endPoints,
+    rack: null,
+    fenced: true,
+  };
+  log.append(quorum.epoch, metadataRecord('RegisterBrokerRecord', registration));
+  for (const [name, isListed] of [
+    ['UnfenceBrokerRecord', true],
+    ['FenceBrokerRecord', false],
+  ] as const) {
+    log.append(quorum.epoch, metadataRecord(name, { id, epoch }));
+    quorum.highWatermark = log.end.endOffset;
+    const found = await quorum.until(
+      async () => (await listedBrokers(client)).includes(id),
+      (listed) => listed === isListed,
+    );
+    expect('REG-022', found, `whether Metadata lists the broker after ${name}`).equals(isListed).orStop();
+  }
 }

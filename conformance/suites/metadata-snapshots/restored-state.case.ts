@@ -1,7 +1,8 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { described, errorsOf, SET, TOPIC } from '../config/configs.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
+import { errorOfElection } from '../election/electing.ts';
+import { onlyRow, rowsOf } from '../guarantees/brokers.ts';
 import { errorOfReassignment } from '../reassignment/reassigning.ts';
 import { untilLed } from '../support/controllers.ts';
 import { absentBroker, nextLeaderEpoch } from '../support/leader-epochs.ts';
@@ -23,6 +24,36 @@ async function untilInSnapshot(context: CaseContext, filler: string): Promise<vo
     await errorsOf(client, [[TOPIC, filler, [['segment.ms', SET, String(1_000_000 + change)]]]]);
   }
   untestable('the controller wrote no snapshot (SNP-006)');
+}
+
+/**
+ * Leaves a partition that recovers from an unclean election, and one with an eligible leader replica beside the leader `other`.
+ * Returns a function that gives the error codes of an AlterPartition that only a recovering leader may send, for several partition epochs.
+ */
+async function loseBroker(context: CaseContext, other: number): Promise<() => Promise<number[]>> {
+  const { client, topicName } = context;
+  const [lost, elected] = [
+    await PuppetBroker.join(context, unusedId(context)),
+    await PuppetBroker.join(context, unusedId(context)),
+  ];
+  const topic = topicName('recovering');
+  await createOn(context, topic, [lost.id, elected.id], undefined, { 'min.insync.replicas': '1' });
+  await createOn(context, topicName('eligible'), [other, lost.id], undefined, { 'min.insync.replicas': '2' });
+  for (const broker of [elected, lost]) await broker.heartbeat({ wantFence: true });
+  await elected.heartbeat();
+  await errorOfElection(client, topic, 'unclean');
+  const { leaderEpoch } = await untilPartition(client, topic, ({ leader }) => leader === elected.id);
+  const topicId = await client.topicId(topic);
+  return async () => {
+    const broker = await PuppetBroker.open(context, elected.id);
+    broker.epoch = elected.epoch;
+    const codes: number[] = [];
+    for (const partitionEpoch of [2, 3])
+      codes.push(
+        await broker.alterPartition(topicId, { leaderEpoch, partitionEpoch, leaderRecoveryState: 1 }),
+      );
+    return codes;
+  };
 }
 
 export default defineCase({
@@ -65,6 +96,8 @@ export default defineCase({
     const allocate = async (broker: PuppetBroker): Promise<Tree> =>
       await broker.request('AllocateProducerIds', { brokerId: broker.id, brokerEpoch: broker.epoch });
     const block = await allocate(leader);
+    const stayRecovering = await loseBroker(context, leader.id);
+    const recovering = await stayRecovering();
     await untilInSnapshot(context, filler);
 
     const look = async (): Promise<unknown> => {
@@ -74,7 +107,15 @@ export default defineCase({
       });
       const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
       const features = rowsOf((await client.request('ApiVersions', 3, software)).finalizedFeatures);
+      const eligible = {
+        topics: [{ name: topicName('eligible') }],
+        responsePartitionLimit: 10,
+        cursor: null,
+      };
       return {
+        eligible:
+          client.versions('DescribeTopicPartitions') &&
+          onlyRow((await client.request('DescribeTopicPartitions', 0, eligible)).topics),
         brokers: brokersOf({ brokers: brokers! }).filter(({ nodeId }) => nodeId !== node),
         topics,
         features: features.map(({ name, maxVersionLevel }) => `${name} ${maxVersionLevel}`).sort(),
@@ -91,6 +132,9 @@ export default defineCase({
     await cluster.start(node);
     expect('SNP-009', await look(), 'metadata at a broker that has started without any').equals(before);
     expect('SNP-010', await reassignments(), 'reassignments').equals(reassigned);
+    expect('SNP-010', await stayRecovering(), 'error codes for a leader that is still recovering').equals(
+      recovering,
+    );
 
     const again = await PuppetBroker.open(context, leader.id);
     again.epoch = leader.epoch;

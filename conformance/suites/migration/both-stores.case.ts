@@ -128,7 +128,13 @@ async function copyCluster(context: CaseContext): Promise<Migrating> {
   await putTopic(zookeeper, 'new', [{ replicas: [b, a] }]);
   Object.assign(stores.entities, firstEntities);
   for (const [path, json] of Object.entries(firstEntities)) await put(zookeeper, path, json);
-  await zookeeper.tryChange({ create: '/delegation_token/token_changes' });
+  // Brokers with an authorizer and with delegation tokens would have created them.
+  for (const create of [
+    '/kafka-acl-changes',
+    '/kafka-acl-extended-changes',
+    '/delegation_token/token_changes',
+  ])
+    await zookeeper.tryChange({ create });
   await put(zookeeper, producerIdsPath, block(lastProducerId));
   const { 'deleted/0': _, 'kept/0': kept, ...before } = await storedPartitions(zookeeper);
 

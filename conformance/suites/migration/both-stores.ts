@@ -8,7 +8,6 @@ import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { ZooKeeper } from '../../driver/zookeeper.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually } from '../support/replicas.ts';
 import type { MigratingPuppet } from './migrating-puppet.ts';
 import {
   comparableEntities,
@@ -18,6 +17,9 @@ import {
   storedEntities,
   storedPartitions,
 } from './stored-cluster.ts';
+
+/** A look reads all of ZooKeeper, so the pauses grow. Together they are about a minute and a half. */
+const [firstPauseMs, lastPauseMs] = [20, 8_000];
 
 /** Some fields of partitions, by `topic/number`. `undefined`: there is no such partition. */
 type Wanted = Readonly<Record<string, Partial<Partition> | undefined>>;
@@ -91,10 +93,11 @@ export class BothStores {
   }
 
   async #until<Value>(look: () => Promise<Value>, isWanted: (value: Value) => boolean): Promise<Value> {
-    const lookAfterWork = async (): Promise<Value> => {
+    for (let pauseMs = firstPauseMs; ; pauseMs *= 1.1) {
       for (const puppet of this.puppets) await puppet.look();
-      return await look();
-    };
-    return await eventually(this.#context.client, lookAfterWork, isWanted);
+      const value = await look();
+      if (isWanted(value) || pauseMs > lastPauseMs) return value;
+      await this.#context.client.sleep(Math.round(pauseMs));
+    }
   }
 }

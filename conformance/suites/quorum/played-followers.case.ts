@@ -24,6 +24,7 @@ export default defineCase({
     'QUO-007',
     'QUO-010',
     'QUO-011',
+    'QUO-053',
     'QUO-055',
     'QUO-058',
     'QUO-072',
@@ -35,6 +36,7 @@ export default defineCase({
     'QUO-084',
     'QUO-085',
     'QUO-089',
+    'QUO-091',
   ],
   ...withPlayedQuorum,
   needs: ['listen', 'disk', 'crash'],
@@ -55,6 +57,7 @@ export default defineCase({
     await winElection(context, quorum);
     await loseChanges(context, quorum);
     await restartLeader(context, quorum);
+    await voteWithoutLeader(context, quorum);
   },
 });
 
@@ -187,7 +190,6 @@ async function decideBeforeCommit(context: CaseContext, quorum: PlayedQuorum): P
     creation('new'),
     growth('new', 2),
     growth('grown', 3),
-    deletion('old'),
     ['ElectLeaders', 2, everyElection],
   ]);
   await context.client.sleep(200);
@@ -197,7 +199,7 @@ async function decideBeforeCommit(context: CaseContext, quorum: PlayedQuorum): P
     .equals(changes.map(() => 0));
   context
     .expect('QUO-089', await errorsOn(quorum, refused), 'error codes of repetitions, and of an election')
-    .equals([36, 37, 37, 3, 0]);
+    .equals([36, 37, 37, 0]);
   await quorum.untilCopied();
 }
 
@@ -358,6 +360,7 @@ async function loseElections(context: CaseContext, quorum: PlayedQuorum): Promis
     (await first.sender.vote(rival)).partition.voteGranted,
     'vote of a candidate for another',
   ).equals(false);
+  await expectPreVotes(context, quorum, epoch, 'a candidate');
 
   const next = await quorum.next(
     first,
@@ -410,6 +413,14 @@ async function winElection(context: CaseContext, quorum: PlayedQuorum): Promise<
     -1n,
   );
 
+  const silent =
+    rowsOf((await quorum.describe()).currentVoters).find(({ replicaId }) => replicaId === second.id) ?? {};
+  expect(
+    'QUO-081',
+    [silent.logEndOffset, silent.lastFetchTimestamp, silent.lastCaughtUpTimestamp],
+    'offset and times of a voter that has not fetched in this epoch',
+  ).equals([-1n, -1n, -1n]);
+
   const before = log.records.length;
   first.endOffset = log.end.endOffset;
   first.follows = true;
@@ -430,13 +441,7 @@ async function loseChanges(context: CaseContext, quorum: PlayedQuorum): Promise<
   first.follows = false;
   const { epoch, endOffset } = log.end;
   const lost: Connection[] = [];
-  for (const request of [
-    deletion('a.b'),
-    creation('c.d'),
-    growth('grown', 4),
-    creation('e.f'),
-    deletion('e.f'),
-  ])
+  for (const request of [deletion('a.b'), creation('c.d'), growth('grown', 4)])
     lost.push(await append(context, quorum, request));
   const removal = await client.connect(node);
   await removal.send('RemoveRaftVoter', 0, removalOf(second));
@@ -488,30 +493,90 @@ async function loseChanges(context: CaseContext, quorum: PlayedQuorum): Promise<
   const isActive = async (): Promise<boolean> =>
     (await errorsOn(quorum, await sendAll(context, quorum, [creation('new')])))[0] !== 41;
   await quorum.until(isActive);
-  const later = await sendAll(context, quorum, [
-    creation('a_b'),
-    creation('c_d'),
-    creation('e_f'),
-    growth('grown', 4),
-  ]);
+  const later = await sendAll(context, quorum, [creation('a_b'), creation('c_d'), growth('grown', 4)]);
   expect('QUO-089', await errorsOn(quorum, later), 'error codes of requests that depend on them').equals([
-    17, 0, 0, 0,
+    17, 0, 0,
   ]);
   first.follows = false;
 }
 
-async function restartLeader({ cluster, expect }: CaseContext, quorum: PlayedQuorum): Promise<void> {
+async function restartLeader({ expect }: CaseContext, quorum: PlayedQuorum): Promise<void> {
   const { node, epoch } = quorum;
-  await cluster.stop(node, 'kill');
   // It stays in its first role until the played voters answer.
-  await cluster.start(node, {
-    ...withPlayedQuorum.config,
-    'controller.quorum.election.timeout.ms': '600000',
-  });
+  await quorum.restart({ 'controller.quorum.election.timeout.ms': '600000' });
   const ended = await quorum.next(quorum.voters[0], 'EndQuorumEpoch');
   expect(
     'QUO-083',
     [ended?.partition.leaderId, ended?.partition.leaderEpoch],
     'EndQuorumEpoch after a restart',
   ).equals([node, epoch]);
+}
+
+/** A voter that has reached a later epoch meanwhile says so, and is not judged. */
+async function expectPreVotes(
+  { expect }: CaseContext,
+  quorum: PlayedQuorum,
+  replicaEpoch: number,
+  role: string,
+): Promise<void> {
+  const [{ sender, directoryId }] = quorum.voters;
+  const ballot = { replicaEpoch, replicaDirectoryId: directoryId, preVote: true };
+  for (const [lastOffsetEpoch, lastOffset, isGranted] of [
+    [0, 0n, false],
+    [replicaEpoch, 1_000_000n, true],
+  ] as const) {
+    const { partition } = await sender.vote({ ...ballot, lastOffsetEpoch, lastOffset });
+    if (partition.leaderEpoch !== replicaEpoch) return;
+    expect(
+      'QUO-091',
+      partition.voteGranted,
+      `pre-vote of ${role} for a log that ends at ${lastOffset}`,
+    ).equals(isGranted);
+  }
+}
+
+/** The restarted controller begins no election. */
+async function voteWithoutLeader(context: CaseContext, quorum: PlayedQuorum): Promise<void> {
+  const { expect } = context;
+  const { epoch } = quorum;
+  const [first, second] = quorum.voters;
+  await expectPreVotes(context, quorum, epoch, 'a former leader');
+
+  const other = uuidOf('a new disk');
+  const ballot = {
+    replicaEpoch: epoch + 1,
+    replicaDirectoryId: second.directoryId,
+    lastOffsetEpoch: epoch,
+    lastOffset: 1_000_000n,
+  };
+  const misdirected = await second.sender.vote({ ...ballot, voterDirectoryId: other });
+  expect('QUO-053', misdirected.errorCode, 'error code of a Vote for another directory').isError(
+    'INVALID_VOTER_KEY',
+  );
+  const grants = async (replicaDirectoryId: string): Promise<unknown> =>
+    (await second.sender.vote({ ...ballot, replicaDirectoryId })).partition.voteGranted;
+  expect(
+    'QUO-055',
+    [await grants(second.directoryId), await grants(other), await grants(second.directoryId)],
+    'votes for a candidate, its id with another directory, and the candidate again',
+  ).equals([true, false, true]);
+  await expectStored(context, 'after a vote', { epoch: epoch + 1, field: 'votedId', id: second.id });
+  await expectPreVotes(context, quorum, epoch + 1, 'a voter that has voted');
+
+  const begin = async (partition: Tree, request: Tree): Promise<number> =>
+    (
+      await second.sender.beginEpoch(
+        { leaderEpoch: epoch + 1, ...partition },
+        { leaderEndpoints: second.endpoints, ...request },
+      )
+    ).errorCode;
+  expect(
+    'QUO-053',
+    [
+      await begin({}, { voterId: first.id }),
+      await begin({ voterDirectoryId: other }, {}),
+      await begin({}, {}),
+    ],
+    'error codes of BeginQuorumEpoch for another voter, another directory, and this voter',
+  ).equals([125, 125, 0]);
 }

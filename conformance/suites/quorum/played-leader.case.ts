@@ -4,23 +4,39 @@ import type { Tree } from '../../wire/tree.ts';
 import { BROKER, described, SET, TOPIC } from '../config/configs.ts';
 import { rowsOf } from '../guarantees/brokers.ts';
 import { concat, flipBit, sizedBatch } from '../support/batches.ts';
+import { firstErrorIn } from '../support/no-effect.ts';
 import { wallClock } from '../support/refusal.ts';
+import { sorted } from '../support/replicas.ts';
 import { silence } from '../support/zk-puppet.ts';
-import { configRecord, type LoggedRecord, metadataRecord } from './played-log.ts';
+import { configRecord, type LoggedRecord, metadataRecord, PlayedLog } from './played-log.ts';
 import { fetchTimeoutMs, PlayedQuorum, withPlayedQuorum } from './played-quorum.ts';
 import { type Answer, electionAnswer, type PlayedVoter, type Received } from './played-voter.ts';
 import { expectStored } from './stored-election.ts';
 
 /** Settings of a topic that the played leaders change, each once. */
 const [committedKey, removedKey, snapshotKey] = ['retention.bytes', 'retention.ms', 'max.message.bytes'];
+const laterKey = 'flush.ms';
 const value = '1000';
+const noDirectory = 'AAAAAAAAAAAAAAAAAAAAAA';
 
 export default defineCase({
   id: 'quorum/played-leader',
   why: 'A real leader commits at once and sends whole batches, so it never shows what a follower does in between.',
-  checks: ['QUO-001', 'QUO-007', 'QUO-073', 'QUO-086', 'QUO-087', 'QUO-088', 'QUO-090', 'SNP-009'],
+  checks: [
+    'QUO-001',
+    'QUO-007',
+    'QUO-073',
+    'QUO-074',
+    'QUO-086',
+    'QUO-087',
+    'QUO-088',
+    'QUO-090',
+    'SNP-001',
+    'SNP-006',
+    'SNP-009',
+  ],
   ...withPlayedQuorum,
-  needs: ['listen', 'disk'],
+  needs: ['listen', 'disk', 'crash'],
 
   async run(context) {
     const { client, topicName } = context;
@@ -32,7 +48,11 @@ export default defineCase({
     await diverge(context, quorum);
     await loadSnapshot(context, quorum);
     await missLeader(context, quorum);
+    // It knows the voters only from the snapshot now, and writes its own whenever it can.
+    await quorum.restart({ 'metadata.log.max.record.bytes.between.snapshots': '1' });
+    await expectCopied(context, quorum, 'SNP-009');
     await leaveTransactionOpen(context, quorum);
+    await expectOwnSnapshots(context, quorum);
   },
 });
 
@@ -328,7 +348,7 @@ async function leaveTransactionOpen(
   const { log, node } = quorum;
   const [other, leader] = quorum.voters;
   const topic = topicName('plain');
-  const keys = [committedKey, removedKey, snapshotKey];
+  const keys = [committedKey, removedKey, laterKey];
   const applied = async (): Promise<string[]> => {
     const entries = await described(client, TOPIC, topic, keys);
     return keys.filter((key) => entries.get(key)?.value === value);
@@ -352,9 +372,19 @@ async function leaveTransactionOpen(
 
   other.answers = {};
   leader.answers = { Vote: (request) => electionAnswer(request, { voteGranted: true }) };
-  const preferredCandidates = [{ candidateId: node, candidateDirectoryId: leader.directoryId }];
+  const preferredCandidates = [other.id, node].map((candidateId) => ({
+    candidateId,
+    candidateDirectoryId: noDirectory,
+  }));
+  const leftMs = (await client.now()).monotonicMs;
   await leader.sender.endEpoch({ leaderEpoch: quorum.epoch, preferredCandidates });
   quorum.leader = undefined;
+  await quorum.next(leader, 'Vote');
+  expect(
+    'QUO-074',
+    (await client.now()).monotonicMs - leftMs,
+    'milliseconds until the second candidate asks',
+  ).atLeast(450);
   quorum.epoch = Number((await quorum.next(leader, 'BeginQuorumEpoch'))?.partition.leaderEpoch ?? 0);
   leader.endOffset = log.end.endOffset;
   leader.follows = true;
@@ -363,14 +393,60 @@ async function leaveTransactionOpen(
   );
   expect('QUO-090', isAborted, 'whether the next controller aborts the transaction').equals(true).orStop();
   const connection = await client.connect(node);
-  const configs = [{ name: snapshotKey, configOperation: SET, value }];
-  await connection.send('IncrementalAlterConfigs', 1, {
-    resources: [{ resourceType: TOPIC, resourceName: topic, configs }],
-  });
-  await quorum.replyOn(connection);
+  const resources = [
+    { resourceType: TOPIC, resourceName: topic, configs: [{ name: laterKey, configOperation: SET, value }] },
+  ];
+  const change = async (): Promise<unknown> => {
+    await connection.send('IncrementalAlterConfigs', 1, { resources });
+    const reply = await quorum.replyOn(connection);
+    return reply.kind === 'answer' ? firstErrorIn(reply.body) : reply.kind;
+  };
+  expect(
+    'QUO-090',
+    await quorum.until(change, (errorCode) => errorCode !== 41),
+    'error code of a later change',
+  )
+    .equals(0)
+    .orStop();
   expect(
     'QUO-090',
     await quorum.until(applied, (found) => found.length > 1),
     'settings after a later change',
-  ).equals([committedKey, snapshotKey]);
+  ).equals([committedKey, laterKey]);
+}
+
+async function expectOwnSnapshots({ cluster, expect }: CaseContext, quorum: PlayedQuorum): Promise<void> {
+  const { node, log, voters } = quorum;
+  const disk = cluster.disk(node);
+  const endOf = (name: string | undefined): number => Number.parseInt(name ?? '', 10);
+  const snapshots = async (): Promise<string[]> =>
+    (await disk.list('__cluster_metadata-0'))
+      .map(({ name }) => name)
+      .filter((name) => name.endsWith('.checkpoint'))
+      .sort();
+  const names = await quorum.until(snapshots, (found) => endOf(found.at(-1)) === Number(log.end.endOffset));
+  expect('SNP-006', endOf(names.at(-1)), 'end offset of its last snapshot')
+    .equals(Number(log.end.endOffset))
+    .orStop();
+  const isInTransaction = (name: string): boolean => {
+    const before = log.records.slice(0, endOf(name) - Number(log.snapshot?.id.endOffset));
+    return (
+      before.findLast((record) => record.name.endsWith('TransactionRecord'))?.name ===
+      'BeginTransactionRecord'
+    );
+  };
+  const own = names.filter((name) => endOf(name) > Number(log.snapshot?.id.endOffset));
+  expect('SNP-006', own.filter(isInTransaction), 'snapshots that end within a transaction').equals([]);
+
+  const stored = new PlayedLog();
+  stored.copy(await disk.read(`__cluster_metadata-0/${names.at(-1)}`));
+  const fieldsOf = (type: string): Tree => stored.records.find(({ name }) => name === type)?.fields ?? {};
+  expect(
+    'SNP-001',
+    [
+      fieldsOf('KRAFT_VERSION').kRaftVersion,
+      sorted(rowsOf(fieldsOf('KRAFT_VOTERS').voters).map(({ voterId }) => voterId)),
+    ],
+    'kraft.version and voters in that snapshot',
+  ).equals([1, sorted([node, ...voters.map(({ id }) => id)])]);
 }

@@ -17,6 +17,7 @@ export type EpochEnd = { readonly epoch: number; readonly endOffset: bigint };
 export interface LoggedRecord {
   /** The message, or the type of a control record. */
   readonly name: string;
+  readonly version: number | undefined;
   readonly fields: Tree;
   readonly spec: RecordSpec;
 }
@@ -56,7 +57,12 @@ export class PlayedLog {
     return this.batches.flatMap((batch) =>
       batch.records.map((record) => {
         const { name = '', value } = readStored(metadataTopic, batch, record) ?? {};
-        return { name, fields: value?.value ?? {}, spec: { key: record.key, value: record.value } };
+        return {
+          name,
+          version: value?.version,
+          fields: value?.value ?? {},
+          spec: { key: record.key, value: record.value },
+        };
       }),
     );
   }

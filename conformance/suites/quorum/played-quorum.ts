@@ -14,6 +14,7 @@ import type { Tree } from '../../wire/tree.ts';
 import { onlyRow, rowsOf } from '../guarantees/brokers.ts';
 import { ControllerConnection, metadataTopic, untilLed } from '../support/controllers.ts';
 import { puppetConfig } from '../support/puppet-broker.ts';
+import { PuppetVoter } from '../support/puppet-voter.ts';
 import { eventually } from '../support/replicas.ts';
 import { hangUp, silence } from '../support/zk-puppet.ts';
 import { PlayedLog } from './played-log.ts';
@@ -35,8 +36,8 @@ export const withPlayedQuorum = {
   destructive: true,
 } as const;
 
-/** About a minute, because a look without news takes 40 ms. */
-const mostLooks = 1_500;
+/** Together about a minute: a look without news takes 40 ms, and the later ones have a pause. */
+const [quickLooks, mostLooks, pauseMs] = [400, 600, 200];
 /** A Fetch without news is held for so many looks. */
 const heldLooks = 5;
 const snapshotPieceBytes = 1_000;
@@ -49,7 +50,7 @@ export class PlayedQuorum {
   /** The first has the higher id. */
   readonly voters: readonly [PlayedVoter, PlayedVoter];
   readonly log = new PlayedLog();
-  readonly controller: ControllerConnection;
+  controller: ControllerConnection;
   epoch: number;
   /** `undefined` while no played voter leads. */
   leader: PlayedVoter | undefined;
@@ -110,6 +111,7 @@ export class PlayedQuorum {
   ): Promise<Value> {
     let value = await look();
     for (let looks = 0; looks < mostLooks && !isWanted(value); looks++) {
+      if (looks > quickLooks) await this.#context.client.sleep(pauseMs);
       await this.#work();
       value = await look();
     }
@@ -179,6 +181,18 @@ export class PlayedQuorum {
     this.leader = voter;
     this.epoch = epoch;
     await voter.sender.beginEpoch({ leaderEpoch: epoch }, { leaderEndpoints: voter.endpoints });
+  }
+
+  /** Kills the real controller, and starts it with further settings. */
+  async restart(config: Readonly<Record<string, string>>): Promise<void> {
+    const { node } = this;
+    await this.#context.cluster.stop(node, 'kill');
+    for (const voter of this.voters)
+      voter.waiting = voter.waiting.filter(({ replicaId }) => replicaId !== node);
+    await this.#context.cluster.start(node, { ...withPlayedQuorum.config, ...config });
+    this.controller = await ControllerConnection.open(this.#context, node);
+    for (const voter of this.voters)
+      voter.sender = await PuppetVoter.open(this.#context, { id: voter.id, node });
   }
 
   /** The response to ApiVersions of a controller that supports these features. */
@@ -255,6 +269,13 @@ export class PlayedQuorum {
     const { log, highWatermark } = this;
     const { currentLeaderEpoch, lastFetchedEpoch } = request.partition;
     const fetchOffset = request.partition.fetchOffset as bigint;
+    if (voter.follows) {
+      const currentLeader = { leaderId: this.node, leaderEpoch: this.epoch };
+      return this.fetchAnswer(request, {
+        errorCode: currentLeaderEpoch === this.epoch ? notLeader : fencedEpoch,
+        currentLeader,
+      });
+    }
     if (voter !== this.leader) return this.fetchAnswer(request, { errorCode: notLeader });
     if (currentLeaderEpoch !== this.epoch) return this.fetchAnswer(request, { errorCode: fencedEpoch });
     if (log.snapshot && fetchOffset < log.snapshot.id.endOffset)

@@ -32,7 +32,7 @@ export class PlayedVoter {
   readonly directoryId: string;
   readonly listener: Listener;
   /** To the real controller. */
-  readonly sender: PuppetVoter;
+  sender: PuppetVoter;
   readonly received: Received[] = [];
   /** Those without a response yet. */
   waiting: readonly Received[] = [];

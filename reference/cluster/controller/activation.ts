@@ -39,7 +39,7 @@ export function activationRecords(
   const given = bootstrap.filter(({ type, value }) => type !== 'FeatureLevelRecord' || value.name in levels);
   return [
     { type: 'BeginTransactionRecord', version: 0, value: { name: 'Bootstrap records' } },
-    ...(given.length > 0 ? given : Object.entries(levels).map(levelRecord)),
+    ...(given.length > 0 ? given : Object.entries(levels).map(levelRecord)), // FEA-007
     ...(migrates ? [migrationStateRecord(migrationStates.preMigration)] : []), // MIG-004
     { type: 'EndTransactionRecord', version: 0, value: {} },
   ];

@@ -66,7 +66,7 @@ export function applyRecord(image: MutableImage, record: MetadataRecord, delta: 
       return;
     }
     case 'FenceBrokerRecord':
-      changeBroker(image, record.value.id, delta, { fenced: true });
+      changeBroker(image, record.value.id, delta, { fenced: true }); // REG-022
       return;
     case 'UnfenceBrokerRecord':
       changeBroker(image, record.value.id, delta, { fenced: false });

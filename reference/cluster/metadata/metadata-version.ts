@@ -44,7 +44,7 @@ const levelOf = (image: MetadataImage): number =>
 export const hasControllerRegistrations = ({ features }: MetadataImage): boolean =>
   (features.get(METADATA_VERSION) ?? 0) >= CONTROLLER_REGISTRATION;
 
-/** Of PartitionRecord and PartitionChangeRecord. */
+/** Of PartitionRecord and PartitionChangeRecord. @requirement FEA-006 */
 export function partitionRecordVersion(image: MetadataImage): number {
   const level = levelOf(image);
   if (level >= ELIGIBLE_LEADERS) return 2;

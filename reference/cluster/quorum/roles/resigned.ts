@@ -8,5 +8,5 @@ export const resigned: RoleRules = {
     timeout: 'Unattached',
     removed: 'Observer',
   },
-  grants: (_role, { isPreVote, isUpToDate }) => isPreVote && isUpToDate,
+  grants: (_role, { isPreVote, isUpToDate }) => isPreVote && isUpToDate, // QUO-091
 };

@@ -1,0 +1,46 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { ControllerConnection, metadataFetch, metadataTopic, untilLed } from '../support/controllers.ts';
+import { firstErrorIn } from '../support/no-effect.ts';
+import { puppetConfig } from '../support/puppet-broker.ts';
+
+/** Each request is one of epoch 0, which could not disturb the quorum. */
+const ofLog = (partition: Tree): Tree => ({
+  topics: [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0, ...partition }] }],
+});
+
+const requests = [
+  ['QUO-050', 'Vote', ofLog({ replicaId: 99, preVote: true }), 'INVALID_REQUEST'],
+  ['QUO-050', 'BeginQuorumEpoch', ofLog({ leaderId: 99 }), 'INVALID_REQUEST'],
+  ['QUO-050', 'EndQuorumEpoch', ofLog({ leaderId: 99 }), 'INVALID_REQUEST'],
+  ['QUO-076', 'Fetch', metadataFetch(99, {}, {}), 'INVALID_REQUEST'],
+  ['QUO-070', 'DescribeQuorum', ofLog({}), 'UNKNOWN_TOPIC_OR_PARTITION'],
+] as const;
+
+export default defineCase({
+  id: 'quorum/other-partitions',
+  why: 'A controller that looks only at the first partition of a request would answer for one that it does not have.',
+  checks: ['QUO-050', 'QUO-070', 'QUO-076'],
+  since: '4.0',
+  controllers: 1,
+  config: puppetConfig,
+
+  async run(context) {
+    const controller = await ControllerConnection.open(context, (await untilLed(context)).leader);
+    for (const [id, api, body, error] of requests) {
+      const [topic = {}] = rowsOf(body.topics);
+      const [partition = {}] = rowsOf(topic.partitions);
+      const second = { ...partition, [api === 'Fetch' ? 'partition' : 'partitionIndex']: 1 };
+      const shapes = {
+        'a second partition': [{ ...topic, partitions: [partition, second] }],
+        'a second topic': [topic, { ...topic, partitions: [second] }],
+      };
+      for (const [what, topics] of Object.entries(shapes)) {
+        const errorCode = firstErrorIn(await controller.request(api, { ...body, topics }));
+        context.expect(id, errorCode, `error code of ${api} with ${what}`).isError(error);
+      }
+    }
+    await context.client.expectAlive();
+  },
+});
