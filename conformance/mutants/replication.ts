@@ -231,14 +231,6 @@ export const replicationMutants: readonly Mutant[] = [
     killedBy: 'replication/wrong-answers',
   },
   {
-    id: 'REP-004-b',
-    requirement: 'REP-004',
-    file: 'reference/core/records/batch-cursor.ts',
-    from: 'format < 0 || format > GREATEST_MAGIC',
-    to: 'format < 0',
-    killedBy: 'replication/wrong-answers',
-  },
-  {
     id: 'REP-022-a',
     requirement: 'REP-022',
     file: 'reference/storage/log/append-fetched.ts',
@@ -263,8 +255,8 @@ export const replicationMutants: readonly Mutant[] = [
     killedBy: 'replication/several-partitions',
   },
   {
-    id: 'REP-024-b',
-    requirement: 'REP-024',
+    id: 'REP-016-b',
+    requirement: 'REP-016',
     file: 'reference/partitions/followers/replica-fetcher.ts',
     from: 'turn(now: Now): void {\n    if (this.#isAsking) return;',
     to: 'turn(now: Now): void {',

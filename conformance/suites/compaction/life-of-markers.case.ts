@@ -9,7 +9,7 @@ import { untilBorder } from './borders.ts';
 import { rowsOf, Table } from './table.ts';
 
 /** The last transactions of `a` and `b` have data, and those of `c` and `d` end with the next producer epoch. */
-const script = 'a1 b2 a- i1 b+ c1 a2 b1 c+ b- a+ d! i2 c2 a1 b1 a1 c! a- b+ b-';
+const script = 'a1 b2 a- i1 b+ c1 a2 b1 c+ b- a+ d! i2 c2 a1 b1 a1 c! a- b+ b+ b-';
 
 /** Data is removed, then its marker gets a delete horizon, then that is removed, and then nothing changes. */
 const rounds = 4;

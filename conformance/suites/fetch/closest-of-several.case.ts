@@ -51,7 +51,9 @@ export default defineCase({
       );
     }
     await createOn(context, topic, [node, ...followers.map(({ id }) => id)]);
-    await client.store(topic, 0, batch(records(6, await wallClock(client))), { acks: 1 });
+    // The log of a follower ends between two batches.
+    const bytes = batch(records(1, await wallClock(client)));
+    for (let offset = 0; offset < 6; offset++) await client.store(topic, 0, bytes, { acks: 1 });
 
     for (const [first, second, from, preferred] of rows) {
       for (const [at, [logStartOffset = 0n, offset = 0n]] of [first, second].entries())

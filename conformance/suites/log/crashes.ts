@@ -88,7 +88,7 @@ export async function misplaceMarker(files: PartitionFiles): Promise<void> {
   const name = files.name(1, 'txnindex');
   const bytes = Uint8Array.from(await files.read(name));
   const view = new DataView(bytes.buffer);
-  view.setBigInt64(10, 0n);
+  view.setBigInt64(10, 1n);
   view.setBigInt64(18, files.segment(1).base - 1n);
   await files.write(name, bytes);
 }

@@ -29,6 +29,8 @@ export class SessionLeader {
   readonly partitions = new Map<string, Partition>();
   /** Partitions that an incremental Fetch has listed with the values that the session had. */
   readonly listedUnchanged: string[] = [];
+  /** The session epochs of all Fetch requests so far. */
+  readonly epochs: number[] = [];
   /** The last Fetch, which is not answered yet. */
   waiting: NodeRequest | undefined;
   readonly #context: CaseContext;
@@ -109,6 +111,7 @@ export class SessionLeader {
   #note(request: NodeRequest): void {
     const { body } = request;
     this.waiting = request;
+    this.epochs.push(Number(body.sessionEpoch));
     if (Number(body.sessionEpoch) <= 0) this.#session.clear();
     const keyOf = ({ topicId }: Tree, index: unknown): string =>
       `${this.#topics.get(String(topicId))}-${index}`;

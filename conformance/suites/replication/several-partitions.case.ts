@@ -44,6 +44,14 @@ export default defineCase({
 
     b!.logEndOffset = 3n;
     await followed('after records for one partition');
+
+    // Meanwhile the Fetch at the first leader waits.
+    const other = await SessionLeader.open(context);
+    const [elsewhere] = await other.lead(topicName('other'), 1);
+    elsewhere!.logEndOffset = 2n;
+    await other.serve();
+    expect('REP-024', other.known, 'offsets in the session with another leader').equals(other.wanted);
+
     b!.logStartOffset = 1n;
     await followed('after a new log start offset');
     const [c] = await leader.lead(topicName('second'), 1);
@@ -53,6 +61,8 @@ export default defineCase({
     leader.partitions.delete(`${topicName('second')}-0`);
     await followed('after a topic was deleted');
     expect('REP-016', leader.listedUnchanged, 'partitions that were listed without a change').equals([]);
+    const outOfTurn = leader.epochs.filter((epoch, at) => epoch > 0 && epoch !== leader.epochs[at - 1]! + 1);
+    expect('REP-016', outOfTurn, 'session epochs that do not follow the one before').equals([]);
 
     a!.errorCode = errorCodes.NOT_LEADER_OR_FOLLOWER;
     [a!.logEndOffset, b!.logEndOffset] = [4n, 5n];

@@ -55,7 +55,7 @@ function nextBatch(log: Log, word: string, { now, leaderEpoch }: Circumstances):
   const place = { baseOffset: endOf(log), partitionLeaderEpoch: leaderEpoch };
   const producer = { producerId, producerEpoch, transactional: letter !== 'i' };
   // Times run forward with repetitions and steps back, and ahead of the markers that a broker writes.
-  const timestamp = now + 600_000n + BigInt(1_000 * (log.length - 3 * Math.floor((log.length % 5) / 3)));
+  const timestamp = now + 600_000n + BigInt(1_000 * (log.length - [0, 0, 1, 0, 3][log.length % 5]!));
   const bytes = /\d/.test(sign)
     ? dataBatch(Number(sign), timestamp, letter === 'p' ? place : { ...place, ...producer, baseSequence })
     : markerBatch(sign === '+', log.length, now, { ...place, ...producer });
@@ -67,7 +67,7 @@ function dataBatch(count: number, timestamp: bigint, spec: BatchSpec): Uint8Arra
     const content = Array.from({ length: count }, (_, at) => ({
       key: `k${(Number(spec.baseOffset) + at) % 7}`,
       value: at === 0 ? 'v'.repeat(valueBytes) : '',
-      timestamp: timestamp - BigInt(at % 2 === 0 ? 1 + at : 0),
+      timestamp: timestamp - BigInt(at === Math.min(1, count - 1) ? 0 : 1 + at),
     }));
     const bytes = batch(content, spec);
     if (bytes.length >= 2 * markerBytes) return bytes;
