@@ -818,6 +818,7 @@ import tieredLargeSegments from './tiered/large-segments.case.ts';
 import tieredLastTieredOffset from './tiered/last-tiered-offset.case.ts';
 import tieredLeaderEpochs from './tiered/leader-epochs.case.ts';
 import tieredLocalRetention from './tiered/local-retention.case.ts';
+import tieredLookupAfterDeletion from './tiered/lookup-after-deletion.case.ts';
 import tieredLookupByTime from './tiered/lookup-by-time.case.ts';
 import tieredMetadataTopic from './tiered/metadata-topic.case.ts';
 import tieredMissingObject from './tiered/missing-object.case.ts';
@@ -1726,6 +1727,7 @@ export const cases: readonly CaseDefinition[] = [
   tieredLastTieredOffset,
   tieredLeaderEpochs,
   tieredLocalRetention,
+  tieredLookupAfterDeletion,
   tieredLookupByTime,
   tieredMetadataTopic,
   tieredMissingObject,

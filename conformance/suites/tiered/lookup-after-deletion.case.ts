@@ -1,0 +1,24 @@
+import { defineCase } from '../../case.ts';
+import { deleteRecords } from '../retention/deleting.ts';
+import { boundaryOf } from './tier.ts';
+import { TieredTopic } from './tiered-topic.ts';
+
+export default defineCase({
+  id: 'tiered/lookup-after-deletion',
+  why: 'The first remote segment that is late enough may be so only by a deleted record. The search must go on in the next one.',
+  checks: ['TIR-031'],
+  since: '3.9',
+  needs: ['remote'],
+  apis: { ListOffsets: 1, DeleteRecords: 0 },
+
+  async run(context) {
+    const { client, expect, untestable } = context;
+    if (boundaryOf(context) === 'none') untestable('the subject has no remote segments beside local ones');
+    const topic = await TieredTopic.create(context);
+    // Record 1 has the time of record 7.
+    await topic.write(23, { timestampOf: (index) => topic.timestampOf(index === 1 ? 7 : index) });
+    await topic.untilRemote(20n);
+    await deleteRecords(client, topic.name, 3n);
+    expect('TIR-031', await topic.offset(topic.timestampOf(7)), 'offset for the time of record 7').equals(7n);
+  },
+});
