@@ -215,7 +215,9 @@ async function diverge(context: CaseContext, quorum: PlayedQuorum): Promise<void
     field: 'leaderId',
     id: second.id,
   });
-  const fetches = second.received.filter(({ api, replicaId }) => api === 'Fetch' && replicaId === node);
+  const fetches = second.received.filter(
+    ({ replicaId, partition }) => replicaId === node && partition.currentLeaderEpoch === quorum.epoch,
+  );
   expect(
     'QUO-073',
     [...new Set(fetches.map(({ partition }) => partition.fetchOffset))],
