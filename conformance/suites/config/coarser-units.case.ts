@@ -19,10 +19,10 @@ export default defineCase({
   needs: ['config'],
   config: fileAtLimits,
 
-  async run({ client, expect, topicName }) {
-    const topic = topicName();
-    await client.createTopic(topic, { subjectDefaults: true });
-    const node = String(await client.leaderOf(topic));
+  async run({ client, cluster, expect, topicName }) {
+    const [topic, node] = [topicName(), String(cluster.nodes[0])];
+    // The leader describes the topic, and the first broker itself.
+    await client.createTopic(topic, { subjectDefaults: true, replicas: [Number(node)] });
     const converted = {
       'retention.ms': '5400000',
       'segment.ms': '18000000',
