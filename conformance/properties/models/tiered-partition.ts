@@ -1,7 +1,8 @@
 /**
  * Producers, some with transactions, write a tiered partition while its segments move to the remote tier, and consumers read it anywhere.
  *
- * Shape   it keeps clear of the known faults of Apache Kafka: it adds no replica, never turns tiering off, and damages no object.
+ * Shape   it keeps clear of the known faults of Apache Kafka: it adds no replica, never turns tiering off, damages no object, and
+ *         looks up no time that a deleted record has reached.
  * Units   a place is thousandths of the records from the log start offset on.
  */
 import { errorName } from '../../../spec/protocol/errors.ts';
@@ -185,7 +186,7 @@ async function checkLookup(state: TieredState, time: bigint): Promise<void> {
   const { stage, topic, log, start } = state;
   const records = remaining(state);
   const expected = records.find(({ timestamp }) => timestamp >= time)?.offset;
-  // Apache Kafka searches only the first local segment with such a time, also if that time is of a deleted record or marker.
+  // Apache Kafka searches only the first segment with such a time, also if that time is of a deleted record or marker (FAULT-4).
   const deleted = log.filter(({ offset }) => offset < start);
   const mayMiss = BigInt(deleted.length) < start || deleted.some(({ timestamp }) => timestamp >= time);
   if (expected === undefined || mayMiss) return;
