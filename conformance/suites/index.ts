@@ -17,6 +17,10 @@ import propertiesOnePartition from '../properties/one-partition.property.ts';
 import propertiesReplicatedCoordinatorsWithFaults from '../properties/replicated-coordinators-with-faults.property.ts';
 import propertiesReplicatedPartitionWithFaults from '../properties/replicated-partition-with-faults.property.ts';
 import propertiesReplicatedPartition from '../properties/replicated-partition.property.ts';
+import propertiesTieredPartitionWithFaults from '../properties/tiered-partition-with-faults.property.ts';
+import propertiesTieredPartition from '../properties/tiered-partition.property.ts';
+import propertiesTieredReplicasWithFaults from '../properties/tiered-replicas-with-faults.property.ts';
+import propertiesTieredReplicas from '../properties/tiered-replicas.property.ts';
 import propertiesTopicsWithFaults from '../properties/topics-with-faults.property.ts';
 import propertiesTopics from '../properties/topics.property.ts';
 import propertiesTransactionsWithFaults from '../properties/transactions-with-faults.property.ts';
@@ -75,6 +79,7 @@ import authorizationNoEffect from './authorization/no-effect.case.ts';
 import authorizationPatterns from './authorization/patterns.case.ts';
 import authorizationPrincipals from './authorization/principals.case.ts';
 import authorizationProducerId from './authorization/producer-id.case.ts';
+import authorizationRefusedDeletions from './authorization/refused-deletions.case.ts';
 import authorizationRevoked from './authorization/revoked.case.ts';
 import authorizationSettingsOfNewTopic from './authorization/settings-of-new-topic.case.ts';
 import authorizationSubscriptions from './authorization/subscriptions.case.ts';
@@ -116,6 +121,8 @@ import compactionKilled from './compaction/killed.case.ts';
 import compactionLargerThanTheBuffer from './compaction/larger-than-the-buffer.case.ts';
 import compactionLargerThanTheLimit from './compaction/larger-than-the-limit.case.ts';
 import compactionLastValueStays from './compaction/last-value-stays.case.ts';
+import compactionLifeOfMarkers from './compaction/life-of-markers.case.ts';
+import compactionLimitsOfMerging from './compaction/limits-of-merging.case.ts';
 import compactionMaximumLag from './compaction/maximum-lag.case.ts';
 import compactionMoreKeysThanRoom from './compaction/more-keys-than-room.case.ts';
 import compactionOldFormatsRenewed from './compaction/old-formats-renewed.case.ts';
@@ -127,15 +134,20 @@ import compactionPolicyChanges from './compaction/policy-changes.case.ts';
 import compactionProducersGoOn from './compaction/producers-go-on.case.ts';
 import compactionPutTogether from './compaction/put-together.case.ts';
 import compactionSeveralTransactions from './compaction/several-transactions.case.ts';
+import compactionSimilarKeys from './compaction/similar-keys.case.ts';
 import compactionTombstones from './compaction/tombstones.case.ts';
 import compactionTooNew from './compaction/too-new.case.ts';
 import compactionTransactions from './compaction/transactions.case.ts';
 import configAllAnew from './config/all-anew.case.ts';
 import configAllOfARelease from './config/all-of-a-release.case.ts';
 import configBlanks from './config/blanks.case.ts';
+import configBrokerLimits from './config/broker-limits.case.ts';
 import configBrokerValues from './config/broker-values.case.ts';
+import configCoarserUnits from './config/coarser-units.case.ts';
 import configDefaultOfAll from './config/default-of-all.case.ts';
 import configDeletedTopic from './config/deleted-topic.case.ts';
+import configFileLimits from './config/file-limits.case.ts';
+import configGroupLimits from './config/group-limits.case.ts';
 import configListedResources from './config/listed-resources.case.ts';
 import configLists from './config/lists.case.ts';
 import configMalformed from './config/malformed.case.ts';
@@ -151,6 +163,7 @@ import configSources from './config/sources.case.ts';
 import configStoredAndRefused from './config/stored-and-refused.case.ts';
 import configSurvives from './config/survives.case.ts';
 import configTakesEffect from './config/takes-effect.case.ts';
+import configTopicLimits from './config/topic-limits.case.ts';
 import configTopicsThatAreNotThere from './config/topics-that-are-not-there.case.ts';
 import configUnknownOperation from './config/unknown-operation.case.ts';
 import configUnknownSelector from './config/unknown-selector.case.ts';
@@ -179,6 +192,7 @@ import consumerGroupsKeptPartitions from './consumer-groups/kept-partitions.case
 import consumerGroupsLeaving from './consumer-groups/leaving.case.ts';
 import consumerGroupsLostResponse from './consumer-groups/lost-response.case.ts';
 import consumerGroupsNewPartitions from './consumer-groups/new-partitions.case.ts';
+import consumerGroupsOffsetsOfOthers from './consumer-groups/offsets-of-others.case.ts';
 import consumerGroupsOffsets from './consumer-groups/offsets.case.ts';
 import consumerGroupsOtherProtocolType from './consumer-groups/other-protocol-type.case.ts';
 import consumerGroupsRevokedInTime from './consumer-groups/revoked-in-time.case.ts';
@@ -190,6 +204,7 @@ import consumerGroupsStateAfterAKill from './consumer-groups/state-after-a-kill.
 import consumerGroupsStaticMembers from './consumer-groups/static-members.case.ts';
 import consumerGroupsStoredRecords from './consumer-groups/stored-records.case.ts';
 import consumerGroupsSubscriptions from './consumer-groups/subscriptions.case.ts';
+import consumerGroupsTooLarge from './consumer-groups/too-large.case.ts';
 import consumerGroupsTransactionalOffsets from './consumer-groups/transactional-offsets.case.ts';
 import consumerGroupsUnconfirmedRevocation from './consumer-groups/unconfirmed-revocation.case.ts';
 import controllerElectionDeletedController from './controller-election/deleted-controller.case.ts';
@@ -199,12 +214,15 @@ import controllerElectionPausedController from './controller-election/paused-con
 import controllerElectionRaisedEpoch from './controller-election/raised-epoch.case.ts';
 import controllerElectionReplacedController from './controller-election/replaced-controller.case.ts';
 import controllerElectionUnfinishedWork from './controller-election/unfinished-work.case.ts';
+import controllerAbsentBrokers from './controller/absent-brokers.case.ts';
 import controllerBadProducerRequests from './controller/bad-producer-requests.case.ts';
+import controllerBoundsOfRequests from './controller/bounds-of-requests.case.ts';
 import controllerCollidingNames from './controller/colliding-names.case.ts';
 import controllerConfigurationAsGiven from './controller/configuration-as-given.case.ts';
 import controllerCoordinators from './controller/coordinators.case.ts';
 import controllerDefaults from './controller/defaults.case.ts';
 import controllerDeletedIsGone from './controller/deleted-is-gone.case.ts';
+import controllerDeletionDisabled from './controller/deletion-disabled.case.ts';
 import controllerEachItsOwnFate from './controller/each-its-own-fate.case.ts';
 import controllerFaults from './controller/faults.case.ts';
 import controllerInternalTopics from './controller/internal-topics.case.ts';
@@ -232,9 +250,11 @@ import controllerUnknownBroker from './controller/unknown-broker.case.ts';
 import controllerValidateOnly from './controller/validate-only.case.ts';
 import controllerWhatWasCreated from './controller/what-was-created.case.ts';
 import directoriesCannotMove from './directories/cannot-move.case.ts';
+import directoriesChangedMoves from './directories/changed-moves.case.ts';
 import directoriesDescribe from './directories/describe.case.ts';
 import directoriesFailing from './directories/failing.case.ts';
 import directoriesInterruptedMove from './directories/interrupted-move.case.ts';
+import directoriesLongestName from './directories/longest-name.case.ts';
 import directoriesMetadataApart from './directories/metadata-apart.case.ts';
 import directoriesMetadataDiskLost from './directories/metadata-disk-lost.case.ts';
 import directoriesMove from './directories/move.case.ts';
@@ -249,6 +269,7 @@ import directoriesWishedDirectory from './directories/wished-directory.case.ts';
 import electionAlterPartition from './election/alter-partition.case.ts';
 import electionAlteredPartitions from './election/altered-partitions.case.ts';
 import electionEligibleLeaders from './election/eligible-leaders.case.ts';
+import electionEligibleReplicas from './election/eligible-replicas.case.ts';
 import electionImpossibleIsr from './election/impossible-isr.case.ts';
 import electionKilledLeader from './election/killed-leader.case.ts';
 import electionLastInSyncReplica from './election/last-in-sync-replica.case.ts';
@@ -282,6 +303,7 @@ import fetchSessionsTopicCreatedLater from './fetch-sessions/topic-created-later
 import fetchSessionsTopicDeleted from './fetch-sessions/topic-deleted.case.ts';
 import fetchSessionsWrongEpoch from './fetch-sessions/wrong-epoch.case.ts';
 import fetchAbortedOfUnknownPartition from './fetch/aborted-of-unknown-partition.case.ts';
+import fetchClosestOfSeveral from './fetch/closest-of-several.case.ts';
 import fetchClosestReplica from './fetch/closest-replica.case.ts';
 import fetchEndsAgree from './fetch/ends-agree.case.ts';
 import fetchErrorIsImmediate from './fetch/error-is-immediate.case.ts';
@@ -317,15 +339,18 @@ import groupsIdOfAnotherKind from './groups/id-of-another-kind.case.ts';
 import groupsJoinAgain from './groups/join-again.case.ts';
 import groupsLeaving from './groups/leaving.case.ts';
 import groupsMovedCoordinator from './groups/moved-coordinator.case.ts';
+import groupsOtherBroker from './groups/other-broker.case.ts';
 import groupsProtocols from './groups/protocols.case.ts';
 import groupsRefusalsChangeNothing from './groups/refusals-change-nothing.case.ts';
 import groupsRemovedStaticMembers from './groups/removed-static-members.case.ts';
+import groupsRemovedWhileWaiting from './groups/removed-while-waiting.case.ts';
 import groupsRestartedLeader from './groups/restarted-leader.case.ts';
 import groupsSilentMember from './groups/silent-member.case.ts';
 import groupsSlowFollowers from './groups/slow-followers.case.ts';
 import groupsSlowMembers from './groups/slow-members.case.ts';
 import groupsStateAfterAKill from './groups/state-after-a-kill.case.ts';
 import groupsStaticMembers from './groups/static-members.case.ts';
+import groupsTooLarge from './groups/too-large.case.ts';
 import groupsUndisturbed from './groups/undisturbed.case.ts';
 import groupsUnusedId from './groups/unused-id.case.ts';
 import groupsWaitingMembers from './groups/waiting-members.case.ts';
@@ -376,6 +401,7 @@ import isrReadFromFollower from './isr/read-from-follower.case.ts';
 import isrReadWhileAppending from './isr/read-while-appending.case.ts';
 import isrSlowFollower from './isr/slow-follower.case.ts';
 import isrUnansweredChange from './isr/unanswered-change.case.ts';
+import isrWaitingDeletion from './isr/waiting-deletion.case.ts';
 import isrWaitingRequests from './isr/waiting-requests.case.ts';
 import leaderAndIsrFailedDirectory from './leader-and-isr/failed-directory.case.ts';
 import leaderAndIsrFollowsTheLeader from './leader-and-isr/follows-the-leader.case.ts';
@@ -395,6 +421,7 @@ import legacyFetchMessages from './legacy/fetch-messages.case.ts';
 import legacyFetchRefused from './legacy/fetch-refused.case.ts';
 import legacyFetchWrappers from './legacy/fetch-wrappers.case.ts';
 import legacyLenient from './legacy/lenient.case.ts';
+import legacyMalformedMessages from './legacy/malformed-messages.case.ts';
 import legacyNoMessageSet from './legacy/no-message-set.case.ts';
 import legacyOldClient from './legacy/old-client.case.ts';
 import legacyOldOffsets from './legacy/old-offsets.case.ts';
@@ -459,9 +486,12 @@ import logMetadataAtRest from './log/metadata-at-rest.case.ts';
 import logOffsetOverflow from './log/offset-overflow.case.ts';
 import logOffsetSpan from './log/offset-span.case.ts';
 import logPreallocated from './log/preallocated.case.ts';
+import logRemainsOfDeleted from './log/remains-of-deleted.case.ts';
 import logRestarted from './log/restarted.case.ts';
 import logRollByTime from './log/roll-by-time.case.ts';
+import logRollLimits from './log/roll-limits.case.ts';
 import logRollWithJitter from './log/roll-with-jitter.case.ts';
+import logStateAfterRestarts from './log/state-after-restarts.case.ts';
 import markersAbortedList from './markers/aborted-list.case.ts';
 import markersBeginningDeleted from './markers/beginning-deleted.case.ts';
 import markersDescribeProducers from './markers/describe-producers.case.ts';
@@ -490,6 +520,7 @@ import membershipControlledStop from './membership/controlled-stop.case.ts';
 import membershipControllers from './membership/controllers.case.ts';
 import membershipForwardedRequests from './membership/forwarded-requests.case.ts';
 import membershipMetadataLog from './membership/metadata-log.case.ts';
+import membershipPlayedController from './membership/played-controller.case.ts';
 import membershipPreviousEpoch from './membership/previous-epoch.case.ts';
 import membershipProducerIdBlocks from './membership/producer-id-blocks.case.ts';
 import membershipRefusedRegistrations from './membership/refused-registrations.case.ts';
@@ -498,6 +529,8 @@ import membershipSessionsAfterFailover from './membership/sessions-after-failove
 import membershipUnregistration from './membership/unregistration.case.ts';
 import membershipWishesOfABroker from './membership/wishes-of-a-broker.case.ts';
 import metadataSnapshotsAtRest from './metadata-snapshots/at-rest.case.ts';
+import metadataSnapshotsByTime from './metadata-snapshots/by-time.case.ts';
+import metadataSnapshotsEarlierLevels from './metadata-snapshots/earlier-levels.case.ts';
 import metadataSnapshotsFeatures from './metadata-snapshots/features.case.ts';
 import metadataSnapshotsNoLostMetadata from './metadata-snapshots/no-lost-metadata.case.ts';
 import metadataSnapshotsOldSnapshots from './metadata-snapshots/old-snapshots.case.ts';
@@ -525,12 +558,14 @@ import metadataPages from './metadata/pages.case.ts';
 import metadataSoftwareName from './metadata/software-name.case.ts';
 import metadataUnsupportedApiversions from './metadata/unsupported-apiversions.case.ts';
 import metadataVersionsOfCommonClients from './metadata/versions-of-common-clients.case.ts';
+import migrationBothStores from './migration/both-stores.case.ts';
 import migrationDeletedWhileFenced from './migration/deleted-while-fenced.case.ts';
 import migrationKraftMode from './migration/kraft-mode.case.ts';
 import migrationNextController from './migration/next-controller.case.ts';
 import migrationPersistentController from './migration/persistent-controller.case.ts';
 import migrationRefusedBroker from './migration/refused-broker.case.ts';
 import migrationTakeOver from './migration/take-over.case.ts';
+import offsetsAboveTheHighWatermark from './offsets/above-the-high-watermark.case.ts';
 import offsetsAcrossRestarts from './offsets/across-restarts.case.ts';
 import offsetsAfterAnElection from './offsets/after-an-election.case.ts';
 import offsetsBothEnds from './offsets/both-ends.case.ts';
@@ -577,6 +612,7 @@ import produceTwoBatches from './produce/two-batches.case.ts';
 import produceUnknownCodec from './produce/unknown-codec.case.ts';
 import produceUnknownNames from './produce/unknown-names.case.ts';
 import produceVersionsBelowThree from './produce/versions-below-three.case.ts';
+import produceWholeRequest from './produce/whole-request.case.ts';
 import produceZeroTimeout from './produce/zero-timeout.case.ts';
 import produceZstdBeforeSeven from './produce/zstd-before-seven.case.ts';
 import protocolAnswersInOrder from './protocol/answers-in-order.case.ts';
@@ -644,6 +680,9 @@ import quorumLostMajority from './quorum/lost-majority.case.ts';
 import quorumNewLeader from './quorum/new-leader.case.ts';
 import quorumObservers from './quorum/observers.case.ts';
 import quorumOneVote from './quorum/one-vote.case.ts';
+import quorumOtherPartitions from './quorum/other-partitions.case.ts';
+import quorumPlayedFollowers from './quorum/played-followers.case.ts';
+import quorumPlayedLeader from './quorum/played-leader.case.ts';
 import quorumRefusedCandidate from './quorum/refused-candidate.case.ts';
 import quorumRefusedRequests from './quorum/refused-requests.case.ts';
 import quorumRefusedVotes from './quorum/refused-votes.case.ts';
@@ -689,13 +728,16 @@ import reassignmentThrottled from './reassignment/throttled.case.ts';
 import recordsCodecs from './records/codecs.case.ts';
 import recordsCompressedParts from './records/compressed-parts.case.ts';
 import recordsDeltas from './records/deltas.case.ts';
+import recordsExtremeValues from './records/extreme-values.case.ts';
 import recordsFlippedBit from './records/flipped-bit.case.ts';
 import recordsGoldenBatch from './records/golden-batch.case.ts';
 import recordsLogFile from './records/log-file.case.ts';
 import recordsRecordLengthCompressed from './records/record-length-compressed.case.ts';
 import recordsUnreadable from './records/unreadable.case.ts';
+import recordsUnusualEncodings from './records/unusual-encodings.case.ts';
 import replicationAfterTruncation from './replication/after-truncation.case.ts';
 import replicationBehindTheLogStart from './replication/behind-the-log-start.case.ts';
+import replicationCleanedAndOldBatches from './replication/cleaned-and-old-batches.case.ts';
 import replicationCommonEpoch from './replication/common-epoch.case.ts';
 import replicationDamagedBatch from './replication/damaged-batch.case.ts';
 import replicationDivergingEpoch from './replication/diverging-epoch.case.ts';
@@ -712,7 +754,10 @@ import replicationRecordsOfALostLeader from './replication/records-of-a-lost-lea
 import replicationRequestsOfAFollower from './replication/requests-of-a-follower.case.ts';
 import replicationRestartedLog from './replication/restarted-log.case.ts';
 import replicationSessionOfAFollower from './replication/session-of-a-follower.case.ts';
+import replicationSeveralPartitions from './replication/several-partitions.case.ts';
+import replicationStateAfterTruncation from './replication/state-after-truncation.case.ts';
 import replicationUnknownHighWatermark from './replication/unknown-high-watermark.case.ts';
+import replicationWrongAnswers from './replication/wrong-answers.case.ts';
 import requestsConnectionsOfABroker from './requests/connections-of-a-broker.case.ts';
 import requestsConnectionsPerAddress from './requests/connections-per-address.case.ts';
 import requestsDoesNotRead from './requests/does-not-read.case.ts';
@@ -736,6 +781,7 @@ import retentionExpiredStayDeleted from './retention/expired-stay-deleted.case.t
 import retentionFirstSurvivor from './retention/first-survivor.case.ts';
 import retentionIdle from './retention/idle.case.ts';
 import retentionInFlight from './retention/in-flight.case.ts';
+import retentionIntervals from './retention/intervals.case.ts';
 import retentionNoLimit from './retention/no-limit.case.ts';
 import retentionOlderSegment from './retention/older-segment.case.ts';
 import retentionProducersStay from './retention/producers-stay.case.ts';
@@ -743,16 +789,63 @@ import retentionStartCheckpoint from './retention/start-checkpoint.case.ts';
 import retentionStartPersists from './retention/start-persists.case.ts';
 import retentionUncommitted from './retention/uncommitted.case.ts';
 import retentionWithoutThePolicy from './retention/without-the-policy.case.ts';
+import retentionWithoutTimestamps from './retention/without-timestamps.case.ts';
 import stateMachinesAlteredIsr from './state-machines/altered-isr.case.ts';
 import stateMachinesAnswersToALeader from './state-machines/answers-to-a-leader.case.ts';
 import stateMachinesBusyTopic from './state-machines/busy-topic.case.ts';
 import stateMachinesConfigurationsOfADeletedTopic from './state-machines/configurations-of-a-deleted-topic.case.ts';
 import stateMachinesDeletedTopic from './state-machines/deleted-topic.case.ts';
+import stateMachinesDeletionSwitchedOff from './state-machines/deletion-switched-off.case.ts';
+import stateMachinesIsrInTheZnode from './state-machines/isr-in-the-znode.case.ts';
 import stateMachinesIsrWithoutTopicIds from './state-machines/isr-without-topic-ids.case.ts';
 import stateMachinesOldOrders from './state-machines/old-orders.case.ts';
 import stateMachinesReassignment from './state-machines/reassignment.case.ts';
+import stateMachinesRefusedDeletion from './state-machines/refused-deletion.case.ts';
 import stateMachinesTopicZnodes from './state-machines/topic-znodes.case.ts';
 import stateMachinesWaitingPartition from './state-machines/waiting-partition.case.ts';
+import tieredAbortedTransactions from './tiered/aborted-transactions.case.ts';
+import tieredBoundaries from './tiered/boundaries.case.ts';
+import tieredCheckpoints from './tiered/checkpoints.case.ts';
+import tieredCompactedBefore from './tiered/compacted-before.case.ts';
+import tieredCopyDisabled from './tiered/copy-disabled.case.ts';
+import tieredCopying from './tiered/copying.case.ts';
+import tieredDamagedIndexCache from './tiered/damaged-index-cache.case.ts';
+import tieredDeleteRecords from './tiered/delete-records.case.ts';
+import tieredDisablingSettings from './tiered/disabling-settings.case.ts';
+import tieredFetchLimits from './tiered/fetch-limits.case.ts';
+import tieredFollowerFetch from './tiered/follower-fetch.case.ts';
+import tieredLargeSegments from './tiered/large-segments.case.ts';
+import tieredLastTieredOffset from './tiered/last-tiered-offset.case.ts';
+import tieredLeaderEpochs from './tiered/leader-epochs.case.ts';
+import tieredLocalRetention from './tiered/local-retention.case.ts';
+import tieredLookupAfterDeletion from './tiered/lookup-after-deletion.case.ts';
+import tieredLookupByTime from './tiered/lookup-by-time.case.ts';
+import tieredMetadataTopic from './tiered/metadata-topic.case.ts';
+import tieredMissingObject from './tiered/missing-object.case.ts';
+import tieredMissingSnapshot from './tiered/missing-snapshot.case.ts';
+import tieredNewLeader from './tiered/new-leader.case.ts';
+import tieredNewReplicaProducers from './tiered/new-replica-producers.case.ts';
+import tieredNewReplica from './tiered/new-replica.case.ts';
+import tieredOneSegment from './tiered/one-segment.case.ts';
+import tieredOpenTransaction from './tiered/open-transaction.case.ts';
+import tieredPendingUpload from './tiered/pending-upload.case.ts';
+import tieredReadAcrossTiers from './tiered/read-across-tiers.case.ts';
+import tieredReadFromFollower from './tiered/read-from-follower.case.ts';
+import tieredReadWhileMoving from './tiered/read-while-moving.case.ts';
+import tieredRemoteFiles from './tiered/remote-files.case.ts';
+import tieredRemovedObjects from './tiered/removed-objects.case.ts';
+import tieredRestart from './tiered/restart.case.ts';
+import tieredRetentionBySize from './tiered/retention-by-size.case.ts';
+import tieredRetentionByTime from './tiered/retention-by-time.case.ts';
+import tieredSameName from './tiered/same-name.case.ts';
+import tieredSettings from './tiered/settings.case.ts';
+import tieredSeveralPartitions from './tiered/several-partitions.case.ts';
+import tieredShortenedObject from './tiered/shortened-object.case.ts';
+import tieredTieredAgain from './tiered/tiered-again.case.ts';
+import tieredTurnedOff from './tiered/turned-off.case.ts';
+import tieredUncleanElection from './tiered/unclean-election.case.ts';
+import tieredUnwritableTier from './tiered/unwritable-tier.case.ts';
+import tieredWithoutATier from './tiered/without-a-tier.case.ts';
 import transactionsAbandoned from './transactions/abandoned.case.ts';
 import transactionsAdministration from './transactions/administration.case.ts';
 import transactionsAfterAKill from './transactions/after-a-kill.case.ts';
@@ -762,8 +855,10 @@ import transactionsAtomic from './transactions/atomic.case.ts';
 import transactionsCoordinator from './transactions/coordinator.case.ts';
 import transactionsDeletedTopic from './transactions/deleted-topic.case.ts';
 import transactionsEarlyBatch from './transactions/early-batch.case.ts';
+import transactionsEmptyId from './transactions/empty-id.case.ts';
 import transactionsEpochs from './transactions/epochs.case.ts';
 import transactionsExpiry from './transactions/expiry.case.ts';
+import transactionsLastEpoch from './transactions/last-epoch.case.ts';
 import transactionsListFilters from './transactions/list-filters.case.ts';
 import transactionsLostLeader from './transactions/lost-leader.case.ts';
 import transactionsOffsetsOfTwoProducers from './transactions/offsets-of-two-producers.case.ts';
@@ -797,11 +892,14 @@ import validationLogAppendTime from './validation/log-append-time.case.ts';
 import validationMaxTimestamp from './validation/max-timestamp.case.ts';
 import validationRecordErrors from './validation/record-errors.case.ts';
 import validationSequenceMissing from './validation/sequence-missing.case.ts';
+import validationSizeWhenStored from './validation/size-when-stored.case.ts';
 import validationTimestampBounds from './validation/timestamp-bounds.case.ts';
 import validationTimestampZero from './validation/timestamp-zero.case.ts';
 import validationTopicCodec from './validation/topic-codec.case.ts';
 import validationUndecompressable from './validation/undecompressable.case.ts';
 import validationWrongDeltas from './validation/wrong-deltas.case.ts';
+import zookeeperMembershipChangedRegistration from './zookeeper-membership/changed-registration.case.ts';
+import zookeeperMembershipChangesWhileAway from './zookeeper-membership/changes-while-away.case.ts';
 import zookeeperMembershipJoiningBroker from './zookeeper-membership/joining-broker.case.ts';
 import zookeeperMembershipMalformedRegistration from './zookeeper-membership/malformed-registration.case.ts';
 import zookeeperMembershipOlderRegistrations from './zookeeper-membership/older-registrations.case.ts';
@@ -828,6 +926,10 @@ export const cases: readonly CaseDefinition[] = [
   propertiesReplicatedCoordinatorsWithFaults,
   propertiesReplicatedPartitionWithFaults,
   propertiesReplicatedPartition,
+  propertiesTieredPartitionWithFaults,
+  propertiesTieredPartition,
+  propertiesTieredReplicasWithFaults,
+  propertiesTieredReplicas,
   propertiesTopicsWithFaults,
   propertiesTopics,
   propertiesTransactionsWithFaults,
@@ -886,6 +988,7 @@ export const cases: readonly CaseDefinition[] = [
   authorizationPatterns,
   authorizationPrincipals,
   authorizationProducerId,
+  authorizationRefusedDeletions,
   authorizationRevoked,
   authorizationSettingsOfNewTopic,
   authorizationSubscriptions,
@@ -927,6 +1030,8 @@ export const cases: readonly CaseDefinition[] = [
   compactionLargerThanTheBuffer,
   compactionLargerThanTheLimit,
   compactionLastValueStays,
+  compactionLifeOfMarkers,
+  compactionLimitsOfMerging,
   compactionMaximumLag,
   compactionMoreKeysThanRoom,
   compactionOldFormatsRenewed,
@@ -938,15 +1043,20 @@ export const cases: readonly CaseDefinition[] = [
   compactionProducersGoOn,
   compactionPutTogether,
   compactionSeveralTransactions,
+  compactionSimilarKeys,
   compactionTombstones,
   compactionTooNew,
   compactionTransactions,
   configAllAnew,
   configAllOfARelease,
   configBlanks,
+  configBrokerLimits,
   configBrokerValues,
+  configCoarserUnits,
   configDefaultOfAll,
   configDeletedTopic,
+  configFileLimits,
+  configGroupLimits,
   configListedResources,
   configLists,
   configMalformed,
@@ -962,6 +1072,7 @@ export const cases: readonly CaseDefinition[] = [
   configStoredAndRefused,
   configSurvives,
   configTakesEffect,
+  configTopicLimits,
   configTopicsThatAreNotThere,
   configUnknownOperation,
   configUnknownSelector,
@@ -990,6 +1101,7 @@ export const cases: readonly CaseDefinition[] = [
   consumerGroupsLeaving,
   consumerGroupsLostResponse,
   consumerGroupsNewPartitions,
+  consumerGroupsOffsetsOfOthers,
   consumerGroupsOffsets,
   consumerGroupsOtherProtocolType,
   consumerGroupsRevokedInTime,
@@ -1001,6 +1113,7 @@ export const cases: readonly CaseDefinition[] = [
   consumerGroupsStaticMembers,
   consumerGroupsStoredRecords,
   consumerGroupsSubscriptions,
+  consumerGroupsTooLarge,
   consumerGroupsTransactionalOffsets,
   consumerGroupsUnconfirmedRevocation,
   controllerElectionDeletedController,
@@ -1010,12 +1123,15 @@ export const cases: readonly CaseDefinition[] = [
   controllerElectionRaisedEpoch,
   controllerElectionReplacedController,
   controllerElectionUnfinishedWork,
+  controllerAbsentBrokers,
   controllerBadProducerRequests,
+  controllerBoundsOfRequests,
   controllerCollidingNames,
   controllerConfigurationAsGiven,
   controllerCoordinators,
   controllerDefaults,
   controllerDeletedIsGone,
+  controllerDeletionDisabled,
   controllerEachItsOwnFate,
   controllerFaults,
   controllerInternalTopics,
@@ -1043,9 +1159,11 @@ export const cases: readonly CaseDefinition[] = [
   controllerValidateOnly,
   controllerWhatWasCreated,
   directoriesCannotMove,
+  directoriesChangedMoves,
   directoriesDescribe,
   directoriesFailing,
   directoriesInterruptedMove,
+  directoriesLongestName,
   directoriesMetadataApart,
   directoriesMetadataDiskLost,
   directoriesMove,
@@ -1060,6 +1178,7 @@ export const cases: readonly CaseDefinition[] = [
   electionAlterPartition,
   electionAlteredPartitions,
   electionEligibleLeaders,
+  electionEligibleReplicas,
   electionImpossibleIsr,
   electionKilledLeader,
   electionLastInSyncReplica,
@@ -1093,6 +1212,7 @@ export const cases: readonly CaseDefinition[] = [
   fetchSessionsTopicDeleted,
   fetchSessionsWrongEpoch,
   fetchAbortedOfUnknownPartition,
+  fetchClosestOfSeveral,
   fetchClosestReplica,
   fetchEndsAgree,
   fetchErrorIsImmediate,
@@ -1128,15 +1248,18 @@ export const cases: readonly CaseDefinition[] = [
   groupsJoinAgain,
   groupsLeaving,
   groupsMovedCoordinator,
+  groupsOtherBroker,
   groupsProtocols,
   groupsRefusalsChangeNothing,
   groupsRemovedStaticMembers,
+  groupsRemovedWhileWaiting,
   groupsRestartedLeader,
   groupsSilentMember,
   groupsSlowFollowers,
   groupsSlowMembers,
   groupsStateAfterAKill,
   groupsStaticMembers,
+  groupsTooLarge,
   groupsUndisturbed,
   groupsUnusedId,
   groupsWaitingMembers,
@@ -1187,6 +1310,7 @@ export const cases: readonly CaseDefinition[] = [
   isrReadWhileAppending,
   isrSlowFollower,
   isrUnansweredChange,
+  isrWaitingDeletion,
   isrWaitingRequests,
   leaderAndIsrFailedDirectory,
   leaderAndIsrFollowsTheLeader,
@@ -1206,6 +1330,7 @@ export const cases: readonly CaseDefinition[] = [
   legacyFetchRefused,
   legacyFetchWrappers,
   legacyLenient,
+  legacyMalformedMessages,
   legacyNoMessageSet,
   legacyOldClient,
   legacyOldOffsets,
@@ -1270,9 +1395,12 @@ export const cases: readonly CaseDefinition[] = [
   logOffsetOverflow,
   logOffsetSpan,
   logPreallocated,
+  logRemainsOfDeleted,
   logRestarted,
   logRollByTime,
+  logRollLimits,
   logRollWithJitter,
+  logStateAfterRestarts,
   markersAbortedList,
   markersBeginningDeleted,
   markersDescribeProducers,
@@ -1301,6 +1429,7 @@ export const cases: readonly CaseDefinition[] = [
   membershipControllers,
   membershipForwardedRequests,
   membershipMetadataLog,
+  membershipPlayedController,
   membershipPreviousEpoch,
   membershipProducerIdBlocks,
   membershipRefusedRegistrations,
@@ -1309,6 +1438,8 @@ export const cases: readonly CaseDefinition[] = [
   membershipUnregistration,
   membershipWishesOfABroker,
   metadataSnapshotsAtRest,
+  metadataSnapshotsByTime,
+  metadataSnapshotsEarlierLevels,
   metadataSnapshotsFeatures,
   metadataSnapshotsNoLostMetadata,
   metadataSnapshotsOldSnapshots,
@@ -1336,12 +1467,14 @@ export const cases: readonly CaseDefinition[] = [
   metadataSoftwareName,
   metadataUnsupportedApiversions,
   metadataVersionsOfCommonClients,
+  migrationBothStores,
   migrationDeletedWhileFenced,
   migrationKraftMode,
   migrationNextController,
   migrationPersistentController,
   migrationRefusedBroker,
   migrationTakeOver,
+  offsetsAboveTheHighWatermark,
   offsetsAcrossRestarts,
   offsetsAfterAnElection,
   offsetsBothEnds,
@@ -1388,6 +1521,7 @@ export const cases: readonly CaseDefinition[] = [
   produceUnknownCodec,
   produceUnknownNames,
   produceVersionsBelowThree,
+  produceWholeRequest,
   produceZeroTimeout,
   produceZstdBeforeSeven,
   protocolAnswersInOrder,
@@ -1455,6 +1589,9 @@ export const cases: readonly CaseDefinition[] = [
   quorumNewLeader,
   quorumObservers,
   quorumOneVote,
+  quorumOtherPartitions,
+  quorumPlayedFollowers,
+  quorumPlayedLeader,
   quorumRefusedCandidate,
   quorumRefusedRequests,
   quorumRefusedVotes,
@@ -1500,13 +1637,16 @@ export const cases: readonly CaseDefinition[] = [
   recordsCodecs,
   recordsCompressedParts,
   recordsDeltas,
+  recordsExtremeValues,
   recordsFlippedBit,
   recordsGoldenBatch,
   recordsLogFile,
   recordsRecordLengthCompressed,
   recordsUnreadable,
+  recordsUnusualEncodings,
   replicationAfterTruncation,
   replicationBehindTheLogStart,
+  replicationCleanedAndOldBatches,
   replicationCommonEpoch,
   replicationDamagedBatch,
   replicationDivergingEpoch,
@@ -1523,7 +1663,10 @@ export const cases: readonly CaseDefinition[] = [
   replicationRequestsOfAFollower,
   replicationRestartedLog,
   replicationSessionOfAFollower,
+  replicationSeveralPartitions,
+  replicationStateAfterTruncation,
   replicationUnknownHighWatermark,
+  replicationWrongAnswers,
   requestsConnectionsOfABroker,
   requestsConnectionsPerAddress,
   requestsDoesNotRead,
@@ -1547,6 +1690,7 @@ export const cases: readonly CaseDefinition[] = [
   retentionFirstSurvivor,
   retentionIdle,
   retentionInFlight,
+  retentionIntervals,
   retentionNoLimit,
   retentionOlderSegment,
   retentionProducersStay,
@@ -1554,16 +1698,63 @@ export const cases: readonly CaseDefinition[] = [
   retentionStartPersists,
   retentionUncommitted,
   retentionWithoutThePolicy,
+  retentionWithoutTimestamps,
   stateMachinesAlteredIsr,
   stateMachinesAnswersToALeader,
   stateMachinesBusyTopic,
   stateMachinesConfigurationsOfADeletedTopic,
   stateMachinesDeletedTopic,
+  stateMachinesDeletionSwitchedOff,
+  stateMachinesIsrInTheZnode,
   stateMachinesIsrWithoutTopicIds,
   stateMachinesOldOrders,
   stateMachinesReassignment,
+  stateMachinesRefusedDeletion,
   stateMachinesTopicZnodes,
   stateMachinesWaitingPartition,
+  tieredAbortedTransactions,
+  tieredBoundaries,
+  tieredCheckpoints,
+  tieredCompactedBefore,
+  tieredCopyDisabled,
+  tieredCopying,
+  tieredDamagedIndexCache,
+  tieredDeleteRecords,
+  tieredDisablingSettings,
+  tieredFetchLimits,
+  tieredFollowerFetch,
+  tieredLargeSegments,
+  tieredLastTieredOffset,
+  tieredLeaderEpochs,
+  tieredLocalRetention,
+  tieredLookupAfterDeletion,
+  tieredLookupByTime,
+  tieredMetadataTopic,
+  tieredMissingObject,
+  tieredMissingSnapshot,
+  tieredNewLeader,
+  tieredNewReplicaProducers,
+  tieredNewReplica,
+  tieredOneSegment,
+  tieredOpenTransaction,
+  tieredPendingUpload,
+  tieredReadAcrossTiers,
+  tieredReadFromFollower,
+  tieredReadWhileMoving,
+  tieredRemoteFiles,
+  tieredRemovedObjects,
+  tieredRestart,
+  tieredRetentionBySize,
+  tieredRetentionByTime,
+  tieredSameName,
+  tieredSettings,
+  tieredSeveralPartitions,
+  tieredShortenedObject,
+  tieredTieredAgain,
+  tieredTurnedOff,
+  tieredUncleanElection,
+  tieredUnwritableTier,
+  tieredWithoutATier,
   transactionsAbandoned,
   transactionsAdministration,
   transactionsAfterAKill,
@@ -1573,8 +1764,10 @@ export const cases: readonly CaseDefinition[] = [
   transactionsCoordinator,
   transactionsDeletedTopic,
   transactionsEarlyBatch,
+  transactionsEmptyId,
   transactionsEpochs,
   transactionsExpiry,
+  transactionsLastEpoch,
   transactionsListFilters,
   transactionsLostLeader,
   transactionsOffsetsOfTwoProducers,
@@ -1608,11 +1801,14 @@ export const cases: readonly CaseDefinition[] = [
   validationMaxTimestamp,
   validationRecordErrors,
   validationSequenceMissing,
+  validationSizeWhenStored,
   validationTimestampBounds,
   validationTimestampZero,
   validationTopicCodec,
   validationUndecompressable,
   validationWrongDeltas,
+  zookeeperMembershipChangedRegistration,
+  zookeeperMembershipChangesWhileAway,
   zookeeperMembershipJoiningBroker,
   zookeeperMembershipMalformedRegistration,
   zookeeperMembershipOlderRegistrations,

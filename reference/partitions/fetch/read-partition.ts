@@ -2,7 +2,7 @@
  * One partition of a Fetch: the checks in Kafka's order, then the bytes.
  *
  * Shape   a function from target and limits to a result; the bytes are a region of a segment file and are
- *         never held here.
+ *         never held here. For an offset in the remote tier they are given by the caller.
  * Units   offsets count records; limits are bytes.
  * Errors  error codes as values; a partition in error shows −1 for every offset.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#readFromLog,
@@ -10,7 +10,7 @@
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { leaderEpoch, type Offset, offset, ZERO_UUID } from '../../core/base/ids.ts';
-import type { FileRegion } from '../../core/ports/network.ts';
+import type { OutgoingPart } from '../../core/ports/network.ts';
 import { isLogError } from '../../storage/log/log-results.ts';
 import type { AbortedTransaction } from '../../storage/markers/aborted-transaction.ts';
 import { Partition } from '../replication/partition.ts';
@@ -22,6 +22,7 @@ import {
   isFollower,
   mayReadFollower,
 } from './fetch-params.ts';
+import { behindGap, type RemoteAnswer, remoteFields } from './remote-answer.ts';
 
 export interface DivergingEpoch {
   readonly epoch: number;
@@ -35,12 +36,19 @@ export interface PartitionResult {
   readonly highWatermark: number;
   readonly lastStableOffset: number;
   readonly logStartOffset: number;
-  readonly records: FileRegion | undefined;
+  readonly records: OutgoingPart | undefined;
   /** For read_committed: the aborted transactions with records in `records`. */
   readonly aborted: readonly AbortedTransaction[];
   readonly diverging: DivergingEpoch | undefined;
   /** Where the consumer should read instead. */
   readonly preferredReplica?: number | undefined;
+  /** The offset is only in the remote tier, and its records have not been read. */
+  readonly isRemote?: boolean;
+}
+
+/** Lets go of the segment that a result holds. */
+export function releaseRecords({ records }: PartitionResult): void {
+  if (!(records instanceof Uint8Array)) records?.release();
 }
 
 type Writable<T> = { -readonly [Field in keyof T]: T[Field] };
@@ -87,6 +95,7 @@ export function readPartition(
   target: FetchTarget,
   params: FetchParams,
   limits: Limits,
+  remote?: RemoteAnswer,
 ): PartitionResult {
   const partition = servingPartition(replicas, target, params);
   if (!(partition instanceof Partition)) return partition;
@@ -110,19 +119,27 @@ export function readPartition(
     result.preferredReplica = partition.closestReplica(clientRack, target.fetchOffset);
   if (result.preferredReplica !== undefined) return result;
   const upperBoundOffset = boundOf(partition, params); // FET-003, FET-036
-  const { fetchOffset } = target;
+  const fetchOffset = behindGap(partition, target.fetchOffset, remote);
   if (fetchOffset < 0) return failed(target, errorCodes.OFFSET_OUT_OF_RANGE); // FET-001
   if (fetchOffset === upperBoundOffset && fetchOffset >= result.logStartOffset) return result; // The client has everything.
   const maxBytes = Math.min(target.maxBytes, limits.bytesLeft);
   if (maxBytes < 0 && fetchOffset >= result.logStartOffset && fetchOffset < upperBoundOffset) {
     return failed(target, errorCodes.UNKNOWN_SERVER_ERROR); // FET-032: only where there are records.
   }
-  const read = partition.log.read(offset(fetchOffset), {
+  const readLimits = {
     maxBytes: Math.max(0, maxBytes),
     minOneBatch: limits.minOneBatch, // FET-004
     upperBoundOffset,
-  });
-  if (isLogError(read)) return failed(target, shownTo(params.version, read.error));
+  };
+  const read = partition.log.read(offset(fetchOffset), readLimits);
+  if (isLogError(read)) {
+    if (read.error !== errorCodes.OFFSET_MOVED_TO_TIERED_STORAGE)
+      return failed(target, shownTo(params.version, read.error));
+    if (isFollower(params)) return { ...result, errorCode: read.error, lastStableOffset: -1 }; // TIR-041
+    const fields = fetchOffset < upperBoundOffset ? remoteFields(partition, remote, readLimits) : {};
+    if (typeof fields === 'number') return failed(target, shownTo(params.version, fields));
+    return { ...result, ...fields }; // TIR-021
+  }
   if (read.firstBatchIncomplete) {
     read.region?.release(); // FET-006: part of a first batch is no batch; the client comes back.
     return result;

@@ -43,6 +43,11 @@ export class LeaderEpochCache {
     return this.#entries[0];
   }
 
+  /** The epoch in which the record at this offset was appended; `undefined` below the first entry. */
+  epochAt(at: number): LeaderEpoch | undefined {
+    return this.#entries.findLast((entry) => entry.startOffset <= at)?.epoch;
+  }
+
   /** An epoch begins. What contradicts it, a later epoch or a later start, was never committed and goes. */
   assign(epoch: LeaderEpoch, startOffset: Offset): boolean {
     assert(epoch >= 0 && startOffset >= 0, 'an epoch that begins has a number and an offset');
@@ -144,6 +149,13 @@ export class LeaderEpochStore {
     const { latest } = this.cache;
     if (latest !== undefined && epoch < latest.epoch) return;
     if (this.cache.assign(epoch, start)) this.changed(); // LEC-001
+  }
+
+  /** Puts entries before the first one; the last of them may be the same epoch with an earlier start. */
+  prepend(earlier: readonly EpochEntry[]): undefined {
+    if (earlier.length === 0) return;
+    for (const { epoch, startOffset } of [...earlier, ...this.cache.entries]) this.cache.assign(epoch, startOffset);
+    this.changed();
   }
 
   /** The log ends earlier than before: epochs that began behind its end are not part of it. */

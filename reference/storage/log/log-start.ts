@@ -12,16 +12,18 @@ import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
 import { assert } from '../../core/base/assert.ts';
 import type { Offset } from '../../core/base/ids.ts';
+import type { LogConfig } from '../../core/config/topic-config.ts';
 import { expiredSegments } from '../retention/retention.ts';
+import { applyLocalRetention } from './local-start.ts';
 import { type LogError, logError } from './log-results.ts';
-import type { LogState } from './log-state.ts';
+import { type LogState, localStartOf, NOTHING_COPIED } from './log-state.ts';
 import { flushAll, roll } from './roll.ts';
 import { removeSnapshots, retire } from './segment-replacement.ts';
 
 /**
  * The log begins at `to` from now on, unless it begins later already. Producers keep their state. The
  * checkpoint of log starts says so at its next interval, or at a clean stop.
- * @requirement DRC-001 DRC-006
+ * @requirement DRC-001 DRC-006 TIR-014
  */
 export function raiseLogStart(state: LogState, to: Offset): LogError | undefined {
   if (to > state.highWatermark) {
@@ -35,12 +37,23 @@ export function raiseLogStart(state: LogState, to: Offset): LogError | undefined
   return undefined;
 }
 
+/** With tiered storage turned on or off, the log begins at its first local record. @requirement TIR-018 */
+export function switchTiers(state: LogState, next: LogConfig): void {
+  if (state.config.tiered === next.tiered) return;
+  const { segments, logStartOffset } = state;
+  raiseLogStart(state, localStartOf({ config: next.tiered ? next : state.config, segments, logStartOffset }));
+  state.highestCopiedOffset = NOTHING_COPIED;
+}
+
 /**
  * Deletes what has outlived retention; the answer is how many segments that were.
  * @requirement RET-001 LOG-010
  */
 export function applyRetention(state: LogState, now: Now): number {
   const { config, segments } = state;
+  // TIR-017: without copying, local segments expire like those of any log, but not before the remote ones.
+  const hasRemoteOnly = localStartOf(state) > state.logStartOffset;
+  if (config.tiered && (!config.remoteCopyDisabled || hasRemoteOnly)) return applyLocalRetention(state, now);
   const limits = {
     byAge: config.delete,
     retentionMs: config.retentionMs,
@@ -55,6 +68,7 @@ export function applyRetention(state: LogState, now: Now): number {
   }
   const refused = raiseLogStart(state, segments[count]!.baseOffset);
   assert(refused === undefined, 'retention ends at the high watermark');
+  if (config.tiered) state.epochs.write(); // After a crash only they tell that these offsets are not remote.
   const expired = segments.splice(0, count);
   retire(state, expired, now);
   removeSnapshots(state, expired);

@@ -7,6 +7,7 @@
 import type { ReleaseName } from '../../../../spec/protocol/api-keys.ts';
 import { type BrokerConfig, parseBrokerConfig } from '../../../core/config/broker-config.ts';
 import { isConfigError } from '../../../core/config/config-value.ts';
+import { withoutCredentials } from '../remote/remote-settings.ts';
 import { StartRefused, sentence } from './start-refused.ts';
 
 /** Settings that have an option of their own here. */
@@ -25,7 +26,7 @@ export function parseConfig(texts: Readonly<Record<string, string>>, release?: R
     if (own !== undefined)
       throw new StartRefused('config', `${name} is not a setting here: ${own} has an option of its own`);
   }
-  const config = parseBrokerConfig(texts, release, warnOnce);
+  const config = parseBrokerConfig(withoutCredentials(texts), release, warnOnce);
   if (isConfigError(config)) throw new StartRefused('config', sentence(config.message));
   return config;
 }
@@ -47,12 +48,20 @@ export function parseClusterConfig(
 
 /** The nodes of a cluster have the same settings, and say the same about them. */
 const written = new Set<string>();
+/** A remote tier that is down causes a new warning for each attempt. */
+const MOST_LINES = 100;
+let writtenInMinute = 0;
 
-/** Writes a line to standard error, unless this process has written it before. */
+/** Writes a line to standard error, unless this process has written it, or very many others, in this minute. */
 export function reportOnce(line: string): void {
-  if (written.has(line)) return;
+  const minute = Math.floor(performance.now() / 60_000);
+  if (minute !== writtenInMinute) written.clear();
+  writtenInMinute = minute;
+  if (written.has(line) || written.size === MOST_LINES) return;
   written.add(line);
   process.stderr.write(`${line}\n`);
+  if (written.size === MOST_LINES)
+    process.stderr.write('Warning: Further warnings of this minute are left out.\n');
 }
 
 /** Text of users stands in a warning: control characters are left out. */
