@@ -13,9 +13,8 @@ const groups = {
     'retention',
     'log',
     'directories',
-        'compaction',
+    'compaction',
     'tiered',
-
   ],
   security: ['authentication', 'authorization', 'quotas'],
   network: ['requests', 'channels'],
@@ -33,7 +32,7 @@ const groups = {
   ],
   partitions: [
     'isr',
-        'replication',
+    'replication',
     'remote-metadata',
     'tiered',
     'produce',

@@ -113,7 +113,14 @@ async function tieredCampaign(firstSeed: number, histories: number): Promise<voi
 
 async function main(): Promise<void> {
   const text = { type: 'string' } as const;
-  const options = { histories: text, seed: text, length: text, 'fault-length': text, workers: text, tiered: text } as const;
+  const options = {
+    histories: text,
+    seed: text,
+    length: text,
+    'fault-length': text,
+    workers: text,
+    tiered: text,
+  } as const;
   const { values } = flagsOf(usage, { options: { ...options, write: { type: 'boolean' } } });
   const number = (flag: keyof typeof options, unlessTold: string, least = 0): number =>
     wholeNumber(usage, flag, values[flag] ?? unlessTold, least);

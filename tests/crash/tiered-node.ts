@@ -87,7 +87,8 @@ export class TieredNode {
 
   offset(which: keyof typeof TIMESTAMPS): number {
     const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, timestamp: TIMESTAMPS[which] }] }];
-    const found = ask(this.cluster, NODE, 'ListOffsets', 9, { replicaId: -1, topics })?.topics[0]?.partitions[0];
+    const found = ask(this.cluster, NODE, 'ListOffsets', 9, { replicaId: -1, topics })?.topics[0]
+      ?.partitions[0];
     this.#expectSuccess('ListOffsets', found?.errorCode);
     return Number(found!.offset);
   }
@@ -97,7 +98,9 @@ export class TieredNode {
     const texts: string[] = [];
     for (const end = this.offset('end'); from + texts.length < end; ) {
       const fetchOffset = from + texts.length;
-      const topics = [{ topic: TOPIC, partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 10_000 }] }];
+      const topics = [
+        { topic: TOPIC, partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 10_000 }] },
+      ];
       const answer = ask(this.cluster, NODE, 'Fetch', 12, { maxBytes: 10_000, sessionEpoch: -1, topics });
       const { errorCode, records } = answer?.responses[0]?.partitions[0] ?? {};
       this.#expectSuccess(`Fetch at ${fetchOffset}`, errorCode);
@@ -111,6 +114,7 @@ export class TieredNode {
   }
 
   #expectSuccess(what: string, errorCode: number | undefined): void {
-    if (errorCode !== 0) throw new BrokenPromise(`${what} gives ${errorCode ?? this.cluster.alive(NODE).exit}`);
+    if (errorCode !== 0)
+      throw new BrokenPromise(`${what} gives ${errorCode ?? this.cluster.alive(NODE).exit}`);
   }
 }

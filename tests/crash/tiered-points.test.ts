@@ -4,6 +4,10 @@ import { tryTieredHistory } from './tiered-points.ts';
 
 const SEED = Number(process.env.KTCK_SEED ?? 1);
 
-test.each([SEED, SEED + 1])('power failures while segments move to the remote tier, seed %i', { timeout: 120_000 }, (seed) => {
-  expect(tryTieredHistory(seed, 13)).toBeGreaterThan(5);
-});
+test.each([SEED, SEED + 1])(
+  'power failures while segments move to the remote tier, seed %i',
+  { timeout: 120_000 },
+  (seed) => {
+    expect(tryTieredHistory(seed, 13)).toBeGreaterThan(5);
+  },
+);

@@ -81,18 +81,23 @@ function checkRecovery(seed: number, { remains, texts, durableEnd, deletableEnd 
   const node = new TieredNode(seed, remains);
   node.rest();
   const [start, end] = [node.offset('start'), node.offset('end')];
-  if (start > deletableEnd) throw new BrokenPromise(`the log starts at ${start}, and not at most at ${deletableEnd}`);
-  if (end < durableEnd) throw new BrokenPromise(`the log ends at ${end}, and records up to ${durableEnd} were durable`);
+  if (start > deletableEnd)
+    throw new BrokenPromise(`the log starts at ${start}, and not at most at ${deletableEnd}`);
+  if (end < durableEnd)
+    throw new BrokenPromise(`the log ends at ${end}, and records up to ${durableEnd} were durable`);
   const from = Math.min(deletableEnd, end);
   expectRecords(node.read(from), texts.slice(from, end), from);
   const later = ['a', 'b', 'c', 'd'];
   for (const text of later) node.write(text);
   node.rest();
-  if (node.offset('localStart') <= end) throw new BrokenPromise('the broker copies or deletes no segment any more');
+  if (node.offset('localStart') <= end)
+    throw new BrokenPromise('the broker copies or deletes no segment any more');
   expectRecords(node.read(from), [...texts.slice(from, end), ...later], from);
 }
 
 function expectRecords(found: readonly string[], expected: readonly string[], from: number): void {
   if (found.join() !== expected.join())
-    throw new BrokenPromise(`from offset ${from} the log has ${found.join(', ')}, and not ${expected.join(', ')}`);
+    throw new BrokenPromise(
+      `from offset ${from} the log has ${found.join(', ')}, and not ${expected.join(', ')}`,
+    );
 }

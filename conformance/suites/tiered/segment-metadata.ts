@@ -59,9 +59,7 @@ export async function segmentsInMetadata(
   const topicId = await client.topicId(topic);
   const batches = await client.fetchAll(metadataTopic, metadataPartitionOf(topicId, partition, length));
   const segments = new Map<unknown, Segment>();
-  for (const record of batches.flatMap(({ records }) =>
-    records.flatMap(({ value }) => decoded(value)),
-  )) {
+  for (const record of batches.flatMap(({ records }) => records.flatMap(({ value }) => decoded(value)))) {
     const { id, topicIdPartition } = record.remoteLogSegmentId as Tree;
     const owner = topicIdPartition as Tree;
     if (owner.name !== topic || owner.id !== topicId || owner.partition !== partition) continue;

@@ -20,7 +20,12 @@ const METADATA_SETTINGS = {
   minIsr: { name: 'topic.min.isr', type: 'short', default: '2', valid: '[1,...]' },
   retentionMs: { name: 'topic.retention.ms', type: 'long', default: '-1', valid: '[-1,...]' },
   consumeWaitMs: { name: 'consume.wait.ms', type: 'long', default: '120000', valid: '[0,...]' },
-  retryIntervalMs: { name: 'initialization.retry.interval.ms', type: 'long', default: '100', valid: '[0,...]' },
+  retryIntervalMs: {
+    name: 'initialization.retry.interval.ms',
+    type: 'long',
+    default: '100',
+    valid: '[0,...]',
+  },
 } as const;
 
 type MetadataSetting = keyof typeof METADATA_SETTINGS;
@@ -40,7 +45,11 @@ const metadataPrefix = (config: BrokerConfig): string =>
 
 function definitionOf(key: MetadataSetting, config: BrokerConfig): ConfigDefinition {
   const setting = METADATA_SETTINGS[key];
-  return { ...setting, name: `${metadataPrefix(config)}remote.log.metadata.${setting.name}`, importance: 'low' };
+  return {
+    ...setting,
+    name: `${metadataPrefix(config)}remote.log.metadata.${setting.name}`,
+    importance: 'low',
+  };
 }
 
 function parsed(key: MetadataSetting, config: BrokerConfig): ReturnType<typeof parseConfigValue> {
@@ -67,7 +76,9 @@ export const isPlugInSetting = (name: string, config: BrokerConfig): boolean =>
 export function isUnusedPlugInSetting(name: string, config: BrokerConfig): boolean {
   if (!isPlugInSetting(name, config)) return false;
   if (!hasRemoteTier(config) || config.layers.own.has(name) || config.layers.cluster.has(name)) return true;
-  return name.startsWith(metadataPrefix(config)) && !KEYS.some((key) => definitionOf(key, config).name === name);
+  return (
+    name.startsWith(metadataPrefix(config)) && !KEYS.some((key) => definitionOf(key, config).name === name)
+  );
 }
 
 /** Why the broker must not start with these settings, or `undefined`. */

@@ -57,7 +57,11 @@ interface Tiering {
 }
 
 /** Why a topic cannot go over to these values, or `undefined`. */
-export function disablingFault(wasTiered: boolean, next: Tiering, isZooKeeperMode: boolean): string | undefined {
+export function disablingFault(
+  wasTiered: boolean,
+  next: Tiering,
+  isZooKeeperMode: boolean,
+): string | undefined {
   const isTurnedOff = wasTiered && !next.tiered;
   if (isZooKeeperMode && (isTurnedOff || next.remoteCopyDisabled || next.remoteDeleteOnDisable))
     return 'In ZooKeeper mode tiered storage cannot be turned off for a topic, and remote.log.copy.disable and remote.log.delete.on.disable cannot be set.';

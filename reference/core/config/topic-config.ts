@@ -253,7 +253,8 @@ function toLogConfig(values: ReadonlyMap<string, ConfigValue>, broker: BrokerCon
     number(name) === Number.POSITIVE_INFINITY && !Number.isNaN(differenceMs) ? differenceMs : number(name);
   const policies = values.get('cleanup.policy') as readonly string[];
   const internalSegmentBytes = values.get('internal.segment.bytes') ?? null;
-  const local = (name: string): number => (number(`local.${name}`) === AS_TOTAL_RETENTION ? number(name) : number(`local.${name}`));
+  const local = (name: string): number =>
+    number(`local.${name}`) === AS_TOTAL_RETENTION ? number(name) : number(`local.${name}`);
   return {
     segmentBytes: internalSegmentBytes === null ? number('segment.bytes') : Number(internalSegmentBytes),
     segmentMs: number('segment.ms'),
@@ -269,7 +270,8 @@ function toLogConfig(values: ReadonlyMap<string, ConfigValue>, broker: BrokerCon
     delete: policies.includes('delete'),
     retentionMs: number('retention.ms'),
     retentionBytes: number('retention.bytes'),
-    tiered: hasRemoteTier(broker) && values.get('remote.storage.enable') === true && !policies.includes('compact'),
+    tiered:
+      hasRemoteTier(broker) && values.get('remote.storage.enable') === true && !policies.includes('compact'),
     localRetentionMs: local('retention.ms'),
     localRetentionBytes: local('retention.bytes'),
     remoteCopyDisabled: values.get('remote.log.copy.disable') === true,

@@ -62,8 +62,8 @@ export const isWithoutEffect = (name: string): boolean =>
 
 /** One warning for all of these names that Kafka or its plug-ins define and this broker does not use. */
 export function warnOfUnserved(names: Iterable<string>, config: BrokerConfig): void {
-  const unserved = [...names].filter(
-    (name) => (config.definition(name) === undefined ? isUnusedPlugInSetting(name, config) : isWithoutEffect(name)),
+  const unserved = [...names].filter((name) =>
+    config.definition(name) === undefined ? isUnusedPlugInSetting(name, config) : isWithoutEffect(name),
   );
   if (unserved.length > 0)
     config.layers.warn?.(`Settings without effect in the reference: ${unserved.sort().join(', ')}`);

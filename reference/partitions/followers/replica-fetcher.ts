@@ -266,7 +266,8 @@ export class ReplicaFetcher {
       if (!this.#isCurrent(followed)) continue;
       const { partition } = followed;
       if (effect !== 'progress' && effect !== 'nothing-new') this.#session.doubt(partition.key);
-      if (effect === 'retry') followed.readyAt = retryAt; // REP-021
+      if (effect === 'retry')
+        followed.readyAt = retryAt; // REP-021
       else if (effect === 'stopped') this.forget(partition.key);
       else if (effect === 'truncated') truncated.push(partition.log);
       else if (effect === 'progress') {

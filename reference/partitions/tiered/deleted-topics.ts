@@ -61,7 +61,8 @@ export class DeletedTopics {
       if ([...segments.all()].some(({ brokerId }) => brokerId === nodeId)) this.add(partition, false);
     }
     for (const deletion of this.#deletions.values())
-      if (!deletion.isRunning && (deletion.wasLeader || this.#isStalled(deletion, now))) this.#begin(deletion);
+      if (!deletion.isRunning && (deletion.wasLeader || this.#isStalled(deletion, now)))
+        this.#begin(deletion);
   }
 
   #isStalled(deletion: Deletion, now: Now): boolean {

@@ -54,7 +54,10 @@ export class RemoteLogManager implements Actor {
     this.#tools = { replicas, metadata, writer, pools, copyQuota, revisit, warn };
     const isUnknownTopic = (topicId: string): boolean => !isZooKeeperMode && replicas.lacksTopic(topicId);
     this.#deleted = new DeletedTopics({ nodeId, metadata, writer, pool: pools.delete, isUnknownTopic });
-    replicas.watch({ changed: revisit, topicDeleted: (log, wasLeader) => this.#topicDeleted(log, wasLeader) });
+    replicas.watch({
+      changed: revisit,
+      topicDeleted: (log, wasLeader) => this.#topicDeleted(log, wasLeader),
+    });
     metadata.onChange(({ partition: { topic, partition } }) => {
       const found = replicas.find(topic, partition);
       if (found instanceof Partition) revisit(found);
@@ -117,6 +120,8 @@ export class RemoteLogManager implements Actor {
   /** Until release 4 a pool has the common size unless it has its own. */
   #poolSize(name: string): number {
     const config = this.#options.config();
-    return config.number(name) > 0 ? config.number(name) : config.number('remote.log.manager.thread.pool.size');
+    return config.number(name) > 0
+      ? config.number(name)
+      : config.number('remote.log.manager.thread.pool.size');
   }
 }

@@ -53,7 +53,8 @@ export class TieredReplica {
 
   /** Work that has failed is tried again. @requirement TIR-009 */
   resume(): void {
-    for (const work of ['copy', 'delete'] as const) if (this.#jobs[work] === 'paused') this.#jobs[work] = 'idle';
+    for (const work of ['copy', 'delete'] as const)
+      if (this.#jobs[work] === 'paused') this.#jobs[work] = 'idle';
   }
 
   visit(now: Now): void {
@@ -104,7 +105,9 @@ export class TieredReplica {
   *#run(work: Work, job: Steps<Failure>): Steps {
     const failure = yield* job;
     if (failure !== undefined && !this.#isFailing[work])
-      this.#tools.warn(`Cannot ${work} a remote segment of ${this.#partition.key}, and will try again: ${failure}`);
+      this.#tools.warn(
+        `Cannot ${work} a remote segment of ${this.#partition.key}, and will try again: ${failure}`,
+      );
     this.#isFailing[work] = failure !== undefined;
     this.#jobs[work] = failure === undefined ? 'idle' : 'paused';
     this.#tools.revisit(this.#partition);

@@ -119,7 +119,11 @@ export function writeSnapshot(
 }
 
 /** Makes the snapshot durable with these bytes; a file that has them already is not written again. */
-export function writeSnapshotFile({ disk, directory }: SnapshotDirectory, at: Offset, bytes: Uint8Array): void {
+export function writeSnapshotFile(
+  { disk, directory }: SnapshotDirectory,
+  at: Offset,
+  bytes: Uint8Array,
+): void {
   const path = `${directory}/${snapshotName(at)}`;
   const found = disk.exists(path) ? readWholeFile(disk, path) : undefined;
   const isSame = found?.length === bytes.length && found.every((byte, index) => byte === bytes[index]);
@@ -137,7 +141,11 @@ export function writeSnapshotFile({ disk, directory }: SnapshotDirectory, at: Of
 }
 
 /** The snapshot at the base offset of a segment. If its file is missing or damaged, a replay makes the bytes. */
-export function snapshotAt(logDir: SnapshotDirectory, segments: readonly LogSegment[], at: Offset): Uint8Array {
+export function snapshotAt(
+  logDir: SnapshotDirectory,
+  segments: readonly LogSegment[],
+  at: Offset,
+): Uint8Array {
   const { disk, directory, digest } = logDir;
   const path = `${directory}/${snapshotName(at)}`;
   const stored = disk.exists(path) ? readWholeFile(disk, path) : undefined;

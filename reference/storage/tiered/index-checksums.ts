@@ -30,7 +30,10 @@ export function encodeChecksums(
 }
 
 /** The CRC-32C of one object, or `undefined` if the custom metadata has none. */
-export function checksumOf(customMetadata: Uint8Array | null | undefined, kind: IndexKind): number | undefined {
+export function checksumOf(
+  customMetadata: Uint8Array | null | undefined,
+  kind: IndexKind,
+): number | undefined {
   if (customMetadata?.length !== SIZE_BYTES || readInt32(customMetadata, 0) !== MAGIC) return undefined;
   return readInt32(customMetadata, positionOf(kind)) >>> 0;
 }

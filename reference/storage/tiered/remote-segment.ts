@@ -53,9 +53,7 @@ export interface RemoteSegment extends RemoteSegmentId {
 }
 
 /** One record of `__remote_log_metadata`: a new segment, or a later state of a segment. */
-export type SegmentEvent =
-  | (RemoteSegment & { readonly state: 'copy-started' })
-  | SegmentUpdate;
+export type SegmentEvent = (RemoteSegment & { readonly state: 'copy-started' }) | SegmentUpdate;
 
 export interface SegmentUpdate extends RemoteSegmentId, Pick<RemoteSegment, 'customMetadata'> {
   readonly state: Exclude<SegmentState, 'copy-started'>;

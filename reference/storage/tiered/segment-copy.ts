@@ -52,7 +52,10 @@ export function nextToCopy(log: PartitionLog): ClosedSegment | undefined {
 }
 
 /** @requirement TIR-050 */
-export function readSegmentCopy(log: PartitionLog, { segment, endOffset }: ClosedSegment): SegmentCopy | LogError {
+export function readSegmentCopy(
+  log: PartitionLog,
+  { segment, endOffset }: ClosedSegment,
+): SegmentCopy | LogError {
   const snapshot = log.producerSnapshotAt(endOffset);
   if (isLogError(snapshot)) return snapshot;
   const { disk } = log.logDir;
