@@ -12,7 +12,8 @@ import { between, listOf } from '../../conformance/properties/scenarios/fields.t
 import { hasFaults, kindsOf, scenarioOf, stepKind } from '../../conformance/properties/scenarios/model.ts';
 import { drawnCase, savedCase } from '../../conformance/properties/scenarios/model-case.ts';
 import { models, scenarioSchema } from '../../conformance/properties/scenarios/models.ts';
-import { allProfiles, simRun } from '../support/sim-run.ts';
+import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
+import { allProfiles, lineOf, simRun } from '../support/sim-run.ts';
 
 const isScenario = new Ajv2020().compile(scenarioSchema());
 
@@ -114,4 +115,16 @@ test.each([
 ])('the steps "%s" give %s, and no verdict for what they do not check', async (kinds, verdict, checks) => {
   const steps = kinds.split(' ').map((kind) => ({ do: kind }));
   expect(await played(savedCase('own/x', checking, steps))).toMatchObject({ verdict, checks });
+});
+
+test('the consumers of one group give no verdict where each wait is long', async () => {
+  const model = models.find(({ name }) => name === 'one-group');
+  const cases = [firstOfEachAxis(drawnCase(model), allProfiles.release)];
+  const near = await openSimulated(allProfiles);
+  const call = (name, args) =>
+    near.call(name, name === 'wire.receive' ? { ...args, timeoutMs: args.timeoutMs + 4_000 } : args);
+  const { results } = await simRun({ ...near, call }, cases);
+  expect(results.map(lineOf)).toEqual([
+    expect.stringContaining('untestable: a round of the consumers takes'),
+  ]);
 });

@@ -56,7 +56,20 @@ class GroupHistory {
     const history = new GroupHistory(stage, group, topic);
     for (let i = 0; i < size; i++)
       history.#consumers.push({ member: await group.member(times), phase: 'new', hangsUntil: 0 });
+    await history.#requireQuickRounds();
     return history;
+  }
+
+  /** Each wait is longer on a distant or slow subject. If one round outlasts the rebalance timeout, the consumers remove each other without end. */
+  async #requireQuickRounds(): Promise<void> {
+    const { client, untestable } = this.#stage;
+    const before = await client.now();
+    await this.#consumers[0]!.member.poll(patienceMs);
+    const roundMs = Math.round(size * ((await client.now()).monotonicMs - before.monotonicMs));
+    if (roundMs > times.rebalanceTimeoutMs / 2)
+      untestable(
+        `a round of the consumers takes ${roundMs} ms with the round trips and --timeout-scale of this run, too long for their timeouts`,
+      );
   }
 
   /** Moves all consumers in turn, until they are stable in the newest generation. */
