@@ -15,6 +15,25 @@ export default defineCase({
   async run(context) {
     const { client, expect, topicName } = context;
     const group = await findGroup(context);
+    const [topic, groupId] = [topicName(), (await findGroup(context, 'without-members')).id];
+    const partitions = tooManyBytes / metadataBytes;
+    await client.createTopic(topic, { partitions });
+    const metadata = 'm'.repeat(metadataBytes);
+    const offsets = Array.from({ length: partitions }, (_, partition) => ({
+      topic,
+      partition,
+      offset: 7n,
+      metadata,
+    }));
+    for (const code of await commit(client, groupId, offsets))
+      expect('GOF-020', code, 'error code of a partition').notEquals(0);
+    expect('GOF-020', (await fetchOffset(client, groupId, topic)).committedOffset, 'offset').equals(-1n);
+    expect(
+      'GOF-020',
+      await commit(client, groupId, offsets.slice(0, 2)),
+      'error codes of fewer offsets',
+    ).equals([0, 0]);
+
     const [leader, follower] = [await group.member(), await group.member({ instanceId: 'static' })];
     await group.gather([leader, follower]);
     await leader.sendSync({ [follower.id]: new Uint8Array(tooManyBytes) });
@@ -36,24 +55,5 @@ export default defineCase({
     expect('GRP-036', await follower.heartbeat(), 'error code of Heartbeat of the static member').isError(
       'NONE',
     );
-
-    const [topic, groupId] = [topicName(), topicName('without-members')];
-    const partitions = tooManyBytes / metadataBytes;
-    await client.createTopic(topic, { partitions });
-    const metadata = 'm'.repeat(metadataBytes);
-    const offsets = Array.from({ length: partitions }, (_, partition) => ({
-      topic,
-      partition,
-      offset: 7n,
-      metadata,
-    }));
-    for (const code of await commit(client, groupId, offsets))
-      expect('GOF-020', code, 'error code of a partition').notEquals(0);
-    expect('GOF-020', (await fetchOffset(client, groupId, topic)).committedOffset, 'offset').equals(-1n);
-    expect(
-      'GOF-020',
-      await commit(client, groupId, offsets.slice(0, 2)),
-      'error codes of fewer offsets',
-    ).equals([0, 0]);
   },
 });
