@@ -28,7 +28,8 @@ export default defineCase({
         await table.send([...lasting, ...rowsOf(30, 3 + at, `${kill}.${at}`)].map(grown));
       }
       await table.close();
-      await client.sleep(500 + random(3_000));
+      // The cleaner first reads the keys, and writes only then. A longer log takes it longer.
+      await client.sleep(1_000 * kill + 500 + random(1_000));
       await cluster.restart(await client.leaderOf(table.topic), 'kill');
       await untilServed(client, table.topic);
       const batches = await table.read();
