@@ -41,7 +41,8 @@ export const imageMutants: readonly Mutant[] = [
     requirement: 'RCV-009',
     file: 'reference/storage/log/recover-segment.ts',
     from: 'baseOffset >= next &&',
-    to: '',
+    // A batch gets the offset that the name of its file implies.
+    to: '(segment.file.write(position, [new Uint8Array(BigInt64Array.of(BigInt(next)).buffer).reverse()]), true) &&',
     killedBy: 'log/images-renamed-segment',
   },
   {
