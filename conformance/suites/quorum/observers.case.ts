@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { parseBatches } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { onlyRow, rowsOf } from '../guarantees/brokers.ts';
 import { ControllerConnection, metadataTopic, untilLed } from '../support/controllers.ts';
@@ -42,14 +43,20 @@ export default defineCase({
       refusal('another topic', {}, { topicId: uuidOf('another topic') }),
     ]);
 
+    // The log of a replica ends between two batches. For an offset inside a batch Apache Kafka notes the base offset.
+    const { partition } = await observer.fetch({ ...position, fetchOffset: highWatermark - 1n });
+    const [lastBatch] = parseBatches((partition.records ?? new Uint8Array(0)) as Uint8Array, {
+      tolerant: true,
+    });
+    const fetchOffset = lastBatch?.baseOffset ?? context.untestable('the leader sent no batch of its log');
     const beganMs = await wallClock(client);
-    await observer.fetch({ ...position, fetchOffset: highWatermark - 1n });
+    await observer.fetch({ ...position, fetchOffset });
     const behind = await row();
     expect(
       'QUO-075',
       [behind.logEndOffset, behind.lastCaughtUpTimestamp],
       'log end offset and time caught up of an observer that is behind',
-    ).equals([highWatermark - 1n, -1n]);
+    ).equals([fetchOffset, -1n]);
     expect('QUO-075', behind.lastFetchTimestamp, 'time of its last Fetch').atLeast(beganMs);
 
     const { currentVoters } = await describe();
