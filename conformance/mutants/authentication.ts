@@ -422,4 +422,12 @@ export const authenticationMutants: readonly Mutant[] = [
     mode: 'zk',
     release: '3.9.2',
   },
+  {
+    id: 'AUN-043-a',
+    requirement: 'AUN-043',
+    file: 'reference/network/requests/authentication/sasl-session.ts',
+    from: 'this.#hasVersions = request.body !== undefined;',
+    to: 'this.#hasVersions = request.body === undefined;',
+    killedBy: 'authentication/before-login',
+  },
 ];

@@ -466,4 +466,12 @@ export const configMutants: readonly Mutant[] = [
     to: 'queuedBytes < 0',
     killedBy: 'config/file-limits',
   },
+  {
+    id: 'CFG-044-a',
+    requirement: 'CFG-044',
+    file: 'reference/node/apis/list-config-resources.ts',
+    from: 'if (type === BROKER || type === BROKER_LOGGER) return',
+    to: 'if (type >= BROKER) return',
+    killedBy: 'config/listed-groups',
+  },
 ];

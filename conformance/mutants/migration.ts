@@ -182,6 +182,30 @@ const onTheWay: readonly Omit<Mutant, 'mode' | 'release'>[] = [
     to: '',
     killedBy: 'migration/both-stores',
   },
+  {
+    id: 'MIG-023-a',
+    requirement: 'MIG-023',
+    file: 'reference/cluster/migration/migration-driver.ts',
+    from: 'if (brokers.length === 0 || !isReady)',
+    to: 'if (brokers.length !== 1 || !isReady)',
+    killedBy: 'migration/deleted-while-fenced',
+  },
+  {
+    id: 'MIG-005-b',
+    requirement: 'MIG-005',
+    file: 'reference/cluster/migration/claim-cluster.ts',
+    from: 'named?.brokerId === controllerId && named.kraftEpoch === quorumEpoch;',
+    to: 'named?.brokerId === controllerId;',
+    killedBy: 'migration/both-stores',
+  },
+  {
+    id: 'MIG-024-a',
+    requirement: 'MIG-024',
+    file: 'reference/storage/directories/meta-properties.ts',
+    from: 'if (nameless !== undefined) return { refused:',
+    to: 'if (nameless !== undefined || found?.version === 0) return { refused:',
+    killedBy: 'migration/kraft-mode',
+  },
 ];
 
 export const migrationMutants: readonly Mutant[] = [

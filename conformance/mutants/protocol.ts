@@ -181,4 +181,12 @@ export const protocolMutants: readonly Mutant[] = [
     to: "if (taken === 'incomplete' || taken.bytes.length < 8) return;",
     killedBy: 'protocol/short-frames',
   },
+  {
+    id: 'WIRE-022-a',
+    requirement: 'WIRE-022',
+    file: 'reference/core/protocol/strings.ts',
+    from: 'isLowSurrogate(text.charCodeAt(i + 1))) i++;',
+    to: 'isLowSurrogate(text.charCodeAt(i - 1))) i++;',
+    killedBy: 'protocol/text-beyond-ascii',
+  },
 ];

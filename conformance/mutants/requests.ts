@@ -105,4 +105,13 @@ export const requestsMutants: readonly Mutant[] = [
     to: 'return 0;',
     killedBy: 'requests/connections-of-a-broker',
   },
+  {
+    id: 'PIPE-007-c',
+    requirement: 'PIPE-007',
+    file: 'reference/network/requests/socket-server.ts',
+    from: `    this.#connections.set(id, connection);
+    this.#touch(connection);`,
+    to: '    this.#connections.set(id, connection);',
+    killedBy: 'requests/idle-connections',
+  },
 ];

@@ -376,4 +376,12 @@ export const transactionMutants: readonly Mutant[] = [
     to: 'epoch >= GREATEST_EPOCH;',
     killedBy: 'transactions/last-epoch',
   },
+  {
+    id: 'TXN-040-a',
+    requirement: 'TXN-040',
+    file: 'reference/coordinators/committed-offsets/commit-rule.ts',
+    from: "generation < 0 && memberId === '' && instanceId === null;",
+    to: "generation < 0 && group.state === 'Empty';",
+    killedBy: 'transactions/offsets',
+  },
 ];

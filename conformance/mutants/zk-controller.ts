@@ -406,6 +406,14 @@ const mutants: readonly Omit<Mutant, 'mode' | 'release'>[] = [
     to: 'return;',
     killedBy: 'zookeeper-membership/changed-registration',
   },
+  {
+    id: 'TOP-052-a',
+    requirement: 'TOP-052',
+    file: 'reference/cluster/zk-controller/topic-commands.ts',
+    from: '!validateOnly && (timeoutMs <= 0 || isMissing(name));',
+    to: '!validateOnly && timeoutMs > 0 && isMissing(name);',
+    killedBy: 'controller/without-waiting',
+  },
 ];
 
 /** All of them run in ZooKeeper mode, which ended with this release line. */

@@ -148,6 +148,7 @@ import configDefaultOfAll from './config/default-of-all.case.ts';
 import configDeletedTopic from './config/deleted-topic.case.ts';
 import configFileLimits from './config/file-limits.case.ts';
 import configGroupLimits from './config/group-limits.case.ts';
+import configListedGroups from './config/listed-groups.case.ts';
 import configListedResources from './config/listed-resources.case.ts';
 import configLists from './config/lists.case.ts';
 import configMalformed from './config/malformed.case.ts';
@@ -249,6 +250,7 @@ import controllerTopicNames from './controller/topic-names.case.ts';
 import controllerUnknownBroker from './controller/unknown-broker.case.ts';
 import controllerValidateOnly from './controller/validate-only.case.ts';
 import controllerWhatWasCreated from './controller/what-was-created.case.ts';
+import controllerWithoutWaiting from './controller/without-waiting.case.ts';
 import directoriesCannotMove from './directories/cannot-move.case.ts';
 import directoriesChangedMoves from './directories/changed-moves.case.ts';
 import directoriesDescribe from './directories/describe.case.ts';
@@ -285,6 +287,7 @@ import electionStoppingReplica from './election/stopping-replica.case.ts';
 import electionUncleanAllowedLater from './election/unclean-allowed-later.case.ts';
 import electionUncleanByRequest from './election/unclean-by-request.case.ts';
 import electionUncleanInCapitals from './election/unclean-in-capitals.case.ts';
+import fetchSessionsAfterARestart from './fetch-sessions/after-a-restart.case.ts';
 import fetchSessionsBusyPartitionLast from './fetch-sessions/busy-partition-last.case.ts';
 import fetchSessionsChangesOnly from './fetch-sessions/changes-only.case.ts';
 import fetchSessionsClosedByEpoch from './fetch-sessions/closed-by-epoch.case.ts';
@@ -292,15 +295,19 @@ import fetchSessionsContinuedWhileWaiting from './fetch-sessions/continued-while
 import fetchSessionsErrorsRepeat from './fetch-sessions/errors-repeat.case.ts';
 import fetchSessionsEverythingForgotten from './fetch-sessions/everything-forgotten.case.ts';
 import fetchSessionsForgotten from './fetch-sessions/forgotten.case.ts';
+import fetchSessionsLeaderMoves from './fetch-sessions/leader-moves.case.ts';
 import fetchSessionsNamesAndIds from './fetch-sessions/names-and-ids.case.ts';
 import fetchSessionsOffsetsMove from './fetch-sessions/offsets-move.case.ts';
 import fetchSessionsOtherConnection from './fetch-sessions/other-connection.case.ts';
+import fetchSessionsRefusalsChangeNothing from './fetch-sessions/refusals-change-nothing.case.ts';
 import fetchSessionsRemembered from './fetch-sessions/remembered.case.ts';
 import fetchSessionsReplaced from './fetch-sessions/replaced.case.ts';
 import fetchSessionsSameReads from './fetch-sessions/same-reads.case.ts';
 import fetchSessionsSlots from './fetch-sessions/slots.case.ts';
 import fetchSessionsTopicCreatedLater from './fetch-sessions/topic-created-later.case.ts';
 import fetchSessionsTopicDeleted from './fetch-sessions/topic-deleted.case.ts';
+import fetchSessionsTwoSessions from './fetch-sessions/two-sessions.case.ts';
+import fetchSessionsWaitsForUnlisted from './fetch-sessions/waits-for-unlisted.case.ts';
 import fetchSessionsWrongEpoch from './fetch-sessions/wrong-epoch.case.ts';
 import fetchAbortedOfUnknownPartition from './fetch/aborted-of-unknown-partition.case.ts';
 import fetchClosestOfSeveral from './fetch/closest-of-several.case.ts';
@@ -655,6 +662,7 @@ import protocolShortFrames from './protocol/short-frames.case.ts';
 import protocolSizeLimit from './protocol/size-limit.case.ts';
 import protocolSlowSender from './protocol/slow-sender.case.ts';
 import protocolSplitAnywhere from './protocol/split-anywhere.case.ts';
+import protocolTextBeyondAscii from './protocol/text-beyond-ascii.case.ts';
 import protocolTrailingBytes from './protocol/trailing-bytes.case.ts';
 import protocolUnknownRequests from './protocol/unknown-requests.case.ts';
 import protocolUnknownTags from './protocol/unknown-tags.case.ts';
@@ -1057,6 +1065,7 @@ export const cases: readonly CaseDefinition[] = [
   configDeletedTopic,
   configFileLimits,
   configGroupLimits,
+  configListedGroups,
   configListedResources,
   configLists,
   configMalformed,
@@ -1158,6 +1167,7 @@ export const cases: readonly CaseDefinition[] = [
   controllerUnknownBroker,
   controllerValidateOnly,
   controllerWhatWasCreated,
+  controllerWithoutWaiting,
   directoriesCannotMove,
   directoriesChangedMoves,
   directoriesDescribe,
@@ -1194,6 +1204,7 @@ export const cases: readonly CaseDefinition[] = [
   electionUncleanAllowedLater,
   electionUncleanByRequest,
   electionUncleanInCapitals,
+  fetchSessionsAfterARestart,
   fetchSessionsBusyPartitionLast,
   fetchSessionsChangesOnly,
   fetchSessionsClosedByEpoch,
@@ -1201,15 +1212,19 @@ export const cases: readonly CaseDefinition[] = [
   fetchSessionsErrorsRepeat,
   fetchSessionsEverythingForgotten,
   fetchSessionsForgotten,
+  fetchSessionsLeaderMoves,
   fetchSessionsNamesAndIds,
   fetchSessionsOffsetsMove,
   fetchSessionsOtherConnection,
+  fetchSessionsRefusalsChangeNothing,
   fetchSessionsRemembered,
   fetchSessionsReplaced,
   fetchSessionsSameReads,
   fetchSessionsSlots,
   fetchSessionsTopicCreatedLater,
   fetchSessionsTopicDeleted,
+  fetchSessionsTwoSessions,
+  fetchSessionsWaitsForUnlisted,
   fetchSessionsWrongEpoch,
   fetchAbortedOfUnknownPartition,
   fetchClosestOfSeveral,
@@ -1564,6 +1579,7 @@ export const cases: readonly CaseDefinition[] = [
   protocolSizeLimit,
   protocolSlowSender,
   protocolSplitAnywhere,
+  protocolTextBeyondAscii,
   protocolTrailingBytes,
   protocolUnknownRequests,
   protocolUnknownTags,

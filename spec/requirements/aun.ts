@@ -507,4 +507,17 @@ export const aun = area('AUN', {
     seenBy: ['wire', 'lifecycle'],
     source: ['kafka@3.9:core/src/main/scala/kafka/zk/migration/ZkConfigMigrationClient.scala', 'KIP-866'],
   }),
+  'AUN-043': must({
+    title: 'ApiVersions is answered once before the login',
+    text: `An Apache broker MUST close a connection that sends a second ApiVersions before its SaslHandshake, unless the first one
+      had a version that the broker does not serve.`,
+    why: 'A client without an account must not be able to keep a connection busy.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/authenticator/SaslServerAuthenticator.java#handleApiVersionsRequest',
+    ],
+  }),
 });

@@ -531,4 +531,15 @@ export const cfg = area('CFG', {
     seenBy: ['lifecycle'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/KafkaConfig.scala#validateValues'],
   }),
+  'CFG-044': must({
+    title: 'A group is listed while it has a configuration',
+    text: `For type 32 an Apache broker MUST list in ListConfigResources each group for which a configuration is set, and no name
+      for which none was set.`,
+    why: 'kafka-configs describes the groups of this list.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['kraft'], since: '4.1' },
+    seenBy: ['wire'],
+    source: ['KIP-1142'],
+  }),
 });

@@ -286,4 +286,26 @@ export const fsn = area('FSN', {
     source: [`${session}#maybeResolveUnknownName`, 'KIP-516'],
     observed: ['4.3.1: as stated'],
   }),
+  'FSN-024': must({
+    title: 'A refused Fetch does not change its session',
+    text: `If a broker continues a session after it has refused a Fetch with error 71 or 106, it MUST read the partitions as if
+      that Fetch had not come.`,
+    why: 'The client takes the refused request for lost, and would get records from offsets that it never asked for.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: since11,
+    seenBy: ['wire'],
+    source: [`${session}#newContext`],
+  }),
+  'FSN-025': must({
+    title: 'A session is created while a slot is free',
+    text: `While a slot is free, an Apache broker MUST create the session that a Fetch requests, and MUST NOT close another one for
+      it.`,
+    why: 'Without sessions each Fetch of each follower lists all its partitions.',
+    profile: 'apache',
+    harm: 'other',
+    applies: since11,
+    seenBy: ['wire'],
+    source: [`${session}#maybeCreateSession`],
+  }),
 });

@@ -249,4 +249,26 @@ export const mig = area('MIG', {
     harm: 'client',
     source: ['kafka@3.9:core/src/main/scala/kafka/zk/migration/ZkConfigMigrationClient.scala', 'KIP-866'],
   }),
+  'MIG-023': must({
+    title: 'The migration begins when all nodes are ready',
+    text: `When every voter and every broker has registered as MIG-002 and MIG-003 say, the active controller MUST take over the
+      cluster, copy the metadata, and note an offset in /migration.`,
+    why: 'The operator has no command that would begin it.',
+    profile: 'apache',
+    harm: 'other',
+    applies: migrating.applies,
+    seenBy: ['wire'],
+    source: [DRIVER, 'KIP-866'],
+  }),
+  'MIG-024': must({
+    title: 'The cluster serves after each further step of the migration',
+    text: `A broker that starts in KRaft mode on the directories that it had in ZooKeeper mode MUST come back into the ISR of its
+      partitions. When the migration has ended, the cluster MUST create topics.`,
+    why: 'The operator restarts one broker after the other, and waits each time until its replicas are in sync.',
+    profile: 'apache',
+    harm: 'client',
+    applies: migrating.applies,
+    seenBy: ['wire'],
+    source: ['KIP-866'],
+  }),
 });

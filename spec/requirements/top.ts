@@ -562,4 +562,15 @@ export const top = area('TOP', {
     seenBy: ['wire'],
     source: [`${REPLICATION}#createTopic`, `${REPLICATION}#createPartitions`],
   }),
+  'TOP-052': must({
+    title: 'In ZooKeeper mode a change with a timeout of 0 is carried out',
+    text: `An Apache broker in ZooKeeper mode MUST return REQUEST_TIMED_OUT (7) for each valid topic of a CreateTopics,
+      CreatePartitions or DeleteTopics request with a timeout of 0 or less, and MUST carry out the change.`,
+    why: 'Tools send a timeout of 0 to begin a change without waiting for it.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['zk'], since: '2.8', until: '4.0' },
+    seenBy: ['wire'],
+    source: ['kafka@3.9:core/src/main/scala/kafka/server/ZkAdminManager.scala'],
+  }),
 });

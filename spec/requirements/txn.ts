@@ -476,4 +476,18 @@ export const txn = area('TXN', {
       'kafka@1eb7644:core/src/main/scala/kafka/coordinator/transaction/TransactionCoordinator.scala#prepareInitProducerIdTransit',
     ],
   }),
+  'TXN-040': must({
+    title: 'A TxnOffsetCommit need not name a member',
+    text: `TxnOffsetCommit with generation −1, an empty member id and a null instance id MUST
+      be accepted also for a group that has members.`,
+    why: 'Producers that know only the group id commit the offsets of their consumer like this.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/classic/ClassicGroup.java#validateOffsetCommit',
+      'KIP-447',
+    ],
+  }),
 });

@@ -297,4 +297,15 @@ export const wire = area('WIRE', {
     splitFrom: ['FET-009', 'DRC-004', 'TOP-026'],
     observed: ['4.3.1: as stated'],
   }),
+  'WIRE-022': must({
+    title: 'A string is UTF-8, and its length counts bytes',
+    text: `A broker MUST read and write a string as UTF-8 with its length in bytes, and MUST return a string that it has stored
+      with the same characters.`,
+    why: 'A length that counts characters or UTF-16 units makes the rest of the response unreadable.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/protocol/types/Type.java#STRING'],
+  }),
 });

@@ -5,7 +5,7 @@ import { afterHandshake, isServed, saslApis } from './logins.ts';
 export default defineCase({
   id: 'authentication/before-login',
   why: 'A client that skips the login, or stops half way, must get nothing.',
-  checks: ['AUN-001'],
+  checks: ['AUN-001', 'AUN-043'],
   needs: ['sasl'],
   apis: saslApis,
 
@@ -19,6 +19,14 @@ export default defineCase({
       await isServed(await security.connect()),
       'Metadata is served as the first request',
     ).equals(false);
+
+    const asking = await security.connect();
+    await asking.request('ApiVersions', 0, {});
+    expect(
+      'AUN-043',
+      await asking.tryRequest('ApiVersions', 0, {}),
+      'reply to a second ApiVersions',
+    ).isClosed();
 
     const { mechanisms } = await (await security.connect()).request('SaslHandshake', 1, {
       mechanism: 'KTCK-UNKNOWN',

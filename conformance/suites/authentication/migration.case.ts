@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { migrates, restartWith, untilCopied } from '../support/migration.ts';
+import { expectCopied, migrates, restartWith } from '../support/migration.ts';
 import { eventually } from '../support/replicas.ts';
 import { alter, deletion, upsertion } from './credentials.ts';
 
@@ -10,7 +10,7 @@ const mechanism = 'SCRAM-SHA-256';
 export default defineCase({
   id: 'authentication/migration',
   why: 'Users must be able to log in during the migration, and after a way back.',
-  checks: ['AUN-042'],
+  checks: ['AUN-042', 'MIG-023'],
   apis: { AlterUserScramCredentials: 0 },
   since: '3.7',
   until: '4.0',
@@ -26,7 +26,7 @@ export default defineCase({
 
     await cluster.start(cluster.controller!, migrates);
     for (const node of cluster.nodes) await restartWith(context, node, migrates);
-    await untilCopied({ client, zookeeper });
+    await expectCopied(context, zookeeper);
 
     const add = () => alter(client, [upsertion(added, mechanism, 'secret')]);
     await eventually(client, add, (codes) => codes[added]?.[0] === 0);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { migrates, restartWith, untilCopied } from '../support/migration.ts';
+import { expectCopied, migrates, restartWith } from '../support/migration.ts';
 import { eventually } from '../support/replicas.ts';
 import { errorOfCreation } from '../support/zk-topics.ts';
 import { Acls, aclApis, allow, describeError, filterFor, valuesAt } from './acls.ts';
@@ -14,7 +14,7 @@ const authorizer = {
 export default defineCase({
   id: 'authorization/migration',
   why: 'A migration that loses ACLs locks out every application, or lets in every user.',
-  checks: ['ACL-028'],
+  checks: ['ACL-028', 'MIG-023'],
   needs: ['acls', 'zookeeper', 'migration'],
   apis: aclApis,
   since: '3.7',
@@ -33,7 +33,7 @@ export default defineCase({
     await acls.set(copied);
     await cluster.start(cluster.controller!, { ...migrates, ...authorizer });
     for (const node of cluster.nodes) await restartWith(context, node, migrates);
-    const { offset } = await untilCopied({ client, zookeeper });
+    const { offset } = await expectCopied(context, zookeeper);
     expect('ACL-028', offset, 'offset in /migration once a cluster with ACLs is copied').atLeast(1).orStop();
     // The controller decides from now on. It can delete only an ACL that it has copied.
     await eventually(

@@ -23,14 +23,16 @@ export default defineCase({
   async run(context) {
     const timestamp = await wallClock(context.client);
     const table = await Table.create(context, context.topicName(), {}, 65_536);
-    const keys = ['', ...similar, ...short];
     const send = async (some: readonly string[], value: string) =>
       await table.sendRecords(
         some.map((key) => ({ key, value, timestamp })),
         { codec: 'gzip' },
       );
-    await send(keys, 'first');
-    await send(keys.filter((_, at) => at % 3 === 0).reverse(), '');
+    // The first keys are replaced before the many others come, so that a map of keys must keep them while it grows.
+    for (const keys of [['', ...similar], short]) {
+      await send(keys, 'first');
+      await send(keys.filter((_, at) => at % 3 === 0).reverse(), '');
+    }
     await table.close();
     table.expectWhole(await table.cleaned('CMP-019'), 'after cleaning');
   },

@@ -1,23 +1,27 @@
 import { defineCase } from '../../case.ts';
-import { type ClientSession, fetchWith, openSession } from './session.ts';
+import { ClientSession, fetchWith } from './session.ts';
 
 const slots = 16;
 
 export default defineCase({
   id: 'fetch-sessions/slots',
   why: 'Sessions cost memory of the broker, and replication needs them more than consumers do.',
-  checks: ['FSN-015', 'FSN-018'],
+  checks: ['FSN-015', 'FSN-018', 'FSN-025'],
   apis: { Fetch: 7 },
   config: { 'max.incremental.fetch.session.cache.slots': String(slots) },
   minEvidence: { sessions: slots, declined: 8 },
 
-  async run({ client, expect, evidence, topicName, untestable }) {
+  async run({ client, expect, evidence, topicName }) {
     const topic = topicName();
     await client.createTopic(topic);
     const read = [{ topic, offset: 0n }];
     const sessions: ClientSession[] = [];
     for (let i = 0; i < slots; i++) {
-      sessions.push(await openSession(client, untestable, { read }));
+      const opening = await fetchWith(client, { id: 0, epoch: 0 }, { read });
+      expect('FSN-025', opening.sessionId, `session id of request ${i + 1}`)
+        .atLeast(1)
+        .orStop();
+      sessions.push(new ClientSession(client, client.version('Fetch', 12), opening));
       evidence('sessions');
     }
     for (let i = 0; i < 8; i++) {

@@ -1,12 +1,10 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { deletion, upsertion } from '../authentication/credentials.ts';
-import { BROKER, DELETE, SET, TOPIC } from '../config/configs.ts';
+import { TOPIC } from '../config/configs.ts';
 import { assigned } from '../controller/topics.ts';
-import { ofClient, set } from '../quotas/quotas.ts';
 import { ControllerConnection, untilLed } from '../support/controllers.ts';
-import { migrates, migrationIn, restartWith, untilCopied } from '../support/migration.ts';
+import { expectCopied, migrates, migrationIn, restartWith } from '../support/migration.ts';
 import { firstErrorIn } from '../support/no-effect.ts';
 import { puppetConfig } from '../support/puppet-broker.ts';
 import { PuppetVoter } from '../support/puppet-voter.ts';
@@ -14,6 +12,7 @@ import { eventually } from '../support/replicas.ts';
 import { absentController, withoutController } from '../support/zk-controller.ts';
 import { partitionsOf, ZkPuppet } from '../support/zk-puppet.ts';
 import { BothStores } from './both-stores.ts';
+import { a, awaited, b, entityChanges, firstEntities, settingOf, states } from './entities.ts';
 import { full, MigratingPuppet } from './migrating-puppet.ts';
 import {
   credential,
@@ -29,8 +28,6 @@ import {
   token,
 } from './stored-cluster.ts';
 
-/** The played brokers. The migration waits for the third as long as it is registered in ZooKeeper. */
-const [a, b, awaited] = [901, 902, 903];
 /** Longer than a take-over or a write takes. */
 const settledAfterMs = 3_000;
 const timeoutMs = 30_000;
@@ -40,31 +37,6 @@ const authorizer = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:ANONYMOUS',
 };
-
-/** The cluster is the case's own, so its topics need no prefix. */
-const firstEntities = {
-  '/config/topics/states': settings({ 'retention.ms': '1000001', 'segment.ms': '1000002' }),
-  '/config/brokers/<default>': settings({ 'log.retention.ms': '1000003' }),
-  [`/config/brokers/${a}`]: settings({ 'log.retention.ms': '1000004' }),
-  '/config/users/ann': settings({ producer_byte_rate: '1000005', 'SCRAM-SHA-256': credential(4_097) }),
-  '/config/users/CN%3Dbob': settings({
-    'SCRAM-SHA-256': credential(4_098),
-    'SCRAM-SHA-512': credential(4_099),
-  }),
-  '/config/users/ann/clients/app': settings({ consumer_byte_rate: '1000006', producer_byte_rate: '1000007' }),
-  '/config/clients/app': settings({ consumer_byte_rate: '1000008' }),
-  '/config/ips/10.0.0.1': settings({ connection_creation_rate: '1009' }),
-  '/kafka-acl/Topic/states': readers('ann', 'bob'),
-  '/kafka-acl-extended/prefixed/Topic/sta': readers('ann'),
-  '/delegation_token/tokens/one': token('one', 8_000_000_000_001),
-  '/delegation_token/tokens/two': token('two', 8_000_000_000_002),
-};
-
-const states = [
-  { replicas: [a, b], leader: a, leaderEpoch: 7 },
-  { replicas: [b, a], leader: b, leaderEpoch: 3, isr: [b], isRecovering: true },
-  { replicas: [b, a], leader: a, leaderEpoch: 2 },
-];
 
 interface Migrating {
   readonly context: CaseContext;
@@ -79,6 +51,7 @@ export default defineCase({
   why: 'The cluster can go back, and its brokers can serve, only while ZooKeeper and the brokers have all that the metadata log has.',
   checks: [
     'MIG-003',
+    'MIG-005',
     'MIG-006',
     'MIG-007',
     'MIG-008',
@@ -92,6 +65,7 @@ export default defineCase({
     'QTA-033',
     'AUN-042',
     'ACL-028',
+    'MIG-023',
   ],
   since: '3.9',
   until: '4.0',
@@ -154,7 +128,7 @@ async function copyCluster(context: CaseContext): Promise<Migrating> {
 
   stores.puppets.push(first, second);
   stores.liveBrokers = [node, a, b];
-  await untilCopied({ client, zookeeper });
+  await expectCopied(context, zookeeper);
   await stores.expectPartitions('MIG-007', 'after the copy', {
     ...before,
     'kept/0': { topicId: kept?.topicId ?? '' },
@@ -272,114 +246,6 @@ async function changePartitions({
   }
 }
 
-const settingOf = (resourceType: number, resourceName: string, name: string, value: string | null): Tree => ({
-  resourceType,
-  resourceName,
-  configs: [{ name, configOperation: value === null ? DELETE : SET, value }],
-});
-
-const [literal, prefixed] = [3, 4];
-const mayRead = { operation: 3, permissionType: 3 };
-
-const reader = (user: string, resourceName: string, resourcePatternType: number): Tree => ({
-  resourceType: TOPIC,
-  resourceName,
-  resourcePatternType,
-  principal: `User:${user}`,
-  host: '*',
-  ...mayRead,
-});
-
-const aclsOf = (user: string): Tree => ({
-  resourceTypeFilter: TOPIC,
-  resourceNameFilter: null,
-  patternTypeFilter: literal,
-  principalFilter: `User:${user}`,
-  hostFilter: null,
-  ...mayRead,
-});
-
-/** Each request, and the znodes that it changes. */
-const entityChanges = [
-  {
-    id: 'MIG-010',
-    api: 'IncrementalAlterConfigs',
-    body: {
-      resources: [
-        settingOf(TOPIC, 'states', 'retention.ms', '2000001'),
-        settingOf(TOPIC, 'moving', 'retention.ms', '2000002'),
-        settingOf(BROKER, '', 'log.roll.ms', '2000003'),
-        settingOf(BROKER, `${a}`, 'log.retention.ms', null),
-        settingOf(BROKER, `${b}`, 'log.retention.ms', '2000004'),
-      ],
-    },
-    znodes: {
-      '/config/topics/states': settings({ 'retention.ms': '2000001', 'segment.ms': '1000002' }),
-      '/config/topics/moving': settings({ 'retention.ms': '2000002' }),
-      '/config/brokers/<default>': settings({ 'log.retention.ms': '1000003', 'log.roll.ms': '2000003' }),
-      [`/config/brokers/${a}`]: settings({}),
-      [`/config/brokers/${b}`]: settings({ 'log.retention.ms': '2000004' }),
-    },
-  },
-  {
-    id: 'QTA-033',
-    api: 'AlterClientQuotas',
-    body: {
-      entries: [
-        set({ user: 'ann' }, { consumer_byte_rate: 2_000_005 }),
-        set({ user: 'ann', ...ofClient('app') }, { producer_byte_rate: null }),
-        set({ user: 'carl', ...ofClient('app') }, { producer_byte_rate: 2_000_006 }),
-        set({ ip: '10.0.0.1' }, { connection_creation_rate: 2_007 }),
-      ],
-    },
-    znodes: {
-      '/config/users/ann': settings({
-        producer_byte_rate: '1000005',
-        consumer_byte_rate: '2000005',
-        'SCRAM-SHA-256': credential(4_097),
-      }),
-      '/config/users/ann/clients/app': settings({ consumer_byte_rate: '1000006' }),
-      '/config/users/carl/clients/app': settings({ producer_byte_rate: '2000006' }),
-      '/config/ips/10.0.0.1': settings({ connection_creation_rate: '2007' }),
-    },
-  },
-  {
-    id: 'AUN-042',
-    api: 'AlterUserScramCredentials',
-    body: () => ({
-      upsertions: [
-        upsertion('ann', 'SCRAM-SHA-256', 'secret', 4_100),
-        upsertion('dora', 'SCRAM-SHA-512', 'secret'),
-      ],
-      deletions: [deletion('CN=bob', 'SCRAM-SHA-256')],
-    }),
-    znodes: {
-      '/config/users/ann': settings({
-        producer_byte_rate: '1000005',
-        consumer_byte_rate: '2000005',
-        'SCRAM-SHA-256': credential(4_100),
-      }),
-      '/config/users/CN%3Dbob': settings({ 'SCRAM-SHA-512': credential(4_099) }),
-      '/config/users/dora': settings({ 'SCRAM-SHA-512': credential(4_096) }),
-    },
-  },
-  {
-    id: 'ACL-028',
-    api: 'CreateAcls',
-    body: { creations: [reader('carl', 'sta', prefixed), reader('carl', 'later', literal)] },
-    znodes: {
-      '/kafka-acl-extended/prefixed/Topic/sta': readers('ann', 'carl'),
-      '/kafka-acl/Topic/later': readers('carl'),
-    },
-  },
-  {
-    id: 'ACL-028',
-    api: 'DeleteAcls',
-    body: { filters: [aclsOf('bob')] },
-    znodes: { '/kafka-acl/Topic/states': readers('ann') },
-  },
-] as const;
-
 async function changeEntities({ context, stores, puppets: [{ broker }], change }: Migrating): Promise<void> {
   const { expect } = context;
   for (const { id, api, body, znodes } of entityChanges) {
@@ -480,8 +346,11 @@ async function repairZooKeeper(migrating: Migrating): Promise<void> {
   for (const [path, json] of Object.entries(stale)) await put(zookeeper, path, json);
   for (const path of missing) await removeAll(zookeeper, path);
 
+  const epochOf = async (): Promise<unknown> => (await migrationIn(zookeeper)).controller?.epoch;
+  const epoch = Number(await epochOf());
   await reelect(context);
   const when = 'after the next election';
+  await stores.expect('MIG-005', `controller epoch ${when}`, epochOf, epoch + 1);
   await stores.expectPartitions('MIG-013', when, { ...before, 'gone/0': undefined });
   const changed = [...Object.keys(stale), ...missing].filter((path) => !path.startsWith('/delegation_token'));
   await stores.expectEntities('MIG-013', when, changed);

@@ -1,13 +1,14 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { migrates, restartWith, untilCopied } from '../support/migration.ts';
+import { expectCopied, migrates, restartWith } from '../support/migration.ts';
+import { firstErrorIn } from '../support/no-effect.ts';
 import { eventually, partitionState, untilInSync } from '../support/replicas.ts';
 
 export default defineCase({
   id: 'migration/deleted-while-fenced',
   why: 'A KRaft controller deletes a topic without waiting for its brokers.',
-  checks: ['MIG-021'],
+  checks: ['MIG-021', 'MIG-014', 'MIG-023'],
   since: '3.7',
   until: '4.0',
   nodes: 2,
@@ -19,12 +20,12 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [first, absent] = cluster.nodes as [number, number];
     const kraft = cluster.controller!;
-    const both = { client, zookeeper: await ZooKeeper.open(context) };
+    const zookeeper = await ZooKeeper.open(context);
     const [topic, kept] = [topicName(), topicName('kept')];
     for (const name of [topic, kept]) await client.createTopic(name, { replicas: [first, absent] });
     await cluster.start(kraft, migrates);
     for (const node of cluster.nodes) await restartWith(context, node, migrates);
-    await untilCopied(both);
+    await expectCopied(context, zookeeper);
     await untilInSync(client, topic, [first, absent]);
     // Metadata can name any broker as the controller, also the one that is paused.
     const running = await client.connect(first);
@@ -37,10 +38,11 @@ export default defineCase({
 
     await cluster.pause(absent);
     await untilListed(false);
-    await running.request('DeleteTopics', client.version('DeleteTopics', 5), {
+    const deletion = await running.request('DeleteTopics', client.version('DeleteTopics', 5), {
       topicNames: [topic],
       timeoutMs: 30_000,
     });
+    expect('MIG-014', firstErrorIn(deletion), 'error code of DeleteTopics').equals(0).orStop();
     await cluster.resume(absent);
     await untilListed(true);
     await cluster.restart(kraft, 'clean');

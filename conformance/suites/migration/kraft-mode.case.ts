@@ -2,10 +2,16 @@ import type { CaseContext } from '../../case.ts';
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { inKraftMode, migrates, migratesNoMore, restartWith, untilCopied } from '../support/migration.ts';
-import { eventually, readUpTo, SteadyProducer, untilInSync, valuesOf } from '../support/replicas.ts';
+import { refusesToStart } from '../directories/directories.ts';
+import { byName, topicNamed } from '../support/metadata.ts';
+import { expectCopied, inKraftMode, migrates, migratesNoMore, restartWith } from '../support/migration.ts';
+import { eventually, readUpTo, SteadyProducer, sorted, untilInSync, valuesOf } from '../support/replicas.ts';
+import { errorOfCreation } from '../support/zk-topics.ts';
+import { askForProducerId } from './producer-id.ts';
 
 const settledAfterMs = 3_000;
+/** After an attempt that has timed out. */
+const alreadyExists = 36;
 const retentionMs = '123456789';
 
 /** The retention of a topic as a broker has it. */
@@ -17,22 +23,10 @@ async function retentionOf({ client }: Pick<CaseContext, 'client'>, topic: strin
   return (result?.configs as readonly Tree[] | undefined)?.[0]?.value;
 }
 
-async function producerId({ client }: Pick<CaseContext, 'client'>): Promise<bigint> {
-  const version = client.version('InitProducerId', 4);
-  const known = version >= 3 ? { producerId: -1n, producerEpoch: -1 } : {};
-  const body = { transactionalId: null, transactionTimeoutMs: 1_000, ...known };
-  const answer = await eventually(
-    client,
-    async () => await client.request('InitProducerId', version, body),
-    ({ errorCode }) => errorCode === 0,
-  );
-  return answer.producerId as bigint;
-}
-
 export default defineCase({
   id: 'migration/kraft-mode',
   why: 'What the metadata log did not get in the copy is lost when ZooKeeper is gone.',
-  checks: ['MIG-007', 'MIG-009', 'MIG-018'],
+  checks: ['MIG-007', 'MIG-009', 'MIG-018', 'MIG-023', 'MIG-024'],
   apis: { DescribeConfigs: 1, InitProducerId: 0 },
   since: '3.7',
   until: '4.0',
@@ -51,21 +45,27 @@ export default defineCase({
     const topicId = await client.topicId(topic);
     const producer = await SteadyProducer.open(client, topic);
     await producer.write(3, 'before-');
-    await producerId(context);
+    await askForProducerId(client);
     const lastId = Number(jsonOf(await zookeeper.get('/latest_producer_id_block')).block_end);
 
     await cluster.start(kraft, migrates);
     for (const node of nodes) await restartWith(context, node, migrates);
-    await untilCopied({ client, zookeeper });
+    await expectCopied(context, zookeeper);
     for (const node of nodes) {
-      await restartWith(context, node, inKraftMode);
-      await untilInSync(client, topic, nodes);
+      await cluster.stop(node, 'clean');
+      const isRefused = await refusesToStart(cluster, node, inKraftMode);
+      expect('MIG-024', isRefused, `broker ${node} refuses to start in KRaft mode`).equals(false).orStop();
+      const { isr } = await untilInSync(client, topic, nodes);
+      expect('MIG-024', isr, `ISR when broker ${node} runs in KRaft mode`).equals(sorted(nodes)).orStop();
     }
-    expect('MIG-007', await client.topicId(topic), 'topic id in KRaft mode').equals(topicId);
+    // `client.topicId` would answer from its cache.
+    const version = client.version('Metadata', 12);
+    const shown = topicNamed(await client.request('Metadata', version, byName(version, [topic])), topic);
+    expect('MIG-007', shown?.topicId, 'topic id in KRaft mode').equals(topicId).orStop();
     expect('MIG-007', await retentionOf(context, topic), 'retention.ms in KRaft mode').equals(retentionMs);
     const read = valuesOf(await readUpTo(client, topic, 3n));
     expect('MIG-007', read, 'records in KRaft mode').equals(producer.acknowledged);
-    const next = Number(await producerId(context));
+    const next = Number((await askForProducerId(client)).producerId);
     expect(
       'MIG-009',
       next > lastId,
@@ -74,7 +74,14 @@ export default defineCase({
 
     await restartWith(context, kraft, migratesNoMore);
     const late = topicName('late');
-    await client.createTopic(late, { replicas: nodes });
+    const created = await eventually(
+      client,
+      async () => await errorOfCreation(client, late, [nodes]),
+      (errorCode) => errorCode === 0 || errorCode === alreadyExists,
+    );
+    expect('MIG-024', created, 'error code of CreateTopics after the migration')
+      .oneOf([0, alreadyExists])
+      .orStop();
     await client.sleep(settledAfterMs);
     const stored = await zookeeper.children('/brokers/topics');
     expect(

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { migrates, migrationIn, restartWith, untilCopied } from '../support/migration.ts';
+import { expectCopied, migrates, migrationIn, restartWith } from '../support/migration.ts';
 import { type StoredPartition, statePath, storedPartition, untilStored } from '../support/zk-topics.ts';
 
 /** Longer than a take-over takes. */
@@ -9,7 +9,7 @@ const settledAfterMs = 3_000;
 export default defineCase({
   id: 'migration/next-controller',
   why: 'The quorum may elect another leader while its metadata and those of ZooKeeper differ.',
-  checks: ['MIG-002', 'MIG-005', 'MIG-013'],
+  checks: ['MIG-002', 'MIG-005', 'MIG-013', 'MIG-023'],
   since: '3.7',
   until: '4.0',
   nodes: 2,
@@ -32,7 +32,7 @@ export default defineCase({
     const { kraftEpoch } = await migrationIn(zookeeper);
     expect('MIG-002', kraftEpoch, 'kraftControllerEpoch while a controller is missing').equals(-1);
     await cluster.start(missing, migrates);
-    const copied = await untilCopied(both);
+    const copied = await expectCopied(context, zookeeper);
     const active = copied.controller;
     expect('MIG-002', controllers.includes(active?.brokerId ?? -1), 'a KRaft controller has taken over')
       .equals(true)
@@ -42,7 +42,7 @@ export default defineCase({
     const outdated = { controller_epoch: 0, leader: -1, version: 1, leader_epoch: 0, isr: [] };
     await zookeeper.change({ set: statePath(topic), data: JSON.stringify(outdated) });
     await cluster.stop(active!.brokerId, 'kill');
-    const next = await untilCopied(both, copied.kraftEpoch);
+    const next = await expectCopied(context, zookeeper, copied.kraftEpoch);
     expect('MIG-005', next.kraftEpoch > copied.kraftEpoch, 'kraftControllerEpoch has risen').equals(true);
     expect('MIG-005', next.controller?.epoch, 'controller epoch').equals(active!.epoch + 1);
     const isCurrent = ({ leaderEpoch }: StoredPartition): boolean => leaderEpoch >= before.leaderEpoch;

@@ -1,11 +1,14 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
 import type { Tree } from '../../wire/tree.ts';
+import { batch, records } from '../support/batches.ts';
 import { ControllerConnection } from '../support/controllers.ts';
-import { migrates, migrationIn, restartWith, untilCopied } from '../support/migration.ts';
+import { expectCopied, migrates, migrationIn, restartWith } from '../support/migration.ts';
 import { PuppetBroker } from '../support/puppet-broker.ts';
-import { eventually, SteadyProducer, untilInSync } from '../support/replicas.ts';
+import { wallClock } from '../support/refusal.ts';
+import { eventually, isRetriable, untilInSync } from '../support/replicas.ts';
 import { errorOfCreation, untilStored } from '../support/zk-topics.ts';
+import { askForProducerId } from './producer-id.ts';
 
 /** Longer than a take-over takes. */
 const settledAfterMs = 3_000;
@@ -13,7 +16,7 @@ const settledAfterMs = 3_000;
 export default defineCase({
   id: 'migration/take-over',
   why: 'The cluster must have one controller at every moment, and be able to go back.',
-  checks: ['MIG-003', 'MIG-004', 'MIG-005', 'MIG-010', 'MIG-012', 'MIG-014', 'MIG-015'],
+  checks: ['MIG-003', 'MIG-004', 'MIG-005', 'MIG-010', 'MIG-012', 'MIG-014', 'MIG-015', 'MIG-023'],
   since: '3.7',
   until: '4.0',
   nodes: 2,
@@ -64,7 +67,7 @@ export default defineCase({
     expect('MIG-003', early.kraftEpoch, 'kraftControllerEpoch while a broker is missing').equals(-1);
 
     await restartWith(context, second, migrates);
-    const copied = await untilCopied(both);
+    const copied = await expectCopied(context, zookeeper);
     const claimed = copied.controller;
     expect('MIG-005', claimed?.brokerId, 'controller in ZooKeeper').equals(kraft).orStop();
     expect('MIG-005', claimed!.znode.ephemeralOwner, 'session that owns /controller').equals(0n);
@@ -91,8 +94,13 @@ export default defineCase({
     expect('MIG-015', leader, 'its leader in Metadata').equals(first);
     const known = jsonOf(await zookeeper.get(`/brokers/topics/${later}`)).topic_id;
     expect('MIG-010', known, 'its id in ZooKeeper').equals(await client.topicId(later));
-    const producer = await SteadyProducer.open(client, later);
-    const { errorCode } = await producer.write(1, 'record-');
+    const bytes = batch(records(1, await wallClock(client)));
+    const { errorCode } = await eventually(
+      client,
+      async () => await client.produce(later, 0, bytes),
+      (found) => !isRetriable(found.errorCode),
+    );
     expect('MIG-015', errorCode, 'error code of Produce to the new topic').equals(0);
+    expect('MIG-014', (await askForProducerId(client)).errorCode, 'error code of InitProducerId').equals(0);
   },
 });

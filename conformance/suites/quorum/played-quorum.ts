@@ -15,7 +15,7 @@ import { onlyRow, rowsOf } from '../guarantees/brokers.ts';
 import { ControllerConnection, metadataTopic, untilLed } from '../support/controllers.ts';
 import { puppetConfig } from '../support/puppet-broker.ts';
 import { PuppetVoter } from '../support/puppet-voter.ts';
-import { eventually } from '../support/replicas.ts';
+import { eventually, sorted } from '../support/replicas.ts';
 import { hangUp, silence } from '../support/zk-puppet.ts';
 import { PlayedLog } from './played-log.ts';
 import { type Answer, electionAnswer, PlayedVoter, type Received } from './played-voter.ts';
@@ -35,6 +35,10 @@ export const withPlayedQuorum = {
   },
   destructive: true,
 } as const;
+
+/** The node ids in rows of a response or record, sorted. */
+export const idsOf = (rows: unknown, field: string): number[] =>
+  sorted(rowsOf(rows).map((row) => row[field]));
 
 /** Together about a minute: a look without news takes 40 ms, and the later ones have a pause. */
 const [quickLooks, mostLooks, pauseMs] = [400, 600, 200];

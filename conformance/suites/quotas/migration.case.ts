@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { migrates, restartWith, untilCopied } from '../support/migration.ts';
+import { expectCopied, migrates, restartWith } from '../support/migration.ts';
 import { eventually } from '../support/replicas.ts';
 import { alterQuotas, ofClient, set, setQuotas } from './quotas.ts';
 import { trafficApis } from './traffic.ts';
@@ -9,7 +9,7 @@ import { trafficApis } from './traffic.ts';
 export default defineCase({
   id: 'quotas/migration',
   why: 'Quotas must hold during the migration, and after a way back.',
-  checks: ['QTA-033'],
+  checks: ['QTA-033', 'MIG-023'],
   apis: trafficApis,
   since: '3.7',
   until: '4.0',
@@ -26,7 +26,7 @@ export default defineCase({
 
     await cluster.start(cluster.controller!, migrates);
     for (const node of cluster.nodes) await restartWith(context, node, migrates);
-    await untilCopied({ client, zookeeper });
+    await expectCopied(context, zookeeper);
 
     // The controller writes all values of an entity, so the one that is not changed must have been copied.
     const change = async (): Promise<unknown[][]> =>

@@ -3,18 +3,12 @@
  *
  *     await context.cluster.start(controller, migrates);
  *     for (const node of context.cluster.nodes) await restartWith(context, node, migrates);
- *     const { controller, offset } = await untilCopied({ client, zookeeper });
+ *     const { controller, offset } = await expectCopied(context, zookeeper);
  */
 import type { CaseContext } from '../../case.ts';
-import type { Client } from '../../driver/client.ts';
 import { jsonOf, type ZooKeeper } from '../../driver/zookeeper.ts';
 import { eventually } from './replicas.ts';
 import { type StoredController, storedController } from './zk-controller.ts';
-
-interface Both {
-  readonly client: Client;
-  readonly zookeeper: ZooKeeper;
-}
 
 /** For controllers, and for brokers in ZooKeeper mode. */
 export const migrates = { 'zookeeper.metadata.migration.enable': 'true' };
@@ -49,10 +43,21 @@ export async function migrationIn(zookeeper: ZooKeeper): Promise<Migration> {
   };
 }
 
-/** Waits until the metadata are copied by a controller of a later quorum epoch than this one. */
-export const untilCopied = async ({ client, zookeeper }: Both, after = -1): Promise<Migration> =>
-  await eventually(
-    client,
-    async () => await migrationIn(zookeeper),
-    ({ kraftEpoch, offset }) => kraftEpoch > after && offset > 0,
-  );
+/** Waits until the metadata are copied by a controller of a later quorum epoch than this one, and ends the case if that never happens. */
+export async function expectCopied(
+  { client, expect }: Pick<CaseContext, 'client' | 'expect'>,
+  zookeeper: ZooKeeper,
+  after = -1,
+): Promise<Migration> {
+  const isCopied = ({ kraftEpoch, offset }: Migration): boolean => kraftEpoch > after && offset > 0;
+  const found = await eventually(client, async () => await migrationIn(zookeeper), isCopied);
+  const { kraftEpoch, offset } = found;
+  expect(
+    'MIG-023',
+    { kraftEpoch, offset },
+    'kraftControllerEpoch in /controller, and the offset in /migration',
+  )
+    .holds(isCopied, `an epoch above ${after} and an offset above 0`)
+    .orStop();
+  return found;
+}

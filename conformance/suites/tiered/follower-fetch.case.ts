@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
+import { steadyBrokers } from '../election/moving.ts';
 import { special } from '../support/offsets.ts';
-import { steadyBrokers } from './leaders.ts';
 import { mostlyRemote } from './tiered-topic.ts';
 
 export default defineCase({

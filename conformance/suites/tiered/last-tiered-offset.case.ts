@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { steadyBrokers } from '../election/moving.ts';
 import { special } from '../support/offsets.ts';
-import { moveToNewReplica, movingApis, steadyBrokers } from './leaders.ts';
+import { moveToNewReplica, movingApis } from './leaders.ts';
 import { localBytes } from './tier.ts';
 import { TieredTopic } from './tiered-topic.ts';
 

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { epochsOf, moveLeader, movingApis, steadyBrokers } from './leaders.ts';
+import { moveLeader, steadyBrokers } from '../election/moving.ts';
+import { epochsOf, movingApis } from './leaders.ts';
 import { TieredTopic } from './tiered-topic.ts';
 
 export default defineCase({
@@ -20,9 +21,9 @@ export default defineCase({
       tiering: 'keep-local',
     });
     await topic.write(7);
-    await moveLeader(context, topic, second); // Inside a segment.
+    await moveLeader(context, topic.name, second); // Inside a segment.
     await topic.write(8);
-    await moveLeader(context, topic, first); // At the end of one.
+    await moveLeader(context, topic.name, first); // At the end of one.
     await topic.write(8);
     const whileLocal = await epochsOf(context, topic);
 
@@ -31,7 +32,7 @@ export default defineCase({
     expect('TIR-033', await epochsOf(context, topic), 'leader epochs of the remote records').equals(
       whileLocal,
     );
-    await moveLeader(context, topic, second);
+    await moveLeader(context, topic.name, second);
     await topic.untilRemote(20n);
     expect('TIR-033', await epochsOf(context, topic), 'the same at the next leader').equals(whileLocal);
   },

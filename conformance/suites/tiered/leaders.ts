@@ -1,32 +1,13 @@
-/** Moves the leadership and the replicas of a tiered partition, and reads its leader epochs. */
+/** Moves the replicas of a tiered partition, and reads its leader epochs. */
 import type { CaseContext } from '../../case.ts';
-import { errorOfElection, reorder } from '../election/electing.ts';
+import { electingApis } from '../election/moving.ts';
 import { errorOfReassignment } from '../reassignment/reassigning.ts';
 import { endOfEpoch, special } from '../support/offsets.ts';
-import { eventually, isRetriable, partitionState, untilPartition } from '../support/replicas.ts';
+import { eventually, isRetriable, untilPartition } from '../support/replicas.ts';
 import type { TieredTopic } from './tiered-topic.ts';
 
 /** The APIs for these steps. */
-export const movingApis = { AlterPartitionReassignments: 0, ElectLeaders: 0, OffsetForLeaderEpoch: 2 };
-
-/** For cases that stop no broker: a busy machine must not move the leadership. */
-export const steadyBrokers = { 'broker.session.timeout.ms': '120000' };
-
-/** Elects another replica. */
-export async function moveLeader(
-  { client, untestable }: CaseContext,
-  { name }: TieredTopic,
-  node: number,
-): Promise<void> {
-  const { replicas } = await partitionState(client, name);
-  await reorder(client, name, [node, ...replicas.filter((id) => id !== node)]);
-  const elect = async (): Promise<number> => {
-    await errorOfElection(client, name, 'preferred');
-    return (await partitionState(client, name)).leader;
-  };
-  if ((await eventually(client, elect, (leader) => leader === node)) !== node)
-    untestable(`broker ${node} was not elected`);
-}
+export const movingApis = { ...electingApis, OffsetForLeaderEpoch: 2 };
 
 /** Reassigns the partition to a broker that has no replica of it. Returns whether that broker has become its only replica and its leader. */
 export async function moveToNewReplica(

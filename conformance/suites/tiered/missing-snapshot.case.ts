@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { steadyBrokers } from '../election/moving.ts';
 import { errorOfReassignment } from '../reassignment/reassigning.ts';
 import { partitionState, sorted, untilInSync } from '../support/replicas.ts';
-import { steadyBrokers } from './leaders.ts';
 import { namedObjects } from './objects.ts';
 import { mostlyRemote } from './tiered-topic.ts';
 

@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { moveLeader, steadyBrokers } from '../election/moving.ts';
 import { special } from '../support/offsets.ts';
-import { moveLeader, movingApis, steadyBrokers } from './leaders.ts';
+import { movingApis } from './leaders.ts';
 import { segmentObjects } from './objects.ts';
 import { TieredTopic } from './tiered-topic.ts';
 
@@ -21,7 +22,7 @@ export default defineCase({
     await topic.write(12);
     await topic.untilCopied(9n);
 
-    await moveLeader(context, topic, second);
+    await moveLeader(context, topic.name, second);
     expect(
       'TIR-046',
       await topic.untilOffset(special.latestTiered, 9n),

@@ -1,8 +1,9 @@
 import { defineCase } from '../../case.ts';
+import { steadyBrokers } from '../election/moving.ts';
 import { TxnWriter } from '../markers/writers.ts';
 import { special } from '../support/offsets.ts';
 import { fetchCommitted } from './committed-rows.ts';
-import { moveToNewReplica, steadyBrokers } from './leaders.ts';
+import { moveToNewReplica } from './leaders.ts';
 import type { Row } from './rows.ts';
 import { isRetriableError, untilTiered } from './tier.ts';
 import { TieredTopic } from './tiered-topic.ts';

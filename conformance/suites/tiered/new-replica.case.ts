@@ -1,7 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { moveLeader, steadyBrokers } from '../election/moving.ts';
 import { deleteRecords } from '../retention/deleting.ts';
 import { special } from '../support/offsets.ts';
-import { epochsOf, moveLeader, moveToNewReplica, movingApis, steadyBrokers } from './leaders.ts';
+import { epochsOf, moveToNewReplica, movingApis } from './leaders.ts';
 import { hasLocalRetention, localBytes } from './tier.ts';
 import { TieredTopic } from './tiered-topic.ts';
 
@@ -22,7 +23,7 @@ export default defineCase({
     const [first, second, added] = cluster.nodes as [number, number, number];
     const topic = await TieredTopic.create(context, { replicas: [first, second], tiering: 'keep-local' });
     await topic.write(Number(axis.laterEpochAt));
-    await moveLeader(context, topic, second);
+    await moveLeader(context, topic.name, second);
     await topic.write(23 - Number(axis.laterEpochAt));
     if (hasLocalRetention(context)) await topic.change({ [localBytes]: String(13 * topic.batchBytes) });
     await topic.untilRemote(10n);

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { steadyBrokers } from './leaders.ts';
+import { steadyBrokers } from '../election/moving.ts';
 import { afterTiering, mostlyRemote } from './tiered-topic.ts';
 
 export default defineCase({

@@ -1,48 +1,20 @@
-import { type CaseContext, defineCase } from '../../case.ts';
+import { defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../committed-offsets/offsets.ts';
 import { findGroup, groupApis } from '../groups/members.ts';
 import { eventually } from '../support/replicas.ts';
-import { classic, openProducer, type Producer, transactionApis, untilDone } from './producers.ts';
-
-/** Adds the offsets of a group to the transaction, and returns the error code of TxnOffsetCommit. */
-async function commitOffset(
-  { client }: CaseContext,
-  producer: Producer,
-  groupId: string,
-  topic: string,
-  committedOffset: bigint,
-  member: Tree = {},
-): Promise<number> {
-  const { transactionalId, producerId, producerEpoch, connection } = producer;
-  const identity = { transactionalId, producerId, producerEpoch, groupId };
-  await untilDone(client, 'AddOffsetsToTxn', async () => {
-    const { errorCode } = await connection.request(
-      'AddOffsetsToTxn',
-      client.version('AddOffsetsToTxn', 3),
-      identity,
-    );
-    return { errorCode: errorCode as number };
-  });
-  const partitions = [{ partitionIndex: 0, committedOffset, committedMetadata: 'txn' }];
-  const version = client.version('TxnOffsetCommit', classic.TxnOffsetCommit);
-  const body = { ...identity, ...member, topics: [{ name: topic, partitions }] };
-  const answer = await client.request('TxnOffsetCommit', version, body);
-  const [found] = answer.topics as readonly Tree[];
-  return (found!.partitions as readonly Tree[])[0]!.errorCode as number;
-}
+import { groupOffsetApis, stableOffset, tryCommitOffset } from './group-offsets.ts';
+import { openProducer, transactionApis } from './producers.ts';
 
 export default defineCase({
   id: 'transactions/offsets',
   why: 'If the offset is committed without the output, input is lost. If the output is committed alone, input is processed twice.',
-  checks: ['TXN-012', 'TXN-013'],
+  checks: ['TXN-012', 'TXN-013', 'TXN-040'],
   apis: {
     ...transactionApis,
     ...groupApis,
     ...offsetApis,
-    AddOffsetsToTxn: 0,
-    TxnOffsetCommit: 3,
-    OffsetFetch: 7,
+    ...groupOffsetApis,
   },
   minEvidence: { pending: 2 },
 
@@ -63,8 +35,8 @@ export default defineCase({
       [false, 9n, 5n],
       [true, 12n, 12n],
     ] as const) {
-      const code = await commitOffset(context, producer, id, topic, offset);
-      expect('TXN-012', code, 'error code of TxnOffsetCommit').equals(0);
+      const { errorCode } = await tryCommitOffset(client, producer, { groupId: id, topic, offset });
+      expect('TXN-012', errorCode, 'error code of TxnOffsetCommit').equals(0);
       const during = await fetchOffset(client, id, topic);
       expect('TXN-012', during.committedOffset, 'offset while the transaction is open').equals(5n);
       expect('TXN-012', await stable(), 'error code with require_stable').isError('UNSTABLE_OFFSET_COMMIT');
@@ -78,16 +50,25 @@ export default defineCase({
 
     const group = await findGroup(context, 'members');
     const [member] = await group.stable({});
-    const asMember = async (generationId: number, memberId: string): Promise<number> =>
-      await commitOffset(context, producer, group.id, topic, 3n, { generationId, memberId });
-    const unknown = await asMember(member!.generation, 'nobody');
-    expect('TXN-013', unknown, 'error code for an unknown member').isError('UNKNOWN_MEMBER_ID');
-    const late = await asMember(member!.generation - 1, member!.id);
-    expect('TXN-013', late, 'error code for another generation').isError('ILLEGAL_GENERATION');
-    const present = await asMember(member!.generation, member!.id);
+    const { generation, id: memberId } = member!;
+    const commitAs = async (offset: bigint, named: Tree): Promise<number> =>
+      (await tryCommitOffset(client, producer, { groupId: group.id, topic, offset, member: named }))
+        .errorCode;
+    const present = await commitAs(3n, { generationId: generation, memberId });
     expect('TXN-013', present, 'error code for the member').equals(0);
-    await producer.finish(false);
-    const { committedOffset } = await fetchOffset(client, group.id, topic);
-    expect('TXN-013', committedOffset, 'offset of the group after refused and aborted commits').equals(-1n);
+    const unknown = await commitAs(4n, { generationId: generation, memberId: 'nobody' });
+    expect('TXN-013', unknown, 'error code for an unknown member').isError('UNKNOWN_MEMBER_ID');
+    const late = await commitAs(5n, { generationId: generation - 1, memberId });
+    expect('TXN-013', late, 'error code for another generation').isError('ILLEGAL_GENERATION');
+    await producer.finish(true);
+    const stored = async (): Promise<unknown> => await stableOffset(client, group.id, topic);
+    expect('TXN-013', await stored(), 'offset after the commit of a transaction with refused offsets').equals(
+      3n,
+    );
+
+    const unnamed = await commitAs(6n, { generationId: -1, memberId: '', groupInstanceId: null });
+    expect('TXN-040', unnamed, 'error code without a member').equals(0).orStop();
+    await producer.finish(true);
+    expect('TXN-040', await stored(), 'offset that was committed without a member').equals(6n);
   },
 });

@@ -202,7 +202,7 @@ export class MigrationDriver implements Actor {
     if (brokers.length === 0 || !isReady) return yield* this.#awaitChange();
     const oversized = yield* findOversizedSetting(); // The cluster still has its controller.
     if (oversized !== undefined) throw new MetadataFault(oversized);
-    return 'brokers are ready';
+    return 'brokers are ready'; // MIG-023
   }
 
   *#claim(): Steps<DriverEvent | undefined> {

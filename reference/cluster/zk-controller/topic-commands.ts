@@ -116,7 +116,7 @@ export function* createPartitionsCommand(
   return names.map((name) => {
     const count = counts.get(name)!;
     if (typeof count !== 'number') return { name, ...count };
-    const isLate = !validateOnly && (timeoutMs <= 0 || isMissing(name));
+    const isLate = !validateOnly && (timeoutMs <= 0 || isMissing(name)); // TOP-052
     return { name, ...(isLate ? TIMED_OUT : { errorCode: errorCodes.NONE, errorMessage: null }) };
   });
 }

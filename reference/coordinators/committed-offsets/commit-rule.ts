@@ -33,7 +33,7 @@ export function mayCommit(group: CommittingGroup, committer: Committer): number 
 export function mayCommitInTransaction(group: CommittingGroup, committer: Committer): number {
   const { memberId, instanceId, generation } = committer;
   const namesNobody = generation < 0 && memberId === '' && instanceId === null;
-  return namesNobody ? errorCodes.NONE : refusal(group, committer); // TXN-013
+  return namesNobody ? errorCodes.NONE : refusal(group, committer); // TXN-013, TXN-040
 }
 
 function refusal(group: CommittingGroup, { memberId, instanceId, generation }: Committer): number {

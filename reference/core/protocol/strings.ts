@@ -43,7 +43,7 @@ function isSameAscii(text: string, bytes: Uint8Array, start: number, length: num
   return true;
 }
 
-/** How many bytes a string takes. */
+/** How many bytes a string takes. @requirement WIRE-022 */
 export function utf8Size(text: string): number {
   let size = text.length;
   for (let i = 0; i < text.length; i++) {

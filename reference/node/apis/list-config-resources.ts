@@ -31,7 +31,7 @@ export const listConfigResourcesHandler =
     respond.answer({ errorCode: errorCodes.NONE, configResources });
   };
 
-/** Groups and subscriptions are listed while something is set for them. */
+/** Groups and subscriptions are listed while something is set for them. @requirement CFG-044 */
 function namesOf(type: number, image: MetadataImage): string[] {
   if (type === TOPIC) return [...image.topics.keys()];
   if (type === BROKER || type === BROKER_LOGGER) return Array.from(image.brokers.keys(), String);

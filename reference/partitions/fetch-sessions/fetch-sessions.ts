@@ -83,6 +83,7 @@ export class FetchSessions {
     if (session.epoch !== request.sessionEpoch) return errorCodes.INVALID_FETCH_SESSION_EPOCH; // FSN-002, FSN-003
     const byId = version >= TOPIC_IDS_SINCE_VERSION;
     if (session.origin.usesTopicIds !== byId) return errorCodes.FETCH_SESSION_TOPIC_ID_ERROR; // FSN-012
+    // FSN-024: the session changes only from here on.
     const forgotten = request.forgottenTopicsData.flatMap((topic) =>
       topic.partitions.map((partition) => partitionKey(topic, partition)),
     );

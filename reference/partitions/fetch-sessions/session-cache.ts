@@ -56,7 +56,7 @@ export class SessionCache {
 
   open(origin: Omit<SessionOrigin, 'id'>, results: readonly PartitionResult[]): FetchSession | undefined {
     if (this.#partitions + results.length > this.#maxPartitions) return undefined;
-    if (this.#sessions.size >= this.#slots && !this.#evictFor(origin, results.length)) return undefined;
+    if (this.#sessions.size >= this.#slots && !this.#evictFor(origin, results.length)) return undefined; // FSN-025
     const session = new FetchSession({ ...origin, id: this.#newId() }, results);
     this.#add(session);
     return session;

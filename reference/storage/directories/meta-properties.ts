@@ -70,7 +70,7 @@ export function claimDirectory(
   if (found !== undefined && found.nodeId !== nodeId) {
     return { refused: `${directory} belongs to node ${found.nodeId}, not to ${nodeId}` }; // RCV-010
   }
-  if (found?.directoryId !== undefined) return { directoryId: found.directoryId };
+  if (found?.directoryId !== undefined) return { directoryId: found.directoryId }; // MIG-024: also in version 0.
   const directoryId = randomId(owner.random);
   const lines = [
     '#',

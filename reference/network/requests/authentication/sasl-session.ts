@@ -87,7 +87,7 @@ export class SaslSession {
     if (apiKey === apiKeys.SaslHandshake) return this.#handshake(request);
     if (apiKey !== apiKeys.ApiVersions || this.#hasVersions)
       return { failed: `${request.answers.api} before the login` }; // AUN-001
-    this.#hasVersions = request.body !== undefined; // After a version that is not served the client asks again.
+    this.#hasVersions = request.body !== undefined; // AUN-043: after a version that is not served the client asks again.
     return 'serve';
   }
 

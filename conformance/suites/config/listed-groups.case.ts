@@ -1,0 +1,30 @@
+import { defineCase } from '../../case.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { eventually, listedBrokers } from '../support/replicas.ts';
+import { DELETE, errorsOf, SET } from './configs.ts';
+
+const GROUP = 32;
+const setting = 'consumer.session.timeout.ms';
+
+export default defineCase({
+  id: 'config/listed-groups',
+  why: 'A tool that describes all groups finds their names only in this list.',
+  checks: ['CFG-044'],
+  apis: { ListConfigResources: 1, IncrementalAlterConfigs: 0 },
+
+  async run({ client, expect, topicName, untestable }) {
+    const [group, topic] = [topicName('group'), topicName()];
+    await client.createTopic(topic);
+    const [code] = await errorsOf(client, [[GROUP, group, [[setting, SET, '50000']]]]);
+    if (code !== 0) untestable(`the subject refuses ${setting}=50000 for a group`);
+    const list = async (): Promise<unknown[]> => {
+      const answer = await client.request('ListConfigResources', 1, { resourceTypes: [GROUP] });
+      return rowsOf(answer.configResources).map(({ resourceName }) => resourceName);
+    };
+    const names = await eventually(client, list, (found) => found.includes(group));
+    await errorsOf(client, [[GROUP, group, [[setting, DELETE, null]]]]);
+    const known = [group, topic, ...(await listedBrokers(client)).map(String)];
+    const listed = known.filter((name) => names.includes(name));
+    expect('CFG-044', listed, 'listed names among those of a group, a topic and the brokers').equals([group]);
+  },
+});

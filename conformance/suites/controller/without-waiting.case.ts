@@ -1,0 +1,39 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { byName, topicNamed } from '../support/metadata.ts';
+import { firstErrorIn } from '../support/no-effect.ts';
+import { eventually } from '../support/replicas.ts';
+import { aTopic } from './topics.ts';
+
+export default defineCase({
+  id: 'controller/without-waiting',
+  why: 'The same error means in ZooKeeper mode that the change is on its way, and in KRaft mode that it was not made.',
+  checks: ['TOP-052'],
+  needs: ['zookeeper'],
+  apis: { CreateTopics: 0, CreatePartitions: 0, DeleteTopics: 0 },
+  axes: { timeoutMs: [0, -1] },
+
+  async run({ client, expect, axis, topicName }) {
+    const name = topicName();
+    const version = client.version('Metadata', 12);
+    const partitions = async (): Promise<number> => {
+      const topic = topicNamed(await client.request('Metadata', version, byName(version, [name])), name);
+      return rowsOf(topic?.partitions).length;
+    };
+    const changes: readonly (readonly [api: string, body: Tree, partitions: number])[] = [
+      ['CreateTopics', { topics: [aTopic(name)] }, 1],
+      ['CreatePartitions', { topics: [{ name, count: 2, assignments: null }] }, 2],
+      ['DeleteTopics', { topicNames: [name] }, 0],
+    ];
+    for (const [api, body, wanted] of changes) {
+      const answer = await client.request(api, client.version(api, 5), {
+        ...body,
+        timeoutMs: Number(axis.timeoutMs),
+      });
+      expect('TOP-052', firstErrorIn(answer), `error code of ${api}`).isError('REQUEST_TIMED_OUT');
+      const found = await eventually(client, partitions, (count) => count === wanted);
+      expect('TOP-052', found, `partitions after ${api}`).equals(wanted).orStop();
+    }
+  },
+});

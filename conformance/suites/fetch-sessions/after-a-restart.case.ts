@@ -1,0 +1,28 @@
+import { defineCase } from '../../case.ts';
+import { untilServed } from '../support/offsets.ts';
+import { type ClientSession, openSession } from './session.ts';
+
+export default defineCase({
+  id: 'fetch-sessions/after-a-restart',
+  why: 'A consumer that has not noticed a restart must not continue the new session of another consumer.',
+  checks: ['FSN-021'],
+  apis: { Fetch: 7 },
+  needs: ['lifecycle'],
+  destructive: true,
+
+  async run({ client, cluster, expect, topicName, untestable }) {
+    const topic = topicName();
+    await client.createTopic(topic);
+    const openSome = async (): Promise<ClientSession[]> => {
+      const sessions: ClientSession[] = [];
+      while (sessions.length < 8)
+        sessions.push(await openSession(client, untestable, { read: [{ topic, offset: 0n }] }));
+      return sessions;
+    };
+    const before = new Set((await openSome()).map(({ id }) => id));
+    await cluster.restart(await client.leaderOf(topic), 'clean');
+    await untilServed(client, topic);
+    const repeated = (await openSome()).map(({ id }) => id).filter((id) => before.has(id));
+    expect('FSN-021', repeated, 'session ids that were also given before the restart').equals([]);
+  },
+});

@@ -1,0 +1,50 @@
+import { defineCase } from '../../case.ts';
+import { electingApis, moveLeader, steadyBrokers } from '../election/moving.ts';
+import { fill } from '../support/logs.ts';
+import { eventually, untilInSync } from '../support/replicas.ts';
+import { ClientSession, fetchWith, type ReadPartition } from './session.ts';
+
+/** From version 11 on a follower serves consumers too. */
+const lastOnlyForLeaders = 10;
+
+export default defineCase({
+  id: 'fetch-sessions/leader-moves',
+  why: 'A consumer that lists nothing learns only from an error that its partition has another leader.',
+  checks: ['FSN-006', 'FSN-005'],
+  apis: { ...electingApis, Fetch: 7 },
+  nodes: 2,
+  optionalConfig: steadyBrokers,
+
+  async run(context) {
+    const { client, cluster, expect, topicName, untestable } = context;
+    const [first, second] = cluster.nodes as [number, number];
+    const topic = topicName();
+    await client.createTopic(topic, { replicas: [first, second] });
+    const connection = await client.connect(first);
+    const version = client.version('Fetch', lastOnlyForLeaders);
+    const read = [{ topic, offset: 0n }];
+    const opening = await fetchWith(client, { id: 0, epoch: 0 }, { version, read }, connection);
+    if (opening.sessionId === 0) untestable('the broker created no fetch session');
+    const session = new ClientSession(client, version, opening);
+    const next = async (): Promise<ReadPartition | undefined> => {
+      const { errorCode, partitions } = await session.fetch({}, connection);
+      if (errorCode !== 0) untestable('the broker has not kept the fetch session');
+      return partitions.get(`${topic}-0`);
+    };
+
+    await moveLeader(context, topic, second);
+    const refused = await eventually(client, next, (found) => Boolean(found?.errorCode));
+    expect('FSN-006', refused?.errorCode, 'error code at the former leader')
+      .isError('NOT_LEADER_OR_FOLLOWER')
+      .orStop();
+    expect('FSN-006', (await next())?.errorCode, 'the same in the next response').isError(
+      'NOT_LEADER_OR_FOLLOWER',
+    );
+
+    await fill(client, topic, { batches: 1, recordsEach: 1 });
+    await untilInSync(client, topic, [first, second]);
+    await moveLeader(context, topic, first);
+    const served = await eventually(client, next, (found) => Boolean(found?.offsets.length));
+    expect('FSN-005', served?.offsets, 'offsets when the broker leads again').equals([0n]);
+  },
+});

@@ -1,0 +1,51 @@
+import { defineCase } from '../../case.ts';
+import { fill } from '../support/logs.ts';
+import { fetchWith, openSession } from './session.ts';
+
+export default defineCase({
+  id: 'fetch-sessions/refusals-change-nothing',
+  why: 'A late copy of an old request must not move, add or remove the partitions of a session.',
+  checks: ['FSN-024'],
+  apis: { Fetch: 7 },
+
+  async run({ client, expect, topicName, untestable }) {
+    const [moved, forgotten, added] = [topicName('moved'), topicName('forgotten'), topicName('added')];
+    for (const topic of [moved, forgotten, added]) {
+      await client.createTopic(topic);
+      await fill(client, topic, { batches: 2, recordsEach: 1 });
+    }
+    const changes = {
+      read: [
+        { topic: moved, offset: 0n },
+        { topic: added, offset: 0n },
+      ],
+      forget: [{ topic: forgotten }],
+    };
+    const refusals = [
+      { what: 'an earlier epoch', epoch: 1 },
+      { what: 'a later epoch', epoch: 3 },
+      ...(client.version('Fetch') >= 13 ? [{ what: 'topic ids', epoch: 2, version: 13 }] : []),
+    ];
+    let continued = 0;
+    for (const { what, epoch, ...version } of refusals) {
+      const read = [moved, forgotten].map((topic) => ({ topic, offset: 1n }));
+      const session = await openSession(client, untestable, { read });
+      await session.fetch();
+      const refused = await fetchWith(client, { id: session.id, epoch }, { ...changes, ...version });
+      const next = await session.fetch();
+      await session.close();
+      // Other requirements say that the Fetch is refused, and whether the session goes on.
+      if (refused.errorCode === 0 || next.errorCode !== 0) continue;
+      continued++;
+      const found = [moved, forgotten, added].map(
+        (topic) => next.partitions.get(`${topic}-0`)?.offsets ?? [],
+      );
+      expect('FSN-024', found, `offsets of the three partitions after a Fetch with ${what}`).equals([
+        [1n],
+        [1n],
+        [],
+      ]);
+    }
+    if (continued === 0) untestable('the broker continues no session after it has refused a Fetch');
+  },
+});

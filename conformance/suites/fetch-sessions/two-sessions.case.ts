@@ -1,0 +1,40 @@
+import { defineCase } from '../../case.ts';
+import { fill } from '../support/logs.ts';
+import { type ClientSession, openSession } from './session.ts';
+
+export default defineCase({
+  id: 'fetch-sessions/two-sessions',
+  why: 'Two consumers read the same partition, and what one asks or is told says nothing about the other.',
+  checks: ['FSN-001', 'FSN-005', 'FSN-007'],
+  apis: { Fetch: 7 },
+
+  async run({ client, expect, topicName, untestable }) {
+    const [topic, idle] = [topicName(), topicName('idle')];
+    for (const name of [topic, idle]) await client.createTopic(name);
+    await fill(client, topic, { batches: 2, recordsEach: 1 });
+    const open = async (offset: bigint): Promise<ClientSession> => {
+      const read = [
+        { topic, offset },
+        { topic: idle, offset: 0n },
+      ];
+      return await openSession(client, untestable, { read });
+    };
+    const [behind, ahead] = [await open(0n), await open(2n)];
+    expect('FSN-001', ahead.id, 'id of the second session').notEquals(behind.id);
+    const offsetsOf = async (session: ClientSession): Promise<unknown> =>
+      (await session.fetch()).partitions.get(`${topic}-0`)?.offsets[0];
+
+    expect('FSN-007', await offsetsOf(behind), 'first offset in the first session').equals(0n);
+    await fill(client, topic, { batches: 1, recordsEach: 1 });
+    await behind.fetch({ read: [{ topic, offset: 3n }] });
+    expect('FSN-005', await offsetsOf(ahead), 'first offset in the second session after a write').equals(2n);
+
+    await behind.fetch({ forget: [{ topic }] });
+    expect('FSN-007', await offsetsOf(ahead), 'the same when the first has forgotten the partition').equals(
+      2n,
+    );
+    await behind.close();
+    expect('FSN-001', (await ahead.fetch()).errorCode, 'error code when the first is closed').equals(0);
+    await ahead.close();
+  },
+});

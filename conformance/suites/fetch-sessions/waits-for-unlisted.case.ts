@@ -1,0 +1,40 @@
+import { defineCase } from '../../case.ts';
+import { longWaitMs, patienceMs } from '../purgatory/parked.ts';
+import { fill } from '../support/logs.ts';
+import { openSession, readResponse, sessionBody } from './session.ts';
+
+export default defineCase({
+  id: 'fetch-sessions/waits-for-unlisted',
+  why: 'An idle consumer lists no partition in its Fetch, and must get a new record at once all the same.',
+  checks: ['FET-021', 'FSN-005'],
+  apis: { Fetch: 7 },
+
+  async run({ client, expect, topicName, untestable }) {
+    const [first, added] = [topicName('first'), topicName('added')];
+    for (const topic of [first, added]) await client.createTopic(topic);
+    const session = await openSession(client, untestable, { read: [{ topic: first, offset: 0n }] });
+    await session.fetch({ read: [{ topic: added, offset: 0n }] });
+    const connection = await client.connect();
+
+    for (const [topic, which] of [
+      [first, 'the first Fetch'],
+      [added, 'a later Fetch'],
+    ] as const) {
+      const body = await sessionBody(client, session, { maxWaitMs: longWaitMs });
+      await connection.send('Fetch', client.version('Fetch', 12), { ...body, minBytes: 1 });
+      await fill(client, topic, { batches: 1, recordsEach: 1 });
+      const reply = await connection.receive(patienceMs);
+      expect('FET-021', reply, `reply after a write to the partition that ${which} has listed`)
+        .isAnswer()
+        .orStop();
+      const answer = readResponse(reply.kind === 'answer' ? reply.body : {});
+      if (answer.errorCode !== 0) untestable('the broker has not kept the fetch session');
+      session.epoch++;
+      // A broker may answer before the write, and returns the record in the next response then.
+      const told = answer.partitions.get(`${topic}-0`)?.offsets.length ? answer : await session.fetch();
+      expect('FSN-005', told.partitions.get(`${topic}-0`)?.offsets, 'its offsets').equals([0n]);
+      await session.fetch({ read: [{ topic, offset: 1n }] });
+    }
+    await session.close();
+  },
+});

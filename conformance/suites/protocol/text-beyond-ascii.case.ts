@@ -1,0 +1,38 @@
+import { defineCase } from '../../case.ts';
+import { offsetApis, storeOffsets } from '../committed-offsets/offsets.ts';
+import { findGroup } from '../groups/members.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+
+/** The first and the last character of each length in UTF-8, and those beside the surrogates. */
+const borders = [0x7f, 0x80, 0x7ff, 0x800, 0xd7ff, 0xe000, 0xfffc, 0x1_0000, 0x10_fffd].map((code) =>
+  String.fromCodePoint(code),
+);
+
+/** From 127 bytes on, the length of a compact string takes two bytes. */
+const texts = [...borders, borders.join('a'), '€'.repeat(42), `a${'€'.repeat(42)}`, '𝄞'.repeat(32)];
+
+export default defineCase({
+  id: 'protocol/text-beyond-ascii',
+  why: 'Group ids, client ids and the metadata of offsets are chosen by users in every language.',
+  checks: ['WIRE-022'],
+  apis: offsetApis,
+  // The last version without compact strings, and a later one with them.
+  axes: { version: [5, 7] },
+
+  async run(context) {
+    const { client, expect, axis, topicName } = context;
+    const topic = topicName();
+    await client.createTopic(topic);
+    const { id: groupId } = await findGroup(context);
+    const version = client.version('OffsetFetch', Number(axis.version));
+    const committing = client.version('OffsetCommit', version >= 6 ? 8 : 7);
+    const topics = [{ name: topic, partitionIndexes: [0] }];
+    for (const [at, metadata] of texts.entries()) {
+      await storeOffsets(client, groupId, [{ topic, offset: BigInt(at), metadata }], committing);
+      const [found] = rowsOf((await client.request('OffsetFetch', version, { groupId, topics })).topics);
+      const [partition] = rowsOf(found?.partitions);
+      const what = `metadata of ${Buffer.byteLength(metadata)} bytes and ${[...metadata].length} characters`;
+      expect('WIRE-022', partition?.metadata, what).equals(metadata);
+    }
+  },
+});

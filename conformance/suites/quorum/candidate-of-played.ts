@@ -1,0 +1,287 @@
+/** The steps of `quorum/played-followers` in which the real controller stands for election, loses its leadership, and votes. */
+import type { CaseContext } from '../../case.ts';
+import type { Connection } from '../../driver/client.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { ControllerConnection, metadataFetch } from '../support/controllers.ts';
+import { firstErrorIn } from '../support/no-effect.ts';
+import { uuidOf } from '../support/puppet-broker.ts';
+import { sorted } from '../support/replicas.ts';
+import { idsOf, type PlayedQuorum } from './played-quorum.ts';
+import { electionAnswer, type PlayedVoter, type Received } from './played-voter.ts';
+import { expectStored } from './stored-election.ts';
+import { append, creation, deletion, errorsOn, growth, leaderEnd, sendAll } from './uncommitted-changes.ts';
+import { removalOf } from './voter-administrator.ts';
+
+const isPreVote = ({ partition }: Received): boolean => partition.preVote === true;
+const isVote = (request: Received): boolean => !isPreVote(request);
+
+/** The voter answers pre-votes and votes with these fields. */
+function votes(voter: PlayedVoter, preVote: Tree, vote: Tree): void {
+  voter.answers = { Vote: (request) => electionAnswer(request, isPreVote(request) ? preVote : vote) };
+}
+
+const [granted, refused] = [{ voteGranted: true }, { voteGranted: false }];
+
+export async function loseElections(context: CaseContext, quorum: PlayedQuorum): Promise<void> {
+  const { expect } = context;
+  const { node, log } = quorum;
+  const [first, second] = quorum.voters;
+  const epochs = new Set<unknown>();
+  for (let round = 0; round < 3; round++) {
+    const { partition } = (await quorum.next(first, 'Vote')) ?? {};
+    expect('QUO-007', partition?.preVote, 'pre_vote while all pre-votes are refused').equals(true).orStop();
+    epochs.add(partition?.replicaEpoch);
+  }
+  expect('QUO-007', epochs.size, 'number of epochs in these pre-votes').equals(1);
+
+  votes(first, granted, refused);
+  votes(second, refused, { ...granted, errorCode: 125 });
+  const from = first.received.length;
+  const { body = {}, partition = {} } = (await quorum.next(first, 'Vote', isVote)) ?? {};
+  const epoch = Number(partition.replicaEpoch);
+  expect(
+    'QUO-072',
+    [
+      partition.replicaId,
+      body.voterId,
+      partition.voterDirectoryId,
+      partition.lastOffsetEpoch,
+      partition.lastOffset,
+    ],
+    'candidate, voter, its directory and end of the log in the Vote after a granted pre-vote',
+  )
+    .equals([node, first.id, first.directoryId, log.end.epoch, log.end.endOffset])
+    .orStop();
+  await expectStored(context, 'of a candidate', { epoch, field: 'votedId', id: node });
+  const rival = {
+    replicaEpoch: epoch,
+    replicaDirectoryId: first.directoryId,
+    lastOffsetEpoch: epoch - 1,
+    lastOffset: 1_000_000n,
+  };
+  expect(
+    'QUO-055',
+    (await first.sender.vote(rival)).partition.voteGranted,
+    'vote of a candidate for another',
+  ).equals(false);
+  await expectPreVotes(context, quorum, epoch, 'a candidate');
+
+  const next = await quorum.next(
+    first,
+    'Vote',
+    (request) => isVote(request) && request.partition.replicaEpoch !== epoch,
+  );
+  expect('QUO-072', next?.partition.replicaEpoch, 'epoch of the next Vote')
+    .atLeast(epoch + 1)
+    .orStop();
+  const hasLed = first.received.slice(from).some(({ api }) => api === 'BeginQuorumEpoch');
+  expect('QUO-072', hasLed, 'whether it has led with one refusal and one vote that has an error')
+    .equals(false)
+    .orStop();
+
+  const later = epoch + 100;
+  const isLater = (request: Received): boolean => Number(request.partition.replicaEpoch) >= later;
+  const fenced = { ...refused, errorCode: 74, leaderEpoch: later };
+  for (const voter of quorum.voters)
+    voter.answers = { Vote: (request) => electionAnswer(request, isLater(request) ? refused : fenced) };
+  const learnt = await quorum.next(first, 'Vote', isLater);
+  expect('QUO-082', learnt?.partition.replicaEpoch, 'epoch of a Vote after a response with a later one')
+    .equals(later)
+    .orStop();
+}
+
+/** Lets the real controller be elected with the vote of the first played voter. */
+async function elect({ expect }: CaseContext, quorum: PlayedQuorum): Promise<void> {
+  const [first, second] = quorum.voters;
+  votes(first, granted, granted);
+  votes(second, refused, refused);
+  const begun = await quorum.next(first, 'BeginQuorumEpoch');
+  expect('QUO-072', begun?.partition.leaderId, 'leader with the votes of a majority')
+    .equals(quorum.node)
+    .orStop();
+  quorum.leader = undefined;
+  quorum.epoch = Number(begun?.partition.leaderEpoch);
+}
+
+export async function winElection(context: CaseContext, quorum: PlayedQuorum): Promise<void> {
+  const { expect } = context;
+  const { node, log } = quorum;
+  const [first, second] = quorum.voters;
+  await elect(context, quorum);
+  await expectStored(context, 'of a leader', { epoch: quorum.epoch, field: 'leaderId', id: node });
+  const early = await quorum.controller.request('RemoveRaftVoter', removalOf(second));
+  expect('QUO-010', early.errorCode, 'error code of RemoveRaftVoter before the first commit').isError(
+    'REQUEST_TIMED_OUT',
+  );
+  expect('QUO-081', (await quorum.describe()).highWatermark, 'high watermark before the first commit').equals(
+    -1n,
+  );
+
+  const silent =
+    rowsOf((await quorum.describe()).currentVoters).find(({ replicaId }) => replicaId === second.id) ?? {};
+  expect(
+    'QUO-081',
+    [silent.logEndOffset, silent.lastFetchTimestamp, silent.lastCaughtUpTimestamp],
+    'offset and times of a voter that has not fetched in this epoch',
+  ).equals([-1n, -1n, -1n]);
+
+  const before = log.records.length;
+  first.endOffset = log.end.endOffset;
+  first.follows = true;
+  await quorum.untilCopied();
+  const { name, fields = {} } = log.records[before] ?? {};
+  expect(
+    'QUO-084',
+    [name, fields.leaderId, idsOf(fields.voters, 'voterId'), idsOf(fields.grantingVoters, 'voterId')],
+    'type, leader, voters and granting voters of the first record of the epoch',
+  ).equals(['LEADER_CHANGE', node, sorted([node, first.id, second.id]), sorted([node, first.id])]);
+}
+
+/** Another voter takes over while changes of topics, the removal of a voter and a Fetch wait at the leader. */
+export async function loseChanges(context: CaseContext, quorum: PlayedQuorum): Promise<void> {
+  const { client, expect } = context;
+  const { node, log } = quorum;
+  const [first, second] = quorum.voters;
+  first.follows = false;
+  const { epoch, endOffset } = log.end;
+  const lost: Connection[] = [];
+  for (const request of [deletion('a.b'), creation('c.d'), growth('grown', 4)])
+    lost.push(await append(context, quorum, request));
+  const removal = await client.connect(node);
+  await removal.send('RemoveRaftVoter', 0, removalOf(second));
+  await quorum.until(async () => rowsOf((await quorum.describe()).currentVoters).length === 2);
+
+  const position = {
+    currentLeaderEpoch: epoch,
+    lastFetchedEpoch: epoch,
+    fetchOffset: await leaderEnd(quorum),
+    highWatermark: endOffset,
+  };
+  const observer = await ControllerConnection.open(context, node);
+  const held = await observer.requestDuring(
+    'Fetch',
+    metadataFetch(99, position, { maxWaitMs: 5_000 }),
+    async () => {
+      await client.sleep(100);
+      await quorum.lead(first);
+    },
+  );
+  expect(
+    'QUO-058',
+    firstErrorIn(held),
+    'error code of a Fetch that waits when the leadership ends',
+  ).isOneOfErrors(['NOT_LEADER_OR_FOLLOWER', 'FENCED_LEADER_EPOCH']);
+  const reply = await quorum.replyOn(removal);
+  expect(
+    'QUO-011',
+    reply.kind === 'answer' ? reply.body.errorCode : 0,
+    'error code of the removal',
+  ).notEquals(0);
+
+  await quorum.next(first, 'Fetch', ({ partition }) => partition.fetchOffset === endOffset);
+  const preferredCandidates = [{ candidateId: node, candidateDirectoryId: first.directoryId }];
+  await first.sender.endEpoch({ leaderEpoch: quorum.epoch, preferredCandidates });
+  quorum.leader = undefined;
+  await elect(context, quorum);
+  expect(
+    'QUO-011',
+    idsOf((await quorum.describe()).currentVoters, 'replicaId'),
+    'voters after the truncation',
+  ).equals(sorted([node, first.id, second.id]));
+  expect('QUO-089', await errorsOn(quorum, lost), 'error codes of the changes that were lost').equals(
+    lost.map(() => 41),
+  );
+
+  first.endOffset = endOffset;
+  first.follows = true;
+  const isActive = async (): Promise<boolean> =>
+    (await errorsOn(quorum, await sendAll(context, quorum, [creation('new')])))[0] !== 41;
+  await quorum.until(isActive);
+  const later = await sendAll(context, quorum, [creation('a_b'), creation('c_d'), growth('grown', 4)]);
+  expect('QUO-089', await errorsOn(quorum, later), 'error codes of requests that depend on them').equals([
+    17, 0, 0,
+  ]);
+  first.follows = false;
+}
+
+export async function restartLeader({ expect }: CaseContext, quorum: PlayedQuorum): Promise<void> {
+  const { node, epoch } = quorum;
+  // It stays in its first role until the played voters answer.
+  await quorum.restart({ 'controller.quorum.election.timeout.ms': '600000' });
+  const ended = await quorum.next(quorum.voters[0], 'EndQuorumEpoch');
+  expect(
+    'QUO-083',
+    [ended?.partition.leaderId, ended?.partition.leaderEpoch],
+    'EndQuorumEpoch after a restart',
+  ).equals([node, epoch]);
+}
+
+/** A voter that has reached a later epoch meanwhile says so, and is not judged. */
+async function expectPreVotes(
+  { expect }: CaseContext,
+  quorum: PlayedQuorum,
+  replicaEpoch: number,
+  role: string,
+): Promise<void> {
+  const [{ sender, directoryId }] = quorum.voters;
+  const ballot = { replicaEpoch, replicaDirectoryId: directoryId, preVote: true };
+  for (const [lastOffsetEpoch, lastOffset, isGranted] of [
+    [0, 0n, false],
+    [replicaEpoch, 1_000_000n, true],
+  ] as const) {
+    const { partition } = await sender.vote({ ...ballot, lastOffsetEpoch, lastOffset });
+    if (partition.leaderEpoch !== replicaEpoch) return;
+    expect(
+      'QUO-091',
+      partition.voteGranted,
+      `pre-vote of ${role} for a log that ends at ${lastOffset}`,
+    ).equals(isGranted);
+  }
+}
+
+/** The restarted controller begins no election. */
+export async function voteWithoutLeader(context: CaseContext, quorum: PlayedQuorum): Promise<void> {
+  const { expect } = context;
+  const { epoch } = quorum;
+  const [first, second] = quorum.voters;
+  await expectPreVotes(context, quorum, epoch, 'a former leader');
+
+  const other = uuidOf('a new disk');
+  const ballot = {
+    replicaEpoch: epoch + 1,
+    replicaDirectoryId: second.directoryId,
+    lastOffsetEpoch: epoch,
+    lastOffset: 1_000_000n,
+  };
+  const misdirected = await second.sender.vote({ ...ballot, voterDirectoryId: other });
+  expect('QUO-053', misdirected.errorCode, 'error code of a Vote for another directory').isError(
+    'INVALID_VOTER_KEY',
+  );
+  const grants = async (replicaDirectoryId: string): Promise<unknown> =>
+    (await second.sender.vote({ ...ballot, replicaDirectoryId })).partition.voteGranted;
+  expect(
+    'QUO-055',
+    [await grants(second.directoryId), await grants(other), await grants(second.directoryId)],
+    'votes for a candidate, its id with another directory, and the candidate again',
+  ).equals([true, false, true]);
+  await expectStored(context, 'after a vote', { epoch: epoch + 1, field: 'votedId', id: second.id });
+  await expectPreVotes(context, quorum, epoch + 1, 'a voter that has voted');
+
+  const begin = async (partition: Tree, request: Tree): Promise<number> =>
+    (
+      await second.sender.beginEpoch(
+        { leaderEpoch: epoch + 1, ...partition },
+        { leaderEndpoints: second.endpoints, ...request },
+      )
+    ).errorCode;
+  expect(
+    'QUO-053',
+    [
+      await begin({}, { voterId: first.id }),
+      await begin({ voterDirectoryId: other }, {}),
+      await begin({}, {}),
+    ],
+    'error codes of BeginQuorumEpoch for another voter, another directory, and this voter',
+  ).equals([125, 125, 0]);
+}

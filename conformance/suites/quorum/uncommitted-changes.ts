@@ -1,0 +1,61 @@
+/** Changes of topics that wait at the real leader of a played quorum until its followers have copied them. */
+import type { CaseContext } from '../../case.ts';
+import type { Connection } from '../../driver/client.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { aTopic } from '../controller/topics.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { firstErrorIn } from '../support/no-effect.ts';
+import type { PlayedQuorum } from './played-quorum.ts';
+
+type Request = readonly [api: string, version: number, body: Tree];
+export const timeoutMs = 60_000;
+/** The cluster is the case's own, so its topics need no prefix. */
+export const creation = (name: string): Request => ['CreateTopics', 7, { topics: [aTopic(name)], timeoutMs }];
+export const deletion = (name: string): Request => ['DeleteTopics', 5, { topicNames: [name], timeoutMs }];
+export const growth = (name: string, count: number): Request => [
+  'CreatePartitions',
+  3,
+  { topics: [{ name, count, assignments: null }], timeoutMs },
+];
+
+export async function leaderEnd(quorum: PlayedQuorum): Promise<bigint> {
+  const own = rowsOf((await quorum.describe()).currentVoters).find(
+    ({ replicaId }) => replicaId === quorum.node,
+  );
+  return (own?.logEndOffset ?? -1n) as bigint;
+}
+
+/** Sends a request on a connection of its own, and waits until the leader has appended records for it. */
+export async function append(
+  { client }: CaseContext,
+  quorum: PlayedQuorum,
+  request: Request,
+): Promise<Connection> {
+  const before = await leaderEnd(quorum);
+  const connection = await client.connect(quorum.node);
+  await connection.send(...request);
+  await quorum.until(async () => (await leaderEnd(quorum)) !== before);
+  return connection;
+}
+
+export async function errorsOn(quorum: PlayedQuorum, connections: readonly Connection[]): Promise<unknown[]> {
+  const codes: unknown[] = [];
+  for (const connection of connections) {
+    const reply = await quorum.replyOn(connection);
+    codes.push(reply.kind === 'answer' ? firstErrorIn(reply.body) : reply.kind);
+  }
+  return codes;
+}
+
+export async function sendAll(
+  { client }: CaseContext,
+  quorum: PlayedQuorum,
+  requests: readonly Request[],
+): Promise<Connection[]> {
+  const connections: Connection[] = [];
+  for (const request of requests) {
+    connections.push(await client.connect(quorum.node));
+    await connections.at(-1)!.send(...request);
+  }
+  return connections;
+}
