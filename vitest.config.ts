@@ -4,7 +4,24 @@ import { defineConfig } from 'vitest/config';
 /** They replace a module of Node.js, which only Vite's module runner can do. */
 const withMocks = ['tests/vectors/compressed-forms.test.ts'];
 
-/** Tests lie beside what they test; `npm test` runs them all. Longer campaigns have commands of their own. */
+/** `npm run test:long`: seeded campaigns, the cases on other setups and with other clients, mutants, and the packed package. */
+const long = [
+  'adapters/reference/{same-verdicts,short-soak}.test.ts',
+  'cli/fuzz-and-compare.test.ts',
+  'conformance/inspect/bit-flips.test.ts',
+  'reference/simulation/simulation.test.ts',
+  'tests/bad-input/{directories,frames,inspections,requests,settings}.test.ts',
+  'tests/crash/kill.test.ts',
+  'tests/group-clients/members.test.ts',
+  'tests/package/installed-package.test.ts',
+  'tests/replication/replication.test.ts',
+  'tests/subjects/{clients,library,mutants,several-brokers}.test.ts',
+];
+
+/** Node.js runs the sources as they are, and a worker keeps what it has loaded and compiled for the next file. */
+const native = { experimental: { viteModuleRunner: false, nodeLoader: false }, isolate: false };
+
+/** Tests lie beside what they test. */
 export default defineConfig({
   test: {
     setupFiles: ['tests/support/property-seed.ts'],
@@ -21,12 +38,11 @@ export default defineConfig({
         test: {
           name: 'native',
           include: ['{spec,reference,conformance,adapters,cli,tools,bench,docs,tests}/**/*.test.ts'],
-          exclude: [...withMocks, '**/node_modules/**'],
-          // Node.js runs the sources as they are, and a worker keeps what it has loaded and compiled for the next file.
-          experimental: { viteModuleRunner: false, nodeLoader: false },
-          isolate: false,
+          exclude: [...withMocks, ...long, '**/node_modules/**'],
+          ...native,
         },
       },
+      { extends: true, test: { name: 'long', include: long, ...native } },
       { extends: true, test: { name: 'mocks', include: withMocks } },
     ],
   },

@@ -1,5 +1,6 @@
 /**
- * `npm test`: all tests that need nothing but npm, then the names of the others and their commands. Arguments go to vitest.
+ * `npm test`: the tests that need nothing but npm, then the names of the others and their commands. Arguments go to vitest; the long
+ * tests run only if an argument names their files or their project.
  * The last line is `N passed, N failed`, for programs.
  */
 import { spawnSync } from 'node:child_process';
@@ -13,15 +14,16 @@ const out = mkdtempSync(join(tmpdir(), 'ktck-test-'));
 const summaryPath = join(out, 'vitest.json');
 const vitest = join(root, 'node_modules/vitest/vitest.mjs');
 const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${summaryPath}`];
-const args = [vitest, 'run', ...reporters, ...process.argv.slice(2)];
+const given = process.argv.slice(2);
+const isChosen = given.some((word) => !word.startsWith('-') || word.startsWith('--project'));
+const args = [vitest, 'run', ...reporters, ...(isChosen ? [] : ['--project=!long']), ...given];
 const run = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit', env: withCompileCache() });
 
-process.stdout.write(
-  '\nNot run here, because they need more than npm: kcat, the librdkafka mock, Apache Kafka and the fixture\n',
-);
-process.stdout.write(
-  'generators (npm run test:external); all mutants (npm run mutants); the benchmarks (npm run bench).\n',
-);
+const others = `
+Not run here: seeded campaigns, changed mutants and the packed package (npm run test:long); kcat, the librdkafka mock,
+Apache Kafka and the fixture generators (npm run test:external); all mutants (npm run mutants); the benchmarks (npm run bench).
+`;
+if (!isChosen) process.stdout.write(others);
 if (existsSync(summaryPath)) {
   const { numPassedTests, numFailedTests, numPendingTests, numFailedTestSuites } = JSON.parse(
     readFileSync(summaryPath, 'utf8'),

@@ -20,7 +20,7 @@ export interface PlantedBug extends Replacement {
   readonly kinds: readonly FaultKind[];
   /** Seeds without this client are passed over, but count. If none is named, the clients of groups are left out, which saves half of the time. */
   readonly client?: ClientName;
-  /** One that finds it at once: for `npm test`. */
+  /** One that finds it at once: for `npm run test:long`. */
   readonly seed?: number;
   /** So many seeds, whichever they are, find it; nothing if only the model has found it. */
   readonly within?: number;

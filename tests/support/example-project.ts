@@ -14,11 +14,11 @@ export function exampleProject(guide: string, packages: readonly string[]): stri
     mkdirSync(dirname(link), { recursive: true });
     symlinkSync(join(clone, 'node_modules', name), link);
   }
-  const source = join(folder, 'kafka-tck');
-  mkdirSync(source);
+  // As a link, vitest would take it for a part of the project and transform all sources.
+  const source = join(folder, 'node_modules/kafka-tck');
+  mkdirSync(source, { recursive: true });
   writeFileSync(join(source, 'package.json'), '{"name":"kafka-tck","type":"module","exports":"./index.js"}');
   writeFileSync(join(source, 'index.js'), `export * from ${JSON.stringify(join(clone, 'index.ts'))};`);
-  symlinkSync(source, join(folder, 'node_modules/kafka-tck'));
   writeFileSync(join(folder, 'package.json'), '{"type":"module"}');
   for (const [, name, code] of readFileSync(guide, 'utf8').matchAll(/```[jt]s\n\/\/ (\S+)\n(.*?)```/gs))
     writeFileSync(join(folder, name!), code!);
