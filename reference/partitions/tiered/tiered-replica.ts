@@ -14,7 +14,7 @@ import { highestCopiedOffset } from '../../storage/tiered/remote-extent.ts';
 import type { RemoteMetadata } from '../../storage/tiered/remote-metadata.ts';
 import type { RemotePartition, RemoteSegment } from '../../storage/tiered/remote-segment.ts';
 import type { RemoteSegments } from '../../storage/tiered/remote-segments.ts';
-import { firstUncopiedOffset, readSegmentCopy } from '../../storage/tiered/segment-copy.ts';
+import { extendFirstEpoch, firstUncopiedOffset, readSegmentCopy } from '../../storage/tiered/segment-copy.ts';
 import type { Partition } from '../replication/partition.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import type { JobPool, Steps } from './job-pool.ts';
@@ -22,6 +22,9 @@ import type { Failure, SegmentWriter } from './segment-writer.ts';
 import { TieredLeader } from './tiered-leader.ts';
 
 type Work = 'copy' | 'delete';
+
+/** Each failed copy that cannot be deleted stays in the metadata. While deletions fail too, they show when the tier is back. */
+const PASSES_BETWEEN_COPIES = 100;
 
 export interface TierTools {
   readonly replicas: ReplicaManager;
@@ -44,6 +47,7 @@ export class TieredReplica {
   #caughtUpEpoch = -1;
   readonly #jobs: Record<Work, 'idle' | 'queued' | 'paused'> = { copy: 'idle', delete: 'idle' };
   readonly #isFailing: Record<Work, boolean> = { copy: false, delete: false };
+  #passesWhileDown = 0;
 
   constructor(partition: Partition, tools: TierTools) {
     this.#partition = partition;
@@ -53,8 +57,11 @@ export class TieredReplica {
 
   /** Work that has failed is tried again. @requirement TIR-009 */
   resume(): void {
-    for (const work of ['copy', 'delete'] as const)
-      if (this.#jobs[work] === 'paused') this.#jobs[work] = 'idle';
+    const isDown = this.#isFailing.copy && this.#isFailing.delete;
+    this.#passesWhileDown = isDown ? this.#passesWhileDown + 1 : 0;
+    const resumed: readonly Work[] =
+      this.#passesWhileDown % PASSES_BETWEEN_COPIES === 0 ? ['copy', 'delete'] : ['delete'];
+    for (const work of resumed) if (this.#jobs[work] === 'paused') this.#jobs[work] = 'idle';
   }
 
   visit(now: Now): void {
@@ -121,6 +128,7 @@ export class TieredReplica {
     const closed = segments && leader.nextToCopy(segments);
     if (closed === undefined) return undefined;
     const { log } = this.#partition;
+    extendFirstEpoch(log, closed);
     if (log.epochAt(firstUncopiedOffset(log)) === undefined)
       return `the records from offset ${firstUncopiedOffset(log)} on have an old format without leader epochs. Delete them with DeleteRecords`;
     const copy = readSegmentCopy(log, closed);

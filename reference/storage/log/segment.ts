@@ -35,6 +35,8 @@ export class LogSegment {
   readonly timeIndex: TimeIndex;
   readonly txnIndex: TransactionIndex;
   readonly createdAtMs: number;
+  /** An earlier process has written its files. */
+  readonly wasLoaded: boolean;
   readonly rollJitterMs: number;
   /** As much is written between two index entries. */
   indexIntervalBytes: number;
@@ -63,6 +65,7 @@ export class LogSegment {
     this.#maxTimestampMs = fresh ? -1 : undefined;
     this.#indexesChecked = fresh;
     this.createdAtMs = nowMs;
+    this.wasLoaded = !fresh;
     this.rollJitterMs = made.rollJitterMs;
     this.indexIntervalBytes = config.indexIntervalBytes;
     this.file = disk.open(this.path('log'), fresh ? 'create' : 'write');

@@ -40,8 +40,9 @@ export function undeletedStartOffset(log: PartitionLog, segments: RemoteSegments
   const { logStartOffset, localLogStartOffset } = log;
   // The checkpoint of epochs follows the log start sooner than the checkpoint of log starts.
   const ofEpochs = Math.min(log.epochs[0]?.startOffset ?? localLogStartOffset, localLogStartOffset);
-  const from = offset(Math.max(logStartOffset, ofEpochs));
-  return offset(Math.max(from, Math.min(firstStoredOffset(log, segments, from), segments.deletedEndOffset)));
+  // It also begins later where compaction has removed the first records, so an offset that a segment still has is not passed.
+  const deletedEnd = Math.max(logStartOffset, ofEpochs, segments.deletedEndOffset);
+  return offset(Math.min(firstStoredOffset(log, segments, logStartOffset), deletedEnd));
 }
 
 /** The first offset from this one on that either tier has. */

@@ -44,7 +44,7 @@ export interface RemoteSegment extends RemoteSegmentId {
   readonly maxTimestampMs: number;
   /** Of the object `log`. */
   readonly sizeBytes: number;
-  /** The epochs of its records in ascending order; the first one begins at `startOffset`. */
+  /** The epochs of its records in ascending order; the first one begins at `startOffset`, or at the log start if that was higher. */
   readonly leaderEpochs: readonly EpochEntry[];
   /** False if there is no object `txnindex`. A segment of Apache Kafka before 4.0 says true, also if there is none. */
   readonly hasTransactionIndex: boolean;

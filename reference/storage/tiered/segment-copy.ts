@@ -1,7 +1,7 @@
 /**
  * Which local segment is copied next, and what its copy consists of.
  *
- * Shape   functions that only read the log. The records are a region of their file, so their size costs no memory.
+ * Shape   functions that change no record. The records are a region of their file, so their size costs no memory.
  * Units   ends are exclusive.
  * Errors  56 as a value when the log directory fails.
  * Source  kafka 3.9: core/src/main/java/kafka/log/remote/RemoteLogManager.java#candidateLogSegments, #copyLogSegment
@@ -41,6 +41,19 @@ export interface SegmentCopy {
 export const firstUncopiedOffset = (log: PartitionLog): Offset =>
   offset(Math.max(log.highestCopiedOffset + 1, log.localLogStartOffset));
 
+/**
+ * A replica that was added after a compaction has its first leader epoch from the first batch that was left. The offsets before it have
+ * no records, and get the same epoch here. Offsets with records and without an epoch are those of an old format.
+ */
+export function extendFirstEpoch(log: PartitionLog, { segment }: ClosedSegment): void {
+  const from = firstUncopiedOffset(log);
+  const [first] = log.epochs;
+  if (first === undefined || first.startOffset <= from) return;
+  const batch = log.logDir.guard(() => segment.find(from));
+  if (batch === undefined || (!isLogError(batch) && batch.baseOffset >= first.startOffset))
+    log.restoreEpochs([{ epoch: first.epoch, startOffset: from }]);
+}
+
 /** The segment with the first offset that is not in the remote tier, if it can be copied now. */
 export function nextToCopy(log: PartitionLog): ClosedSegment | undefined {
   const from = firstUncopiedOffset(log); // TIR-046
@@ -62,7 +75,8 @@ export function readSegmentCopy(
   const epochs = log.epochs.filter(({ startOffset }) => startOffset < endOffset);
   const epochRows = epochs.map(({ epoch, startOffset }) => [epoch, startOffset]);
   return log.logDir.guard(() => {
-    segment.checkIndexes();
+    // OURS: a local read gets past a damaged index by a scan, a remote read does not.
+    if (segment.wasLoaded) segment.rebuildIndexes();
     segment.becomeInactive(); // An index that was rebuilt is written now.
     const hasTransactionIndex = segment.txnIndex.entries.length > 0;
     const objects = {

@@ -1,7 +1,8 @@
 /**
  * A log together with its remote segments: what every read from the remote tier works on.
  *
- * Shape   `spanAt` finds the segment for an offset by the leader epoch that the log has there.
+ * Shape   `spanAt` finds the segment that agrees with the leader epochs of the log furthest beyond an offset. The epoch of the offset
+ *         alone does not do: in a gap of a compacted log, replicas differ in it.
  * Units   ends are exclusive.
  * Errors  `RemoteFault` with the retriable error 9 for an offset without a segment: its metadata has not arrived yet,
  *         or the log start is about to pass it.
@@ -40,10 +41,13 @@ export function spanOf({ log }: TieredLog, segment: RemoteSegment): Span {
 
 export function spanAt(tiered: TieredLog, at: Offset): Span {
   const { log, segments } = tiered;
-  const epoch = log.epochAt(at);
-  const segment = epoch === undefined ? undefined : segments.find(epoch, at); // TIR-047
-  const span = segment && spanOf(tiered, segment);
-  if (span !== undefined && span.endOffset > at) return span;
+  let found: Span | undefined;
+  for (const segment of segments.finished(at)) {
+    if (segment.startOffset > at) break;
+    const span = spanOf(tiered, segment);
+    if (span.endOffset > (found?.endOffset ?? at)) found = span;
+  }
+  if (found !== undefined) return found;
   throw new RemoteFault(
     `no remote segment of ${log.topic}-${log.partition} is known for offset ${at}`,
     errorCodes.REPLICA_NOT_AVAILABLE, // TIR-040
