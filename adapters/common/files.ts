@@ -42,16 +42,7 @@ export function fileHandlers(
       throw new Refused('NODE_RUNS', `the files of node ${node} may be changed only while it is stopped`);
   };
   return {
-    'disk.list': async (args) =>
-      told(() => ({
-        entries: readdirSync(at(args), { withFileTypes: true }).flatMap((entry) => {
-          const { name } = entry;
-          const directory = entry.isDirectory();
-          // A running broker may have renamed or removed the file since the listing.
-          const found = statSync(join(at(args), name), { throwIfNoEntry: false });
-          return found ? [{ name, directory, sizeBytes: directory ? 0 : found.size }] : [];
-        }),
-      })),
+    'disk.list': async (args) => told(() => ({ entries: entriesOf(at(args)) })),
     'disk.read': async ({ position = 0, length, ...args }) =>
       told(() => {
         const bytes = readFileSync(at(args));
@@ -111,4 +102,22 @@ export function told<Result>(act: () => Result): Result {
     const { code, message } = error as NodeJS.ErrnoException;
     throw new Refused(code ?? 'DISK', message);
   }
+}
+
+interface Entry {
+  readonly name: string;
+  readonly directory: boolean;
+  readonly sizeBytes: number;
+}
+
+/** A running broker may rename or remove a file between the listing and the look at its size. Then the list is made again. */
+function entriesOf(folder: string, attempts = 5): Entry[] {
+  const listed = readdirSync(folder, { withFileTypes: true });
+  const entries = listed.flatMap((entry) => {
+    const { name } = entry;
+    const directory = entry.isDirectory();
+    const found = statSync(join(folder, name), { throwIfNoEntry: false });
+    return found ? [{ name, directory, sizeBytes: directory ? 0 : found.size }] : [];
+  });
+  return entries.length === listed.length || attempts === 1 ? entries : entriesOf(folder, attempts - 1);
 }

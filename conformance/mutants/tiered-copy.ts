@@ -203,4 +203,12 @@ export const tieredCopyMutants: readonly Mutant[] = [
     to: 'log.logStartOffset >',
     killedBy: 'tiered/checkpoints',
   },
+  {
+    id: 'TIR-008-b',
+    requirement: 'TIR-008',
+    file: 'reference/partitions/tiered/segment-writer.ts',
+    from: 'if (failure === undefined && isWanted()) return',
+    to: 'if (isWanted()) return',
+    killedBy: 'tiered/kept-in-an-outage',
+  },
 ];

@@ -51,8 +51,12 @@ export function configOf(definition: CaseDefinition, subject: Offers): Config {
 /** The keys that the subject file lacks for this case. */
 export const missingWaits = (definition: CaseDefinition, subject: Offers): string[] =>
   unstated(definition, subject)
-    .filter((work) => !takes(subject, Object.keys(kinds[work].config)[0]!))
+    .filter((work) => isUnseen(work, subject) || !takes(subject, Object.keys(kinds[work].config)[0]!))
     .map((work) => `waits.${kinds[work].wait}`);
+
+/** No request shows that the work is done, so a case waits for the whole time. */
+const isUnseen = (work: BackgroundWork, { remoteTier }: Offers): boolean =>
+  work === 'tiering' && remoteTier?.boundary === 'hidden';
 
 const unstated = (definition: CaseDefinition, { waits = {} }: Offers): BackgroundWork[] =>
   workOf(definition).filter((work) => waits[kinds[work].wait] === undefined);

@@ -822,6 +822,7 @@ import tieredDeleteRecords from './tiered/delete-records.case.ts';
 import tieredDisablingSettings from './tiered/disabling-settings.case.ts';
 import tieredFetchLimits from './tiered/fetch-limits.case.ts';
 import tieredFollowerFetch from './tiered/follower-fetch.case.ts';
+import tieredKeptInAnOutage from './tiered/kept-in-an-outage.case.ts';
 import tieredLargeSegments from './tiered/large-segments.case.ts';
 import tieredLastTieredOffset from './tiered/last-tiered-offset.case.ts';
 import tieredLeaderEpochs from './tiered/leader-epochs.case.ts';
@@ -1739,6 +1740,7 @@ export const cases: readonly CaseDefinition[] = [
   tieredDisablingSettings,
   tieredFetchLimits,
   tieredFollowerFetch,
+  tieredKeptInAnOutage,
   tieredLargeSegments,
   tieredLastTieredOffset,
   tieredLeaderEpochs,

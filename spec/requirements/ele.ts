@@ -292,8 +292,7 @@ export const ele = area('ELE', {
   }),
   'ELE-028': must({
     title: 'ElectLeaders refuses an unknown type of election',
-    text: `An Apache controller in KRaft mode MUST return INVALID_REQUEST (42) to ElectLeaders with an election_type other than 0 and 1,
-      and MUST NOT elect a leader.`,
+    text: `An Apache controller in KRaft mode MUST return INVALID_REQUEST (42) to ElectLeaders with an election_type other than 0 and 1.`,
     why: 'Taking it for an unclean election could lose records.',
     profile: 'apache',
     harm: 'data',

@@ -410,7 +410,7 @@ export const grp = area('GRP', {
   'GRP-033': must({
     title: 'A static leader that has restarted does not assign',
     text: `When the leader of a stable group is replaced as in GRP-013, JoinGroup MUST name it as the leader, with all members and
-      skip_assignment, from version 9 on, and MUST NOT name it as the leader in earlier versions. If the protocols of the new client
+      skip_assignment, from version 9 on, and MUST NOT name it as the leader or list members in earlier versions. If the protocols of the new client
       change the protocol of the group, a rebalance MUST start.`,
     why: 'A stable group takes no new assignment. Only a leader that knows the members notices when their topics grow.',
     profile: 'protocol',

@@ -49,7 +49,8 @@ export const rep = area('REP', {
   }),
   'REP-004': must({
     title: 'A follower does not append damaged batches',
-    text: `If a Fetch response contains a batch with a wrong checksum, or with offsets that do not follow the log of the
+    text: `If a Fetch response contains a batch that is incomplete, has a wrong checksum, an unknown format or an impossible length,
+      or has offsets that do not follow the log of the
       follower, the follower MUST NOT append it, and MUST fetch from its log end offset again.`,
     why: 'Damage on one disk or in the network must not reach the other replicas.',
     profile: 'internal',

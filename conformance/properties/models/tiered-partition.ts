@@ -223,7 +223,7 @@ async function checkEnds(
   );
 }
 
-async function deleteBefore(state: TieredState, offset: bigint): Promise<void> {
+export async function deleteBefore(state: TieredState, offset: bigint): Promise<void> {
   const { stage, topic } = state;
   const { errorCode } = await stage.eventually(
     async () => await deleteRecords(stage.client, topic.name, offset),

@@ -8,24 +8,30 @@ import { Partition } from '../../suites/guarantees/partition-requests.ts';
 import { between } from '../scenarios/fields.ts';
 import { type Model, stepKind } from '../scenarios/model.ts';
 import { Failover, follower } from './failover.ts';
-import { beginTiered, type TieredState, tieredPartition, verify } from './tiered-partition.ts';
+import { beginTiered, deleteBefore, type TieredState, tieredPartition, verify } from './tiered-partition.ts';
 import { prepareRestart } from './transactional-writer.ts';
 
 interface State extends TieredState {
   readonly failover: Failover;
 }
 
+/** A follower need not have had the log start offset of its leader (DRC-007), so the records are deleted once more. */
+async function verifyNewLeader(state: State): Promise<void> {
+  if (state.start > 0n) await deleteBefore(state, state.start);
+  await verify(state, 'TIR-020');
+}
+
 const moveLeader = stepKind(3, { to: between(0, 1) }, async (state: State, step) => {
   const { failover, topic } = state;
   await failover.move(new Partition(failover.brokers, topic.name), follower(step.to));
-  await verify(state, 'TIR-020');
+  await verifyNewLeader(state);
 });
 
 const killLeader = stepKind(1, {}, async (state: State) => {
   const { stage, failover, topic, writers } = state;
   await prepareRestart(writers);
   await failover.lose(await stage.client.leaderOf(topic.name), 'kill');
-  await verify(state, 'TIR-020');
+  await verifyNewLeader(state);
   await failover.regain();
 });
 
@@ -36,7 +42,7 @@ export const tieredReplicas: Model<State> = {
   nodes: 3,
   steps: { ...tieredPartition.steps, 'move-leader': moveLeader },
   faults: {
-    checks: [...tieredPartition.faults!.checks, 'GUA-009'],
+    checks: ['TXN-011', 'GUA-009'],
     steps: { 'kill-leader': killLeader },
   },
 

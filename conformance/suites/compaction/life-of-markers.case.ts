@@ -52,7 +52,7 @@ const hasProducer = ({ producerId }: ParsedBatch): boolean => producerId >= 0n;
 export default defineCase({
   id: 'compaction/life-of-markers',
   why: 'A compacted topic with transactions would fill with markers, but consumers and producers need the last ones.',
-  checks: ['CMP-032', 'CMP-007', 'MARK-016'],
+  checks: ['CMP-032', 'MARK-016'],
   since: '3.9',
   needs: ['disk'],
   apis: { ...markersApi, DescribeProducers: 0 },
@@ -78,7 +78,7 @@ export default defineCase({
       shown(one.baseOffset, one.recordsCount === 0, deleteHorizonMs(one) !== undefined),
     );
     expect('CMP-032', found, 'batches of producers').equals(remains(log, axis.deleteRetentionMs === 0));
-    await expectProducers(context, 'CMP-007', {
+    await expectProducers(context, 'CMP-032', {
       topic,
       log,
       what: 'after cleaning',

@@ -17,7 +17,8 @@ export default defineCase({
   since: '3.9',
   apis: { IncrementalAlterConfigs: 0, DescribeConfigs: 1 },
   needs: ['config'],
-  config: fileAtLimits,
+  // The case changes the broker. A setting that others do not have gives it a cluster of its own.
+  config: { ...fileAtLimits, 'num.partitions': '1' },
 
   async run({ client, cluster, expect, topicName }) {
     const [topic, node] = [topicName(), String(cluster.nodes[0])];

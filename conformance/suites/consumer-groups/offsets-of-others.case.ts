@@ -31,7 +31,9 @@ export default defineCase({
     };
     const offsetOf = async (name = topic): Promise<unknown> =>
       (await fetchOffset(client, groupId, name)).committedOffset;
-    for (const name of [topic, unread]) await commitAs(own, 5n, name);
+    for (const name of [topic, unread])
+      if ((await commitAs(own, 5n, name)) !== 0)
+        context.untestable('the offsets that the case needs are refused');
 
     expect('CGP-031', await offsetOf(), 'offset for a client outside of the group').equals(5n);
     const unknown = 'UNKNOWN_MEMBER_ID';

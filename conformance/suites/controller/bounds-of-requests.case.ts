@@ -70,6 +70,13 @@ export default defineCase({
         send: async () => firstErrorIn(await client.request('ElectLeaders', 1, election)),
       },
     ]);
+    // A deletion in the background would be visible by now.
+    await client.createTopic(topicName('later'));
+    expect(
+      'TOP-049',
+      (await partitionState(client, name)).errorCode,
+      'error code of the topic afterwards',
+    ).equals(0);
     await client.expectAlive();
   },
 });

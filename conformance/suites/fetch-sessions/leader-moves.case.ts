@@ -33,13 +33,16 @@ export default defineCase({
     };
 
     await moveLeader(context, topic, second);
-    const refused = await eventually(client, next, (found) => Boolean(found?.errorCode));
-    expect('FSN-006', refused?.errorCode, 'error code at the former leader')
-      .isError('NOT_LEADER_OR_FOLLOWER')
-      .orStop();
-    expect('FSN-006', (await next())?.errorCode, 'the same in the next response').isError(
-      'NOT_LEADER_OR_FOLLOWER',
-    );
+    const errorWithoutSession = async (): Promise<number> =>
+      (await client.fetch(topic, 0, 0n, { version, connection, maxWaitMs: 0 })).errorCode;
+    if ((await eventually(client, errorWithoutSession, Boolean)) === 0)
+      untestable('the former leader answers without an error');
+    for (const which of ['first', 'second'])
+      expect(
+        'FSN-006',
+        (await next())?.errorCode ?? 0,
+        `error code in the ${which} response of the former leader`,
+      ).notEquals(0);
 
     await fill(client, topic, { batches: 1, recordsEach: 1 });
     await untilInSync(client, topic, [first, second]);

@@ -22,16 +22,19 @@ export default defineCase({
     if ((await former.poll(arrivalMs)) !== undefined) untestable('SyncGroup does not wait for the leader');
     const next = await group.member({ instanceId: 'static' });
     await next.sendJoin();
+    // The join also starts a rebalance (GRP-009).
     const synced = await former.receiveSync();
-    expect('GRP-012', synced.errorCode, 'error code of the SyncGroup that waited').isError(
+    expect('GRP-012', synced.errorCode, 'error code of the SyncGroup that waited').isOneOfErrors([
       'FENCED_INSTANCE_ID',
-    );
+      'REBALANCE_IN_PROGRESS',
+    ]);
 
-    await eventually(
+    const reached = await eventually(
       client,
       async () => (await group.describe()).groupState,
       (state) => state === 'PreparingRebalance',
     );
+    if (reached !== 'PreparingRebalance') untestable('the JoinGroup of the new client does not wait');
     const members = [{ memberId: '', groupInstanceId: 'static' }];
     await client.request('LeaveGroup', client.version('LeaveGroup'), { groupId: group.id, members });
     const joined = await next.receiveJoin();

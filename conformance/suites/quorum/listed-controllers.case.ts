@@ -2,6 +2,7 @@ import { defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { ControllerConnection, untilLed } from '../support/controllers.ts';
 import { eventually } from '../support/replicas.ts';
+import { patient } from './voters.ts';
 
 const [brokers, controllers] = [1, 2];
 
@@ -10,6 +11,7 @@ export default defineCase({
   why: 'An administrator must reach the controllers when no broker serves.',
   checks: ['QUO-068'],
   controllers: 3,
+  config: patient,
   minEvidence: { asked: 3 },
 
   async run(context) {

@@ -3,11 +3,13 @@
  *
  * Shape   partitions are named `<topic>-<index>`. Each has one batch of leader epoch 0 for each offset, all of them committed.
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Listener, NodeRequest } from '../../driver/client.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { batch } from '../support/batches.ts';
+import { takeOwn } from '../support/own-requests.ts';
 import { PuppetBroker, unusedId } from '../support/puppet-broker.ts';
 import { untilInSync } from '../support/replicas.ts';
 
@@ -101,7 +103,7 @@ export class SessionLeader {
       await this.#context.client.sleep(pauseMs);
       if (this.waiting) await this.#listener.answer(this.waiting, this.#fetched(this.waiting.body));
       this.waiting = undefined;
-      for (const request of await this.#listener.take()) {
+      for (const request of await takeOwn(this.#listener, [...this.#topics].flat())) {
         if (request.api === 'ListOffsets') await this.#listener.answer(request, this.#offsets(request.body));
         else this.#note(request);
       }

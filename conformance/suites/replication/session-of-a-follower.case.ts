@@ -2,6 +2,7 @@ import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { batch } from '../support/batches.ts';
+import { takeOwn } from '../support/own-requests.ts';
 import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
 
 /** About a minute, because a look without news takes a moment. */
@@ -20,12 +21,14 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const listener = await client.listen();
     const { id } = await PuppetBroker.join(context, unusedId(context), listener);
-    await createOn(context, topicName(), [id, cluster.nodes[0]!]);
+    const topic = topicName();
+    await createOn(context, topic, [id, cluster.nodes[0]!]);
+    const own = [topic, await client.topicId(topic)];
 
     /** Answers the next Fetch, and returns what it says. */
     const answered = async (answerTo: (topic: Tree) => Tree) => {
       for (let looks = 0; looks < mostLooks; looks++) {
-        const request = (await listener.take()).find(({ api }) => api === 'Fetch');
+        const request = (await takeOwn(listener, own)).find(({ api }) => api === 'Fetch');
         if (!request) continue;
         const { sessionId, sessionEpoch, topics } = request.body;
         const listed = topics as readonly Tree[];

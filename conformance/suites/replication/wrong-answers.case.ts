@@ -45,17 +45,20 @@ export default defineCase({
       return [logStartOffset, highWatermark];
     };
 
+    /** The offset of the next Fetch; `until` alone returns an earlier one if none comes. */
+    const nextOffset = async (): Promise<bigint | undefined> => {
+      const seen = leader.positions.length;
+      await leader.until(() => true);
+      return leader.positions[seen]?.fetchOffset;
+    };
+
     const backoffMs = Number((await brokerSetting(context, 'replica.fetch.backoff.ms')) ?? 0);
     for (const error of passingErrors) {
       const before = await client.now();
       await leader.answerWith({ errorCode: errorCodes[error], records: next(), highWatermark: 2n });
-      const position = await leader.until(() => true);
+      const offset = await nextOffset();
       const waitedMs = (await client.now()).monotonicMs - before.monotonicMs;
-      expect('REP-021', [position?.fetchOffset, ...(await known())], `offsets after ${error}`).equals([
-        2n,
-        0n,
-        0n,
-      ]);
+      expect('REP-021', [offset, ...(await known())], `offsets after ${error}`).equals([2n, 0n, 0n]);
       expect('REP-021', waitedMs, `milliseconds until the Fetch after ${error}`).atLeast(0.9 * backoffMs);
     }
 
@@ -75,12 +78,17 @@ export default defineCase({
       // An Apache follower gives up a partition with wrong offsets until the next leader epoch.
       await leader.nextEpoch();
       const position = await leader.until((one) => one.currentLeaderEpoch === leader.leaderEpoch);
-      expect('REP-004', position?.fetchOffset, `fetch offset after ${what}`).equals(2n).orStop();
+      expect(
+        'REP-004',
+        [position?.fetchOffset, position?.currentLeaderEpoch],
+        `fetch offset and leader epoch after ${what}`,
+      )
+        .equals([2n, leader.leaderEpoch])
+        .orStop();
     }
 
     await leader.answerWith({ records: concat(next(), next({ baseOffset: 3n }).slice(0, 20)) });
-    const position = await leader.until(() => true);
-    expect('REP-004', position?.fetchOffset, 'fetch offset after a batch and a part of the next').oneOf([
+    expect('REP-004', await nextOffset(), 'fetch offset after a batch and a part of the next').oneOf([
       2n,
       3n,
     ]);

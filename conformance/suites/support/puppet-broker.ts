@@ -6,7 +6,6 @@
  * Errors  the case is untestable if no node is only a controller, because brokers do not serve these requests.
  */
 import type { CaseContext } from '../../case.ts';
-import type { Client } from '../../driver/client.ts';
 import { digest } from '../../runner/chance.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { ControllerConnection, metadataFetch, untilLed } from './controllers.ts';
@@ -45,11 +44,11 @@ export class PuppetBroker {
 
   /** A broker that talks to the active controller. */
   static async open(context: CaseContext, id: number, address?: Address): Promise<PuppetBroker> {
-    const { client, cluster, untestable } = context;
+    const { cluster, untestable } = context;
     const [only = untestable('no node of the cluster is only a controller'), ...others] = cluster.controllers;
     const active = others.length === 0 ? only : (await untilLed(context)).leader;
     const controller = await ControllerConnection.open(context, active);
-    const surroundings = await surroundingsOf(client);
+    const surroundings = await surroundingsOf(context);
     return new PuppetBroker(id, controller, { ...surroundings, ...(address && { address }) });
   }
 
@@ -173,14 +172,16 @@ export const unusedId = ({ random }: Pick<CaseContext, 'random'>): number => 1_0
 
 const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
 
-async function surroundingsOf(client: Client): Promise<Surroundings> {
+async function surroundingsOf({ client, cluster }: CaseContext): Promise<Surroundings> {
   // A broker answers a moment before it learns that it may serve.
   const metadata = await eventually(
     client,
     async () => await client.request('Metadata', client.version('Metadata', 12), { topics: [] }),
     ({ brokers }) => (brokers as readonly Tree[]).length > 0,
   );
-  const [broker] = metadata.brokers as readonly Tree[];
+  // The list also has the played brokers of other cases, whose ports must not get the requests for this one.
+  const listed = metadata.brokers as readonly Tree[];
+  const broker = listed.find(({ nodeId }) => cluster.nodes.includes(nodeId as number)) ?? listed[0];
   const versions = await client.request('ApiVersions', client.version('ApiVersions', 4), software);
   return {
     clusterId: metadata.clusterId as string,

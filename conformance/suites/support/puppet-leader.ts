@@ -9,6 +9,7 @@
  *         has found is answered by the next call, with the log from before.
  * Errors  `until` returns the last position if none is as wanted; the case checks it.
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Listener, NodeRequest } from '../../driver/client.ts';
@@ -17,6 +18,7 @@ import type { Tree } from '../../wire/tree.ts';
 import { batch, concat } from './batches.ts';
 import { absentBroker, nextLeaderEpoch } from './leader-epochs.ts';
 import { endOf, type Log } from './log-scripts.ts';
+import { takeOwn } from './own-requests.ts';
 import { createOn, PuppetBroker, unusedId } from './puppet-broker.ts';
 
 /** What a follower says in a Fetch. */
@@ -103,7 +105,10 @@ export class PuppetLeader {
     // A follower that gets no records asks again at once. Real leaders let it wait.
     if (this.positions.at(-1)?.fetchOffset === this.#endOffset) await this.#context.client.sleep(pauseMs);
     for (const [request, answer] of this.#answers) await this.#listener.answer(request, answer);
-    const requests = await this.#listener.take();
+    const requests = await takeOwn(this.#listener, [
+      this.topic,
+      await this.#context.client.topicId(this.topic),
+    ]);
     this.#answers = requests.map((request) => [request, this.#answerTo(request)]);
     const found = requests.filter(({ api }) => api === 'Fetch').flatMap(positionsIn);
     this.positions.push(...found);

@@ -9,7 +9,7 @@ import { TieredTopic } from './tiered-topic.ts';
 export default defineCase({
   id: 'tiered/aborted-transactions',
   why: 'The marker that aborts a remote record may be in any later segment, in either tier.',
-  checks: ['TIR-026'],
+  checks: ['TIR-026', 'TIR-020'],
   since: '3.9',
   needs: ['remote'],
   apis: { Fetch: 4, InitProducerId: 0 },
@@ -45,6 +45,7 @@ export default defineCase({
     for (let offset = 0n; offset < end; offset++) {
       const { errorCode, batches, partition } = await topic.fetch(offset, { isolationLevel: 1 });
       expect('TIR-026', errorCode, `error code at offset ${offset}`).equals(0).orStop();
+      expect('TIR-020', batches.length, `number of batches at offset ${offset}`).atLeast(1).orStop();
       const delivered = batches.filter(isCommitted((partition.abortedTransactions ?? []) as readonly Tree[]));
       const committed = rowsOf(batches).filter((row) => !aborted.includes(row.offset));
       expect('TIR-026', rowsOf(delivered), `records that a consumer delivers from offset ${offset} on`)

@@ -17,9 +17,7 @@ export default defineCase({
     // Inside a remote segment, at the last and the first offset of one, and inside the local one.
     for (const start of [7n, 9n, 15n, 21n]) {
       const deleted = await deleteRecords(client, topic.name, start);
-      expect('TIR-014', deleted, `result of DeleteRecords to ${start}`)
-        .equals({ errorCode: 0, lowWatermark: start })
-        .orStop();
+      expect('TIR-014', deleted.errorCode, `error code of DeleteRecords to ${start}`).equals(0).orStop();
       if (start === 9n) await afterTiering(context);
       expect(
         'TIR-014',

@@ -30,11 +30,8 @@ export default defineCase({
   apis: { Fetch: 4 },
 
   async run(context) {
-    const { client, cluster, expect } = context;
-    const topic = await TieredTopic.create(context, {
-      partitions: 3,
-      replicas: cluster.nodes.slice(0, client.replicationFactor),
-    });
+    const { client, expect } = context;
+    const topic = await TieredTopic.create(context, { partitions: 3 });
     const [second, local] = [topic.partition(1), topic.partition(2)];
     for (const remote of [topic, second]) await remote.write(13);
     await local.write(4);

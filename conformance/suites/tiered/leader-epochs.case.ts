@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { moveLeader, steadyBrokers } from '../election/moving.ts';
 import { epochsOf, movingApis } from './leaders.ts';
+import { hasLocalRetention } from './tier.ts';
 import { TieredTopic } from './tiered-topic.ts';
 
 export default defineCase({
@@ -18,7 +19,7 @@ export default defineCase({
     const [first, second] = cluster.nodes as [number, number];
     const topic = await TieredTopic.create(context, {
       replicas: cluster.nodes.slice(0, 3),
-      tiering: 'keep-local',
+      tiering: hasLocalRetention(context) ? 'keep-local' : 'off',
     });
     await topic.write(7);
     await moveLeader(context, topic.name, second); // Inside a segment.

@@ -47,7 +47,7 @@ async function expectOthersServed(
   ).equals(local.written());
   if (boundaryOf(context) === 'none') return;
   await topic.write(1);
-  await topic.expectRead('TIR-036', 'the a new record of the same partition', 23n);
+  await topic.expectRead('TIR-036', 'a new record of the same partition', 23n);
 }
 
 export default defineCase({
@@ -60,12 +60,9 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
-    const { client, cluster } = context;
+    const { cluster } = context;
     const older = await allKeys(context);
-    const topic = await mostlyRemote(context, {
-      partitions: 2,
-      replicas: cluster.nodes.slice(0, client.replicationFactor),
-    });
+    const topic = await mostlyRemote(context, { partitions: 2 });
     const local = topic.partition(1);
     await local.write(3);
 

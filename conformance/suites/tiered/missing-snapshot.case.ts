@@ -14,6 +14,7 @@ export default defineCase({
   nodes: 3,
   optionalConfig: steadyBrokers,
   apis: { AlterPartitionReassignments: 0 },
+  destructive: true,
 
   async run(context) {
     const { client, cluster, expect } = context;

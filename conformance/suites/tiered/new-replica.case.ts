@@ -3,7 +3,7 @@ import { moveLeader, steadyBrokers } from '../election/moving.ts';
 import { deleteRecords } from '../retention/deleting.ts';
 import { special } from '../support/offsets.ts';
 import { epochsOf, moveToNewReplica, movingApis } from './leaders.ts';
-import { hasLocalRetention, localBytes } from './tier.ts';
+import { boundaryOf, hasLocalRetention, localBytes } from './tier.ts';
 import { TieredTopic } from './tiered-topic.ts';
 
 export default defineCase({
@@ -27,6 +27,8 @@ export default defineCase({
     await topic.write(23 - Number(axis.laterEpochAt));
     if (hasLocalRetention(context)) await topic.change({ [localBytes]: String(13 * topic.batchBytes) });
     await topic.untilRemote(10n);
+    if (hasLocalRetention(context) && boundaryOf(context) === 'visible')
+      await topic.untilOffset(special.earliestLocal, 10n);
     await deleteRecords(client, topic.name, 2n);
     const epochs = await epochsOf(context, topic, 2n);
     // The new replica keeps what it fetches.

@@ -1,5 +1,7 @@
 /** Finds the remote objects of a topic: by their content on any subject, or by the names that Apache Kafka's plug-in gives them. */
+
 import type { CaseContext } from '../../case.ts';
+import { OperationFailed } from '../../driver/endings.ts';
 import { untilTiered } from './tier.ts';
 import type { TieredTopic } from './tiered-topic.ts';
 
@@ -14,6 +16,12 @@ export interface StoredObject {
 export const allKeys = async ({ cluster }: CaseContext): Promise<Set<string>> =>
   new Set((await cluster.remote.list()).map(({ key }) => key));
 
+/** A copy that is still being made may have a temporary name. */
+function emptyIfGone(error: unknown): Uint8Array {
+  if (error instanceof OperationFailed && error.error.code === 'ENOENT') return new Uint8Array(0);
+  throw error;
+}
+
 /** The objects that hold the record with this number. The case is untestable if there is none, as when the subject encrypts them. */
 export async function objectsWith(
   context: CaseContext,
@@ -24,7 +32,7 @@ export async function objectsWith(
   const found: StoredObject[] = [];
   for (const key of await allKeys(context)) {
     if (older.has(key)) continue;
-    const bytes = await context.cluster.remote.read(key);
+    const bytes = await context.cluster.remote.read(key).catch(emptyIfGone);
     const position = Buffer.from(bytes).indexOf(`${topic.labelOf(index)} `);
     if (position >= 0) found.push({ key, bytes, position });
   }

@@ -11,7 +11,7 @@ export default defineCase({
   checks: ['TIR-007', 'TIR-008'],
   since: '3.9',
   needs: ['remote'],
-  apis: { ListOffsets: 9, InitProducerId: 0 },
+  apis: { InitProducerId: 0 },
   // The last offset of a segment, and the first of the next.
   axes: { firstOffset: [9, 10] },
 

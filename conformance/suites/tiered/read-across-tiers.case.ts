@@ -1,7 +1,7 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { special } from '../support/offsets.ts';
 import { rowsOf } from './rows.ts';
-import { hasLocalRetention } from './tier.ts';
+import { boundaryOf, hasLocalRetention } from './tier.ts';
 import { minuteMs, TieredTopic } from './tiered-topic.ts';
 
 /** Those that changed what a Fetch has: transactions, the log start offset, sessions, flexible fields and topic ids. */
@@ -71,7 +71,9 @@ export default defineCase({
 
     if (hasLocalRetention(context)) {
       await topic.change({ 'local.retention.ms': String(minuteMs) });
-      await topic.untilRemote(end);
+      // A broker need not close its last segment for its age (TIR-011).
+      if (boundaryOf(context) === 'visible') await topic.untilOffset(special.earliestLocal, end);
+      else await topic.untilRemote(end);
     }
     expect('TIR-028', await ends(), 'earliest and latest offset with the fewest local records').equals([
       0n,

@@ -1,6 +1,7 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { deleteRecords } from '../retention/deleting.ts';
 import { special } from '../support/offsets.ts';
+import { partitionState, untilInSync } from '../support/replicas.ts';
 import { rowsOf } from './rows.ts';
 import { untilTiered } from './tier.ts';
 import { afterTiering, mostlyRemote, type TieredTopic } from './tiered-topic.ts';
@@ -43,7 +44,12 @@ export default defineCase({
     await afterTiering(context);
 
     for (const how of offers('crash') ? (['clean', 'kill'] as const) : (['clean'] as const)) {
-      await cluster.restart(await client.leaderOf(whole.name), how);
+      // With several replicas the leadership moves, so all of them are restarted once.
+      const { replicas } = await partitionState(client, whole.name);
+      for (const node of how === 'clean' ? replicas : [await client.leaderOf(whole.name)]) {
+        if (replicas.length > 1) await untilInSync(client, whole.name, replicas);
+        await cluster.restart(node, how);
+      }
       await expectNoPartialAnswer(context, whole, 12);
       await afterTiering(context);
       for (const [topic, start] of [

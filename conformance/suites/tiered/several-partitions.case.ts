@@ -14,11 +14,8 @@ export default defineCase({
   apis: { Fetch: 4 },
 
   async run(context) {
-    const { client, cluster, expect } = context;
-    const topic = await TieredTopic.create(context, {
-      partitions: 3,
-      replicas: cluster.nodes.slice(0, client.replicationFactor),
-    });
+    const { client, expect } = context;
+    const topic = await TieredTopic.create(context, { partitions: 3 });
     const partitions = [topic, topic.partition(1), topic.partition(2)];
     for (const partition of partitions) await partition.write(13);
     for (const partition of partitions) await partition.untilRemote(10n);

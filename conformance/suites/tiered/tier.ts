@@ -75,3 +75,6 @@ export async function untilTiered<Value>(
   }
   return value;
 }
+
+/** Many rounds of copying and of retention, where broker settings have made them frequent. */
+export const outageMs = 3_000;

@@ -1,15 +1,12 @@
 import { defineCase } from '../../case.ts';
 import { special } from '../support/offsets.ts';
-import { boundaryOf, untilTiered } from './tier.ts';
+import { boundaryOf, outageMs, untilTiered } from './tier.ts';
 import { TieredTopic } from './tiered-topic.ts';
-
-/** Many rounds of copying and of retention, where broker settings have made them frequent. */
-const outageMs = 3_000;
 
 export default defineCase({
   id: 'tiered/unwritable-tier',
   why: 'An outage of the remote tier must cost only disk space.',
-  checks: ['TIR-008', 'TIR-009', 'TIR-032', 'TIR-036'],
+  checks: ['TIR-009', 'TIR-032', 'TIR-036'],
   since: '3.9',
   needs: ['remote', 'objects'],
   destructive: true,
@@ -43,7 +40,7 @@ export default defineCase({
     expect('TIR-036', code, 'error code of a remote Fetch during the outage').notEquals(0);
 
     await cluster.remote.setDown(false);
-    (await topic.expectRead('TIR-008', 'the records after the outage')).orStop();
+    (await topic.expectRead('TIR-009', 'the records after the outage')).orStop();
     if (boundaryOf(context) !== 'visible' || local.length < 13) return;
     expect(
       'TIR-009',

@@ -1,0 +1,40 @@
+import { defineCase } from '../../case.ts';
+import { produceBody, readProduce } from '../../driver/data-requests.ts';
+import { expectRows } from './rows.ts';
+import { boundaryOf, outageMs } from './tier.ts';
+import { TieredTopic } from './tiered-topic.ts';
+
+export default defineCase({
+  id: 'tiered/kept-in-an-outage',
+  why: 'Local retention must not delete a record whose copy has failed.',
+  checks: ['TIR-008'],
+  since: '3.9',
+  needs: ['remote', 'objects'],
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, untestable } = context;
+    if (boundaryOf(context) === 'none') untestable('the subject keeps no records outside its remote tier');
+    const topic = await TieredTopic.create(context);
+    await topic.write(8);
+    await topic.untilRemote(5n);
+
+    await cluster.remote.setDown(true);
+    const version = client.version('Produce', 12);
+    // A broker need not take records during the outage, and may store one that it has not acknowledged.
+    while (topic.written().length < 23) {
+      const records = topic.nextBatch();
+      const body = produceBody(version, { topic: topic.name, id: '', partition: 0, records });
+      const reply = await client.tryRequest('Produce', version, body);
+      const stored = reply.kind === 'answer' ? readProduce(reply.body) : undefined;
+      if (stored?.errorCode !== 0) break;
+      topic.noteStored(records, stored.baseOffset);
+    }
+    await client.sleep(cluster.waits.tieringMs ?? outageMs);
+
+    await cluster.remote.setDown(false);
+    const acknowledged = topic.written();
+    const found = (await topic.read()).slice(0, acknowledged.length);
+    expectRows(context, 'TIR-008', 'the records after the outage', found, acknowledged);
+  },
+});
