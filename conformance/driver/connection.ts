@@ -14,7 +14,7 @@ import type { Operations, Subject } from './operations.ts';
 import { fromBase64, perform, toBase64 } from './perform.ts';
 import type { Restrictions } from './restrictions.ts';
 import { keepSecret } from './secrets.ts';
-import { framed, probe, type Session } from './session.ts';
+import { framed, probe, runningNodes, type Session } from './session.ts';
 import { repetitionOf } from './throttling.ts';
 import type { Transcript } from './transcript.ts';
 
@@ -225,7 +225,9 @@ export class WireConnection implements Connection {
       const message = `${api} v${version} was not answered, and ${liveness.message}`;
       throw new CaseEnded({ kind: 'gone', how: liveness.how, message, node: this.#node });
     }
-    return timeoutMs === undefined ? reply : await this.receive(timeoutMs);
+    // The broker may have passed the request on to a node that the case has paused, and must give that up first.
+    const isOneAway = runningNodes(this.#session).length < this.#session.nodes.length;
+    return timeoutMs === undefined && !isOneAway ? reply : await this.receive(timeoutMs);
   }
 
   async #explainClose(api: string, version: number): Promise<never> {
