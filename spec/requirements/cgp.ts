@@ -369,4 +369,253 @@ export const cgp = area('CGP', {
       'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/modern/consumer/ConsumerGroup.java#validateOffsetCommit',
     ],
   }),
+  'CGP-032': must({
+    title: 'A heartbeat with all fields gets the assignment again',
+    text: `The response to a heartbeat that has the rebalance timeout, the subscription and the partitions MUST have the assignment
+      of the member, even if that has not changed.`,
+    why: 'A client sends all fields after it has lost a response. The lost response may have been the only one with its new partitions.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${MANAGER}#consumerGroupHeartbeat`],
+  }),
+  'CGP-033': must({
+    title: 'In version 0 the broker makes up the member id',
+    text: `A join with version 0 of ConsumerGroupHeartbeat and an empty member id MUST get a member id that no other member has,
+      and heartbeats with this id MUST be accepted.`,
+    why: 'Clients make up the member id only from version 1 on.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${MANAGER}#consumerGroupHeartbeat`],
+  }),
+  'CGP-034': must({
+    title: 'Blank ids and a join without a list of partitions are invalid',
+    text: `ConsumerGroupHeartbeat MUST be answered with INVALID_REQUEST (42) for an empty member id from version 1 on, and in
+      version 0 with member epoch −1. The same holds for a group id, instance id or rack id of spaces, and for a join with
+      null as partitions.`,
+    why: 'The author of a client sees a mistake at once.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${MANAGER}#throwIfConsumerGroupHeartbeatRequestIsInvalid`],
+  }),
+  'CGP-035': must({
+    title: 'A static member can leave for good',
+    text: `A member with an instance id that leaves with member epoch −1 MUST be removed: its next heartbeat MUST get
+      UNKNOWN_MEMBER_ID (25), and a new member MUST be able to join with the instance id. If the former member id then leaves
+      with this instance id, it MUST get FENCED_INSTANCE_ID (82), and the new member MUST stay.`,
+    why: 'A process that ends late must not remove the one that has taken its place.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${MANAGER}#consumerGroupLeave`],
+  }),
+  'CGP-036': must({
+    title: 'LeaveGroup removes a static member by its instance id',
+    text: `LeaveGroup from version 3 on with an empty member id MUST remove the member of a consumer group that has the instance
+      id, also one that has left with member epoch −2. Its partitions MUST then be assigned to other members. An unknown
+      instance id MUST get UNKNOWN_MEMBER_ID (25).`,
+    why: 'An operator removes a consumer that will not come back, so that its partitions are read before its session ends.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${MANAGER}#classicGroupLeaveToConsumerGroup`],
+  }),
+  'CGP-037': must({
+    title: 'A deleted topic leaves the assignment',
+    text: `When a topic is deleted, its partitions MUST be taken out of the assignments. When a topic of the same name is created,
+      its partitions MUST be assigned with the new topic id, also if no heartbeat came in between.`,
+    why: 'Assignments name topics by id. A consumer with the former id reads nothing.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${MANAGER}#onNewMetadataImage`],
+  }),
+  'CGP-038': must({
+    title: 'Topic names and the regular expression change separately',
+    text: `A member with topic names and a regular expression MUST get the partitions of both. A heartbeat that changes one of them
+      MUST NOT change the other one. An empty list ends the subscription to names, and an empty text that to the expression.`,
+    why: 'A consumer that subscribes anew sends only what has changed.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${MANAGER}#consumerGroupHeartbeat`],
+  }),
+  'CGP-039': must({
+    title: 'A consumer group can be deleted when its last member has left',
+    text: `DeleteGroups MUST return NON_EMPTY_GROUP (68) for a consumer group with members, and MUST NOT change it. It MUST delete
+      a group without members and its offsets. ConsumerGroupDescribe MUST then return GROUP_ID_NOT_FOUND (69), also after the
+      coordinator was killed and started again.`,
+    why: 'An application whose group was deleted begins anew, and a running one keeps its offsets.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${GROUP}/modern/consumer/ConsumerGroup.java#validateDeleteGroup`],
+  }),
+  'CGP-040': must({
+    title: 'A member commits offsets for partitions that it is giving up',
+    text: `OffsetCommit with the epoch of the member MUST be accepted for partitions that the member was told to give up and still
+      has.`,
+    why: 'A consumer commits before it gives up a partition. Otherwise the next one processes the records again.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${GROUP}/modern/consumer/ConsumerGroup.java#validateOffsetCommit`],
+  }),
+  'CGP-041': must({
+    title: 'An older epoch is enough for partitions that the member has had since then',
+    text: `OffsetCommit with an older epoch of the member MUST be accepted if the member has had each partition of the request
+      since that epoch, also while it is giving them up. Otherwise no offset of the request is stored.`,
+    why: 'A commit that crosses the response to a heartbeat does not fail.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.3' },
+    seenBy: ['wire'],
+    source: ['KIP-1251'],
+  }),
+  'CGP-042': must({
+    title: 'A member with the consumer protocol commits with version 9 or later',
+    text: `OffsetCommit before version 9 MUST be answered with UNSUPPORTED_VERSION (35) for a member with the consumer protocol.`,
+    why: 'Earlier versions have no error code for a stale member epoch.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${GROUP}/modern/consumer/ConsumerGroup.java#validateOffsetCommit`],
+  }),
+  'CGP-043': must({
+    title: 'A transaction can commit offsets without naming a member',
+    text: `TxnOffsetCommit with an empty member id and generation −1 MUST be accepted for a consumer group with members.`,
+    why: 'Producers that were given only the group id send this.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${GROUP}/modern/consumer/ConsumerGroup.java#validateOffsetCommit`],
+  }),
+  'CGP-044': must({
+    title: 'A member can change its rack and its assignor',
+    text: `A heartbeat with another rack or assignor MUST replace that of the member, and one with null MUST keep it.
+      ConsumerGroupDescribe MUST return the rack, and the assignor that most members ask for.`,
+    why: 'An application changes its assignor with a rolling restart.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${MANAGER}#consumerGroupHeartbeat`],
+  }),
+  'CGP-045': must({
+    title: 'Members with the classic protocol keep their partitions when the group changes',
+    text: `When a classic group becomes a consumer group, each member MUST keep its generation, instance id, rack and partitions. A
+      member that has to give up partitions MUST get REBALANCE_IN_PROGRESS (27) for Heartbeat and the others in SyncGroup, and
+      no other member gets them until its JoinGroup lists its partitions without them. Meanwhile it MUST be able to commit
+      offsets with its generation; a later one gets ILLEGAL_GENERATION (22).`,
+    why: 'Consumers with cooperative rebalancing go on reading during the upgrade.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${MANAGER}#convertToConsumerGroup`],
+  }),
+  'CGP-046': must({
+    title: 'A member with the classic protocol joins again when its partitions are free',
+    text: `In a consumer group, Heartbeat of a member with the classic protocol that has the latest generation MUST return no error
+      while other members have its partitions, and REBALANCE_IN_PROGRESS (27) when they have given them up. SyncGroup MUST
+      return REBALANCE_IN_PROGRESS (27) if the group has newer targets, and otherwise the assignment in the version of the
+      subscription.`,
+    why: 'Such a member learns of partitions only by JoinGroup and SyncGroup.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${MANAGER}#classicGroupHeartbeatToConsumerGroup`],
+  }),
+  'CGP-047': must({
+    title: 'A classic group whose bytes the broker cannot take over stays as it is',
+    text: `A ConsumerGroupHeartbeat that joins a classic group MUST get GROUP_ID_NOT_FOUND (69) if the subscription or the
+      assignment of a member cannot be read, or if an assignment has user data. The members MUST stay in their generation.`,
+    why: 'The assignors of the broker would lose what an assignor of the application has put there.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${MANAGER}#convertToConsumerGroup`],
+  }),
+  'CGP-048': must({
+    title: 'A static member can restart with the other protocol',
+    text: `A member that joins with the instance id of a member with the other protocol MUST take its place and get its partitions.
+      If no member with the consumer protocol is left then, the group MUST be a classic group again.`,
+    why: 'A rolling restart changes the protocol of static members without moving partitions.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${MANAGER}#getOrMaybeSubscribeStaticConsumerGroupMember`],
+  }),
+  'CGP-049': must({
+    title: 'The migration policy downgrade permits only the way to the classic protocol',
+    text: `With group.consumer.migration.policy=downgrade, a member with the classic protocol MUST be able to join a consumer
+      group, which becomes a classic group when the last other member leaves. A ConsumerGroupHeartbeat that joins a classic
+      group with members MUST get GROUP_ID_NOT_FOUND (69).`,
+    why: 'An operator takes an upgrade back, and no consumer begins it again.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${MANAGER}#validateOnlineUpgrade`],
+  }),
+  'CGP-050': must({
+    title: 'The broker offers only the configured assignors',
+    text: `An assignor that is not in group.consumer.assignors MUST get UNSUPPORTED_ASSIGNOR (112). A group whose members ask for
+      none MUST get the first one of this list.`,
+    why: 'An operator chooses the assignor for all applications.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${MANAGER}#consumerGroupHeartbeat`],
+  }),
+  'CGP-051': must({
+    title: 'New targets wait for the assignment interval',
+    text: `A group MUST NOT get new targets before its consumer.assignment.interval.ms has passed since the last ones. Its state is
+      Assigning meanwhile, and a member that no longer subscribes to a topic MUST be told at once to give up its partitions.`,
+    why: 'Many members that join one after the other cause one assignment, not one each.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.3' },
+    seenBy: ['wire'],
+    source: ['KIP-1263'],
+  }),
+  'CGP-052': must({
+    title: 'No record of a deleted group is left',
+    text: `An Apache broker MUST store the topics of a regular expression as a record with key version 16, and MUST delete it when
+      its last member leaves. DeleteGroups MUST write a tombstone for each other record of the group.`,
+    why: 'Compaction keeps a record without a tombstone for ever.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${GROUP}/modern/consumer/ConsumerGroup.java#createGroupTombstoneRecords`],
+  }),
+  'CGP-053': must({
+    title: 'A JoinGroup whose records are too large changes no consumer group',
+    text: `If the records for a JoinGroup in a consumer group would exceed max.message.bytes of __consumer_offsets, it MUST get an
+      error and the group MUST go on unchanged.`,
+    why: 'The client would take itself for a member that the group does not have.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '4.0' },
+    seenBy: ['wire'],
+    source: [`${MANAGER}#classicGroupJoinToConsumerGroup`],
+  }),
 });

@@ -1,24 +1,50 @@
 import { defineCase } from '../../case.ts';
-import { findGroup } from '../groups/members.ts';
-import { consumerApis, consumersSince, openOnTopic, settle, untilAssigned } from './consumers.ts';
+import { fetchOffset, storeOffsets } from '../committed-offsets/offsets.ts';
+import { findGroup, notReady } from '../groups/members.ts';
+import { eventually } from '../support/replicas.ts';
+import {
+  type Consumer,
+  consumerApis,
+  consumersSince,
+  openConsumers,
+  openOnTopic,
+  settle,
+  untilAssigned,
+} from './consumers.ts';
+import { deleteGroup } from './delete-group.ts';
+import { describeConsumers } from './described.ts';
+import { untilToldToRevoke } from './revoking.ts';
 
 export default defineCase({
   id: 'consumer-groups/after-a-kill',
   why: 'The restart of one broker must not make all consumers begin anew.',
-  checks: ['CGP-014'],
-  apis: consumerApis,
+  checks: ['CGP-014', 'CGP-017', 'CGP-039', 'CGP-007'],
+  apis: { ...consumerApis, OffsetCommit: 2, DeleteGroups: 0, ConsumerGroupDescribe: 0 },
   since: consumersSince,
   needs: ['lifecycle', 'crash'],
   destructive: true,
 
   async run(context) {
     const { client, cluster, expect } = context;
-    const [, ...members] = await openOnTopic(context, 2, 3);
+    const [topic, ...members] = await openOnTopic(context, 2, 3);
+    const { groupId } = members[0]!;
+    await storeOffsets(client, groupId, [{ topic, offset: 7n }]);
     await untilAssigned(context, members, 3);
     const before = members.map((member) => [member.epoch, member.has()]);
-    const { groupId } = members[0]!;
+    const [deleted] = (await openConsumers(context, 1, { topics: [topic], group: 'deleted' })) as [Consumer];
+    await deleted.beat();
+    await deleted.leave();
+    // The coordinator may have removed the unused group by itself.
+    expect('CGP-039', await deleteGroup(client, deleted.groupId), 'error code of DeleteGroups').isOneOfErrors(
+      ['NONE', 'GROUP_ID_NOT_FOUND'],
+    );
+    const options = { topics: [topic], group: 'revoking', rebalanceTimeoutMs: 3_000 };
+    const [slow, waiting] = (await openConsumers(context, 2, options)) as [Consumer, Consumer];
+    await untilToldToRevoke(context, [slow, waiting], 3);
+
     await cluster.restart(await client.coordinatorOf('group', groupId), 'kill');
-    await findGroup(context); // Waits until the coordinator has loaded the group.
+    // Waits until the coordinators have loaded the groups.
+    for (const name of ['group', 'deleted', 'revoking']) await findGroup(context, name);
     const connection = await client.connect(await client.coordinatorOf('group', groupId));
     const codes: unknown[] = [];
     for (const member of members) {
@@ -29,5 +55,23 @@ export default defineCase({
     await settle(context, members, 3);
     const after = members.map((member) => [member.epoch, member.has()]);
     expect('CGP-014', after, 'epochs and partitions after the restart').equals(before);
+    expect(
+      'CGP-017',
+      (await fetchOffset(client, groupId, topic)).committedOffset,
+      'offset from before the first member',
+    ).equals(7n);
+
+    expect(
+      'CGP-039',
+      (await describeConsumers(client, deleted.groupId)).errorCode,
+      'ConsumerGroupDescribe for the deleted group',
+    ).isError('GROUP_ID_NOT_FOUND');
+    slow.connection = await client.connect(await client.coordinatorOf('group', slow.groupId));
+    const unconfirmed = async (): Promise<unknown> => (await slow.beat({ topicPartitions: null })).errorCode;
+    expect(
+      'CGP-007',
+      await eventually(client, unconfirmed, (code) => code !== 0 && !notReady.has(code)),
+      'heartbeat of a member that has kept its partitions since before the restart',
+    ).isError('UNKNOWN_MEMBER_ID');
   },
 });

@@ -1,22 +1,8 @@
 import { defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { findGroup, groupApis, type Member, subscription } from '../groups/members.ts';
+import { assigned } from './classic-bytes.ts';
 import { Consumer, consumerApis, consumersSince, memberId, partitionsOf } from './consumers.ts';
-
-/** Partitions in the assignment of a member with the classic protocol: version, topics with their partitions. */
-function assigned(bytes: Uint8Array): string[] {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  const names: string[] = [];
-  let at = 2 + 4;
-  for (let topics = view.getInt32(2); topics > 0; topics--) {
-    const length = view.getInt16(at);
-    const topic = new TextDecoder().decode(bytes.subarray(at + 2, at + 2 + length));
-    at += 2 + length + 4;
-    for (let left = view.getInt32(at - 4); left > 0; left--, at += 4)
-      names.push(`${topic}-${view.getInt32(at)}`);
-  }
-  return names.sort();
-}
 
 /** The assignment of a member with the classic protocol, once it has joined as often as it is told to. */
 async function follow(

@@ -73,6 +73,22 @@ export default defineCase({
         inconsistent,
         async () => await joinWith({ protocols: otherProtocol, instanceId: 'new' }),
       ),
+      refusal('JoinGroup with another protocol and no member id', inconsistent, async () => {
+        const body = {
+          groupId: group.id,
+          memberId: '',
+          protocolType: 'consumer',
+          protocols: otherProtocol,
+          sessionTimeoutMs: 60_000,
+          rebalanceTimeoutMs: 60_000,
+        };
+        return (await old.connection.request('JoinGroup', client.version('JoinGroup'), body)).errorCode;
+      }),
+      refusal(
+        'JoinGroup with an unknown member id and instance id',
+        'UNKNOWN_MEMBER_ID',
+        async () => await joinWith({ ...options, instanceId: 'new' }, nobody),
+      ),
       refusal(
         'JoinGroup with the instance id of another member',
         'FENCED_INSTANCE_ID',

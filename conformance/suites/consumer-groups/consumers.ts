@@ -119,10 +119,10 @@ export class Consumer {
 export async function openConsumers(
   context: CaseContext,
   count: number,
-  options: ConsumerOptions & { readonly named?: readonly string[] },
+  options: ConsumerOptions & { readonly named?: readonly string[]; readonly group?: string },
 ): Promise<Consumer[]> {
   const { client } = context;
-  const { id: groupId } = await findGroup(context);
+  const { id: groupId } = await findGroup(context, options.group);
   const connection = await client.connect(await client.coordinatorOf('group', groupId));
   const names = new Map<string, string>();
   for (const name of options.named ?? options.topics ?? []) names.set(await client.topicId(name), name);
@@ -186,6 +186,30 @@ export async function untilAssigned(
 ): Promise<void> {
   if (!(await settle(context, members, partitions)))
     context.untestable('the members do not get all partitions (CGP-001, CGP-003)');
+}
+
+/** One member sends heartbeats until it has these partitions. Returns those that it has in the end. */
+export async function beatUntil(
+  { client }: Pick<CaseContext, 'client'>,
+  member: Consumer,
+  wanted: readonly string[],
+): Promise<string[]> {
+  for (let beat = 0; beat < mostBeats; beat++) {
+    await member.beat();
+    if (member.has().join() === [...wanted].sort().join()) break;
+    await client.sleep(beatMs);
+  }
+  return member.has();
+}
+
+/** The same for partitions that the case needs. */
+export async function untilOwned(
+  context: Pick<CaseContext, 'client' | 'untestable'>,
+  member: Consumer,
+  wanted: readonly string[],
+): Promise<void> {
+  if ((await beatUntil(context, member, wanted)).join() !== [...wanted].sort().join())
+    context.untestable('a member does not get the partitions of its topics (CGP-001, CGP-003)');
 }
 
 /** The partitions that several members have at the same time. */

@@ -15,7 +15,7 @@ import { describeConsumers } from './described.ts';
 export default defineCase({
   id: 'consumer-groups/lost-response',
   why: 'A consumer that has lost the response with its new epoch goes on. One that has missed more may read partitions of others.',
-  checks: ['CGP-025', 'CGP-004'],
+  checks: ['CGP-025', 'CGP-004', 'CGP-032'],
   apis: { ...consumerApis, ConsumerGroupDescribe: 0 },
   since: consumersSince,
 
@@ -60,6 +60,11 @@ export default defineCase({
       [errorCode, memberEpoch],
       'error code and epoch for the previous epoch with its own partition',
     ).equals([0, current]);
+
+    const own = a.has();
+    a.owned = [];
+    await a.beat();
+    expect('CGP-032', a.has(), 'assignment for a member that has missed it').equals(own);
 
     await b.leave();
     await untilAssigned(context, [a], 2);

@@ -1,11 +1,12 @@
 import { defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { type Consumer, consumerApis, consumersSince, openOnTopic, untilAssigned } from './consumers.ts';
+import { untilToldToRevoke } from './revoking.ts';
 
 export default defineCase({
   id: 'consumer-groups/offsets',
   why: 'A consumer that was slow must not move the offset of a partition that another one reads now.',
-  checks: ['CGP-010'],
+  checks: ['CGP-010', 'CGP-040'],
   apis: { ...consumerApis, OffsetCommit: 9, OffsetFetch: 9 },
   since: consumersSince,
 
@@ -44,7 +45,15 @@ export default defineCase({
     );
 
     const before = a!.epoch;
+    await untilToldToRevoke(context, [a!, b!], 2);
+    for (const number of [0, 1])
+      expect(
+        'CGP-040',
+        await commit(a!, number),
+        `commit for partition ${number} before the confirmation`,
+      ).equals(0);
     await untilAssigned(context, [a!, b!], 2);
+    expect('CGP-010', await fetch(a!, before), 'OffsetFetch with an old epoch').isError('STALE_MEMBER_EPOCH');
     const [partition] = b!.has();
     if (partition === undefined) return untestable('the other member gets no partition');
     const lost = Number(partition.split('-').at(-1));

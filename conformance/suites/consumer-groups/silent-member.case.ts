@@ -24,11 +24,13 @@ export default defineCase({
 
   async run(context) {
     const { expect } = context;
-    const [topic, a, b] = await openOnTopic(context, 2, 2);
-    await untilAssigned(context, [a!, b!], 2);
-    await settle(context, [b!], 2);
+    const [topic, a, b, away] = await openOnTopic(context, 3, 3);
+    away!.options = { topics: [topic], instanceId: 'away' };
+    await untilAssigned(context, [a!, b!, away!], 3);
+    await away!.leave(-2);
+    await settle(context, [b!], 3);
     expect('CGP-006', b!.has(), 'partitions of the member that sends heartbeats').equals(
-      partitionsOf(topic, 2),
+      partitionsOf(topic, 3),
     );
     expect('CGP-006', (await a!.beat()).errorCode, 'heartbeat of the silent one').isError(
       'UNKNOWN_MEMBER_ID',

@@ -31,6 +31,7 @@ export default defineCase({
     const members = {
       'does not join again': await join({ rebalanceTimeoutMs }, true),
       'is silent': await join({ sessionTimeoutMs: shortSessionMs }, true),
+      'is silent after JoinGroup': await join({ sessionTimeoutMs: shortSessionMs }, false),
       'sends no SyncGroup': await join({ rebalanceTimeoutMs }, false),
       'does as it is told': await join({ rebalanceTimeoutMs: 2 * rebalanceTimeoutMs }, true),
     };

@@ -2,21 +2,23 @@ import { defineCase } from '../../case.ts';
 import { partitionOfKey, partitionsOf, versionOf } from '../support/internal-topics.ts';
 import { eventually } from '../support/replicas.ts';
 import { consumerApis, consumersSince, openOnTopic, untilAssigned } from './consumers.ts';
+import { deleteGroup } from './delete-group.ts';
 
 const internal = '__consumer_offsets';
 /** Group epoch; then of each member: subscription, target and current partitions. */
-const kinds = { group: 3, ofMember: [5, 7, 8] } as const;
+const kinds = { group: 3, ofMember: [5, 7, 8], expression: 16 } as const;
 
 export default defineCase({
   id: 'consumer-groups/stored-records',
   why: 'Another broker reads these records when it becomes the coordinator.',
-  checks: ['CGP-019'],
-  apis: consumerApis,
+  checks: ['CGP-019', 'CGP-052'],
+  apis: { ...consumerApis, ConsumerGroupHeartbeat: 1, DeleteGroups: 0 },
   since: consumersSince,
 
   async run(context) {
     const { client, expect, untestable } = context;
-    const [, a] = await openOnTopic(context, 1, 1);
+    const [topic, a] = await openOnTopic(context, 1, 1);
+    a!.options = { expression: topic.replaceAll('.', '[.]') };
     await untilAssigned(context, [a!], 1);
     const { length } = await partitionsOf(client, internal);
     if (length === 0) untestable(`the subject has no topic ${internal}`);
@@ -27,14 +29,28 @@ export default defineCase({
       const own = stored.filter(({ key }) => new TextDecoder().decode(key!).includes(a!.groupId));
       return new Map(own.map(({ key, value }) => [versionOf(key!), value !== null]));
     };
-    const present = await eventually(client, look, (found) => found.get(8) === true);
+    const present = await eventually(
+      client,
+      look,
+      (found) => found.get(8) === true && found.has(kinds.expression),
+    );
     for (const kind of [kinds.group, ...kinds.ofMember])
       expect('CGP-019', present.get(kind), `record with key version ${kind}`).equals(true);
+    expect('CGP-052', present.get(kinds.expression), 'record of the expression').equals(true);
     await a!.leave();
     const left = await eventually(client, look, (found) => found.get(5) === false);
     for (const kind of kinds.ofMember)
       expect('CGP-019', left.get(kind), `record with key version ${kind} after the member has left`).equals(
         false,
       );
+    expect(
+      'CGP-052',
+      left.get(kinds.expression),
+      'record of the expression after the member has left',
+    ).equals(false);
+    await deleteGroup(client, a!.groupId);
+    const last = await eventually(client, look, (found) => found.get(kinds.group) === false);
+    const kept = [...last].flatMap(([kind, hasValue]) => (hasValue ? [kind] : []));
+    expect('CGP-052', kept, 'key versions without a tombstone after DeleteGroups').equals([]);
   },
 });

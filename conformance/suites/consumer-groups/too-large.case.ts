@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { findGroup, subscription } from '../groups/members.ts';
 import { limitedRecords, tooManyBytes } from '../groups/record-limit.ts';
 import { rowsOf } from '../guarantees/brokers.ts';
 import {
@@ -16,9 +17,9 @@ const nameBytes = 200;
 export default defineCase({
   id: 'consumer-groups/too-large',
   why: 'A group that differs from its records changes when its coordinator restarts.',
-  checks: ['CGP-030'],
+  checks: ['CGP-030', 'CGP-053'],
   since: consumersSince,
-  apis: { ...consumerApis, ConsumerGroupDescribe: 0 },
+  apis: { ...consumerApis, JoinGroup: 5, ConsumerGroupDescribe: 0 },
   config: limitedRecords,
 
   async run(context) {
@@ -44,6 +45,10 @@ export default defineCase({
       expect('CGP-030', errorCode, `error code of the large heartbeat of ${who}`).notEquals(0);
       expect('CGP-030', await look(), 'group after it').equals(before);
     }
+    const protocols = [{ name: 'range', metadata: subscription(topic, ...others) }];
+    const old = await (await findGroup(context)).member({ instanceId: 'old', protocols });
+    expect('CGP-053', (await old.join()).errorCode, 'error code of a large JoinGroup').notEquals(0);
+    expect('CGP-053', await look(), 'group after it').equals(before);
     await settle(context, [member!, newcomer!], 2);
     const assigned = [...member!.has(), ...newcomer!.has()].sort();
     expect('CGP-030', assigned, 'partitions of both members later').equals(partitionsOf(topic, 2));

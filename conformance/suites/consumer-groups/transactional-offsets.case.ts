@@ -6,7 +6,7 @@ import { consumerApis, consumersSince, openOnTopic, untilAssigned } from './cons
 export default defineCase({
   id: 'consumer-groups/transactional-offsets',
   why: 'Producers know only the errors of the classic protocol, and take others for fatal.',
-  checks: ['TXN-013'],
+  checks: ['TXN-013', 'CGP-043'],
   apis: { ...consumerApis, ...transactionApis, ...groupOffsetApis },
   since: consumersSince,
 
@@ -25,6 +25,7 @@ export default defineCase({
           member: { memberId, generationId },
         })
       ).errorCode;
+    expect('CGP-043', await commit('', -1, 4n), 'error code without a member').equals(0);
     expect('TXN-013', await commit(id, epoch, 1n), 'error code for the member').equals(0);
     expect('TXN-013', await commit('nobody', epoch, 2n), 'error code for an unknown member').isError(
       'UNKNOWN_MEMBER_ID',

@@ -25,7 +25,7 @@ export const consumerGroupHeartbeatHandler =
       respond.answer(fault);
       return;
     }
-    const memberId = body.memberId === '' ? groups.newMemberId() : body.memberId;
+    const memberId = body.memberId === '' ? groups.newMemberId() : body.memberId; // CGP-033
     const command = {
       ...body,
       memberId,

@@ -17,7 +17,7 @@ export interface HeartbeatFault {
 const OWN_ID_SINCE = 1;
 const SMALLEST_EPOCH = -2;
 
-/** @requirement CGP-009 */
+/** @requirement CGP-009 CGP-034 */
 export function faultOf(
   request: Messages['ConsumerGroupHeartbeatRequest'],
   apiVersion: number,

@@ -172,7 +172,7 @@ export class ConsumerGroup {
     }
   }
 
-  /** The records that delete the group. */
+  /** The records that delete the group. @requirement CGP-052 */
   *tombstones(): Iterable<GroupRecord> {
     for (const memberId of this.members.keys()) yield* tombstonesOf(memberId);
     for (const regularExpression of this.expressions.keys())

@@ -66,7 +66,7 @@ export function heartbeat(
     command.rebalanceTimeoutMs !== -1 &&
     owned !== undefined &&
     (command.subscribedTopicNames !== null || command.subscribedTopicRegex !== null);
-  const isTold = memberEpoch === JOINS || saysAll || !isSame(former.assigned, member.assigned);
+  const isTold = memberEpoch === JOINS || saysAll || !isSame(former.assigned, member.assigned); // CGP-032
   return {
     errorCode: errorCodes.NONE,
     memberId,
@@ -76,7 +76,7 @@ export function heartbeat(
   };
 }
 
-/** A field that is absent stands for what the member has said before. @requirement CGP-021 */
+/** A field that is absent stands for what the member has said before. @requirement CGP-021 CGP-038 CGP-044 */
 const subscriptionOf = (former: ConsumerMember, command: HeartbeatCommand): Subscription => ({
   instanceId: command.instanceId ?? former.instanceId,
   rackId: command.rackId ?? former.rackId,
@@ -137,7 +137,7 @@ const isCurrent = (
   memberEpoch === epoch ||
   (memberEpoch < epoch && memberEpoch === previousEpoch && owned !== undefined && isWithin(owned, assigned)); // CGP-025
 
-/** @requirement CGP-005 */
+/** @requirement CGP-005 CGP-035 */
 function leave(
   changes: Changes,
   { memberId, memberEpoch, instanceId }: HeartbeatCommand,

@@ -29,19 +29,19 @@ export function mayCommitAsConsumer(
 ): number {
   if (generation < 0 && group.members.size === 0) return errorCodes.NONE; // CGP-031
   const namesNobody = generation === -1 && memberId === '' && instanceId === null;
-  if (apiVersion === undefined && namesNobody) return errorCodes.NONE;
+  if (apiVersion === undefined && namesNobody) return errorCodes.NONE; // CGP-043
   const member = group.members.get(memberId);
   if (member === undefined) return errorCodes.UNKNOWN_MEMBER_ID;
   const isTooOld = apiVersion !== undefined && apiVersion < MEMBER_EPOCH_SINCE;
-  if (member.classic === null && isTooOld) return errorCodes.UNSUPPORTED_VERSION;
-  if (generation === member.epoch) return errorCodes.NONE;
+  if (member.classic === null && isTooOld) return errorCodes.UNSUPPORTED_VERSION; // CGP-042
+  if (generation === member.epoch) return errorCodes.NONE; // CGP-040
   // The member may not know of its next epoch yet. What it has had since then is still its own.
   const isItsOwn = partitions.every(({ topicId, partition }) => {
     const since =
       member.assigned.get(topicId)?.get(partition) ?? member.revoking.get(topicId)?.get(partition);
     return since !== undefined && generation >= since;
   });
-  if (generation < member.epoch && isItsOwn) return errorCodes.NONE;
+  if (generation < member.epoch && isItsOwn) return errorCodes.NONE; // CGP-041
   return apiVersion === undefined ? errorCodes.ILLEGAL_GENERATION : staleFor(member); // TXN-013
 }
 

@@ -22,7 +22,7 @@ const namedAssignors = (config: BrokerConfig): readonly string[] =>
     name.replace(CLASS_NAME, (_, short: string) => short.toLowerCase()),
   );
 
-/** The assignors of this broker; the first is for members that ask for none. */
+/** The assignors of this broker; the first is for members that ask for none. @requirement CGP-050 */
 export function offeredAssignors(config: BrokerConfig): readonly string[] {
   const known = namedAssignors(config).filter((name) => ASSIGNORS.has(name));
   return known.length > 0 ? known : [...ASSIGNORS.keys()];
@@ -38,7 +38,7 @@ export function warnOfUnknownAssignors(config: BrokerConfig): void {
   );
 }
 
-/** Whether a group with members may change from one protocol to the other while it works. */
+/** Whether a group with members may change from one protocol to the other while it works. @requirement CGP-049 */
 export function allowsMigration(config: BrokerConfig, to: 'consumer' | 'classic'): boolean {
   const policy = config.text('group.consumer.migration.policy')?.toLowerCase();
   return policy === 'bidirectional' || policy === (to === 'consumer' ? 'upgrade' : 'downgrade');

@@ -58,7 +58,7 @@ export function updateMember(
   takeStep(changes, memberId, readsOther || foundOther, owned, tools);
 }
 
-/** Begins the next epoch if the members read other topics, or if these have other partitions now. @requirement CGP-012 */
+/** Begins the next epoch if the members read other topics, or if these have other partitions now. @requirement CGP-012 CGP-037 */
 export function refreshEpoch(
   changes: Changes,
   isChanged: boolean,
@@ -78,7 +78,7 @@ function assign(changes: Changes, { config, image }: ConsumerGroupTools, now: No
   const intervalMs = settingOf(group.id, 'consumer.assignment.interval.ms', config(), image());
   // OURS: a time that is still to come was written before the clock was put back. Apache Kafka waits for it.
   const isSoon = now.wallMs >= group.targetAtMs && now.wallMs < group.targetAtMs + intervalMs;
-  if (group.targetEpoch === group.epoch || isSoon) return;
+  if (group.targetEpoch === group.epoch || isSoon) return; // CGP-051
   const topics = new Map<string, number>();
   const readers = [...group.members.values()].map((member): Reader => {
     const topicIds = new Set<string>();

@@ -47,7 +47,7 @@ export function joinConsumerGroup(
     return;
   }
   const changes = new Changes(group);
-  if (group.memberOfInstance(instanceId)?.classic === null) changes.departure = 'replaced';
+  if (group.memberOfInstance(instanceId)?.classic === null) changes.departure = 'replaced'; // CGP-048
   const former = joining(changes, command, memberId);
   if (typeof former === 'number') {
     refuse(former);
@@ -59,7 +59,7 @@ export function joinConsumerGroup(
   const { epoch: generationId } = group.members.get(memberId)!;
   tools.write(changes, now, (errorCode, then) => {
     if (errorCode !== errorCodes.NONE) {
-      refuse(errorCode);
+      refuse(errorCode); // CGP-053
       return;
     }
     awaitSync(group, memberId, tools, then);
@@ -147,6 +147,7 @@ export function syncConsumerGroup(
   }
 }
 
+/** @requirement CGP-046 */
 export function heartbeatConsumerGroup(
   group: ConsumerGroup,
   { memberId, groupInstanceId }: MemberName,
@@ -174,6 +175,7 @@ const isWaiting = (group: ConsumerGroup, { id, assigned }: ConsumerMember): bool
     ),
   );
 
+/** @requirement CGP-036 */
 export function leaveConsumerGroup(
   group: ConsumerGroup,
   names: readonly MemberName[],

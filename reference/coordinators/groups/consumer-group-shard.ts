@@ -163,7 +163,7 @@ export class ConsumerGroupShard implements ConsumerGroupTools {
     if (!(known instanceof ConsumerGroup) && record.value === null) return;
     const group = known instanceof ConsumerGroup ? known : new ConsumerGroup(id, known?.offsets);
     group.apply(record);
-    const isDeleted = record.kind === 'ConsumerGroupMetadata' && record.value === null;
+    const isDeleted = record.kind === 'ConsumerGroupMetadata' && record.value === null; // CGP-039
     if (!isDeleted) groups.set(id, group);
     else if (group.offsets.isEmpty) groups.delete(id);
     else groups.set(id, new Group(id, group.offsets));

@@ -24,7 +24,7 @@ import {
 import { Group } from './group.ts';
 import { metadataFor, NO_ASSIGNMENT, type Protocol } from './member.ts';
 
-/** @requirement CGP-016 */
+/** @requirement CGP-016 CGP-045 */
 export function toConsumerGroup(from: Group, { image, hashes }: ConsumerGroupTools): Changes | undefined {
   if (from.protocolType !== 'consumer') return undefined; // CGP-022
   const { generation: epoch } = from;
@@ -36,7 +36,7 @@ export function toConsumerGroup(from: Group, { image, hashes }: ConsumerGroupToo
     );
     const assignment = readAssignment(member.assignment);
     if (subscription === undefined || assignment === undefined || assignment.userData?.length)
-      return undefined;
+      return undefined; // CGP-047
     const topicPartitions = partitionsIn(assignment.assignedPartitions, image());
     const assigned = sinceEpoch(assignmentOf(topicPartitions), epoch);
     const current = { epoch, previousEpoch: epoch, progress: 'STABLE', assigned, revoking: NOTHING } as const;

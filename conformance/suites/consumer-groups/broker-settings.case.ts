@@ -1,0 +1,45 @@
+import { defineCase } from '../../case.ts';
+import { findGroup, groupApis, subscription } from '../groups/members.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { type Consumer, consumerApis, consumersSince, openOnTopic } from './consumers.ts';
+import { describeConsumers } from './described.ts';
+
+export default defineCase({
+  id: 'consumer-groups/broker-settings',
+  why: 'An operator restricts the assignors and the changes of the protocol.',
+  checks: ['CGP-049', 'CGP-050'],
+  apis: { ...groupApis, ...consumerApis, DescribeGroups: 0, ConsumerGroupDescribe: 0 },
+  since: consumersSince,
+  needs: ['config'],
+  config: { 'group.consumer.migration.policy': 'downgrade', 'group.consumer.assignors': 'range' },
+
+  async run(context) {
+    const { client, expect } = context;
+    const [topic, modern] = (await openOnTopic(context, 1, 2)) as [string, Consumer];
+    expect(
+      'CGP-050',
+      (await modern.beat({ serverAssignor: 'uniform' })).errorCode,
+      'join with the assignor uniform',
+    ).isError('UNSUPPORTED_ASSIGNOR');
+    expect('CGP-050', (await modern.beat()).errorCode, 'join without an assignor')
+      .equals(0)
+      .orStop();
+    expect(
+      'CGP-050',
+      (await describeConsumers(client, modern.groupId)).assignorName,
+      'assignor of the group',
+    ).equals('range');
+
+    const group = await findGroup(context);
+    const old = await group.member({ protocols: [{ name: 'range', metadata: subscription(topic) }] });
+    expect('CGP-049', (await old.join()).errorCode, 'JoinGroup in a consumer group')
+      .equals(0)
+      .orStop();
+    await modern.leave();
+    const ids = rowsOf((await group.describe()).members).map(({ memberId }) => memberId);
+    expect('CGP-049', ids, 'members in DescribeGroups after the other one has left').equals([old.id]);
+    expect('CGP-049', (await modern.beat()).errorCode, 'join with the consumer protocol then').isError(
+      'GROUP_ID_NOT_FOUND',
+    );
+  },
+});

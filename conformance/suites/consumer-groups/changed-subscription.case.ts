@@ -1,0 +1,43 @@
+import { defineCase } from '../../case.ts';
+import { eventually } from '../support/replicas.ts';
+import { type Consumer, consumerApis, consumersSince, openConsumers, untilOwned } from './consumers.ts';
+
+export default defineCase({
+  id: 'consumer-groups/changed-subscription',
+  why: 'A consumer changes its subscription without leaving the group.',
+  checks: ['CGP-038'],
+  apis: { ...consumerApis, ConsumerGroupHeartbeat: 1 },
+  since: consumersSince,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const [one, other, matching] = [topicName('one'), topicName('other'), topicName('matching')];
+    const named = [one, other, matching];
+    for (const topic of named) await client.createTopic(topic);
+    const [member] = (await openConsumers(context, 1, { named, topics: named })) as [Consumer];
+    await untilOwned(
+      context,
+      member,
+      named.map((topic) => `${topic}-0`),
+    );
+    const unchanged = { rebalanceTimeoutMs: -1, subscribedTopicNames: null, subscribedTopicRegex: null };
+    const look = async (): Promise<string[]> => {
+      await member.beat(unchanged);
+      return member.has();
+    };
+
+    for (const [what, changes, topics] of [
+      ['fewer names', { subscribedTopicNames: [one] }, [one]],
+      ['an expression', { subscribedTopicRegex: matching.replaceAll('.', '[.]') }, [one, matching]],
+      ['another name', { subscribedTopicNames: [other] }, [other, matching]],
+      ['an empty expression', { subscribedTopicRegex: '' }, [other]],
+      ['an empty list of names', { subscribedTopicNames: [] }, []],
+    ] as const) {
+      const { errorCode } = await member.beat({ ...unchanged, ...changes });
+      expect('CGP-038', errorCode, `error code of a heartbeat with ${what}`).equals(0).orStop();
+      const wanted = topics.map((topic) => `${topic}-0`).sort();
+      const has = await eventually(client, look, (found) => found.join() === wanted.join());
+      expect('CGP-038', has, `partitions after a heartbeat with ${what}`).equals(wanted).orStop();
+    }
+  },
+});

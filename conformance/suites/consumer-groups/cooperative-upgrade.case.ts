@@ -1,0 +1,101 @@
+import { defineCase } from '../../case.ts';
+import { commit } from '../committed-offsets/offsets.ts';
+import { findGroup, groupApis } from '../groups/members.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { eventually } from '../support/replicas.ts';
+import { assigned, assignmentOf, subscriptionWith } from './classic-bytes.ts';
+import {
+  beatUntil,
+  type Consumer,
+  consumerApis,
+  consumersSince,
+  openOnTopic,
+  partitionsOf,
+  untilOwned,
+} from './consumers.ts';
+import { describeConsumers } from './described.ts';
+
+export default defineCase({
+  id: 'consumer-groups/cooperative-upgrade',
+  why: 'A consumer with the classic protocol reads its partitions until it says that it has given them up.',
+  checks: ['CGP-045'],
+  apis: {
+    ...groupApis,
+    ...consumerApis,
+    JoinGroup: 5,
+    SyncGroup: 3,
+    Heartbeat: 3,
+    OffsetCommit: 8,
+    ConsumerGroupDescribe: 0,
+  },
+  since: consumersSince,
+
+  async run(context) {
+    const { client, expect } = context;
+    const [topic, modern] = (await openOnTopic(context, 1, 4)) as [string, Consumer];
+    const all = partitionsOf(topic, 4);
+    // Shows that the coordinator knows the topic.
+    await untilOwned(context, modern, all);
+    await modern.leave();
+    const group = await findGroup(context);
+    const old = await group.member();
+    const own = (names: readonly string[]): void => {
+      const metadata = subscriptionWith(
+        topic,
+        names.map((name) => all.indexOf(name)),
+        'west',
+      );
+      old.options = { instanceId: 'old', protocols: [{ name: 'cooperative-sticky', metadata }] };
+    };
+    const joinWith = async (names: readonly string[]): Promise<string[]> => {
+      own(names);
+      await old.join();
+      const { errorCode, assignment } = await old.sync();
+      expect('CGP-045', errorCode, 'error code of SyncGroup').equals(0).orStop();
+      return assigned(assignment as Uint8Array);
+    };
+    own([]);
+    await group.gather([old]);
+    await old.sync({ [old.id]: assignmentOf(topic, [0, 1, 2, 3]) });
+    const { generation } = old;
+
+    expect('CGP-045', (await modern.beat()).errorCode, 'join with the consumer protocol')
+      .equals(0)
+      .orStop();
+    const shown = rowsOf((await describeConsumers(client, group.id)).members).find(
+      ({ memberId }) => memberId === old.id,
+    );
+    expect(
+      'CGP-045',
+      [shown?.memberEpoch, shown?.instanceId, shown?.rackId, shown?.assignment],
+      'epoch, instance id, rack and partitions of the first member',
+    ).equals([generation, 'old', 'west', all]);
+    const beat = async (): Promise<unknown> => {
+      await modern.beat();
+      return await old.heartbeat();
+    };
+    expect('CGP-045', await eventually(client, beat, (code) => code !== 0), 'its Heartbeat').isError(
+      'REBALANCE_IN_PROGRESS',
+    );
+
+    const kept = await joinWith(all);
+    expect('CGP-045', kept.length, 'number of partitions that it is to keep').equals(2).orStop();
+    expect('CGP-045', await beat(), 'Heartbeat while it has all partitions').isError('REBALANCE_IN_PROGRESS');
+    expect('CGP-045', modern.has(), 'partitions of the other member meanwhile').equals([]);
+    const version8 = async (epoch: number): Promise<unknown> => {
+      const name = { memberId: old.id, generationIdOrMemberEpoch: epoch };
+      return (await commit(client, group.id, [{ topic, offset: 1n }], 8, name))[0];
+    };
+    expect('CGP-045', await version8(generation), 'OffsetCommit meanwhile').equals(0);
+    expect('CGP-045', await version8(generation + 1), 'OffsetCommit with a later generation').isError(
+      'ILLEGAL_GENERATION',
+    );
+
+    expect('CGP-045', await joinWith(kept), 'its partitions after it has given up the others').equals(kept);
+    expect('CGP-045', await old.heartbeat(), 'Heartbeat then').equals(0);
+    const rest = all.filter((name) => !kept.includes(name));
+    expect('CGP-045', await beatUntil(context, modern, rest), 'partitions of the other member then').equals(
+      rest,
+    );
+  },
+});

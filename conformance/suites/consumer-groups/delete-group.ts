@@ -1,0 +1,9 @@
+/** DeleteGroups for one group. */
+import type { Client } from '../../driver/client.ts';
+import { firstErrorIn } from '../support/no-effect.ts';
+
+/** Returns the error code. */
+export const deleteGroup = async (client: Client, groupId: string): Promise<number> =>
+  firstErrorIn(
+    await client.request('DeleteGroups', client.version('DeleteGroups'), { groupsNames: [groupId] }),
+  );

@@ -1,0 +1,49 @@
+import { defineCase } from '../../case.ts';
+import { commit, fetchOffset } from '../committed-offsets/offsets.ts';
+import { untilCommitted } from '../groups/members.ts';
+import { expectNoEffect } from '../support/no-effect.ts';
+import { type Consumer, consumerApis, consumersSince, openOnTopic, untilAssigned } from './consumers.ts';
+import { deleteGroup } from './delete-group.ts';
+import { describeConsumers } from './described.ts';
+
+export default defineCase({
+  id: 'consumer-groups/deleted-group',
+  why: 'Only the offsets of an application that has stopped may be deleted.',
+  checks: ['CGP-039', 'CGP-013'],
+  apis: { ...consumerApis, OffsetCommit: 9, DeleteGroups: 0, ConsumerGroupDescribe: 0 },
+  since: consumersSince,
+
+  async run(context) {
+    const { client, expect } = context;
+    const [topic, member] = (await openOnTopic(context, 1, 1)) as [string, Consumer];
+    await untilAssigned(context, [member], 1);
+    const { groupId } = member;
+    const own = { memberId: member.id, generationIdOrMemberEpoch: member.epoch };
+    await untilCommitted(client, async () => await commit(client, groupId, [{ topic, offset: 5n }], 9, own));
+    const offset = async (): Promise<unknown> => (await fetchOffset(client, groupId, topic)).committedOffset;
+    await expectNoEffect(context, async () => [await describeConsumers(client, groupId), await offset()], [
+      {
+        id: 'CGP-039',
+        what: 'DeleteGroups for a group with a member',
+        error: 'NON_EMPTY_GROUP',
+        send: async () => await deleteGroup(client, groupId),
+      },
+    ]);
+
+    await member.leave();
+    const { groupState, members } = await describeConsumers(client, groupId);
+    expect('CGP-013', [groupState, members], 'state and members after the last one has left').equals([
+      'Empty',
+      [],
+    ]);
+    expect('CGP-039', await deleteGroup(client, groupId), 'error code of DeleteGroups then')
+      .equals(0)
+      .orStop();
+    expect(
+      'CGP-039',
+      (await describeConsumers(client, groupId)).errorCode,
+      'ConsumerGroupDescribe after it',
+    ).isError('GROUP_ID_NOT_FOUND');
+    expect('CGP-039', await offset(), 'committed offset after it').equals(-1n);
+  },
+});

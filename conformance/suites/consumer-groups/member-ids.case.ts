@@ -1,0 +1,60 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { type Consumer, consumerApis, consumersSince, openOnTopic } from './consumers.ts';
+
+export default defineCase({
+  id: 'consumer-groups/member-ids',
+  why: 'A client that leaves the member id to the broker must get one of its own.',
+  checks: ['CGP-033', 'CGP-034'],
+  apis: consumerApis,
+  since: consumersSince,
+  axes: { version: { api: 'ConsumerGroupHeartbeat', to: 0 } },
+
+  async run(context) {
+    const { client, expect } = context;
+    const [topic, { groupId, connection }] = (await openOnTopic(context, 1, 1)) as [string, Consumer];
+    const beat = async (changes: Tree, version = 0): Promise<Tree> =>
+      await connection.request('ConsumerGroupHeartbeat', version, {
+        groupId,
+        memberId: '',
+        memberEpoch: 0,
+        instanceId: null,
+        rackId: null,
+        serverAssignor: null,
+        rebalanceTimeoutMs: 60_000,
+        subscribedTopicNames: [topic],
+        topicPartitions: [],
+        ...changes,
+      });
+    const joined = [await beat({}), await beat({})];
+    expect(
+      'CGP-033',
+      joined.map(({ errorCode }) => errorCode),
+      'error codes of two joins',
+    )
+      .equals([0, 0])
+      .orStop();
+    const ids = new Set(joined.map(({ memberId }) => memberId).filter(Boolean));
+    expect('CGP-033', ids.size, 'number of different member ids').equals(2).orStop();
+    for (const { memberId, memberEpoch } of joined) {
+      const { errorCode } = await beat({ memberId: memberId!, memberEpoch: memberEpoch! });
+      expect('CGP-033', errorCode, 'error code of a heartbeat with that member id').equals(0);
+    }
+
+    for (const [what, changes, version] of [
+      ['an empty member id', {}, 1],
+      ['an empty member id that leaves', { memberEpoch: -1 }, 0],
+      ['spaces as group id', { groupId: '  ' }, 0],
+      ['spaces as instance id', { instanceId: '  ' }, 0],
+      ['spaces as rack id', { rackId: '  ' }, 0],
+      ['null as partitions', { topicPartitions: null }, 0],
+    ] as const)
+      if (version <= client.version('ConsumerGroupHeartbeat'))
+        expect(
+          'CGP-034',
+          (await beat(changes, version)).errorCode,
+          `version ${version} with ${what}`,
+        ).isError('INVALID_REQUEST');
+    await client.expectAlive();
+  },
+});

@@ -1,0 +1,73 @@
+import { defineCase } from '../../case.ts';
+import { commit, fetchOffset } from '../committed-offsets/offsets.ts';
+import { type Consumer, consumerApis, openConsumers, untilOwned } from './consumers.ts';
+
+const unsupportedVersion = 35;
+const stale = 113;
+
+export default defineCase({
+  id: 'consumer-groups/older-epochs',
+  why: 'A consumer commits while the response with its next epoch is on the way.',
+  checks: ['CGP-041', 'CGP-042', 'CGP-010'],
+  apis: { ...consumerApis, OffsetCommit: 9 },
+  since: '4.3',
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const [first, later] = [topicName('first'), topicName('later')];
+    const named = [first, later];
+    for (const topic of named) await client.createTopic(topic);
+    const [member] = (await openConsumers(context, 1, { named })) as [Consumer];
+    const subscribe = async (...topics: readonly string[]): Promise<number> => {
+      member.options = { topics };
+      await untilOwned(
+        context,
+        member,
+        topics.map((topic) => `${topic}-0`),
+      );
+      return member.epoch;
+    };
+    const commitIn = async (
+      epoch: number,
+      topics: readonly string[],
+      offset: bigint,
+      version = 9,
+    ): Promise<unknown[]> => {
+      const own = { memberId: member.id, generationIdOrMemberEpoch: epoch };
+      return await commit(
+        client,
+        member.groupId,
+        topics.map((topic) => ({ topic, offset })),
+        version,
+        own,
+      );
+    };
+    const older = await subscribe(first);
+    const newer = await subscribe(first, later);
+
+    expect('CGP-041', await commitIn(older, [first], 1n), 'commit with the epoch of the assignment').equals([
+      0,
+    ]);
+    expect('CGP-010', await commitIn(older - 1, [first], 2n), 'commit with the epoch before it').equals([
+      stale,
+    ]);
+    expect('CGP-041', await commitIn(older, named, 3n), 'commit that also has a newer partition').equals([
+      stale,
+      stale,
+    ]);
+    expect('CGP-042', await commitIn(newer, [first], 4n, 8), 'commit with version 8').equals([
+      unsupportedVersion,
+    ]);
+    const { committedOffset } = await fetchOffset(client, member.groupId, first);
+    expect('CGP-041', committedOffset, 'offset after the refused commits').equals(1n);
+
+    await subscribe(later);
+    expect(
+      'CGP-041',
+      await commitIn(older, [first], 5n),
+      'commit while the member gives up the partition',
+    ).equals([0]);
+    await member.beat();
+    expect('CGP-041', await commitIn(older, [first], 6n), 'commit after the confirmation').equals([stale]);
+  },
+});

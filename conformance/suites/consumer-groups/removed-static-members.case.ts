@@ -1,0 +1,64 @@
+import { defineCase } from '../../case.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import {
+  beatUntil,
+  type Consumer,
+  consumerApis,
+  consumersSince,
+  openOnTopic,
+  partitionsOf,
+  untilAssigned,
+} from './consumers.ts';
+import { describeConsumers } from './described.ts';
+
+export default defineCase({
+  id: 'consumer-groups/removed-static-members',
+  why: 'The partitions of a static member that will not come back have to be read by another one.',
+  checks: ['CGP-035', 'CGP-036'],
+  apis: { ...consumerApis, LeaveGroup: 3, ConsumerGroupDescribe: 0 },
+  since: consumersSince,
+
+  async run(context) {
+    const { client, expect } = context;
+    const [topic, former, next, away, other] = (await openOnTopic(context, 4, 3)) as [
+      string,
+      Consumer,
+      Consumer,
+      Consumer,
+      Consumer,
+    ];
+    const { groupId } = former;
+    for (const member of [former, next]) member.options = { topics: [topic], instanceId: 'one' };
+    away.options = { topics: [topic], instanceId: 'two' };
+    await untilAssigned(context, [former, away, other], 3);
+
+    const memberEpoch = former.epoch;
+    expect('CGP-035', await former.leave(), 'error code when a static member leaves for good').equals(0);
+    expect('CGP-035', (await former.beat({ memberEpoch })).errorCode, 'its next heartbeat').isError(
+      'UNKNOWN_MEMBER_ID',
+    );
+    expect('CGP-035', (await next.beat()).errorCode, 'join with its instance id')
+      .equals(0)
+      .orStop();
+    for (const epoch of [-1, -2]) {
+      expect('CGP-035', await former.leave(epoch), `epoch ${epoch} with the former member id`).isError(
+        'FENCED_INSTANCE_ID',
+      );
+      expect('CGP-035', (await next.beat()).errorCode, 'heartbeat of the new member after it').equals(0);
+    }
+
+    await untilAssigned(context, [next, away, other], 3);
+    await away.leave(-2);
+    const members = ['one', 'unknown', 'two'].map((groupInstanceId) => ({ memberId: '', groupInstanceId }));
+    const answer = await other.connection.request('LeaveGroup', client.version('LeaveGroup'), {
+      groupId,
+      members,
+    });
+    const codes = rowsOf(answer.members).map((row) => `${row.groupInstanceId}: ${row.errorCode}`);
+    expect('CGP-036', codes.sort(), 'error codes of LeaveGroup').equals(['one: 0', 'two: 0', 'unknown: 25']);
+    const left = rowsOf((await describeConsumers(client, groupId)).members).map(({ memberId }) => memberId);
+    expect('CGP-036', left, 'members after it').equals([other.id]).orStop();
+    const all = partitionsOf(topic, 3);
+    expect('CGP-036', await beatUntil(context, other, all), 'partitions of the last member').equals(all);
+  },
+});

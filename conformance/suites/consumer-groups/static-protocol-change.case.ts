@@ -1,0 +1,66 @@
+import { defineCase } from '../../case.ts';
+import { findGroup, groupApis, type Member, subscription } from '../groups/members.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { assigned } from './classic-bytes.ts';
+import { type Consumer, consumerApis, consumersSince, openOnTopic, untilAssigned } from './consumers.ts';
+import { describeConsumers } from './described.ts';
+
+export default defineCase({
+  id: 'consumer-groups/static-protocol-change',
+  why: 'A static member keeps its partitions when a restart changes its protocol.',
+  checks: ['CGP-048'],
+  apis: {
+    ...groupApis,
+    ...consumerApis,
+    JoinGroup: 5,
+    SyncGroup: 3,
+    Heartbeat: 3,
+    DescribeGroups: 0,
+    ConsumerGroupDescribe: 0,
+  },
+  since: consumersSince,
+
+  async run(context) {
+    const { client, expect } = context;
+    const [topic, a, b, next] = (await openOnTopic(context, 3, 4)) as [string, Consumer, Consumer, Consumer];
+    for (const member of [a, next]) member.options = { topics: [topic], instanceId: 'one' };
+    b.options = { topics: [topic], instanceId: 'two' };
+    await untilAssigned(context, [a, b], 4);
+    const [ofA, ofB] = [a.has(), b.has()];
+    const group = await findGroup(context);
+    const protocols = [{ name: 'range', metadata: subscription(topic) }];
+    const restartAsClassic = async (member: Consumer, partitions: readonly string[]): Promise<Member> => {
+      await member.leave(-2);
+      const old = await group.member({ instanceId: member.options.instanceId!, protocols });
+      expect('CGP-048', (await old.join()).errorCode, 'error code of JoinGroup')
+        .equals(0)
+        .orStop();
+      const { errorCode, assignment } = await old.sync();
+      expect('CGP-048', errorCode, 'error code of SyncGroup').equals(0).orStop();
+      expect('CGP-048', assigned(assignment as Uint8Array), 'partitions with the classic protocol').equals(
+        partitions,
+      );
+      return old;
+    };
+
+    await restartAsClassic(a, ofA);
+    expect('CGP-048', (await next.beat()).errorCode, 'join with the consumer protocol')
+      .equals(0)
+      .orStop();
+    expect('CGP-048', next.has(), 'partitions with the consumer protocol').equals(ofA);
+    const ids = rowsOf((await describeConsumers(client, group.id)).members).map(({ memberId }) => memberId);
+    expect('CGP-048', ids, 'members then').equals([b.id, next.id]);
+
+    const classic = [await restartAsClassic(next, ofA), await restartAsClassic(b, ofB)];
+    const { groupState, members } = await group.describe();
+    expect('CGP-048', groupState, 'state as a classic group').equals('Stable');
+    const shown = classic.map(
+      ({ id }) => rowsOf(members).find(({ memberId }) => memberId === id)?.memberAssignment,
+    );
+    expect(
+      'CGP-048',
+      shown.map((each) => each && assigned(each as Uint8Array)),
+      'partitions in DescribeGroups',
+    ).equals([ofA, ofB]);
+  },
+});

@@ -1,0 +1,84 @@
+import { defineCase } from '../../case.ts';
+import { findGroup, groupApis, subscription } from '../groups/members.ts';
+import { versionOf } from '../support/internal-topics.ts';
+import { eventually } from '../support/replicas.ts';
+import { assigned, subscriptionWith } from './classic-bytes.ts';
+import {
+  type Consumer,
+  consumerApis,
+  consumersSince,
+  openOnTopic,
+  partitionsOf,
+  untilOwned,
+} from './consumers.ts';
+import { describeConsumers } from './described.ts';
+
+export default defineCase({
+  id: 'consumer-groups/waiting-classic-member',
+  why: 'A consumer with the classic protocol gets partitions only when it is told to join again.',
+  checks: ['CGP-046'],
+  apis: {
+    ...groupApis,
+    ...consumerApis,
+    JoinGroup: 5,
+    SyncGroup: 3,
+    Heartbeat: 3,
+    OffsetCommit: 8,
+    ConsumerGroupDescribe: 0,
+  },
+  since: consumersSince,
+
+  async run(context) {
+    const { client, expect, untestable } = context;
+    const [topic, modern, newcomer] = (await openOnTopic(context, 2, 2)) as [string, Consumer, Consumer];
+    await untilOwned(context, modern, partitionsOf(topic, 2));
+    const group = await findGroup(context);
+    const old = await group.member({ protocols: [{ name: 'range', metadata: subscription(topic) }] });
+    const untilTargets = async (): Promise<void> => {
+      const look = async (): Promise<boolean> => {
+        await modern.beat();
+        const { groupEpoch, assignmentEpoch } = await describeConsumers(client, group.id);
+        return groupEpoch === assignmentEpoch;
+      };
+      if (!(await eventually(client, look, (isDone) => isDone)))
+        untestable('the members get no targets (CGP-003)');
+    };
+    const follow = async (): Promise<readonly unknown[]> => {
+      await old.join();
+      const { errorCode, assignment } = await old.sync();
+      expect('CGP-046', errorCode, 'error code of SyncGroup').equals(0).orStop();
+      return [versionOf(assignment as Uint8Array), assigned(assignment as Uint8Array).length];
+    };
+
+    modern.hangs = true;
+    await old.join();
+    await untilTargets();
+    expect(
+      'CGP-046',
+      await follow(),
+      'version and size of the assignment while the other member has all',
+    ).equals([0, 0]);
+    expect('CGP-046', await old.heartbeat(), 'Heartbeat meanwhile').equals(0);
+    modern.hangs = false;
+    await modern.beat();
+    await modern.beat();
+    expect('CGP-046', await old.heartbeat(), 'Heartbeat when its partition is free').isError(
+      'REBALANCE_IN_PROGRESS',
+    );
+    expect('CGP-046', await follow(), 'version and size of the assignment then').equals([0, 1]);
+    expect('CGP-046', await old.heartbeat(), 'Heartbeat with its partition').equals(0);
+
+    old.options = { protocols: [{ name: 'range', metadata: subscriptionWith(topic, [], 'west') }] };
+    expect(
+      'CGP-046',
+      await follow(),
+      'version and size of the assignment for a subscription in version 3',
+    ).equals([3, 1]);
+    await old.join();
+    await newcomer.beat();
+    await untilTargets();
+    expect('CGP-046', (await old.sync()).errorCode, 'SyncGroup after a third member has joined').isError(
+      'REBALANCE_IN_PROGRESS',
+    );
+  },
+});
