@@ -261,4 +261,48 @@ export const gof = area('GOF', {
       'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/OffsetMetadataManager.java#commitOffset',
     ],
   }),
+  'GOF-021': must({
+    title: 'A former member cannot commit to an empty group',
+    text: `For a group whose members have all left, OffsetCommit with the member id and generation of a former member MUST be
+      refused with UNKNOWN_MEMBER_ID (25) or ILLEGAL_GENERATION (22), and the offsets MUST NOT be stored.`,
+    why: 'It would overwrite the offsets of its successor, or those that an operator has reset.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: always,
+    seenBy: ['wire'],
+    source: [`${OFFSETS}#validateOffsetCommit`],
+  }),
+  'GOF-022': must({
+    title: 'A member can commit before it joins again',
+    text: `While members join, OffsetCommit of a member that has not joined again, with the current generation, MUST be accepted.`,
+    why: 'A consumer commits when it gives up its partitions. Otherwise their next owner reads the records again.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: always,
+    seenBy: ['wire'],
+    source: [`${OFFSETS}#validateOffsetCommit`],
+  }),
+  'GOF-023': must({
+    title: 'Retention begins with the last member, or with the commit',
+    text: `An Apache broker MUST keep a group with its protocol type and its offsets, however old they are, for
+      offsets.retention.minutes after the last member has left. In a group that never had members it MUST delete each offset
+      when this time has passed since its last commit, and not before.`,
+    why: 'A consumer of a topic without new records commits nothing for a long time, and must be able to restart.',
+    profile: 'apache',
+    harm: 'data',
+    applies: always,
+    seenBy: ['wire', 'time'],
+    source: ['KIP-211'],
+  }),
+  'GOF-024': must({
+    title: 'The subscriptions of the current generation protect offsets',
+    text: `For GOF-012 the topics in the metadata of every member for the protocol of the current generation MUST count. Topics
+      that only earlier generations or other protocols name MUST NOT count.`,
+    why: 'An operator deletes the offsets of a topic after the application has stopped reading it.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: always,
+    seenBy: ['wire'],
+    source: ['KIP-496'],
+  }),
 });

@@ -3,11 +3,12 @@ import { findGroup, groupApis, subscription } from '../groups/members.ts';
 import { fetchOffset, offsetApis, storeOffsets } from './offsets.ts';
 
 const lastWithRetentionTime = 4;
+const severalChecksMs = 2_000;
 
 export default defineCase({
   id: 'committed-offsets/expiry',
   why: 'Offsets of groups that nobody uses any more must not stay for ever, those of a running group must.',
-  checks: ['GOF-010', 'GOF-011'],
+  checks: ['GOF-010', 'GOF-011', 'GOF-023'],
   apis: { ...groupApis, ...offsetApis, DescribeGroups: 0 },
   needs: ['config'],
   config: { 'offsets.retention.minutes': '1', 'offsets.retention.check.interval.ms': '500' },
@@ -21,10 +22,13 @@ export default defineCase({
     const protocols = [{ name: 'range', metadata: subscription(topic) }];
     const [staying] = await read.stable({ protocols, sessionTimeoutMs: 600_000 });
     await staying!.storeOffset(topic, 2n);
+    const [simple, renewed] = [await findGroup(context, 'simple'), await findGroup(context, 'renewed')];
+    const seconds = async (): Promise<number> => (await client.now()).monotonicMs / 1_000;
+    const simpleAt = await seconds();
+    for (const { id } of [renewed, simple]) await storeOffsets(client, id, [{ topic, offset: 4n }]);
     const left = await findGroup(context, 'left');
     const [leaving] = await left.stable({});
     await leaving!.storeOffset(topic, 1n);
-    const seconds = async (): Promise<number> => (await client.now()).monotonicMs / 1_000;
     const leftAt = await seconds();
     await leaving!.leave();
 
@@ -43,9 +47,15 @@ export default defineCase({
     const since = [
       [left.id, leftAt],
       [short.id, committedAt],
+      [simple.id, simpleAt],
     ] as const;
-    while (gone.size < 2 && (await seconds()) < committedAt + 90) {
+    let isRenewed = false;
+    while (gone.size < since.length && (await seconds()) < committedAt + 90) {
       await client.sleep(1_000);
+      if (!isRenewed && (await seconds()) > simpleAt + 40) {
+        await storeOffsets(client, renewed.id, [{ topic, offset: 5n }]);
+        isRenewed = true;
+      }
       for (const [id, began] of since)
         if (!gone.has(id) && (await offsetOf(id)) === -1n) gone.set(id, (await seconds()) - began);
     }
@@ -58,9 +68,23 @@ export default defineCase({
       gone.get(left.id),
       'seconds until the offset of the group without members had expired',
     ).holds((after: number | undefined) => after !== undefined && after >= 50, 'about 60');
+    expect(
+      'GOF-023',
+      gone.get(simple.id),
+      'seconds until the offset of a group that never had members had expired',
+    ).holds((after: number | undefined) => after !== undefined && after >= 50, 'about 60');
     evidence('expired', gone.size);
     expect('GOF-010', await offsetOf(read.id), 'offset of the group that reads the topic').equals(2n);
     evidence('kept');
+    await staying!.leave();
+    await client.sleep(severalChecksMs);
+    expect('GOF-023', await offsetOf(renewed.id), 'offset that was committed again').equals(5n);
+    const { groupState: state, protocolType } = await read.describe();
+    expect(
+      'GOF-023',
+      [state, protocolType, await offsetOf(read.id)],
+      'state, protocol type and old offset of a group whose member has just left',
+    ).equals(['Empty', 'consumer', 2n]);
     for (const group of [left, short, unused]) {
       let { groupState } = await group.describe();
       for (let attempt = 0; attempt < 50 && groupState !== 'Dead'; attempt++) {

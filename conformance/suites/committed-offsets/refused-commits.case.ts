@@ -5,7 +5,7 @@ import { commit, fetchOffset, offsetApis, storeOffsets } from './offsets.ts';
 export default defineCase({
   id: 'committed-offsets/refused-commits',
   why: 'A consumer that has lost its partitions must not overwrite the offsets of their new owner.',
-  checks: ['GOF-005', 'GOF-006', 'GOF-007', 'GOF-008'],
+  checks: ['GOF-005', 'GOF-006', 'GOF-007', 'GOF-008', 'GOF-021', 'GOF-022'],
   apis: { ...groupApis, ...offsetApis },
   minEvidence: { refused: 6 },
 
@@ -15,7 +15,7 @@ export default defineCase({
     for (const name of [topic, other]) await client.createTopic(name);
     const group = await findGroup(context);
     const version = client.version('OffsetCommit', 9);
-    const kept = async (id: 'GOF-005' | 'GOF-007' | 'GOF-008', offset: bigint): Promise<void> => {
+    const kept = async (id: 'GOF-005' | 'GOF-007' | 'GOF-008' | 'GOF-021', offset: bigint): Promise<void> => {
       const { committedOffset } = await fetchOffset(client, group.id, topic);
       expect(id, committedOffset, 'stored offset').equals(offset);
       evidence('refused');
@@ -51,6 +51,18 @@ export default defineCase({
     const beside = await fetchOffset(client, group.id, other);
     expect('GOF-008', beside.committedOffset, 'offset of the other topic').equals(3n);
 
+    expect(
+      'GOF-008',
+      await commit(client, group.id, long.slice(0, 1)),
+      'code with long metadata alone',
+    ).equals([12]);
+    await kept('GOF-008', 2n);
+    expect(
+      'GOF-007',
+      await commit(client, group.id, missing.slice(0, 2)),
+      'codes with unknown partitions alone',
+    ).equals([3, 3]);
+
     await storeOffsets(client, group.id, [{ topic, offset: 2n }]);
     const [a] = await group.stable({});
     const { generation: now, id: memberId } = a!;
@@ -68,11 +80,25 @@ export default defineCase({
     const c = await group.member();
     await c.sendJoin();
     await a!.heartbeatUntilError();
+    expect('GOF-022', await a!.commit(other, 5n), 'OffsetCommit while another member joins').equals(0);
+    expect('GOF-022', (await fetchOffset(client, group.id, other)).committedOffset, 'its offset').equals(5n);
     await a!.sendJoin();
     for (const member of [a!, c]) await member.receiveJoin();
     expect('GOF-005', await a!.commit(topic, 99n), 'OffsetCommit before SyncGroup').isError(
       'REBALANCE_IN_PROGRESS',
     );
     await kept('GOF-005', 2n);
+
+    for (const member of [a!, c]) await member.leave();
+    expect('GOF-021', await a!.commit(topic, 99n), 'OffsetCommit after all members have left').isOneOfErrors([
+      'UNKNOWN_MEMBER_ID',
+      'ILLEGAL_GENERATION',
+    ]);
+    await kept('GOF-021', 2n);
+    expect(
+      'GOF-006',
+      await commit(client, group.id, [{ topic, offset: 6n }]),
+      'OffsetCommit without a membership after it',
+    ).equals([0]);
   },
 });

@@ -5,7 +5,7 @@ import { committedValues } from '../support/committed.ts';
 import { eventually, untilInSync } from '../support/replicas.ts';
 import { markersIn } from '../transactions/described.ts';
 import { classic, openProducer } from '../transactions/producers.ts';
-import { fetchOffset, offsetApis } from './offsets.ts';
+import { fetchOffset, offsetApis, storeOffsets } from './offsets.ts';
 
 /** Long enough for a coordinator that does not wait for its followers to answer. */
 const watchMs = 1_000;
@@ -54,13 +54,37 @@ export default defineCase({
     await leader.join();
     const offset = async (): Promise<unknown> => (await fetchOffset(client, group.id, topic)).committedOffset;
 
-    await withoutFollowers(context, '__consumer_offsets', async () => {
+    // The first group commits twice, the second one for the first time, and the third one not at all.
+    const others = [topicName('twice'), topicName('first'), topicName('idle')] as const;
+    await storeOffsets(client, others[0], [{ topic, offset: 10n }]);
+    await storeOffsets(client, others[2], [{ topic, offset: 20n }]);
+
+    await withoutFollowers(context, '__consumer_offsets', async (coordinator) => {
+      for (const [index, groupId] of [others[0], others[0], others[1]].entries()) {
+        const partitions = [
+          { partitionIndex: 0, committedOffset: BigInt(11 + index), committedMetadata: '' },
+        ];
+        const body = {
+          groupId,
+          generationIdOrMemberEpoch: -1,
+          memberId: '',
+          topics: [{ name: topic, partitions }],
+        };
+        await (await client.connect(coordinator)).send(
+          'OffsetCommit',
+          client.version('OffsetCommit', 9),
+          body,
+        );
+      }
       await leader.sendSync({ [leader.id]: bytes('all') });
       expect('GOF-018', await member!.commit(topic, 2n), 'error code of OffsetCommit').isOneOfErrors([
         'COORDINATOR_NOT_AVAILABLE',
         'REQUEST_TIMED_OUT',
       ]);
       expect('GOF-018', await offset(), 'offset while no follower has the next one').equals(1n);
+      const found = [];
+      for (const groupId of others) found.push((await fetchOffset(client, groupId, topic)).committedOffset);
+      expect('GOF-018', found, 'offsets of the other groups meanwhile').equals([10n, -1n, 20n]);
       expect(
         'GOF-018',
         (await leader.receiveSync()).errorCode,

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
+import { fetchOffset, storeOffsets } from '../committed-offsets/offsets.ts';
 import { findGroup, groupApis, subscription, text } from './members.ts';
 
 export default defineCase({
@@ -56,10 +57,16 @@ export default defineCase({
     await b.sendJoin();
     await a!.heartbeatUntilError();
     await state('PreparingRebalance');
+    expect('GRP-021', await remove(group.id), 'DeleteGroups while members join').equals({ [group.id]: 68 });
     await a!.storeOffset(topic, 7n);
     await a!.leave();
     await b.receiveJoin();
     await state('CompletingRebalance');
+    expect('GRP-021', await remove(group.id), 'DeleteGroups before SyncGroup').equals({ [group.id]: 68 });
+    if (listVersion >= 4) {
+      const listed = await list({ statesFilter: ['Empty', 'CompletingRebalance'] });
+      expect('GRP-023', listed?.groupState, 'state in the list for two states').equals('CompletingRebalance');
+    }
     await b.leave();
     await state('Empty');
     expect('GRP-023', (await list())?.protocolType, 'protocol type of the empty group').equals('consumer');
@@ -74,5 +81,15 @@ export default defineCase({
     const [fetched] = (await client.request('OffsetFetch', version, asked)).topics as readonly Tree[];
     const [partition] = (fetched?.partitions ?? []) as readonly Tree[];
     expect('GRP-021', partition?.committedOffset ?? -1n, 'offset of the deleted group').equals(-1n);
+
+    await storeOffsets(client, group.id, [{ topic, offset: 8n }]);
+    expect('GRP-023', (await list())?.groupId, 'a group that only has offsets in the list').equals(group.id);
+    expect('GRP-022', (await state('Empty')).members, 'its members').equals([]);
+    expect('GRP-021', await remove(group.id), 'DeleteGroups for it').equals({ [group.id]: 0 });
+    expect(
+      'GRP-021',
+      (await fetchOffset(client, group.id, topic)).committedOffset ?? -1n,
+      'its offset afterwards',
+    ).equals(-1n);
   },
 });

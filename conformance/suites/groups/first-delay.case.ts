@@ -6,7 +6,7 @@ const delayMs = 2_000;
 export default defineCase({
   id: 'groups/first-delay',
   why: 'Consumers that start together need one rebalance, not one for each of them.',
-  checks: ['GRP-018'],
+  checks: ['GRP-018', 'GRP-045'],
   apis: groupApis,
   needs: ['config'],
   config: { 'group.initial.rebalance.delay.ms': String(delayMs) },
@@ -20,13 +20,15 @@ export default defineCase({
     const begin = (await client.now()).monotonicMs;
     await first.sendJoin();
     await client.sleep(delayMs / 2);
+    const secondAt = (await client.now()).monotonicMs;
     await second.sendJoin();
     for (const member of [first, second]) {
       const { errorCode, generationId } = await member.receiveJoin();
       expect('GRP-018', [errorCode, generationId], 'JoinGroup').equals([0, 1]);
       evidence('joined');
     }
-    const took = (await client.now()).monotonicMs - begin;
-    expect('GRP-018', took, 'milliseconds until the first generation').atLeast(delayMs);
+    const end = (await client.now()).monotonicMs;
+    expect('GRP-018', end - begin, 'milliseconds until the first generation').atLeast(delayMs);
+    expect('GRP-045', end - secondAt, 'milliseconds after the second JoinGroup').atLeast(delayMs);
   },
 });

@@ -5,20 +5,26 @@ import { findGroup, groupApis } from './members.ts';
 export default defineCase({
   id: 'groups/full-after-a-leave',
   why: 'A consumer that is not let in again must not keep its place.',
-  checks: ['GRP-027'],
+  checks: ['GRP-027', 'GRP-046'],
   apis: { ...groupApis, DescribeGroups: 0 },
   needs: ['config'],
   config: { 'group.max.size': '2' },
 
   async run(context) {
-    const { client, expect, untestable } = context;
+    const { client, expect } = context;
     const group = await findGroup(context);
     const [a, late] = await group.stable({}, {});
+    expect('GRP-046', (await late!.join()).errorCode, 'JoinGroup of a member of the full group').equals(0);
     await a!.leave();
     for (let newcomer = 0; newcomer < 2; newcomer++) await (await group.member()).sendJoin();
     const count = async () => ((await group.describe()).members as readonly unknown[]).length;
-    if ((await eventually(client, count, (members) => members === 3)) !== 3)
-      untestable('the newcomers cannot join before the member');
+    expect(
+      'GRP-046',
+      await eventually(client, count, (members) => members === 3),
+      'members after two newcomers',
+    )
+      .equals(3)
+      .orStop();
     expect('GRP-027', (await late!.join()).errorCode, 'JoinGroup of a member after two newcomers').isError(
       'GROUP_MAX_SIZE_REACHED',
     );

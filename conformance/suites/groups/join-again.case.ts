@@ -26,7 +26,7 @@ export default defineCase({
     const assignment = text((await follower.sync()).assignment);
     expect('GRP-005', assignment, 'assignment of the follower').equals(`m${place}`);
 
-    follower.options = { protocols: [{ name: 'range', metadata: subscription('another') }] };
+    follower.options = { protocols: [{ name: 'range', metadata: subscription('KTCK') }] }; // As many bytes as before.
     await follower.sendJoin();
     const changed = await leader.heartbeatUntilError();
     expect('GRP-005', changed, 'Heartbeat after a follower changed its topics').isError(

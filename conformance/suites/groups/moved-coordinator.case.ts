@@ -35,7 +35,7 @@ async function moveCoordinator(
 export default defineCase({
   id: 'groups/moved-coordinator',
   why: 'A broker that keeps running gives up groups and transactions when leaders are balanced, and gets them back later.',
-  checks: ['GRP-035', 'TXN-032'],
+  checks: ['GRP-035', 'GRP-048', 'TXN-032'],
   apis: { ...groupApis, ...offsetApis, ...transactionApis, OffsetFetch: 7, AlterPartitionReassignments: 0 },
   nodes: 3,
   // The internal topics stay reassigned.
@@ -70,7 +70,18 @@ export default defineCase({
       generation: member!.generation,
     });
     await moved.storeOffset(topic, 2n);
+    const newcomer = await (await findGroup(context)).member(long);
+    await newcomer.sendJoin();
+    await moved.heartbeatUntilError();
+    await moved.join();
+    const follower = (await newcomer.receiveJoin()).leader === newcomer.id ? moved : newcomer;
+    await follower.sendSync();
     await moveCoordinator(context, 'group', group.id);
+    expect(
+      'GRP-048',
+      (await follower.receiveSync()).errorCode,
+      'error code of the SyncGroup that waited',
+    ).isOneOfErrors([...retriable, 'REBALANCE_IN_PROGRESS']);
     expect('GRP-035', await stableOffset(client, group.id, topic), 'offset after the second move').equals(2n);
 
     const timeoutMs = 600_000;

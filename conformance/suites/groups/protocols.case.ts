@@ -23,6 +23,14 @@ export default defineCase({
       supporting('only-one', 'new', 'old'),
     );
     for (const { joined } of members) expect('GRP-008', joined.protocolName, 'protocol').equals('new');
+    // The same votes with the names exchanged, and with the majority first.
+    const exchanged = await findGroup(context, 'exchanged');
+    const [voter] = await exchanged.stable(
+      supporting('old', 'new'),
+      supporting('old', 'new'),
+      supporting('new', 'old'),
+    );
+    expect('GRP-008', voter!.joined.protocolName, 'protocol of the second group').equals('old');
     evidence('votes');
 
     const refused: readonly (readonly [string, MemberOptions])[] = [
@@ -37,5 +45,11 @@ export default defineCase({
       evidence('refused');
     }
     expect('GRP-008', await members[0]!.heartbeat(), 'Heartbeat of a member after them').equals(0);
+    const first = await (await findGroup(context, 'new')).member(supporting());
+    expect(
+      'GRP-008',
+      (await first.join()).errorCode,
+      'the first JoinGroup of a group with no protocol',
+    ).isError('INCONSISTENT_GROUP_PROTOCOL');
   },
 });

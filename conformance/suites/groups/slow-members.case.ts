@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { eventually } from '../support/replicas.ts';
 import { findGroup, groupApis } from './members.ts';
 
 export default defineCase({
@@ -41,5 +42,19 @@ export default defineCase({
     const next = await waiting.join();
     expect('GRP-011', [next.errorCode, next.leader], 'next generation').equals([0, waiting.id]);
     evidence('removed');
+
+    // Now the leader sends SyncGroup, and the follower does not.
+    const second = await findGroup(context, 'follower');
+    const pair = [await second.member(times), await second.member(times)];
+    await second.gather(pair);
+    const assigning = pair.find(({ id, joined }) => joined.leader === id) ?? pair[0]!;
+    const follower = pair.find((member) => member !== assigning)!;
+    await assigning.sync();
+    const ended = await eventually(
+      client,
+      async () => await follower.heartbeat(),
+      (found) => found !== 0,
+    );
+    expect('GRP-011', ended, 'Heartbeat of a follower without SyncGroup').isError('UNKNOWN_MEMBER_ID');
   },
 });

@@ -1,17 +1,19 @@
 import { defineCase } from '../../case.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../committed-offsets/offsets.ts';
-import { onlyRow } from '../guarantees/brokers.ts';
+import { onlyRow, rowsOf } from '../guarantees/brokers.ts';
 import { eventually } from '../support/replicas.ts';
 import { describeSorted } from './described.ts';
 import { findGroup, type Group, groupApis, type Member, subscription } from './members.ts';
 
 /** Long enough for the steps before the kill. A coordinator that has loaded a group begins its sessions anew. */
 const silentMs = 15_000;
+/** Only the rebalance timeout can remove such a member while the case runs. */
+const slow = { sessionTimeoutMs: 300_000, rebalanceTimeoutMs: 6_000 };
 
 export default defineCase({
   id: 'groups/state-after-a-kill',
   why: 'All that a coordinator stores about a group is needed by some request after its restart.',
-  checks: ['GRP-034', 'GOF-001'],
+  checks: ['GRP-034', 'GRP-010', 'GOF-001'],
   apis: {
     ...groupApis,
     ...offsetApis,
@@ -30,11 +32,12 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
-    const names = ['static', 'empty', 'silent'] as const;
-    const findAll = async (): Promise<[Group, Group, Group]> => [
+    const names = ['static', 'empty', 'silent', 'slow'] as const;
+    const findAll = async (): Promise<[Group, Group, Group, Group]> => [
       await findGroup(context, names[0]),
       await findGroup(context, names[1]),
       await findGroup(context, names[2]),
+      await findGroup(context, names[3]),
     ];
     const before = await findAll();
     const protocols = [{ name: 'sticky', metadata: subscription(topic) }];
@@ -49,6 +52,7 @@ export default defineCase({
     const [visitor] = await before[1].stable({ protocolType: 'connect' });
     await visitor!.leave();
     await replacement.storeOffset(topic, 1n);
+    await before[3].stable(slow);
     await before[2].stable({ sessionTimeoutMs: silentMs });
     const describe = async (groups: readonly Group[]): Promise<unknown> => [
       await describeSorted(groups[0]!),
@@ -98,6 +102,16 @@ export default defineCase({
     expect('GRP-034', next.generation, 'next generation of the group that was empty').atLeast(
       visitor!.generation + 1,
     );
+
+    const newcomer = await after[3].member(slow);
+    await newcomer.sendJoin();
+    const alone = await newcomer.poll(40_000);
+    await client.expectAlive();
+    expect(
+      'GRP-010',
+      [alone?.errorCode, rowsOf(alone?.members).length],
+      'error code and number of members when a stored member does not join again',
+    ).equals([0, 1]);
 
     const state = await eventually(
       client,

@@ -10,7 +10,10 @@ export default defineCase({
   minEvidence: { restarts: 2 },
 
   async run(context) {
-    const { expect, evidence, axis } = context;
+    const { client, expect, evidence, axis, topicName } = context;
+    const topic = topicName();
+    await client.createTopic(topic);
+    const commitsWithInstance = (client.versions('OffsetCommit')?.max ?? 0) >= 7;
     const joinVersion = Number(axis.version);
     const group = await findGroup(context);
     const rebalanceTimeoutMs = 10_000;
@@ -30,6 +33,13 @@ export default defineCase({
       );
       const synced = await former.sync();
       expect('GRP-012', synced.errorCode, 'SyncGroup of the former process').isError('FENCED_INSTANCE_ID');
+      expect('GRP-012', (await former.join()).errorCode, 'JoinGroup of the former process').isError(
+        'FENCED_INSTANCE_ID',
+      );
+      if (commitsWithInstance)
+        expect('GRP-012', await former.commit(topic, 1n), 'OffsetCommit of the former process').isError(
+          'FENCED_INSTANCE_ID',
+        );
       members[index] = again;
       evidence('restarts');
     }

@@ -26,7 +26,7 @@ export function mayCommit(group: CommittingGroup, committer: Committer): number 
   const refused = refusal(group, committer);
   if (refused !== errorCodes.NONE) return refused;
   // The member has joined and does not yet know whether the partition is still its own.
-  return group.state === 'CompletingRebalance' ? errorCodes.REBALANCE_IN_PROGRESS : errorCodes.NONE; // GOF-005
+  return group.state === 'CompletingRebalance' ? errorCodes.REBALANCE_IN_PROGRESS : errorCodes.NONE; // GOF-005, GOF-022
 }
 
 /** The same inside a transaction: old clients name no member, and an open transaction is not held up by a rebalance. */
@@ -37,7 +37,7 @@ export function mayCommitInTransaction(group: CommittingGroup, committer: Commit
 }
 
 function refusal(group: CommittingGroup, { memberId, instanceId, generation }: Committer): number {
-  if (generation < 0 && group.state === 'Empty') return errorCodes.NONE; // GOF-006
+  if (generation < 0 && group.state === 'Empty') return errorCodes.NONE; // GOF-006, GOF-021
   const member = group.named(memberId, instanceId);
   if (typeof member === 'number') return member; // GOF-005
   return generation === group.generation ? errorCodes.NONE : errorCodes.ILLEGAL_GENERATION; // GOF-005

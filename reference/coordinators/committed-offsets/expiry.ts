@@ -27,7 +27,7 @@ export function expiredOffsets(
   const expired: (readonly [string, number])[] = [];
   for (const [topic, partition, { expiresAtMs, committedAtMs }] of offsets.entries()) {
     if (keeper.isSubscribed(topic) || offsets.isPending(topic, partition)) continue; // GOF-010
-    const since = keeper.emptySinceMs ?? committedAtMs; // GOF-010
+    const since = keeper.emptySinceMs ?? committedAtMs; // GOF-010, GOF-023
     if (expiresAtMs === -1 ? nowMs - since >= retentionMs : nowMs >= expiresAtMs)
       expired.push([topic, partition]);
   }

@@ -191,7 +191,7 @@ export class GroupCoordinator implements Actor {
 
   /** The group of a member: one that does not exist has none. */
   #joined(groupId: string): { readonly shard: GroupShard; readonly group: AnyGroup } | number {
-    if (groupId === '') return errorCodes.INVALID_GROUP_ID; // GRP-020
+    if (groupId === '') return errorCodes.INVALID_GROUP_ID; // GRP-020, GRP-047
     const found = this.existing(groupId);
     return found === errorCodes.GROUP_ID_NOT_FOUND ? errorCodes.UNKNOWN_MEMBER_ID : found;
   }

@@ -240,7 +240,7 @@ export class GroupShard implements CoordinatorState, GroupPartition {
       group.setJoin(member, undefined);
       member.sync = undefined;
       join?.(joinError(errorCode, member.id));
-      sync?.(syncError(errorCode));
+      sync?.(syncError(errorCode)); // GRP-048
     }
     group.generation = NO_GENERATION; // Assignments that are still written are given to nobody.
   };

@@ -114,7 +114,7 @@ export class Group {
   get rebalanceTimeoutMs(): number {
     let longest = 0;
     for (const { rebalanceTimeoutMs } of this.members.values())
-      longest = Math.max(longest, rebalanceTimeoutMs);
+      longest = Math.max(longest, rebalanceTimeoutMs); // GRP-039
     return longest;
   }
 
@@ -135,7 +135,7 @@ export class Group {
 
   /** Whether a member with these protocols can take part. */
   supports(protocolType: string, protocols: readonly Protocol[]): boolean {
-    if (this.members.size === 0) return protocolType !== '' && protocols.length > 0;
+    if (this.members.size === 0) return protocolType !== '' && protocols.length > 0; // GRP-043
     if (protocolType !== this.protocolType) return false;
     return protocols.some(({ name }) => this.#support.get(name) === this.members.size);
   }

@@ -85,7 +85,7 @@ function hasRoom(group: Group, memberId: string, { config }: GroupTools): boolea
   const most = config().number('group.max.size');
   const known = group.members.get(memberId);
   if (group.state === 'PreparingRebalance') return known?.join !== undefined || group.waitingForJoin < most;
-  return known !== undefined || group.members.size < most;
+  return known !== undefined || group.members.size < most; // GRP-046
 }
 
 /**
@@ -153,7 +153,7 @@ function addMember(
 ): void {
   const member = memberOf(id, command, reply);
   if (group.members.size === 0) group.protocolType = command.protocolType;
-  if (group.isFirstRebalance) group.hasNewcomer = true; // GRP-018
+  if (group.isFirstRebalance) group.hasNewcomer = true; // GRP-018, GRP-045
   group.add(member);
   keepAlive(group, member, tools, now, NEW_MEMBER_TIMEOUT_MS);
   membersChanged(group, tools, now);
@@ -169,10 +169,10 @@ function joinAgain(
   reply: Reply,
 ): void {
   const leadsStable = group.state === 'Stable' && group.leaderId === member.id;
-  const isSame = sameProtocols(member.protocols, command.protocols);
+  const isSame = sameProtocols(member.protocols, command.protocols); // GRP-042
   if (group.state !== 'PreparingRebalance' && isSame && !leadsStable) {
     group.setJoin(member, reply);
-    answerJoin(group, member); // GRP-005
+    answerJoin(group, member); // GRP-005, GRP-041
     return;
   }
   member.sessionTimeoutMs = command.sessionTimeoutMs;

@@ -32,7 +32,7 @@ const NO_ASSIGNMENTS: ReadonlyMap<string, Uint8Array> = new Map();
 /** The members have changed: a rebalance begins, or ends if it only waited for this. */
 export function membersChanged(group: Group, tools: GroupTools, now: Now): void {
   if (group.state !== 'PreparingRebalance') beginRebalance(group, tools, now);
-  else if (group.allJoined && !group.isFirstRebalance) completeJoin(group, tools, now);
+  else if (group.allJoined && !group.isFirstRebalance) completeJoin(group, tools, now); // GRP-038
 }
 
 /** @requirement GRP-009 */
@@ -105,7 +105,7 @@ export function completeJoin(group: Group, tools: GroupTools, now: Now): void {
 /** The leader stays if it has joined; else another member that has leads. */
 function electLeader(group: Group): boolean {
   const leader = group.leaderId === null ? undefined : group.members.get(group.leaderId);
-  if (leader?.join !== undefined) return true;
+  if (leader?.join !== undefined) return true; // GRP-044
   for (const member of group.members.values()) {
     if (member.join === undefined) continue;
     group.leaderId = member.id;
@@ -170,7 +170,7 @@ export function keepAlive(
   member.session = tools.timers.start(now, timeoutMs, (then) => {
     // Who waits for an answer cannot send heartbeats.
     if (!member.isNew && (member.join !== undefined || member.sync !== undefined)) return; // GRP-028
-    dropMember(group, member, tools, then); // GRP-007
+    dropMember(group, member, tools, then); // GRP-007, GRP-040
   });
 }
 

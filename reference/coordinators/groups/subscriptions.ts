@@ -18,7 +18,7 @@ export function subscribedTopics(
   const topics = new Set<string>();
   try {
     for (const { protocols } of members) {
-      const metadata = protocols.find(({ name }) => name === protocolName)?.metadata;
+      const metadata = protocols.find(({ name }) => name === protocolName)?.metadata; // GOF-024
       if (metadata === undefined) continue;
       const { value } = codec('ConsumerProtocolSubscription', 0).decode(metadata, BODY_AT);
       for (const topic of value.topics) topics.add(topic);

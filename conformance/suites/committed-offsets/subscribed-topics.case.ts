@@ -1,0 +1,56 @@
+import { defineCase } from '../../case.ts';
+import { findGroup, groupApis, subscription } from '../groups/members.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { fetchOffset, offsetApis, storeOffsets } from './offsets.ts';
+
+export default defineCase({
+  id: 'committed-offsets/subscribed-topics',
+  why: 'Members of one group can read different topics, and change them.',
+  checks: ['GOF-024'],
+  apis: { ...groupApis, ...offsetApis, OffsetDelete: 0 },
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const names = [topicName('a'), topicName('b'), topicName('c')] as const;
+    const [a, b, c] = names;
+    for (const name of names) await client.createTopic(name);
+    const offsets = names.map((topic) => ({ topic, offset: 4n }));
+    /** The error code for each topic, and its offset afterwards. */
+    const removeAll = async (groupId: string): Promise<unknown[]> => {
+      const topics = names.map((name) => ({ name, partitions: [{ partitionIndex: 0 }] }));
+      const rows = rowsOf((await client.request('OffsetDelete', 0, { groupId, topics })).topics);
+      const results = [];
+      for (const topic of names) {
+        const [partition] = rowsOf(rows.find(({ name }) => name === topic)?.partitions);
+        results.push([partition?.errorCode, (await fetchOffset(client, groupId, topic)).committedOffset]);
+      }
+      return results;
+    };
+    const kept = [86, 4n];
+    const deleted = [0, -1n];
+
+    const group = await findGroup(context);
+    await storeOffsets(client, group.id, offsets);
+    const protocols = [
+      { name: 'unused', metadata: subscription(c) },
+      { name: 'range', metadata: subscription(b) },
+    ];
+    const [staying, leaving] = await group.stable(
+      { protocols: [{ name: 'range', metadata: subscription(a) }] },
+      { protocols },
+    );
+    expect('GOF-024', await removeAll(group.id), 'OffsetDelete with two members').equals([
+      kept,
+      kept,
+      deleted,
+    ]);
+    await leaving!.leave();
+    await staying!.join();
+    await staying!.sync();
+    expect('GOF-024', await removeAll(group.id), 'OffsetDelete after one has left').equals([
+      kept,
+      deleted,
+      deleted,
+    ]);
+  },
+});

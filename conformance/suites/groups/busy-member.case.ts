@@ -1,0 +1,36 @@
+import { defineCase } from '../../case.ts';
+import { beyondSessionMs, heartbeatFor, shortSessionMs } from './heartbeating.ts';
+import { findGroup, groupApis } from './members.ts';
+
+const long = { sessionTimeoutMs: 300_000, rebalanceTimeoutMs: 300_000 };
+const impatient = { ...long, rebalanceTimeoutMs: 2_000 };
+
+export default defineCase({
+  id: 'groups/busy-member',
+  why: 'A consumer that processes a large batch joins late, and must not lose its place for that.',
+  checks: ['GRP-039'],
+  apis: { ...groupApis, JoinGroup: 1 },
+
+  async run(context) {
+    const { client, expect } = context;
+    const group = await findGroup(context);
+    const [busy, quick] = await group.stable(long, impatient);
+    const newcomer = await group.member(impatient);
+    await newcomer.sendJoin();
+    await quick!.heartbeatUntilError();
+    await quick!.sendJoin();
+    if (client.version('JoinGroup') >= 4)
+      await (await group.member({ ...impatient, sessionTimeoutMs: shortSessionMs })).takeId();
+
+    const [codes] = await heartbeatFor(context, beyondSessionMs, [busy!]);
+    expect('GRP-039', codes, 'error codes of Heartbeat of the member that has not joined')
+      .equals([27])
+      .orStop();
+    const { errorCode, generationId } = await busy!.join();
+    expect('GRP-039', errorCode, 'error code of its JoinGroup').equals(0).orStop();
+    for (const other of [quick!, newcomer])
+      expect('GRP-039', (await other.receiveJoin()).generationId, 'generation of another member').equals(
+        generationId,
+      );
+  },
+});

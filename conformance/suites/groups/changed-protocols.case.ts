@@ -1,0 +1,62 @@
+import { defineCase } from '../../case.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { findGroup, groupApis, type Member, type MemberOptions, subscription } from './members.ts';
+
+/** Each protocol has other metadata: a topic of its name. */
+const supporting = (...names: readonly string[]): MemberOptions => ({
+  protocols: names.map((name) => ({ name, metadata: subscription(name) })),
+});
+
+/** What the second member lists in each generation, whether the group is stable before, and the protocol that follows. */
+const steps: readonly (readonly [readonly string[], boolean, string])[] = [
+  [['old', 'own'], true, 'old'],
+  [['old', 'any'], false, 'old'],
+  [['old'], true, 'old'],
+  [['new', 'old'], false, 'new'],
+  [['old'], true, 'old'],
+];
+
+export default defineCase({
+  id: 'groups/changed-protocols',
+  why: 'The protocol of a group follows its members while an application is upgraded or rolled back.',
+  checks: ['GRP-042', 'GRP-043', 'GRP-004'],
+  apis: groupApis,
+
+  async run(context) {
+    const { expect } = context;
+    const group = await findGroup(context);
+    const members = await group.stable(supporting('new', 'old'), supporting('old'));
+    const [upgraded, changing] = members as [Member, Member];
+    for (const [names, isStable, protocol] of steps) {
+      if (isStable) {
+        for (const member of members) await member.sendSync();
+        for (const member of members) await member.receiveSync();
+      }
+      const what = `after a member has listed ${names.join(', ')}`;
+      changing.options = supporting(...names);
+      await changing.sendJoin();
+      expect('GRP-042', await upgraded.heartbeatUntilError(), `Heartbeat ${what}`)
+        .isError('REBALANCE_IN_PROGRESS')
+        .orStop();
+      const { protocolName } = await upgraded.join();
+      await changing.receiveJoin();
+      expect('GRP-043', protocolName, `protocol ${what}`).equals(protocol).orStop();
+      const told = members.flatMap(({ joined }) => rowsOf(joined.members)).map(({ metadata }) => metadata);
+      expect('GRP-004', told, `metadata for the leader ${what}`).equals(
+        members.map(() => subscription(protocol)),
+      );
+    }
+
+    await changing.leave();
+    expect('GRP-043', (await upgraded.join()).protocolName, 'protocol after this member has left').equals(
+      'new',
+    );
+    await upgraded.leave();
+    const [next] = await group.stable({ ...supporting('other'), protocolType: 'connect' });
+    expect(
+      'GRP-043',
+      [next!.joined.errorCode, next!.joined.protocolName],
+      'JoinGroup with another protocol type after all have left',
+    ).equals([0, 'other']);
+  },
+});

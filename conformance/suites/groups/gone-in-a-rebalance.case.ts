@@ -1,0 +1,69 @@
+import { defineCase } from '../../case.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { eventually } from '../support/replicas.ts';
+import { shortSessionMs } from './heartbeating.ts';
+import { findGroup, type Group, groupApis, type Member, type MemberOptions } from './members.ts';
+
+const long = { sessionTimeoutMs: 300_000, rebalanceTimeoutMs: 300_000 };
+const short = { ...long, sessionTimeoutMs: shortSessionMs };
+/** Far more than the short session, and far less than the rebalance timeout. */
+const patienceMs = 40_000;
+
+export default defineCase({
+  id: 'groups/gone-in-a-rebalance',
+  why: 'Consumers often stop or crash while a group rebalances, because all of them are being restarted.',
+  checks: ['GRP-038', 'GRP-040'],
+  apis: { ...groupApis, JoinGroup: 1, DescribeGroups: 0 },
+
+  async run(context) {
+    const { client, expect, untestable } = context;
+    const memberIds = async (group: Group): Promise<unknown[]> =>
+      rowsOf((await group.describe()).members).map(({ memberId }) => memberId);
+    /** A group in which the leader has joined again, and waits for the other member. */
+    const waitingFor = async (name: string, options: MemberOptions): Promise<[Member, Member]> => {
+      const members = await (await findGroup(context, name)).stable(long, options);
+      const [leader, other] = members as [Member, Member];
+      if (leader.joined.leader !== leader.id) untestable('the first member is not the leader');
+      await leader.sendJoin();
+      await other.heartbeatUntilError();
+      return [leader, other];
+    };
+    const expectAlone = async (leader: Member, what: string): Promise<void> => {
+      const joined = await leader.poll(patienceMs);
+      await client.expectAlive();
+      const ids = rowsOf(joined?.members).map(({ memberId }) => memberId);
+      expect('GRP-038', [joined?.errorCode, ids], `error code and members of JoinGroup after ${what}`)
+        .equals([0, [leader.id]])
+        .orStop();
+    };
+
+    const [staying, leaving] = await waitingFor('leaves', long);
+    await leaving.leave();
+    await expectAlone(staying, 'the other member has left');
+
+    const kinds: [string, MemberOptions][] = [['dynamic', short]];
+    if (client.version('JoinGroup') >= 5) kinds.push(['static', { ...short, instanceId: 'silent' }]);
+    const histories = [];
+    for (const [kind, options] of kinds) {
+      const [waiting, silent] = await waitingFor(`${kind}-joining`, options);
+      const group = await findGroup(context, `${kind}-joined`);
+      const unsynced = await group.member(options);
+      await group.gather([await group.member(long), unsynced]);
+      histories.push({ kind, waiting, silent, group, unsynced });
+    }
+    for (const { kind, waiting, silent, group, unsynced } of histories) {
+      const isMember = await eventually(
+        client,
+        async () => (await memberIds(group)).includes(unsynced.id),
+        (found) => !found,
+      );
+      expect('GRP-040', isMember, `a ${kind} member that is silent after JoinGroup stays`).equals(false);
+      await expectAlone(waiting, `the session of a ${kind} member has ended`);
+      expect(
+        'GRP-040',
+        await silent.heartbeat(),
+        `Heartbeat of the ${kind} member that did not join`,
+      ).isError('UNKNOWN_MEMBER_ID');
+    }
+  },
+});

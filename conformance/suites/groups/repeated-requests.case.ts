@@ -1,0 +1,75 @@
+import { defineCase } from '../../case.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { bytes, findGroup, groupApis, type Member, text } from './members.ts';
+
+/** Long enough for a request to arrive before one on another connection. */
+const arrivalMs = 500;
+
+export default defineCase({
+  id: 'groups/repeated-requests',
+  why: 'The coordinator may not have noticed that the first connection of a consumer is lost.',
+  checks: ['GRP-041'],
+  apis: groupApis,
+
+  async run(context) {
+    const { client, expect, untestable } = context;
+    const group = await findGroup(context);
+    const reconnected = async ({ id, generation, joined }: Member): Promise<Member> =>
+      Object.assign(await group.member(), { id, generation, joined });
+    const [first, other] = (await group.stable({}, {})) as [Member, Member];
+    const newcomer = await group.member();
+    await newcomer.sendJoin();
+    await first.heartbeatUntilError();
+    await first.sendJoin();
+    await client.sleep(arrivalMs);
+    const again = await reconnected(first);
+    await again.sendJoin();
+    await client.sleep(arrivalMs);
+    const { generationId } = await other.join();
+    await newcomer.receiveJoin();
+    const repeated = await again.receiveJoin();
+    // A busy broker may have read the two requests in the other order.
+    if (repeated.errorCode !== 0 && (await first.poll(arrivalMs))?.errorCode === 0)
+      untestable('the first JoinGroup has got the generation');
+    expect('GRP-041', [repeated.errorCode, repeated.generationId], 'JoinGroup on the second connection')
+      .equals([0, generationId])
+      .orStop();
+
+    const members = [again, other, newcomer];
+    for (const member of members) {
+      const { leader } = member.joined;
+      const joined = await member.join();
+      expect(
+        'GRP-041',
+        [joined.errorCode, joined.generationId, joined.leader, rowsOf(joined.members).length],
+        'error code, generation, leader and number of members in a JoinGroup before SyncGroup',
+      )
+        .equals([0, generationId, leader, leader === member.id ? members.length : 0])
+        .orStop();
+    }
+
+    const leader = members.find(({ id, joined }) => joined.leader === id) ?? again;
+    const follower = members.find((member) => member !== leader)!;
+    await follower.sendSync();
+    await client.sleep(arrivalMs);
+    const second = await reconnected(follower);
+    await second.sendSync();
+    await client.sleep(arrivalMs);
+    await leader.sync({ [leader.id]: bytes('leader'), [follower.id]: bytes('follower') });
+    const synced = await second.receiveSync();
+    if (synced.errorCode !== 0 && (await follower.poll(arrivalMs))?.errorCode === 0)
+      untestable('the first SyncGroup has got the assignment');
+    expect(
+      'GRP-041',
+      [synced.errorCode, text(synced.assignment)],
+      'SyncGroup on the second connection',
+    ).equals([0, 'follower']);
+
+    const own = await leader.sync({ [leader.id]: bytes('other'), [follower.id]: bytes('other') });
+    expect(
+      'GRP-041',
+      [text(own.assignment), text((await second.sync()).assignment)],
+      'assignments after a second SyncGroup of the leader',
+    ).equals(['leader', 'follower']);
+  },
+});

@@ -1,0 +1,23 @@
+import { defineCase } from '../../case.ts';
+import { firstErrorIn } from '../support/no-effect.ts';
+
+const share = 2;
+
+export default defineCase({
+  id: 'groups/share-key',
+  why: 'A client retries for ever if it is told that a coordinator which cannot exist is not available.',
+  checks: ['TOP-027'],
+  axes: { version: { api: 'FindCoordinator', from: 1, to: 5 } },
+
+  async run({ client, expect, axis, topicName }) {
+    const version = Number(axis.version);
+    // A group, a topic id and a partition.
+    const key = `${topicName('group')}:AAAAAAAAAAAAAAAAAAAAAg:0`;
+    const asked = version >= 4 ? { coordinatorKeys: [key] } : { key };
+    const answer = await client.request('FindCoordinator', version, { ...asked, keyType: share });
+    expect('TOP-027', firstErrorIn(answer), 'error code of key type 2 before version 6').isError(
+      'INVALID_REQUEST',
+    );
+    await client.expectAlive();
+  },
+});
