@@ -109,4 +109,25 @@ export const cel = area('CEL', {
     seenBy: ['wire'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleCreateTopicsRequest'],
   }),
+  'CEL-009': must({
+    title: 'Nobody is elected with a malformed controller epoch',
+    text: `While /controller_epoch is no decimal number of 32 bits, a broker MUST NOT become the controller, and MUST go on serving
+      its partitions. When /controller is deleted after a correction, the election MUST continue from the corrected epoch.`,
+    why: 'A guessed epoch could be lower than one that brokers have seen.',
+    profile: 'apache',
+    harm: 'crash',
+    applies: zk,
+    seenBy: ['wire'],
+    source: [`${CLIENT}#registerControllerAndIncrementControllerEpoch`],
+  }),
+  'CEL-010': must({
+    title: 'A controller that resigns drops its waiting requests',
+    text: `A controller that has resigned MUST NOT send the requests that were still waiting for a broker.`,
+    why: 'A broker that has not heard of the next controller would carry them out.',
+    profile: 'apache',
+    harm: 'other',
+    applies: zk,
+    seenBy: ['wire'],
+    source: [`${CONTROLLER}#onControllerResignation`],
+  }),
 });

@@ -49,4 +49,49 @@ export const fov = area('FOV', {
     seenBy: ['wire'],
     source: [`${CONTROLLER}#initializeControllerContext`, `${CONTROLLER}#onControllerFailover`],
   }),
+  'FOV-004': must({
+    title: 'A new controller notices the brokers that were lost before its election',
+    text: `A new controller MUST replace leaders whose brokers have no znode by live in-sync replicas, and remove such brokers from
+      each ISR that has another member. A partition without a live in-sync replica MUST have no leader until one returns. The
+      state of a partition whose replicas are all live MUST stay as it is.`,
+    why: 'The former controller is often one of the lost brokers.',
+    profile: 'apache',
+    harm: 'client',
+    applies: zk,
+    seenBy: ['wire'],
+    source: [`${CONTROLLER}#onControllerFailover`],
+  }),
+  'FOV-005': must({
+    title: 'A new controller takes the orders and notifications that it finds',
+    text: `A new controller MUST begin the reassignments in /admin/reassign_partitions, carry out and delete
+      /admin/preferred_replica_election, and delete the children of /isr_change_notification and /log_dir_event_notification.`,
+    why: 'No watch reports a znode that exists already.',
+    profile: 'apache',
+    harm: 'other',
+    applies: zk,
+    seenBy: ['wire'],
+    source: [`${CONTROLLER}#onControllerFailover`],
+  }),
+  'FOV-006': must({
+    title: 'A deletion that a new controller finds waits for lost brokers',
+    text: `If a topic in /admin/delete_topics has a replica on a broker without a znode, a new controller MUST keep the znode of
+      the topic, and MUST delete the topic when this broker has registered.`,
+    why: 'The broker would otherwise keep records of a topic that nobody knows.',
+    profile: 'apache',
+    harm: 'data',
+    applies: zk,
+    seenBy: ['wire'],
+    source: [`${CONTROLLER}#fetchTopicDeletionsInProgress`],
+  }),
+  'FOV-007': must({
+    title: 'A new controller writes /feature only to enable it',
+    text: `With an inter.broker.protocol.version of 2.7 or later, a new controller MUST change the status in /feature from 0 to 1.
+      It MUST NOT write a znode that a controller of its release has enabled.`,
+    why: 'Clients see the version of this znode as the epoch of the finalized features.',
+    profile: 'apache',
+    harm: 'other',
+    applies: zk,
+    seenBy: ['wire'],
+    source: [`${CONTROLLER}#enableFeatureVersioning`, 'KIP-584'],
+  }),
 });

@@ -259,4 +259,199 @@ export const stm = area('STM', {
     seenBy: ['wire'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ZkAlterPartitionManager.scala'],
   }),
+  'STM-024': must({
+    title: 'Added partitions continue the placement of partition 0',
+    text: `If no broker has a rack, CreatePartitions without assignments MUST give each new partition as many replicas as partition
+      0 has, from the n live brokers in the order of their ids. Let s be the position of the first broker whose id is not
+      below the first replica of partition 0, or 0 if there is none. The first replica of partition p MUST be at position (s +
+      p) mod n, and follower j, counted from 0, 1 + (shift + j) mod (n − 1) positions after it. The shift begins at s, and
+      rises by one at each new partition whose number is a multiple of n.`,
+    why: 'A topic that grows in small steps is then spread like one that was created at once.',
+    profile: 'apache',
+    harm: 'other',
+    applies: zk,
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/zk/AdminZkClient.scala#createNewPartitionsAssignment'],
+  }),
+  'STM-025': must({
+    title: 'New partitions use as many racks as they can',
+    text: `If every broker has a rack, CreateTopics without assignments MUST place each partition on different brokers in as many
+      racks as possible. The first replicas MUST follow, from any start, a list that takes one broker of each rack in turn,
+      the racks by name and their brokers by id.`,
+    why: 'The loss of one rack then leaves a replica of each partition, also if the racks differ in size.',
+    profile: 'apache',
+    harm: 'data',
+    applies: zk,
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:server-common/src/main/java/org/apache/kafka/admin/AdminUtils.java#assignReplicasToBrokers',
+      'KIP-36',
+    ],
+  }),
+  'STM-026': must({
+    title: 'No replicas are chosen while only some brokers have a rack',
+    text: `If only some live brokers have a rack, CreateTopics without assignments MUST return UNKNOWN_SERVER_ERROR (−1), and MUST
+      NOT create the topic.`,
+    why: 'A broker without a rack could stand in any of them.',
+    profile: 'apache',
+    harm: 'other',
+    applies: zk,
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:server-common/src/main/java/org/apache/kafka/admin/AdminUtils.java#assignReplicasToBrokers',
+      'KIP-36',
+    ],
+  }),
+  'STM-033': must({
+    title: 'CreateTopics and CreatePartitions wait for the leaders of all partitions',
+    text: `If a partition of the topic has no leader when the timeout has passed, CreateTopics and CreatePartitions MUST return
+      REQUEST_TIMED_OUT (7). The new partitions MUST stay in the znode of the topic.`,
+    why: 'A client takes a success to mean that it can write to each partition.',
+    profile: 'apache',
+    harm: 'client',
+    applies: zk,
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DelayedCreatePartitions.scala'],
+  }),
+  'STM-034': must({
+    title: 'A deletion leaves no configuration and no order behind',
+    text: `The controller MUST delete the znode in /config/topics of a topic that it has deleted, and a znode in
+      /admin/delete_topics that names no topic.`,
+    why: 'An order that stays would keep a topic of this name from being created.',
+    profile: 'apache',
+    harm: 'other',
+    applies: zk,
+    seenBy: ['wire'],
+    source: [`${DELETION}#completeDeleteTopic`, `${CONTROLLER}#processTopicDeletion`],
+  }),
+  'STM-027': must({
+    title: 'A reassignment ends with a leader from the ISR',
+    text: `The controller MUST keep the former replicas until the whole target is in the ISR. Then a live leader that is in the
+      target MUST stay, with a higher leader epoch; otherwise the first live in-sync replica of the target MUST lead, or none
+      if there is none. The other replicas MUST leave the ISR and get StopReplica with delete_partition.`,
+    why: 'Only replicas in the ISR have all acknowledged records.',
+    profile: 'apache',
+    harm: 'data',
+    applies: zk,
+    seenBy: ['wire'],
+    source: [`${CONTROLLER}#onPartitionReassignment`],
+  }),
+  'STM-028': must({
+    title: 'Replicas of an abandoned target are deleted',
+    text: `When a reassignment is cancelled or gets another target, the replicas that it was adding and that are no longer wanted
+      MUST leave the znode of the topic and get StopReplica with delete_partition. The former replicas MUST stay.`,
+    why: 'Nothing else would free their disks.',
+    profile: 'apache',
+    harm: 'other',
+    applies: zk,
+    seenBy: ['wire'],
+    source: [`${CONTROLLER}#updateCurrentReassignment`],
+  }),
+  'STM-030': must({
+    title: 'A topic can be deleted during a reassignment',
+    text: `If DeleteTopics names a topic during its reassignment, the controller MUST delete the topic, at the latest when the
+      reassignment has ended.`,
+    why: 'Otherwise the name of the topic would stay taken.',
+    profile: 'apache',
+    harm: 'other',
+    applies: zk,
+    seenBy: ['wire'],
+    source: [`${CONTROLLER}#processTopicDeletion`],
+    observed: ['3.9.2: the deletion begins at once'],
+  }),
+  'STM-029': must({
+    title: '/admin/reassign_partitions lists what is left of its orders',
+    text: `The controller MUST remove a partition from /admin/reassign_partitions if it does not exist, when its reassignment has
+      ended, and when AlterPartitionReassignments replaces or cancels it. The other partitions MUST stay there.`,
+    why: 'The next controller carries out what this znode lists.',
+    profile: 'apache',
+    harm: 'other',
+    applies: zk,
+    seenBy: ['wire'],
+    source: [`${CONTROLLER}#maybeRemoveFromZkReassignment`],
+  }),
+  'STM-031': must({
+    title: 'Leaders move back only above the permitted imbalance',
+    text: `With auto.leader.rebalance.enable the controller MUST elect a broker for the partitions whose first replica it is only
+      if others lead more than leader.imbalance.per.broker.percentage of them. It MUST then do so for those in whose ISR the
+      broker is, and for no others.`,
+    why: 'Each election interrupts clients.',
+    profile: 'apache',
+    harm: 'other',
+    applies: zk,
+    seenBy: ['wire'],
+    source: [`${CONTROLLER}#checkAndTriggerAutoLeaderRebalance`],
+  }),
+  'STM-032': must({
+    title: 'A stopping broker gets no new work',
+    text: `After ControlledShutdown the controller MUST send the broker StopReplica without delete_partition for the partitions
+      that it follows. Until the broker registers again, it MUST NOT be leader or in the ISR of a new partition,
+      AlterPartition that adds it MUST return INELIGIBLE_REPLICA (107), and a reassignment that adds it
+      INVALID_REPLICA_ASSIGNMENT (39).`,
+    why: 'Writes would wait for a broker that is about to end.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { ...zk, since: '3.9' },
+    seenBy: ['wire'],
+    source: [`${CONTROLLER}#doControlledShutdown`, 'KIP-841'],
+  }),
+  'STM-035': must({
+    title: 'Older versions of AlterPartition change the ISR too',
+    text: `AlterPartition of the versions 0 to 2 MUST store and return a valid ISR. For a replica that is not live it MUST return
+      INELIGIBLE_REPLICA (107) in version 2, and before it OPERATION_NOT_ATTEMPTED (55). An unknown topic name MUST get
+      UNKNOWN_TOPIC_OR_PARTITION (3).`,
+    why: 'During an upgrade older brokers lead partitions, and they do not know the newer error.',
+    profile: 'internal',
+    harm: 'data',
+    applies: { ...zk, since: '3.9' },
+    seenBy: ['wire'],
+    source: [`${CONTROLLER}#tryProcessAlterPartition`, 'KIP-841'],
+  }),
+  'STM-036': must({
+    title: 'AlterPartition does not overwrite what another node has stored',
+    text: `If another node has written a state other than the requested one to the state znode since the controller read it,
+      AlterPartition MUST return INVALID_UPDATE_VERSION (95), and MUST NOT write the znode.`,
+    why: 'The leader would acknowledge records with an ISR that no election uses.',
+    profile: 'internal',
+    harm: 'data',
+    applies: { ...zk, since: '3.9' },
+    seenBy: ['wire'],
+    source: [`${CONTROLLER}#tryProcessAlterPartition`],
+  }),
+  'STM-037': must({
+    title: 'A leader ends its recovery before its ISR grows',
+    text: `After an unclean election the state znode MUST have leader_recovery_state 1 until AlterPartition names the state 0, and
+      a successful response MUST have the stored state. AlterPartition with the state 1 and several replicas MUST return
+      INVALID_REQUEST (42).`,
+    why: 'Followers must not count as in sync with a log that is not recovered.',
+    profile: 'internal',
+    harm: 'data',
+    applies: { ...zk, since: '3.9' },
+    seenBy: ['wire'],
+    source: [`${CONTROLLER}#tryProcessAlterPartition`, 'KIP-704'],
+  }),
+  'STM-038': must({
+    title: 'The znode of producer ids has the last block',
+    text: `AllocateProducerIds MUST return the 1000 ids after block_end of /latest_producer_id_block, whoever has written it, and
+      MUST store there version 1, the broker, and the first and last id as texts in block_start and block_end.`,
+    why: 'Older brokers take their blocks from this znode themselves.',
+    profile: 'apache',
+    harm: 'data',
+    applies: { ...zk, since: '3.9' },
+    seenBy: ['wire'],
+    source: [`${DATA}#ProducerIdBlockZNode`, 'KIP-730'],
+  }),
+  'STM-039': must({
+    title: 'An invalid request for a topic writes no znode',
+    text: `CreateTopics MUST return INVALID_REQUEST (42) for __cluster_metadata, INVALID_CONFIG (40) for a configuration with a
+      null value, and INVALID_REPLICA_ASSIGNMENT (39) for partitions with different numbers of replicas. DeleteTopics MUST
+      return INVALID_REQUEST (42) for a topic with both name and id. Such a request MUST NOT create or delete a znode of the
+      topic.`,
+    why: 'The controller does not check again what it finds in ZooKeeper.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { ...zk, since: '3.9' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ZkAdminManager.scala#createTopics'],
+  }),
 });

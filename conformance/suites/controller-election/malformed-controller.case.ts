@@ -1,13 +1,22 @@
 import { defineCase } from '../../case.ts';
-import { ZooKeeper } from '../../driver/zookeeper.ts';
+import { type Znode, ZooKeeper } from '../../driver/zookeeper.ts';
 import { batch, records } from '../support/batches.ts';
 import { wallClock } from '../support/refusal.ts';
-import { storedController, untilElected, withoutController } from '../support/zk-controller.ts';
+import { eventually } from '../support/replicas.ts';
+import {
+  absentController,
+  storedController,
+  untilElected,
+  withoutController,
+} from '../support/zk-controller.ts';
+
+/** In this time a broker usually notices a change of `/controller`. */
+const noticedMs = 300;
 
 export default defineCase({
   id: 'controller-election/malformed-controller',
   why: 'Any tool with access to ZooKeeper can write there. Clients must not notice.',
-  checks: ['CEL-007'],
+  checks: ['CEL-007', 'CEL-009'],
   needs: ['zookeeper'],
   destructive: true,
 
@@ -24,6 +33,35 @@ export default defineCase({
     await zookeeper.change({ delete: '/controller' });
     const after = await untilElected({ client, zookeeper }, before);
     expect('CEL-007', after?.brokerId, 'controller after /controller was deleted').equals(node);
+
+    await withoutController({ client, zookeeper }, cluster.nodes);
+    /** Deletes `/controller`, and returns what is there a moment later. */
+    const vacate = async (): Promise<Znode | undefined> => {
+      await zookeeper.tryChange({ create: '/controller', data: absentController });
+      await client.sleep(noticedMs);
+      const znode = await zookeeper.get('/controller');
+      if (znode?.data !== absentController) return znode;
+      await zookeeper.change({ delete: '/controller' });
+      await client.sleep(noticedMs);
+      return await zookeeper.get('/controller');
+    };
+    for (const data of ['x', '', '1e3', '2147483648']) {
+      await zookeeper.change({ set: '/controller_epoch', data });
+      expect('CEL-009', await vacate(), `/controller with the epoch "${data}"`)
+        .equals(undefined)
+        .orStop();
+    }
+    const written = await client.produce(topic, 0, batch(records(1, await wallClock(client))));
+    expect('CEL-009', written.errorCode, 'error code of Produce while the epoch is malformed').isError(
+      'NONE',
+    );
+    await zookeeper.change({ set: '/controller_epoch', data: '100' });
+    await eventually(client, vacate, (znode) => znode !== undefined);
+    const last = await storedController(zookeeper);
+    expect('CEL-009', [last?.brokerId, last?.epoch], 'controller and epoch after the correction').equals([
+      node,
+      101,
+    ]);
     await client.expectAlive();
   },
 });

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { jsonOf } from '../../driver/zookeeper.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { onlyRow } from '../guarantees/brokers.ts';
 import { expectNoEffect, type Refusal } from '../support/no-effect.ts';
@@ -11,7 +12,7 @@ const [leader, absent] = [901, 902];
 export default defineCase({
   id: 'state-machines/answers-to-a-leader',
   why: 'A leader takes the response for the state of its partition, and sends a request again if it gets none.',
-  checks: ['STM-018', 'STM-019'],
+  checks: ['STM-018', 'STM-019', 'STM-038'],
   needs: ['zookeeper', 'listen'],
   apis: { AlterPartition: 3, AllocateProducerIds: 0 },
   destructive: true,
@@ -93,5 +94,20 @@ export default defineCase({
     expect('STM-019', second.producerIdStart, 'first id of the next block').atLeast(
       (first.producerIdStart as bigint) + BigInt(first.producerIdLen as number),
     );
+
+    const path = '/latest_producer_id_block';
+    const block = { version: 1, broker: absent, block_start: '5000000000', block_end: '5000000009' };
+    await zookeeper.change({ set: path, data: JSON.stringify(block) });
+    const { producerIdStart, producerIdLen } = await allocate();
+    expect('STM-038', [producerIdStart, producerIdLen], 'block after that of another broker').equals([
+      5_000_000_010n,
+      1_000,
+    ]);
+    expect('STM-038', jsonOf(await zookeeper.get(path)), path).equals({
+      version: 1,
+      broker: leader,
+      block_start: '5000000010',
+      block_end: '5000001009',
+    });
   },
 });

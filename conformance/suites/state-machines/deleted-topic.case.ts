@@ -8,7 +8,7 @@ const follower = 901;
 export default defineCase({
   id: 'state-machines/deleted-topic',
   why: 'A broker that still has the replica would bring the old records into a new topic of this name.',
-  checks: ['STM-012'],
+  checks: ['STM-012', 'STM-034'],
   needs: ['zookeeper', 'listen'],
   destructive: true,
 
@@ -20,6 +20,8 @@ export default defineCase({
     const { zookeeper } = puppet;
     await createAssigned({ client, zookeeper }, topic, [[node, follower]]);
     await puppet.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
+    const settings = `/config/topics/${topic}`;
+    await zookeeper.change({ create: settings, data: JSON.stringify({ version: 1, config: {} }) });
     const earlier = puppet.requests.length;
 
     type Request = (typeof puppet.requests)[number];
@@ -48,5 +50,16 @@ export default defineCase({
       (znodes) => znodes.every((znode) => znode === undefined),
     );
     expect('STM-012', left, 'znodes after the last replica was deleted').equals([undefined, undefined]);
+
+    const unknown = `/admin/delete_topics/${topicName('unknown')}`;
+    await zookeeper.change({ create: unknown });
+    for (const rest of [settings, unknown]) {
+      const znode = await eventually(
+        client,
+        async () => await zookeeper.get(rest),
+        (found) => found === undefined,
+      );
+      expect('STM-034', znode, rest).equals(undefined);
+    }
   },
 });

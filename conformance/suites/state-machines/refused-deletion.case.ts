@@ -6,7 +6,7 @@ import { goodAnswer, partitionsOf, ZkPuppet } from '../support/zk-puppet.ts';
 import { createAssigned } from '../support/zk-topics.ts';
 
 const follower = 901;
-const storageError = 56;
+const [storageError, staleBrokerEpoch] = [56, 77];
 
 const deletes = (request: NodeRequest): boolean =>
   request.api === 'StopReplica' && partitionsOf(request)[0]?.deletePartition === true;
@@ -32,6 +32,17 @@ export default defineCase({
     puppet.answerTo = (request) => goodAnswer(request, deletes(request) ? storageError : 0);
     await zookeeper.change({ create: `/admin/delete_topics/${topic}` });
     await puppet.until((requests) => requests.some(deletes));
+    const whole = topicName('whole');
+    puppet.answerTo = (request) =>
+      deletes(request) ? { errorCode: staleBrokerEpoch, partitionErrors: [] } : goodAnswer(request);
+    await createAssigned({ client, zookeeper }, whole, [[follower]]);
+    await zookeeper.change({ create: `/admin/delete_topics/${whole}` });
+    await puppet.until((requests) =>
+      requests
+        .filter(deletes)
+        .flatMap(partitionsOf)
+        .some((one) => one.topic === whole),
+    );
     // The controller reads a response before it sends this broker the next request.
     const later = topicName('later');
     await createAssigned({ client, zookeeper }, later, [[node, follower]]);
@@ -39,6 +50,8 @@ export default defineCase({
     expect('STM-012', (await zookeeper.get(path)) !== undefined, 'the topic has its znode after the refusal')
       .equals(true)
       .orStop();
+    const isThere = (await zookeeper.get(`/brokers/topics/${whole}`)) !== undefined;
+    expect('STM-012', isThere, 'a topic has its znode after the refusal of a whole request').equals(true);
 
     const partitions = { 0: [node, follower], 1: [node, follower] };
     await zookeeper.change({ set: path, data: JSON.stringify({ ...stored, partitions }) });

@@ -1,13 +1,16 @@
 import { defineCase } from '../../case.ts';
 import { ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned, storedPartition, untilStored } from '../support/zk-topics.ts';
+import { createAssigned, errorOfCreation, storedPartition, untilStored } from '../support/zk-topics.ts';
+import { errorOfGrowth } from './placing.ts';
+import { storedReplicas } from './played-brokers.ts';
 
 const absent = 901;
 
 export default defineCase({
   id: 'state-machines/waiting-partition',
   why: 'A topic can be created while its brokers are away, and must work when they return.',
-  checks: ['STM-004'],
+  checks: ['STM-004', 'STM-033'],
+  apis: { CreatePartitions: 0 },
   needs: ['zookeeper', 'listen'],
   destructive: true,
 
@@ -21,6 +24,22 @@ export default defineCase({
     await untilStored({ client, zookeeper }, topic, 1, ({ leader }) => leader === node);
     const before = await storedPartition(zookeeper, topic);
     expect('STM-004', before, 'state of the partition without a live replica').equals(undefined);
+
+    expect('STM-033', await errorOfGrowth(client, topic, 3, 500), 'error code of CreatePartitions').isError(
+      'REQUEST_TIMED_OUT',
+    );
+    expect('STM-033', await storedReplicas(zookeeper, topic), 'replicas after it').equals([
+      [absent],
+      [node],
+      [node],
+    ]);
+    const other = topicName('other');
+    const replicas = [[node], [absent]];
+    expect('STM-033', await errorOfCreation(client, other, replicas), 'error code of CreateTopics').isError(
+      'REQUEST_TIMED_OUT',
+    );
+    expect('STM-033', await storedReplicas(zookeeper, other), 'replicas after it').equals(replicas);
+
     await puppet.register(context);
     const after = await untilStored({ client, zookeeper }, topic, 0, ({ leader }) => leader === absent);
     expect('STM-004', after?.leader, 'leader after its broker has registered').equals(absent);

@@ -46,5 +46,13 @@ export default defineCase({
     expect('MEM-007', await listed([node, joining]), 'brokers in Metadata').equals([node, joining]);
     await puppet.leave();
     expect('MEM-007', await listed([node]), 'brokers in Metadata after one has left').equals([node]);
+
+    const idle = await ZkPuppet.register(context, joining + 1);
+    expect('MEM-007', await listed([node, idle.id]), 'brokers with one that has no replica').equals([
+      node,
+      idle.id,
+    ]);
+    await idle.leave();
+    expect('MEM-007', await listed([node]), 'brokers after it has left').equals([node]);
   },
 });

@@ -41,7 +41,7 @@ const elections: Readonly<Record<ElectionKind, Elect>> = {
   unclean: (partition, before, cluster) => electOnline(partition, before, cluster, true),
   reassignment(partition, before, cluster) {
     const recipients = targetReplicas(partition.assignment);
-    const leader = recipients.find((id) => before.isr.includes(id) && cluster.isOnline(id, partition));
+    const leader = recipients.find((id) => before.isr.includes(id) && cluster.isOnline(id, partition)); // STM-027
     return { elected: ledBy(leader, before.isr, before), recipients };
   },
   preferred(partition, before, cluster) {

@@ -83,7 +83,7 @@ function* write(control: Control, changes: readonly Change[]): Steps<void> {
 
 /** A write that a lost connection made look refused counts as well: the znode shows it. */
 const isStored = (wanted: LeaderAndIsr, stored: LeaderAndIsr): boolean =>
-  wanted.leaderEpoch === stored.leaderEpoch &&
+  wanted.leaderEpoch === stored.leaderEpoch && // STM-036
   wanted.isRecovering === stored.isRecovering &&
   isSameList(wanted.isr, stored.isr);
 
@@ -122,8 +122,8 @@ function judge(
   if (known.leader !== sender) return errorCodes.INVALID_REQUEST;
   if (isSameList(isr, known.isr) && isRecovering === known.isRecovering) return undefined; // STM-018
   if (byPartition !== 'NONE') return errorCodes[byPartition];
-  if (isRecovering && (isr.length > 1 || !known.isRecovering)) return errorCodes.INVALID_REQUEST;
+  if (isRecovering && (isr.length > 1 || !known.isRecovering)) return errorCodes.INVALID_REQUEST; // STM-037
   if (!isr.every((id) => cluster.isLive(id)))
-    return version > 1 ? errorCodes.INELIGIBLE_REPLICA : errorCodes.OPERATION_NOT_ATTEMPTED;
+    return version > 1 ? errorCodes.INELIGIBLE_REPLICA : errorCodes.OPERATION_NOT_ATTEMPTED; // STM-035
   return { ...known, isr, isRecovering };
 }

@@ -104,7 +104,7 @@ function* loseBrokers(control: Control, ids: readonly number[]): Steps<void> {
   for (const id of ids) {
     senders.remove(id);
     cluster.brokers.delete(id);
-    cluster.stoppingBrokers.delete(id);
+    cluster.stoppingBrokers.delete(id); // STM-032
     cluster.failedReplicas.delete(id);
   }
   yield* loseReplicas(

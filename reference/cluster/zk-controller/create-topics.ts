@@ -82,7 +82,7 @@ function requestFault({ image }: TopicCreationContext, topic: NewTopic): TopicFa
     return topicFault(errorCodes.INVALID_REQUEST, what);
   }
   if (image().topics.has(topic.name)) return existing(topic.name);
-  const withoutValue = topic.configs.filter(({ value }) => value === null).map(({ name }) => name);
+  const withoutValue = topic.configs.filter(({ value }) => value === null).map(({ name }) => name); // STM-039
   if (withoutValue.length > 0) {
     const what = 'Null value not supported for topic configs';
     return topicFault(errorCodes.INVALID_CONFIG, `${what}: ${withoutValue.join(',')}`);
@@ -151,7 +151,7 @@ function* writeTopic(name: string, data: Uint8Array): Steps<TopicFault | undefin
   return isZkFailure(created) ? existing(name) : undefined;
 }
 
-/** Returns the number of partitions that were added. */
+/** `brokers`: in the order of their ids. Returns the number of partitions that were added. */
 export function* createPartitions(
   { name, count, assignments }: CreatePartitionsTopic,
   brokers: readonly PlaceableBroker[],

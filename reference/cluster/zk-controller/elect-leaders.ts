@@ -98,7 +98,7 @@ export function* balanceLeaders(control: Control): Steps<void> {
   const kept = [...cluster.partitions()].filter(({ topic }) => !cluster.deletedTopics.has(topic.name));
   for (const [broker, preferred] of groupBy(kept, ({ assignment }) => assignment.replicas[0] ?? -1)) {
     const moved = preferred.filter(({ leaderAndIsr }) => (leaderAndIsr?.leader ?? broker) !== broker);
-    if (moved.length * 100 <= mostPercent * preferred.length) continue;
+    if (moved.length * 100 <= mostPercent * preferred.length) continue; // STM-031
     const canLead = (partition: Partition): boolean =>
       partition.leaderAndIsr?.isr.includes(broker) === true && cluster.isOnline(broker, partition);
     yield* bringOnline(control, moved.filter(canLead), 'preferred');

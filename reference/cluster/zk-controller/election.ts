@@ -70,7 +70,7 @@ function* readEpoch(): Steps<ControllerTerm | undefined> {
   for (;;) {
     const answer = yield* ask({ op: 'getData', path: CONTROLLER_EPOCH_PATH });
     if (!isZkFailure(answer)) {
-      const epoch = decodeControllerEpoch(answer.data);
+      const epoch = decodeControllerEpoch(answer.data); // CEL-009
       return epoch === undefined ? undefined : { epoch, epochVersion: answer.stat.version };
     }
     const data = encodeControllerEpoch(0);

@@ -29,7 +29,7 @@ import { ask, askAll, type Steps } from './steps.ts';
 import { haltDeletions, resumeDeletions } from './topic-deletion.ts';
 import { listDeletions, listTopics, loadTopics } from './topics.ts';
 
-/** Writes `/feature` if it is missing or was disabled. Returns the finalized features. */
+/** Writes `/feature` if it is missing or was disabled. Returns the finalized features. @requirement FOV-007 */
 export function* setUpFeatures(protocolVersion: string): Steps<ReadonlyMap<string, number>> {
   const isEnabled = isAtLeast(protocolVersion, '2.7-IV0');
   const answer = yield* ask({ op: 'getData', path: FEATURE_PATH });
@@ -47,7 +47,7 @@ export function* takeOver(control: Control): Steps<void> {
   yield* askAll(watched.map((path) => ({ op: 'exists', path, watch: true }) as const));
   // Their content is read from the partitions themselves.
   yield* deleteChildren(control, LOG_DIR_EVENTS_PATH);
-  yield* deleteChildren(control, ISR_CHANGES_PATH);
+  yield* deleteChildren(control, ISR_CHANGES_PATH); // FOV-005
   yield* load(control);
   const batch = new ControlBatch(control);
   batch.updateMetadata([]); // FOV-001
@@ -86,7 +86,7 @@ function* load(control: Control): Steps<void> {
   const kept = partitions.filter(
     (partition) => cluster.reassignedPartitions.has(partition) || !replicasOf(partition).every(isOnline),
   );
-  haltDeletions(control, new Set(kept.map(({ topic }) => topic.name)));
+  haltDeletions(control, new Set(kept.map(({ topic }) => topic.name))); // FOV-006
 }
 
 /** @requirement FOV-002 */
@@ -102,7 +102,7 @@ function* startReplicas(control: Control): Steps<void> {
     }
   }
   yield* changeReplicas(control, online, 'OnlineReplica');
-  yield* changeReplicas(control, offline, 'OfflineReplica');
+  yield* changeReplicas(control, offline, 'OfflineReplica'); // FOV-004
 }
 
 function startPartitions({ cluster }: Control): void {

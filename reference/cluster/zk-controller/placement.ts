@@ -61,7 +61,7 @@ function placementFault(
       `Replication factor: ${replicationFactor} larger than available brokers: ${brokers.length}.`,
     );
   const withRack = brokers.filter(({ rack }) => rack != null).length;
-  if (withRack === 0 || withRack === brokers.length) return undefined;
+  if (withRack === 0 || withRack === brokers.length) return undefined; // STM-026
   const what = 'Not all brokers have rack information for replica rack aware assignment.';
   return topicFault(errorCodes.UNKNOWN_SERVER_ERROR, what);
 }
@@ -98,7 +98,7 @@ function acrossRacks(
     const isNewRack = !usedRacks.has(broker.rack) || usedRacks.size === racks;
     if (!isNewRack || chosen.includes(broker)) continue;
     chosen.push(broker);
-    usedRacks.add(broker.rack);
+    usedRacks.add(broker.rack); // STM-025
   }
   return chosen.map(({ id }) => id);
 }

@@ -31,7 +31,7 @@ export function* allocateProducerIds(
     const answer = yield* ask({ op: 'getData', path: PRODUCER_IDS_PATH });
     if (isZkFailure(answer)) return { errorCode: errorCodes.UNKNOWN_SERVER_ERROR };
     const last = answer.data.length === 0 ? { firstId: 0, length: 0 } : decodeProducerIds(answer.data);
-    const firstId = last === undefined ? Number.NaN : last.firstId + last.length;
+    const firstId = last === undefined ? Number.NaN : last.firstId + last.length; // STM-038
     if (!Number.isSafeInteger(firstId + BLOCK_LENGTH)) return { errorCode: errorCodes.UNKNOWN_SERVER_ERROR };
     const data = encodeProducerIds({ brokerId, firstId, length: BLOCK_LENGTH });
     const { version } = answer.stat;

@@ -111,6 +111,6 @@ export function* reassignFromZnode(control: Control): Steps<ReadonlySet<Partitio
     if (partition === undefined || cluster.deletedTopics.has(topic) || replicas.length === 0) continue;
     if ((yield* begin(control, partition, replicas)) === DONE) begun.add(partition);
   }
-  if (begun.size < orders.length) yield* forgetOrders(control, (partition) => !begun.has(partition!));
+  if (begun.size < orders.length) yield* forgetOrders(control, (partition) => !begun.has(partition!)); // STM-029
   return begun;
 }

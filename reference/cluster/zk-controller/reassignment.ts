@@ -58,7 +58,7 @@ function* store(control: Control, partition: Partition, assignment: ReplicaAssig
     if (!(yield* writeAssignment(control, partition, assignment))) return false;
     cluster.assign(partition.topic.name, partition.number, assignment);
     const unneeded = before.replicas.filter((id) => !assignment.replicas.includes(id));
-    yield* deleteReplicas(control, partition, unneeded);
+    yield* deleteReplicas(control, partition, unneeded); // STM-028
   }
   return true;
 }
@@ -92,7 +92,7 @@ function* complete(control: Control, partition: Partition): Steps<void> {
   const batch = new ControlBatch(control);
   batch.updateMetadata([partition]);
   batch.send();
-  yield* resumeDeletionsOf(control, [topic.name]);
+  yield* resumeDeletionsOf(control, [topic.name]); // STM-030
 }
 
 function* deleteReplicas(control: Control, partition: Partition, brokerIds: readonly number[]): Steps<void> {

@@ -102,7 +102,8 @@ export function* createPartitionsCommand(
     else if (controller.isDeleted(name))
       counts.set(name, topicFault(errorCodes.INVALID_TOPIC_EXCEPTION, 'The topic is queued for deletion.'));
     else {
-      const added = yield* createPartitions(topic, [...image().brokers.values()], validateOnly, room, quota);
+      const brokers = [...image().brokers.values()].sort((a, b) => a.id - b.id); // STM-024
+      const added = yield* createPartitions(topic, brokers, validateOnly, room, quota);
       if (typeof added === 'number') room -= added;
       counts.set(name, typeof added === 'number' ? topic.count : added);
     }
@@ -116,7 +117,7 @@ export function* createPartitionsCommand(
   return names.map((name) => {
     const count = counts.get(name)!;
     if (typeof count !== 'number') return { name, ...count };
-    const isLate = !validateOnly && (timeoutMs <= 0 || isMissing(name)); // TOP-052
+    const isLate = !validateOnly && (timeoutMs <= 0 || isMissing(name)); // TOP-052 STM-033
     return { name, ...(isLate ? TIMED_OUT : { errorCode: errorCodes.NONE, errorMessage: null }) };
   });
 }

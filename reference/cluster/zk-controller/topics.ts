@@ -106,7 +106,7 @@ export function* deleteTopics(control: Control): Steps<void> {
   const { cluster, config } = control;
   const names = yield* listDeletions();
   const unknown = names.filter((name) => !cluster.topics.has(name));
-  yield* deleteAll(control, unknown.map(deleteTopicPath));
+  yield* deleteAll(control, unknown.map(deleteTopicPath)); // STM-034
   const known = names.filter((name) => cluster.topics.has(name));
   if (!config().boolean('delete.topic.enable')) {
     yield* deleteAll(control, known.map(deleteTopicPath)); // STM-021
@@ -114,6 +114,7 @@ export function* deleteTopics(control: Control): Steps<void> {
   }
   if (known.length === 0) return;
   for (const name of known) cluster.deletedTopics.add(name);
+  // OURS: a topic waits for its reassignments. Apache Kafka 3.9.2 begins the deletion at once.
   haltDeletions(control, new Set([...cluster.reassignedPartitions].map(({ topic }) => topic.name)));
   yield* resumeDeletions(control);
 }

@@ -232,7 +232,7 @@ export class ZkController implements Actor, ZkSessionListener {
   }
 
   #resign(): void {
-    this.#control?.senders.removeAll();
+    this.#control?.senders.removeAll(); // CEL-010
     this.#control = undefined;
     this.#balanceAt = undefined;
   }

@@ -1,0 +1,153 @@
+import { defineCase } from '../../case.ts';
+import { jsonOf } from '../../driver/zookeeper.ts';
+import { inProgress } from '../reassignment/reassigning.ts';
+import { isDeleted, joined } from '../state-machines/played-brokers.ts';
+import { eventually, sorted } from '../support/replicas.ts';
+import { withoutController } from '../support/zk-controller.ts';
+import { goodAnswer, partitionsOf, silence } from '../support/zk-puppet.ts';
+import { createAssigned, storedPartition, untilStored } from '../support/zk-topics.ts';
+
+const [live, other, lost] = [901, 902, 903];
+const elections = '/admin/preferred_replica_election';
+const notifications = ['/isr_change_notification', '/log_dir_event_notification'] as const;
+/** About a second. */
+const quietLooks = 50;
+
+export default defineCase({
+  id: 'controller-election/changes-between-controllers',
+  why: 'No watch reports what has changed while the cluster had no controller.',
+  checks: ['FOV-004', 'FOV-005', 'FOV-006', 'FOV-007', 'CEL-010'],
+  needs: ['zookeeper', 'listen'],
+  apis: { ListPartitionReassignments: 0 },
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const [puppet, leaving] = [await joined(context, live), await joined(context, lost)];
+    await joined(context, other);
+    const { zookeeper } = puppet;
+    const both = { client, zookeeper };
+    const [led, preferred, moved, deleted] = [
+      topicName('led'),
+      topicName('preferred'),
+      topicName('moved'),
+      topicName('deleted'),
+    ];
+    await createAssigned(both, led, [[lost, live], [live, lost], [lost], [live, other]]);
+    await createAssigned(both, preferred, [[live, other]]);
+    await createAssigned(both, moved, [[live]]);
+    await createAssigned(both, deleted, [[live, lost]]);
+    const untouched = await storedPartition(zookeeper, led, 3);
+    const features = await zookeeper.get('/feature');
+
+    await withoutController(both, cluster.nodes);
+    await leaving.leave();
+    const listing = (topic: string, more = {}): string =>
+      JSON.stringify({ version: 1, partitions: [{ topic, partition: 0, ...more }] });
+    const path = `/brokers/topics/${preferred}`;
+    await zookeeper.change(
+      {
+        set: path,
+        data: JSON.stringify({ ...jsonOf(await zookeeper.get(path)), partitions: { 0: [other, live] } }),
+      },
+      { create: elections, data: listing(preferred) },
+      { create: '/admin/reassign_partitions', data: listing(moved, { replicas: [other] }) },
+      { create: `/admin/delete_topics/${deleted}` },
+      { create: `${notifications[0]}/isr_change_`, data: listing(led), isSequential: true },
+      {
+        create: `${notifications[1]}/log_dir_event_`,
+        data: JSON.stringify({ version: 1, broker: live, event: 1 }),
+        isSequential: true,
+      },
+    );
+    await zookeeper.change({ delete: '/controller' });
+
+    const order = await eventually(
+      client,
+      async () => await zookeeper.get(elections),
+      (znode) => znode === undefined,
+    );
+    expect('FOV-005', order, elections).equals(undefined).orStop();
+    expect(
+      'FOV-005',
+      (await storedPartition(zookeeper, preferred))?.leader,
+      'leader after this order',
+    ).equals(other);
+    expect('FOV-005', await inProgress(client, moved), 'replicas of the reassigned partition').equals([
+      live,
+      other,
+    ]);
+    for (const parent of notifications) {
+      const left = await eventually(
+        client,
+        async () => await zookeeper.children(parent),
+        ({ length }) => length === 0,
+      );
+      expect('FOV-005', left, `children of ${parent}`).equals([]);
+    }
+    const wanted = [
+      ['leader', live, [live]],
+      ['follower', live, [live]],
+      ['only replica', -1, [lost]],
+    ] as const;
+    for (const [partition, [role, leader, isr]] of wanted.entries()) {
+      const state = await untilStored(
+        both,
+        led,
+        partition,
+        (found) => found.leader === leader && found.isr.length === 1,
+      );
+      expect(
+        'FOV-004',
+        [state?.leader, sorted(state?.isr ?? [])],
+        `leader and ISR after the loss of the ${role}`,
+      ).equals([leader, isr]);
+    }
+    expect(
+      'FOV-004',
+      await storedPartition(zookeeper, led, 3),
+      'state of a partition on live brokers',
+    ).equals(untouched);
+    expect('FOV-007', (await zookeeper.get('/feature'))?.version, 'version of /feature').equals(
+      features?.version,
+    );
+
+    // A broker gets the requests of the controller in their order.
+    const later = topicName('later');
+    await createAssigned(both, later, [[live]]);
+    await puppet.until((requests) => requests.flatMap(partitionsOf).some(({ topic }) => topic === later));
+    const isThere = (await zookeeper.get(`/brokers/topics/${deleted}`)) !== undefined;
+    expect('FOV-006', isThere, 'the deleted topic has its znode while a broker is lost').equals(true);
+    const returned = await joined(context, lost);
+    expect(
+      'FOV-006',
+      await isDeleted(client, [puppet, returned], deleted),
+      'it is deleted after the return',
+    ).equals(true);
+    const state = await untilStored(both, led, 2, ({ leader }) => leader === lost);
+    expect('FOV-004', state?.leader, 'leader after the return of the only replica').equals(lost);
+
+    puppet.answerTo = () => silence;
+    await createAssigned(both, topicName('unanswered'), [[live]]);
+    await puppet.until(() => puppet.waiting !== undefined);
+    const queued = topicName('queued');
+    await createAssigned(both, queued, [[live]]);
+    await withoutController(both, cluster.nodes);
+    // This is answered when the controller has resigned.
+    await inProgress(client, queued);
+    puppet.answerTo = (request) => goodAnswer(request);
+    if (puppet.waiting !== undefined) await puppet.answer(puppet.waiting);
+    for (let looks = 0; looks < quietLooks; looks++) await puppet.look();
+    const isSent = puppet.requests.flatMap(partitionsOf).some(({ topic }) => topic === queued);
+    expect('CEL-010', isSent, 'a request that was waiting is sent after the resignation').equals(false);
+
+    await zookeeper.change({ set: '/feature', data: JSON.stringify({ ...jsonOf(features), status: 0 }) });
+    await zookeeper.change({ delete: '/controller' });
+    const enabled = await eventually(
+      client,
+      async () => jsonOf(await zookeeper.get('/feature')),
+      ({ status }) => status === 1,
+    );
+    expect('FOV-007', enabled.status, 'status in /feature that was disabled').equals(1);
+  },
+});

@@ -1,0 +1,78 @@
+import { defineCase } from '../../case.ts';
+import { firstErrorIn } from '../support/no-effect.ts';
+import { sorted } from '../support/replicas.ts';
+import { createAssigned } from '../support/zk-topics.ts';
+import { errorOfGrowth } from './placing.ts';
+import { joined, storedReplicas } from './played-brokers.ts';
+
+const count = 10;
+
+/** The replicas of the partitions from `before` on, as the requirement places them. */
+function placed(ids: readonly number[], first: readonly number[], before: number): number[][] {
+  const start = Math.max(
+    0,
+    ids.findIndex((id) => id >= first[0]!),
+  );
+  const partitions: number[][] = [];
+  for (let partition = before, shift = start; partition < count; partition++) {
+    if (partition % ids.length === 0) shift += 1;
+    const distances = first.map((_, at) => (at === 0 ? 0 : 1 + ((shift + at - 1) % (ids.length - 1))));
+    partitions.push(distances.map((distance) => ids[(start + partition + distance) % ids.length]!));
+  }
+  return partitions;
+}
+
+export default defineCase({
+  id: 'state-machines/added-partitions',
+  why: 'A topic that grows by one partition at a time must not get all its leaders on one broker.',
+  checks: ['STM-024', 'TOP-031'],
+  needs: ['zookeeper', 'listen'],
+  apis: { CreatePartitions: 0 },
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const [node] = cluster.nodes as [number];
+    // The order of the registrations is not that of the ids.
+    const { zookeeper } = await joined(context, 905);
+    for (const id of [901, 903]) await joined(context, id);
+    const ids = sorted([node, 901, 903, 905]);
+    const rows: readonly (readonly [first: readonly number[], before: number])[] = [
+      [[node], 1],
+      [[901, 905], 1],
+      [[905, 903, 901], 4],
+      [[903, 901, 905], 5],
+      [[902, 901], 3],
+      [[999, 901], 2],
+    ];
+    for (const [at, [first, before]] of rows.entries()) {
+      const topic = topicName(String(at));
+      const existing = Array.from({ length: before }, (_, partition) => (partition === 0 ? first : [903]));
+      await createAssigned({ client, zookeeper }, topic, existing);
+      const what = `${before} partitions, of which the first is on ${first.join(', ')}`;
+      expect('STM-024', await errorOfGrowth(client, topic, count), `error code after ${what}`).isError(
+        'NONE',
+      );
+      expect('STM-024', await storedReplicas(zookeeper, topic), `replicas after ${what}`).equals([
+        ...existing,
+        ...placed(ids, first, before),
+      ]);
+    }
+
+    const name = topicName('assigned');
+    await createAssigned({ client, zookeeper }, name, [[901, 903]]);
+    for (const brokerIds of [[901], [901, 903, 905], [901, 901]]) {
+      const body = {
+        topics: [{ name, count: 2, assignments: [{ brokerIds }] }],
+        timeoutMs: 30_000,
+        validateOnly: false,
+      };
+      const answer = await client.request('CreatePartitions', client.version('CreatePartitions'), body);
+      expect(
+        'TOP-031',
+        firstErrorIn(answer),
+        `error code for ${brokerIds.join(', ')} in a topic with two replicas`,
+      ).isError('INVALID_REPLICA_ASSIGNMENT');
+    }
+  },
+});

@@ -1,0 +1,57 @@
+import { defineCase } from '../../case.ts';
+import { reorder } from '../election/electing.ts';
+import { createAssigned, storedPartition, untilStored } from '../support/zk-topics.ts';
+import { errorOfProposal, joined } from './played-brokers.ts';
+
+const [leader, atTheLimit, aboveIt, behind] = [901, 902, 903, 904];
+
+export default defineCase({
+  id: 'state-machines/leader-balance',
+  why: 'Each election interrupts clients, so that an operator says how much imbalance is worth one.',
+  checks: ['STM-031'],
+  needs: ['zookeeper', 'listen'],
+  apis: { AlterPartition: 3, AlterPartitionReassignments: 0 },
+  config: {
+    'auto.leader.rebalance.enable': 'true',
+    'leader.imbalance.check.interval.seconds': '1',
+    'leader.imbalance.per.broker.percentage': '25',
+  },
+  destructive: true,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const puppet = await joined(context, leader);
+    for (const id of [atTheLimit, aboveIt, behind]) await joined(context, id);
+    const both = { client, zookeeper: puppet.zookeeper };
+    await createAssigned(both, topicName('balanced'), [[atTheLimit], [atTheLimit], [atTheLimit], [aboveIt]]);
+    /** A topic whose first replica is this broker, and whose leader is another. */
+    const unbalanced = async (name: string, first: number): Promise<string> => {
+      const topic = topicName(name);
+      await createAssigned(both, topic, [[leader, first]]);
+      if (first === behind) await errorOfProposal(client, puppet, topic, [leader]);
+      await reorder(client, topic, [first, leader]);
+      return topic;
+    };
+
+    const kept = [
+      ['with one of four partitions led by another', await unbalanced('limit', atTheLimit)],
+      ['that is not in sync', await unbalanced('behind', behind)],
+    ] as const;
+    // The second election shows that a whole check has passed.
+    for (const partitions of ['two', 'three']) {
+      const topic = await unbalanced(partitions, aboveIt);
+      const state = await untilStored(both, topic, 0, (found) => found.leader === aboveIt);
+      expect(
+        'STM-031',
+        state?.leader,
+        `leader for a broker with one of ${partitions} partitions led by another`,
+      )
+        .equals(aboveIt)
+        .orStop();
+    }
+    for (const [what, topic] of kept) {
+      const state = await storedPartition(both.zookeeper, topic);
+      expect('STM-031', state?.leader, `leader for a broker ${what}`).equals(leader);
+    }
+  },
+});

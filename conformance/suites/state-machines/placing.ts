@@ -1,0 +1,24 @@
+/** Topics and partitions whose replicas the broker chooses. */
+import type { Client } from '../../driver/client.ts';
+import { firstErrorIn } from '../support/no-effect.ts';
+
+export async function errorOfPlacement(
+  client: Client,
+  name: string,
+  numPartitions: number,
+  replicationFactor: number,
+): Promise<number> {
+  const topics = [{ name, numPartitions, replicationFactor, assignments: [], configs: [] }];
+  const body = { topics, timeoutMs: 30_000, validateOnly: false };
+  return firstErrorIn(await client.request('CreateTopics', client.version('CreateTopics', 7), body));
+}
+
+export async function errorOfGrowth(
+  client: Client,
+  name: string,
+  count: number,
+  timeoutMs = 30_000,
+): Promise<number> {
+  const body = { topics: [{ name, count, assignments: null }], timeoutMs, validateOnly: false };
+  return firstErrorIn(await client.request('CreatePartitions', client.version('CreatePartitions'), body));
+}

@@ -1,0 +1,82 @@
+/** Several brokers that a case plays in ZooKeeper mode: their registration, their proposals as leaders, and what the controller stores for them. */
+import type { CaseContext } from '../../case.ts';
+import type { Client } from '../../driver/client.ts';
+import { jsonOf, type ZooKeeper } from '../../driver/zookeeper.ts';
+import { onlyRow } from '../guarantees/brokers.ts';
+import { eventually, listedBrokers } from '../support/replicas.ts';
+import { partitionsOf, ZkPuppet } from '../support/zk-puppet.ts';
+import { storedPartition } from '../support/zk-topics.ts';
+
+/** Registers a broker, and waits until Metadata lists it. */
+export async function joined(
+  context: Pick<CaseContext, 'client' | 'cluster'>,
+  id: number,
+  rack?: string | null,
+): Promise<ZkPuppet> {
+  const { client, cluster } = context;
+  const puppet = await ZkPuppet.open(context, id);
+  const registration = await puppet.registration(cluster.nodes[0]!);
+  await puppet.register(context, rack === undefined ? registration : { ...registration, rack });
+  await eventually(
+    client,
+    async () => await listedBrokers(client),
+    (ids) => ids.includes(id),
+  );
+  return puppet;
+}
+
+/** The error code of AlterPartition for partition 0, with the epochs of its state znode. */
+export async function errorOfProposal(
+  client: Client,
+  leader: ZkPuppet,
+  topic: string,
+  isr: readonly number[],
+): Promise<unknown> {
+  const state = await storedPartition(leader.zookeeper, topic);
+  const partition = {
+    partitionIndex: 0,
+    leaderEpoch: state?.leaderEpoch ?? -1,
+    partitionEpoch: state?.partitionEpoch ?? -1,
+    newIsrWithEpochs: isr.map((brokerId) => ({ brokerId, brokerEpoch: -1n })),
+    leaderRecoveryState: 0,
+  };
+  const topics = [{ topicId: await client.topicId(topic), partitions: [partition] }];
+  const answer = await client.request('AlterPartition', 3, {
+    brokerId: leader.id,
+    brokerEpoch: leader.epoch,
+    topics,
+  });
+  return answer.errorCode || onlyRow(answer.topics)?.errorCode;
+}
+
+/** Whether the broker gets StopReplica for the topic with this `delete_partition`. */
+export async function isStopped(puppet: ZkPuppet, topic: string, deletePartition: boolean): Promise<boolean> {
+  const isSeen = (): boolean =>
+    puppet.requests
+      .filter(({ api }) => api === 'StopReplica')
+      .flatMap(partitionsOf)
+      .some((row) => row.topic === topic && row.deletePartition === deletePartition);
+  await puppet.until(isSeen);
+  return isSeen();
+}
+
+/** Whether the znode of the topic disappears while these brokers answer the controller. */
+export async function isDeleted(
+  client: Client,
+  puppets: readonly ZkPuppet[],
+  topic: string,
+): Promise<boolean> {
+  const look = async (): Promise<boolean> => {
+    for (const puppet of puppets) {
+      for (let seen = -1; seen < puppet.requests.length; await puppet.look()) seen = puppet.requests.length;
+    }
+    return (await puppets[0]!.zookeeper.get(`/brokers/topics/${topic}`)) === undefined;
+  };
+  return await eventually(client, look, (isGone) => isGone);
+}
+
+/** The replicas of each partition in the znode of the topic. */
+export const storedReplicas = async (zookeeper: ZooKeeper, topic: string): Promise<(readonly number[])[]> =>
+  Object.values(
+    jsonOf(await zookeeper.get(`/brokers/topics/${topic}`)).partitions ?? {},
+  ) as (readonly number[])[];

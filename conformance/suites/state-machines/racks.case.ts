@@ -1,0 +1,56 @@
+import { defineCase } from '../../case.ts';
+import { errorOfPlacement } from './placing.ts';
+import { joined, storedReplicas } from './played-brokers.ts';
+
+const played: readonly (readonly [id: number, rack: string])[] = [
+  [904, 'a'],
+  [903, 'c'],
+  [902, 'a'],
+  [901, 'a'],
+  [905, 'c'],
+];
+const racks = 3;
+
+export default defineCase({
+  id: 'state-machines/racks',
+  why: 'Racks have different numbers of brokers, and the loss of the largest must not take all replicas of a partition.',
+  checks: ['STM-025', 'STM-026'],
+  needs: ['zookeeper', 'listen'],
+  config: { 'broker.rack': 'b' },
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const [node] = cluster.nodes as [number];
+    for (const [id, rack] of played.slice(1)) await joined(context, id, rack);
+    const { zookeeper } = await joined(context, ...played[0]!);
+    const rackOf = new Map([...played, [node, 'b'] as const]);
+    const order = [901, node, 903, 902, 905, 904];
+
+    for (const factor of [2, 3, 5]) {
+      const topic = topicName(String(factor));
+      const what = `with ${factor} replicas`;
+      const errorCode = await errorOfPlacement(client, topic, 2 * order.length, factor);
+      expect('STM-025', errorCode, `error code ${what}`).isError('NONE').orStop();
+      const partitions = await storedReplicas(zookeeper, topic);
+      const spread = partitions.map((ids) => [
+        new Set(ids).size,
+        new Set(ids.map((id) => rackOf.get(id))).size,
+      ]);
+      expect('STM-025', spread, `brokers and racks of each partition ${what}`).equals(
+        partitions.map(() => [factor, Math.min(factor, racks)]),
+      );
+      const leaders = partitions.map(([first]) => first!);
+      const start = order.indexOf(leaders[0]!);
+      expect('STM-025', leaders, `first replicas ${what}`).equals(
+        [...order, ...order, ...order].slice(start, start + 2 * order.length),
+      );
+    }
+
+    await joined(context, 906, null);
+    const refused = topicName('refused');
+    const errorCode = await errorOfPlacement(client, refused, 1, 1);
+    expect('STM-026', errorCode, 'error code while one broker has no rack').isError('UNKNOWN_SERVER_ERROR');
+    expect('STM-026', await storedReplicas(zookeeper, refused), 'partitions of this topic').equals([]);
+  },
+});

@@ -1,0 +1,158 @@
+import { defineCase } from '../../case.ts';
+import { jsonOf } from '../../driver/zookeeper.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { errorOfReassignment, inProgress } from '../reassignment/reassigning.ts';
+import { eventually, sorted } from '../support/replicas.ts';
+import { createAssigned, storedPartition, untilStored } from '../support/zk-topics.ts';
+import { errorOfProposal, isDeleted, isStopped, joined } from './played-brokers.ts';
+
+const [a, b, c] = [901, 902, 903];
+const orders = '/admin/reassign_partitions';
+
+export default defineCase({
+  id: 'state-machines/reassignment-steps',
+  why: 'A replica that is deleted too early, or elected without the records, loses what was acknowledged.',
+  checks: ['STM-027', 'STM-028', 'STM-029', 'STM-030'],
+  needs: ['zookeeper', 'listen'],
+  apis: { AlterPartition: 3, AlterPartitionReassignments: 0, ListPartitionReassignments: 0, DeleteTopics: 1 },
+  destructive: true,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const [leader, second, third] = [
+      await joined(context, a),
+      await joined(context, b),
+      await joined(context, c),
+    ];
+    const { zookeeper } = second;
+    const both = { client, zookeeper };
+    const created = async (name: string): Promise<string> => {
+      const topic = topicName(name);
+      await createAssigned(both, topic, [[a]]);
+      return topic;
+    };
+    /** Replicas, adding and removing replicas, leader and ISR. */
+    const stored = async (topic: string): Promise<unknown> => {
+      // The controller answers this when it has done its earlier work.
+      await inProgress(client, topic);
+      const znode = jsonOf(await zookeeper.get(`/brokers/topics/${topic}`));
+      const lists = [znode.partitions, znode.adding_replicas, znode.removing_replicas];
+      const state = await storedPartition(zookeeper, topic);
+      return [
+        ...lists.map((list) => (list as Tree | undefined)?.['0'] ?? []),
+        state?.leader,
+        sorted(state?.isr ?? []),
+      ];
+    };
+
+    const moved = await created('moved');
+    await errorOfReassignment(client, moved, [c, b]);
+    await errorOfProposal(client, leader, moved, [a, b]);
+    expect('STM-027', await stored(moved), 'partition with one of two new replicas in sync').equals([
+      [c, b, a],
+      [c, b],
+      [a],
+      a,
+      [a, b],
+    ]);
+    await errorOfProposal(client, leader, moved, [a, b, c]);
+    expect('STM-027', await stored(moved), 'partition with both in sync')
+      .equals([[c, b], [], [], c, [b, c]])
+      .orStop();
+    expect('STM-027', await isStopped(leader, moved, true), 'the removed replica is deleted').equals(true);
+
+    const kept = await created('kept');
+    await errorOfReassignment(client, kept, [b, a]);
+    const during = await storedPartition(zookeeper, kept);
+    await errorOfProposal(client, leader, kept, [a, b]);
+    expect('STM-027', await stored(kept), 'partition whose leader stays').equals([[b, a], [], [], a, [a, b]]);
+    const after = await storedPartition(zookeeper, kept);
+    expect('STM-027', after?.leaderEpoch, 'its leader epoch').atLeast((during?.leaderEpoch ?? 0) + 1);
+
+    const replaced = await created('replaced');
+    await errorOfReassignment(client, replaced, [b]);
+    await errorOfReassignment(client, replaced, [c]);
+    expect('STM-028', await stored(replaced), 'partition with another target').equals([
+      [c, a],
+      [c],
+      [a],
+      a,
+      [a],
+    ]);
+    expect('STM-028', await isStopped(second, replaced, true), 'the first target is deleted').equals(true);
+    await errorOfReassignment(client, replaced, null);
+    expect('STM-028', await stored(replaced), 'partition after the cancellation').equals([
+      [a],
+      [],
+      [],
+      a,
+      [a],
+    ]);
+    expect('STM-028', await isStopped(third, replaced, true), 'the second target is deleted').equals(true);
+
+    const listed = [await created('ended'), await created('changed'), await created('cancelled')];
+    const [ended, changed, cancelled] = listed as [string, string, string];
+    const partitions = [...listed, topicName('unknown')].map((topic) => ({
+      topic,
+      partition: 0,
+      replicas: [a, b],
+    }));
+    const steps: readonly (readonly [what: string, step: () => Promise<unknown>])[] = [
+      [
+        'its creation',
+        async () =>
+          await zookeeper.change({ create: orders, data: JSON.stringify({ version: 1, partitions }) }),
+      ],
+      ['the end of one reassignment', async () => await errorOfProposal(client, leader, ended, [a, b])],
+      ['a request with another target', async () => await errorOfReassignment(client, changed, [a, c])],
+      ['the cancellation of the last', async () => await errorOfReassignment(client, cancelled, null)],
+    ];
+    for (const [at, [what, step]] of steps.entries()) {
+      await step();
+      const wanted = listed.slice(at).sort();
+      const left = await eventually(
+        client,
+        async () =>
+          rowsOf(jsonOf(await zookeeper.get(orders)).partitions)
+            .map(({ topic }) => String(topic))
+            .sort(),
+        ({ length }) => length <= wanted.length,
+      );
+      expect('STM-029', left, `topics in ${orders} after ${what}`).equals(wanted).orStop();
+    }
+
+    const body = { topicNames: [changed], timeoutMs: 500 };
+    await client.request('DeleteTopics', client.version('DeleteTopics', 5), body);
+    await inProgress(client, changed);
+    // A controller that has begun the deletion at once has taken the leader away.
+    if ((await storedPartition(zookeeper, changed))?.leader === a)
+      await errorOfProposal(client, leader, changed, [a, c]);
+    expect(
+      'STM-030',
+      await isDeleted(client, [leader, third], changed),
+      'deleted after the reassignment',
+    ).equals(true);
+
+    const leaderless = await created('leaderless');
+    await errorOfReassignment(client, leaderless, [a, b]);
+    await errorOfProposal(client, leader, leaderless, [a, b]);
+    await inProgress(client, leaderless);
+    await errorOfProposal(client, leader, leaderless, [a]);
+    await leader.leave();
+    await untilStored(both, leaderless, 0, (state) => state.leader === -1);
+    for (const replicas of [
+      [b, a],
+      [a, b],
+    ]) {
+      await errorOfReassignment(client, leaderless, replicas);
+      expect('STM-027', await stored(leaderless), 'reordered partition whose ISR is lost').equals([
+        replicas,
+        [],
+        [],
+        -1,
+        [a],
+      ]);
+    }
+  },
+});

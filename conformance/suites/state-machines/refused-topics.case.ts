@@ -1,0 +1,62 @@
+import { defineCase } from '../../case.ts';
+import { ZooKeeper } from '../../driver/zookeeper.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { aTopic } from '../controller/topics.ts';
+import { expectNoEffect, firstErrorIn } from '../support/no-effect.ts';
+import { errorOfCreation } from '../support/zk-topics.ts';
+
+export default defineCase({
+  id: 'state-machines/refused-topics',
+  why: 'The controller carries out whatever is in ZooKeeper, so that a request must be checked before it is written.',
+  checks: ['STM-039'],
+  needs: ['zookeeper'],
+  apis: { CreateTopics: 5, DeleteTopics: 6 },
+
+  async run(context) {
+    const { client, cluster, topicName } = context;
+    const [node] = cluster.nodes as [number];
+    const zookeeper = await ZooKeeper.open(context);
+    const [name, existing, reserved] = [topicName('new'), topicName('existing'), '__cluster_metadata'];
+    await client.createTopic(existing);
+    const send = async (api: string, topic: Tree): Promise<number> =>
+      firstErrorIn(await client.request(api, client.version(api, 7), { topics: [topic], timeoutMs: 30_000 }));
+    const paths = [name, existing, reserved].flatMap((topic) =>
+      ['/brokers/topics', '/config/topics', '/admin/delete_topics'].map((parent) => `${parent}/${topic}`),
+    );
+    const look = async (): Promise<unknown> =>
+      await Promise.all(paths.map(async (path) => (await zookeeper.get(path))?.czxid));
+    const id = 'STM-039';
+    await expectNoEffect(context, look, [
+      {
+        id,
+        what: 'CreateTopics for the metadata log',
+        error: 'INVALID_REQUEST',
+        send: async () => await send('CreateTopics', aTopic(reserved)),
+      },
+      {
+        id,
+        what: 'CreateTopics with a null value',
+        error: 'INVALID_CONFIG',
+        send: async () =>
+          await send(
+            'CreateTopics',
+            aTopic(name, { configs: [{ name: 'leader.replication.throttled.replicas', value: null }] }),
+          ),
+      },
+      {
+        id,
+        what: 'CreateTopics with different numbers of replicas',
+        error: 'INVALID_REPLICA_ASSIGNMENT',
+        send: async () => await errorOfCreation(client, name, [[node], [node, 999]]),
+      },
+      {
+        id,
+        what: 'DeleteTopics with name and id',
+        error: 'INVALID_REQUEST',
+        send: async () =>
+          await send('DeleteTopics', { name: existing, topicId: await client.topicId(existing) }),
+      },
+    ]);
+    await client.expectAlive();
+  },
+});

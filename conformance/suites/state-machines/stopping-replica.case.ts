@@ -1,0 +1,60 @@
+import { defineCase } from '../../case.ts';
+import { mustSucceed } from '../guarantees/brokers.ts';
+import { errorOfReassignment } from '../reassignment/reassigning.ts';
+import { eventually } from '../support/replicas.ts';
+import { createAssigned, storedPartition } from '../support/zk-topics.ts';
+import { errorOfProposal, isStopped, joined } from './played-brokers.ts';
+
+const [leader, stopping, behind] = [901, 902, 903];
+
+export default defineCase({
+  id: 'state-machines/stopping-replica',
+  why: 'A broker that has handed over its partitions ends in a moment, and writes would wait for it.',
+  checks: ['STM-032', 'SHD-002'],
+  needs: ['zookeeper', 'listen'],
+  apis: { AlterPartition: 3, AlterPartitionReassignments: 0 },
+  destructive: true,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const [staying, puppet] = [await joined(context, leader), await joined(context, stopping)];
+    const { zookeeper } = staying;
+    const created = async (name: string, replicas: readonly number[]): Promise<string> => {
+      const topic = topicName(name);
+      await createAssigned({ client, zookeeper }, topic, [replicas]);
+      return topic;
+    };
+    const stored = async (topic: string): Promise<unknown> => {
+      const state = await storedPartition(zookeeper, topic);
+      return [state?.leader, state?.isr];
+    };
+    const followed = await created('followed', [leader, stopping]);
+    const led = await created('led', [stopping, behind, leader]);
+    const other = await created('other', [leader]);
+    await joined(context, behind);
+
+    const body = { brokerId: stopping, brokerEpoch: puppet.epoch };
+    const answer = await client.request('ControlledShutdown', client.version('ControlledShutdown'), body);
+    mustSucceed('ControlledShutdown', answer.errorCode);
+    expect('SHD-002', await stored(led), 'leader and ISR where the next replica is not in sync').equals([
+      leader,
+      [leader],
+    ]);
+    expect(
+      'STM-032',
+      await isStopped(puppet, followed, false),
+      'StopReplica for a partition that it follows',
+    ).equals(true);
+    const propose = async (): Promise<unknown> =>
+      await errorOfProposal(client, staying, followed, [leader, stopping]);
+    expect('STM-032', await propose(), 'error code of AlterPartition').isError('INELIGIBLE_REPLICA');
+    const reassigned = await errorOfReassignment(client, other, [stopping]);
+    expect('STM-032', reassigned, 'error code of a reassignment').isError('INVALID_REPLICA_ASSIGNMENT');
+    const later = await created('later', [stopping, leader]);
+    expect('STM-032', await stored(later), 'leader and ISR of a new partition').equals([leader, [leader]]);
+
+    await puppet.register(context);
+    const errorCode = await eventually(client, propose, (code) => code === 0);
+    expect('STM-032', errorCode, 'error code of AlterPartition after its next registration').isError('NONE');
+  },
+});
