@@ -352,4 +352,12 @@ export const authorizationMutants: readonly Mutant[] = [
     to: 'if (true) return',
     killedBy: 'authorization/refused-deletions',
   },
+  {
+    id: 'ACL-034-a',
+    requirement: 'ACL-034',
+    file: 'reference/security/authorization/acl.ts',
+    from: 'return unknown && `The',
+    to: 'return undefined && `The',
+    killedBy: 'authorization/unknown-codes',
+  },
 ];

@@ -357,4 +357,20 @@ export const quotasMutants: readonly Mutant[] = [
     to: '!quotas.isEmpty;',
     killedBy: 'quotas/followers',
   },
+  {
+    id: 'QTA-036-a',
+    requirement: 'QTA-036',
+    file: 'reference/security/quotas/alterations.ts',
+    from: 'value > largest',
+    to: 'value >= largest',
+    killedBy: 'quotas/value-limits',
+  },
+  {
+    id: 'QTA-037-a',
+    requirement: 'QTA-037',
+    file: 'reference/security/quotas/describe-quotas.ts',
+    from: '(matchType === EXACT_NAME) !== (match !== null)',
+    to: 'matchType === EXACT_NAME && match === null',
+    killedBy: 'quotas/match-types',
+  },
 ];

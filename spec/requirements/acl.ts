@@ -364,4 +364,16 @@ export const acl = area('ACL', {
     seenBy: ['wire'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ControllerApis.scala#deleteTopics'],
   }),
+  'ACL-034': must({
+    title: 'An unknown code or a principal without a type gets INVALID_REQUEST',
+    text: `An Apache controller MUST answer INVALID_REQUEST (42) for a new ACL with an unknown pattern type or permission type, or
+      whose principal has no colon. It MUST answer the same for a filter of DeleteAcls with an unknown code in any field, and
+      MUST carry out the other filters.`,
+    why: 'A filter that the broker does not understand must not look as if nothing had matched.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/AclControlManager.java'],
+  }),
 });

@@ -17,6 +17,9 @@ const METADATA = 'kafka@1eb7644:metadata/src/main/java/org/apache/kafka';
 const CHANGES = `${METADATA}/controller/ScramControlManager.java`;
 const DESCRIBE = `${METADATA}/image/ScramImage.java#describe`;
 const TOKENS = `${METADATA}/controller/DelegationTokenControlManager.java`;
+const UNSIGNED = `${SECURITY}/oauthbearer/internals/unsecured/OAuthBearerUnsecuredValidatorCallbackHandler.java`;
+const JAAS = `${SECURITY}/JaasConfig.java`;
+const since39 = { modes: ['zk', 'kraft'], since: '3.9' } as const;
 const bothModes = { modes: ['zk', 'kraft'], since: '2.8' } as const;
 const since3 = { modes: ['zk', 'kraft'], since: '3.3' } as const;
 /** ZooKeeper mode has had both for longer. */
@@ -519,5 +522,264 @@ export const aun = area('AUN', {
     source: [
       'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/authenticator/SaslServerAuthenticator.java#handleApiVersionsRequest',
     ],
+  }),
+  'AUN-044': must({
+    title: 'The nonce of a SCRAM client may have any printable character but the comma',
+    text: `The broker MUST accept a SCRAM login whose client nonce has any of the characters from \`!\` to \`~\` except the
+      comma.`,
+    why: 'Clients write their random bytes in different alphabets, among them base64 with `+`, `/` and `=`.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [SCRAM, 'RFC 5802'],
+  }),
+  'AUN-045': must({
+    title: 'SCRAM messages follow the grammar of RFC 5802',
+    text: `An Apache broker MUST ignore a single unknown extension in the first SCRAM message. It MUST answer with
+      SASL_AUTHENTICATION_FAILED (58) a message that asks for channel binding or breaks the grammar of RFC 5802, and a
+      final message with another nonce than that of its challenge, also if the proof is right.`,
+    why: 'The proof covers the text of the messages, and not their meaning.',
+    profile: 'apache',
+    harm: 'other',
+    applies: since39,
+    seenBy: ['wire'],
+    source: [SCRAM, 'RFC 5802', 'CVE-2024-56128'],
+  }),
+  'AUN-046': must({
+    title: 'A user has one SCRAM credential for each mechanism',
+    text: `A broker that offers both SCRAM mechanisms MUST keep a credential of a user for each: a password counts only for its
+      mechanism, and the deletion of one credential MUST leave the other.`,
+    why: 'Clients move from one mechanism to the other while both work.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: scramApis,
+    seenBy: ['wire'],
+    source: [CHANGES, 'KIP-554'],
+  }),
+  'AUN-047': must({
+    title: 'A refused change leaves the SCRAM credential as it was',
+    text: `When AlterUserScramCredentials returns an error for a user, the broker MUST NOT create, replace or delete a
+      credential of this user.`,
+    why: 'After an error the administrator goes on using the old password.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: scramApis,
+    seenBy: ['wire'],
+    source: [CHANGES, 'KIP-554'],
+  }),
+  'AUN-048': must({
+    title: 'A SCRAM credential has at most 16,384 iterations',
+    text: `An Apache broker MUST accept a SCRAM credential with 16,384 iterations, and MUST answer one with more with
+      UNACCEPTABLE_CREDENTIAL (93).`,
+    why: 'A client computes that many hashes at each login.',
+    profile: 'apache',
+    harm: 'other',
+    applies: scramApis,
+    seenBy: ['wire'],
+    source: [CHANGES, 'KIP-554'],
+  }),
+  'AUN-049': must({
+    title: 'An OAUTHBEARER message follows the grammar of RFC 7628',
+    text: `An Apache broker MUST answer an OAUTHBEARER message that breaks the grammar of RFC 7628, or has no field \`auth\`,
+      at once with SASL_AUTHENTICATION_FAILED (58). It MUST accept the word \`Bearer\` in any letter case and no other
+      word, and extensions before the token.`,
+    why: 'The message comes from a client that has not logged in.',
+    profile: 'apache',
+    harm: 'other',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [OAUTH, 'RFC 7628'],
+  }),
+  'AUN-050': must({
+    title: 'An invalid unsigned token gets the status invalid_token',
+    text: `An Apache broker that accepts unsigned tokens MUST answer with the status \`invalid_token\` unless the token has
+      three parts in base64, JSON in the first two, the algorithm \`none\`, no signature, a subject that is a text and not
+      blank, a number as its expiry, and no issue time in the future.`,
+    why: 'A token that names an algorithm must not count as checked when nobody has checked it.',
+    profile: 'apache',
+    harm: 'other',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [UNSIGNED, 'KIP-255'],
+  }),
+  'AUN-051': must({
+    title: 'A new login on the same connection checks the password again',
+    text: `The broker MUST NOT accept a new login with a wrong password on a connection that is logged in, and MUST NOT serve
+      the connection after the end of its session.`,
+    why: 'Otherwise a client whose password was changed keeps its connection for ever.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [SERVER, 'KIP-368'],
+  }),
+  'AUN-052': must({
+    title: 'A connection begins a new login at most once in a second',
+    text: `Within a second after the beginning of a new login on a connection that was logged in, an Apache broker MUST answer
+      another SaslHandshake with ILLEGAL_SASL_STATE (34), and MUST go on serving the connection.`,
+    why: 'Logins are not throttled by quotas.',
+    profile: 'apache',
+    harm: 'other',
+    applies: bothModes,
+    seenBy: ['wire', 'time'],
+    source: [
+      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/network/KafkaChannel.java#maybeBeginServerReauthentication',
+      'KIP-368',
+    ],
+  }),
+  'AUN-053': must({
+    title: 'ExpireDelegationToken with a period of 0 or more moves the expiry',
+    text: `For the owner or a renewer, ExpireDelegationToken with a period of 0 or more MUST set the expiry of this token, and
+      of no other, to that period from now, at most to its maximum time. DescribeDelegationToken MUST come to show the new
+      expiry. A token that has expired MUST NOT get a new one.`,
+    why: 'A job that ends gives its last workers a short time to finish.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: tokens,
+    seenBy: ['wire', 'time'],
+    source: [TOKENS, 'KIP-48'],
+  }),
+  'AUN-054': must({
+    title: 'A lifetime or renewal period of −1 asks for the default',
+    text: `The broker MUST accept −1 as \`max_lifetime_ms\` of CreateDelegationToken and as \`renew_period_ms\` of
+      RenewDelegationToken, and MUST then give the token an expiry in the future.`,
+    why: 'The Admin client sends −1 unless its user names a time.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: tokens,
+    seenBy: ['wire'],
+    source: [TOKENS, 'KIP-48'],
+  }),
+  'AUN-055': must({
+    title: 'DescribeDelegationToken lists the tokens of the named users',
+    text: `With a list of owners DescribeDelegationToken MUST list the visible tokens that one of them owns, and MUST NOT list
+      a token of which none of them is owner, requester or renewer.`,
+    why: 'A service that renews tokens for many users asks for those of one.',
+    profile: 'protocol',
+    harm: 'other',
+    applies: tokens,
+    seenBy: ['wire'],
+    source: [`${APIS}#handleDescribeTokensRequest`, 'KIP-48'],
+  }),
+  'AUN-056': must({
+    title: 'Two permissions show the tokens of other users',
+    text: `DescribeDelegationToken MUST come to list a token for a user with Describe on this token or with DescribeTokens on
+      its owner. These permissions MUST NOT show other tokens, and MUST NOT allow a renewal.`,
+    why: 'An operator lists the tokens of a user without being a super user.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: tokens,
+    seenBy: ['wire'],
+    source: [`${APIS}#handleDescribeTokensRequest`, 'KIP-373'],
+  }),
+  'AUN-057': must({
+    title: 'A renewer is a user, and an unknown secret names no token',
+    text: `An Apache broker MUST answer CreateDelegationToken with INVALID_PRINCIPAL_TYPE (67) if a renewer has another type
+      than \`User\`. It MUST answer RenewDelegationToken and ExpireDelegationToken with DELEGATION_TOKEN_NOT_FOUND (62)
+      for a secret that no token has.`,
+    why: 'Only users log in, and only the whole secret names a token.',
+    profile: 'apache',
+    harm: 'other',
+    applies: tokens,
+    seenBy: ['wire'],
+    source: [TOKENS, 'KIP-48'],
+  }),
+  'AUN-058': must({
+    title: 'The users of PLAIN are the options user_NAME of its login module',
+    text: `An Apache broker MUST take the users of PLAIN from the options \`user_NAME\` in the \`sasl.jaas.config\` of this
+      listener and mechanism, and from no other option and no comment. A value is a word, or a text in double or single
+      quotes.`,
+    why: 'Passwords have blanks, semicolons and quotes.',
+    profile: 'apache',
+    harm: 'data',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [JAAS, `${SECURITY}/plain/internals/PlainServerCallbackHandler.java`],
+  }),
+  'AUN-059': must({
+    title: 'The login module sets the rules for unsigned tokens',
+    text: `An Apache broker MUST follow the options \`unsecuredValidatorPrincipalClaimName\`,
+      \`unsecuredValidatorScopeClaimName\`, \`unsecuredValidatorRequiredScope\` and
+      \`unsecuredValidatorAllowableClockSkewMs\`. A token that lacks a required scope MUST get the status
+      \`insufficient_scope\`, and one that expires before its issue time \`invalid_token\`.`,
+    why: 'Tests of applications use the claims of their own identity provider.',
+    profile: 'apache',
+    harm: 'other',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [UNSIGNED, 'KIP-255'],
+  }),
+  'AUN-060': must({
+    title: 'Each mechanism can have its own session lifetime',
+    text: `An Apache broker MUST state as the lifetime of a session the \`connections.max.reauth.ms\` with the prefix of its
+      listener and mechanism, or else the one without a prefix. It MUST state the time that a bearer token or delegation
+      token has left if that is shorter, or if the setting is 0.`,
+    why: 'Passwords and tokens are revoked in different ways.',
+    profile: 'apache',
+    harm: 'other',
+    applies: since39,
+    seenBy: ['wire', 'time'],
+    source: [SERVER, 'KIP-368'],
+  }),
+  'AUN-061': must({
+    title: 'Three settings limit the life of a delegation token',
+    text: `With \`delegation.token.secret.key\` an Apache broker MUST create tokens. It MUST limit the lifetime of a token to
+      \`delegation.token.max.lifetime.ms\`, and its first expiry and each renewal to \`delegation.token.expiry.time.ms\`.
+      A time of 0 or less in a request MUST give these limits. A token that has expired MUST come to be unknown, by a
+      check every \`delegation.token.expiry.check.interval.ms\`.`,
+    why: 'The operator decides how long a stolen token is of use.',
+    profile: 'apache',
+    harm: 'data',
+    applies: { modes: ['kraft'], since: '3.9' },
+    seenBy: ['wire', 'time'],
+    source: [TOKENS, 'KIP-48'],
+  }),
+  'AUN-062': must({
+    title: 'Two settings limit a client that has not logged in',
+    text: `An Apache broker MUST NOT answer a wrong password before \`connection.failed.authentication.delay.ms\` have passed.
+      Before the login it MUST read a frame of exactly \`sasl.server.max.receive.size\` bytes.`,
+    why: 'The delay slows down the guessing of passwords.',
+    profile: 'apache',
+    harm: 'other',
+    applies: since3,
+    seenBy: ['wire', 'time'],
+    source: [SERVER, 'KIP-306'],
+  }),
+  'AUN-063': must({
+    title: 'A broker does not start with a login module that it cannot use',
+    text: `An Apache broker MUST refuse to start if the \`sasl.jaas.config\` of an enabled mechanism is malformed, or if its
+      login module or its \`sasl.server.callback.handler.class\` does not exist.`,
+    why: 'Otherwise it would let in other users than the operator meant.',
+    profile: 'apache',
+    harm: 'other',
+    applies: bothModes,
+    seenBy: ['wire', 'lifecycle'],
+    source: [
+      JAAS,
+      'kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/network/SaslChannelBuilder.java#configure',
+    ],
+  }),
+  'AUN-064': must({
+    title: 'A token for another owner names its requester',
+    text: `CreateDelegationToken from version 3 on MUST name the client as the requester. DescribeDelegationToken MUST come to
+      list the token for this requester, from version 3 on with its owner and its requester.`,
+    why: 'A service that acts for many users finds the tokens that it has made.',
+    profile: 'protocol',
+    harm: 'other',
+    applies: tokens,
+    seenBy: ['wire'],
+    source: [TOKENS, 'KIP-373'],
+  }),
+  'AUN-065': must({
+    title: 'A login has the principal of its user in every mechanism',
+    text: `After a login with SCRAM or OAUTHBEARER the broker MUST decide the requests of the connection by the ACLs of this
+      user.`,
+    why: 'A user keeps its permissions when it changes the mechanism.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [`${SECURITY}/authenticator/DefaultKafkaPrincipalBuilder.java`, 'KIP-84', 'KIP-255'],
   }),
 });

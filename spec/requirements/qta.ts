@@ -433,4 +433,27 @@ export const qta = area('QTA', {
     seenBy: ['wire'],
     source: [FETCH],
   }),
+  'QTA-036': must({
+    title: 'A quota must fit the type of its key',
+    text: `An Apache controller MUST accept a byte rate of 2^62, a \`connection_creation_rate\` of 2^31 − 1 for an IPv4 address, an
+      IPv6 address or the default, and a fraction for \`request_percentage\` and \`controller_mutation_rate\`. It MUST return
+      INVALID_REQUEST (42) for a byte rate of 2^64, and for a \`connection_creation_rate\` of 2^31 or with a fraction.`,
+    why: 'The request has every value as a floating-point number, and a broker keeps some as whole numbers.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: [ALTER],
+  }),
+  'QTA-037': must({
+    title: 'The match type of a component must fit its name',
+    text: `An Apache broker MUST answer DescribeClientQuotas with INVALID_REQUEST (42) for a component with an empty entity type,
+      an unknown match type, match type 0 without a name, or match type 1 or 2 with a name.`,
+    why: 'Such a filter has no meaning, and an empty result would hide that.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: [DESCRIBE],
+  }),
 });

@@ -15,9 +15,9 @@ const allowsCreateTokens = {
 export default defineCase({
   id: 'authentication/token-for-another-user',
   why: 'Creating a token for somebody is the same as knowing their password.',
-  checks: ['AUN-040'],
+  checks: ['AUN-040', 'AUN-064'],
   needs: ['sasl', 'acls'],
-  apis: { ...tokenApis, CreateDelegationToken: 3, CreateAcls: 3 },
+  apis: { ...tokenApis, CreateDelegationToken: 3, DescribeDelegationToken: 3, CreateAcls: 3 },
   since: '3.6',
 
   async run({ client, security, expect }) {
@@ -32,5 +32,22 @@ export default defineCase({
     const token = await eventually(client, ask, ({ errorCode }) => errorCode === 0);
     expect('AUN-040', token.errorCode, 'errorCode').equals(0).orStop();
     expect('AUN-040', `${token.principalType}:${token.principalName}`, 'owner').equals(bob.principal);
+
+    const principalsIn = (entry: Tree): string[] => [
+      `${entry.principalType}:${entry.principalName}`,
+      `${entry.tokenRequesterPrincipalType}:${entry.tokenRequesterPrincipalName}`,
+    ];
+    expect('AUN-064', principalsIn(token)[1], 'requester').equals(ann.principal);
+    const described = async (): Promise<string[]> => {
+      const { tokens } = await security.as(ann).request('DescribeDelegationToken', 3, { owners: null });
+      return (tokens as readonly Tree[])
+        .filter(({ tokenId }) => tokenId === token.tokenId)
+        .flatMap(principalsIn);
+    };
+    expect(
+      'AUN-064',
+      await eventually(client, described, ({ length }) => length > 0),
+      'owner and requester in the description',
+    ).equals([bob.principal, ann.principal]);
   },
 });

@@ -63,6 +63,16 @@ export const expire = (requester: Requester, { hmac }: Tree, expiryTimePeriodMs:
 export const whenKnown = ({ client }: Context, ask: () => Promise<Tree>): Promise<Tree> =>
   eventually(client, ask, ({ errorCode }) => errorCode !== NOT_FOUND);
 
+/** The entries of DescribeDelegationToken for these tokens, in their order. `undefined` for one that is not listed. */
+export async function entriesFor(
+  requester: Requester,
+  wanted: readonly Tree[],
+  owners: readonly Tree[] | null = null,
+): Promise<(Tree | undefined)[]> {
+  const { tokens } = await requester.request('DescribeDelegationToken', 1, { owners });
+  return wanted.map(({ tokenId }) => (tokens as readonly Tree[]).find((entry) => entry.tokenId === tokenId));
+}
+
 /** Also a refused request names the client. A renewer that is no user makes sure that no token is created. */
 export async function principalOn(connection: Connection): Promise<string> {
   const renewers = [{ principalType: 'Group', principalName: 'ktck' }];

@@ -20,7 +20,13 @@ export default defineCase({
     const shorterPrefix = prefixed(deny(ann, 'Write', 'Topic', name.slice(0, -1)));
     const wildcard = { ...allow(ann, 'Write', 'Topic', '*'), host: '192.0.2.1' };
     const group = allow(ann, 'Read', 'Group', name);
-    await acls.set(literal, samePrefix, shorterPrefix, wildcard, group, allow(bob, 'Read', 'Topic', name));
+    const ofBob = allow(bob, 'Read', 'Topic', name);
+    const others = [
+      allow(bob, 'Read', 'Topic', name.slice(0, -1)),
+      prefixed(allow(bob, 'Read', 'Topic', `${name}-longer`)),
+      prefixed(allow(bob, 'Read', 'Topic', '*')),
+    ];
+    await acls.set(literal, samePrefix, shorterPrefix, wildcard, group, ofBob, ...others);
     const named = { resourceTypeFilter: 2, resourceNameFilter: name };
     const trials: readonly (readonly [string, Tree, readonly Tree[]])[] = [
       ['the principal', {}, [literal, samePrefix, shorterPrefix, wildcard, group]],
@@ -31,6 +37,12 @@ export default defineCase({
         { ...named, patternTypeFilter: patternTypes.match },
         [literal, samePrefix, shorterPrefix, wildcard],
       ],
+      [
+        'a name among patterns that do not apply to it',
+        { ...named, patternTypeFilter: patternTypes.match, principalFilter: bob.principal },
+        [ofBob],
+      ],
+      ['a prefix by its name', { ...named, patternTypeFilter: patternTypes.prefixed }, [samePrefix]],
       ['all prefixes', { patternTypeFilter: patternTypes.prefixed }, [samePrefix, shorterPrefix]],
       ['groups', { resourceTypeFilter: 3 }, [group]],
       ['Read', { operation: 3 }, [literal, group]],

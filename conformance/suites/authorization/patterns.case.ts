@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
 import { Acls, aclApis, allow, describeError, prefixed } from './acls.ts';
 
 export default defineCase({
@@ -48,6 +49,17 @@ export default defineCase({
     );
     for (const suffix of ['abc', 'ab', 'a', 'cab'])
       await expectVisible('ACL-002', suffix, suffix.startsWith('ab'), 'with the prefixes …-ab and *');
+
+    const onPrefix = (suffix: string): Tree => prefixed(allow(ann, 'Describe', 'Topic', name(suffix)));
+    await acls.set(onPrefix('ab'), onPrefix('cd'), onPrefix('efg'));
+    await acls.set(onPrefix('cd'), onPrefix('efg'));
+    for (const suffix of ['abc', 'cde', 'efgh'])
+      await expectVisible(
+        'ACL-002',
+        suffix,
+        suffix !== 'abc',
+        'after the deletion of the first of three prefixes',
+      );
 
     await acls.set(allow(ann, 'Describe', 'Topic', '*'));
     await expectVisible('ACL-002', 'any', true, 'with the literal name *');

@@ -2,6 +2,10 @@ import { defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { Acls, aclApis, allow, deny, prefixed } from './acls.ts';
 
+/** Reserved for documentation (RFC 5737): no client has it. */
+const otherHost = '192.0.2.1';
+const everybody = { principal: 'User:*' };
+
 export default defineCase({
   id: 'authorization/producer-id',
   why: 'An idempotent producer must work with nothing but Write on its topic.',
@@ -37,6 +41,31 @@ export default defineCase({
         false,
       ],
       ['Write on a topic, and all topics denied', [write(topic), forbid('*')], true],
+      ['Write on all topics, and one denied', [write('*'), forbid(topic)], false],
+      ['Write on a topic, and a prefix of it denied', [write(`${topic}-a`), prefixed(forbid(topic))], true],
+      [
+        'Write on two topics, and the first denied',
+        [write(topic), write(`${topic}-a`), forbid(topic)],
+        false,
+      ],
+      ['Read on a topic', [allow(ann, 'Read', 'Topic', topic)], true],
+      [
+        'All on a topic, and Read denied',
+        [allow(ann, 'All', 'Topic', topic), deny(ann, 'Read', 'Topic', topic)],
+        false,
+      ],
+      ['Write from another host', [{ ...write(topic), host: otherHost }], true],
+      [
+        'Write on a topic, denied from another host',
+        [write(topic), { ...forbid(topic), host: otherHost }],
+        false,
+      ],
+      [
+        'Write on a topic, and All denied to all users',
+        [write(topic), deny(everybody, 'All', 'Topic', topic)],
+        true,
+      ],
+      ['Write on a topic for all users', [allow(everybody, 'Write', 'Topic', topic)], false],
     ] as const;
     for (const [what, set, expected] of trials) {
       await acls.set(...set);

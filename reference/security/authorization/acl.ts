@@ -86,7 +86,7 @@ export function aclFault(acl: Acl): string | undefined {
     : 'A principal has the form type:name, for example User:ann.';
 }
 
-/** Why nothing may be deleted with the filter, or `undefined`. */
+/** Why nothing may be deleted with the filter, or `undefined`. @requirement ACL-034 */
 export function filterFault(filter: AclFilter): string | undefined {
   const unknown = CODED_FIELDS.find(
     (field) => !CODES[field].includes(filter[field]) && !isFilterCode(filter, field),

@@ -108,6 +108,7 @@ function operationsFault(entity: QuotaEntity, operations: readonly Operation[]):
   return undefined;
 }
 
+/** @requirement QTA-036 */
 function valueFault(key: string, value: number): string | undefined {
   if (!(value > 0)) return `Quota ${key} must be greater than 0`;
   const largest = LARGEST_WHOLE_VALUE.get(key);

@@ -42,7 +42,7 @@ const refused = (errorMessage: string, errorCode: number = errorCodes.INVALID_RE
   entries: null,
 });
 
-/** @requirement QTA-030 */
+/** @requirement QTA-030 QTA-037 */
 function refusalOf(components: readonly Component[]): Answer | undefined {
   const types = new Set<string>();
   for (const { entityType, matchType, match } of components) {

@@ -98,7 +98,7 @@ export class Authenticator implements Actor {
     if (outcome === 'serve') return true;
     if ('failed' in outcome) {
       // The connection stays muted, so that nothing behind this frame is read.
-      const dueAt = later(now.monotonicMs, session.isLoggedIn ? 0 : failureDelayMs);
+      const dueAt = later(now.monotonicMs, session.isLoggedIn ? 0 : failureDelayMs); // AUN-062
       const failed = { connection, reason: outcome.failed, reply: outcome.reply, dueAt };
       if (dueAt <= now.monotonicMs) this.#end(failed);
       else this.#failed.add(failed);

@@ -94,7 +94,7 @@ export class SaslSession {
   /** @requirement AUN-027 */
   #beginsAgain(frame: Uint8Array, { monotonicMs }: Now): boolean {
     const isHandshake = frame[0] === 0 && frame[1] === apiKeys.SaslHandshake;
-    if (!isHandshake || monotonicMs - this.#renewedAt < LEAST_MS_BETWEEN_LOGINS) return false;
+    if (!isHandshake || monotonicMs - this.#renewedAt < LEAST_MS_BETWEEN_LOGINS) return false; // AUN-052
     this.#renewedAt = monotonicMs;
     this.#state = 'handshake';
     return true;
@@ -126,6 +126,7 @@ export class SaslSession {
       return failure(request, `${answers.api} during the login`, refusal);
     }
     const step = this.#step((body as Messages['SaslAuthenticateRequest']).authBytes, now);
+    // AUN-051
     if ('failed' in step)
       return failure(request, step.failed, {
         errorCode: errorCodes.SASL_AUTHENTICATION_FAILED,

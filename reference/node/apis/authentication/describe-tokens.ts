@@ -43,11 +43,11 @@ export const describeTokensApi = ({
     const owners =
       body.owners && new Set(body.owners.map((one) => `${one.principalType}:${one.principalName}`));
     const isAsked = (token: DelegationToken): boolean =>
-      owners === null || holdersOf(token).some((one) => owners.has(one));
+      owners === null || holdersOf(token).some((one) => owners.has(one)); // AUN-055
     const isVisible = (token: DelegationToken): boolean =>
       holdersOf(token).includes(principalText(principal)) ||
       access.allows('Describe', 'DelegationToken', token.tokenId) ||
-      access.allows('DescribeTokens', 'User', token.owner);
+      access.allows('DescribeTokens', 'User', token.owner); // AUN-056
     const tokens = [...keptOfType(image().kept, 'DelegationTokenRecord')].filter(
       (token) => !isRemoved(token, { config: config(), wallMs }) && isAsked(token) && isVisible(token),
     );

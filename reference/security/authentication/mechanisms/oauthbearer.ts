@@ -46,7 +46,7 @@ export const oauthBearerMechanism =
       const text = textOf(bytes);
       if (refusal !== undefined && text === SEPARATOR) return { failed: refusal }; // AUN-023
       const message = parseMessage(text);
-      if (message === undefined) return invalidCredentials('OAUTHBEARER');
+      if (message === undefined) return invalidCredentials('OAUTHBEARER'); // AUN-049
       const token = validate(message.token, wallMs);
       if ('status' in token) {
         refusal = JSON.stringify(token);

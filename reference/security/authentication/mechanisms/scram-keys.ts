@@ -21,7 +21,7 @@ export const SCRAM_KINDS: readonly ScramKind[] = [
 ];
 
 export const FEWEST_ITERATIONS = 4096;
-export const MOST_ITERATIONS = 16_384;
+export const MOST_ITERATIONS = 16_384; // AUN-048
 
 export interface ScramKeys {
   readonly clientKey: Uint8Array;

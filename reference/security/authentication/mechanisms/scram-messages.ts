@@ -10,7 +10,7 @@
 import { fromBase64 } from '../encodings.ts';
 import { authorizationIdIn, unescapedName } from './mechanism.ts';
 
-const NONCE = /^r=[!-~]+$/;
+const NONCE = /^r=[!-~]+$/; // AUN-044
 const EXTENSION = /^[A-Za-z]+=[^\0\u0080-\uffff]+$/;
 
 export interface ClientFirst {
@@ -47,7 +47,7 @@ export interface ClientFinal {
   readonly withoutProof: string;
 }
 
-/** As in Kafka, `c=` is not compared with the header of the first message. */
+/** As in Kafka, `c=` is not compared with the header of the first message. @requirement AUN-045 */
 export function parseClientFinal(text: string): ClientFinal | undefined {
   const fields = text.split(',');
   const last = fields.pop()!;

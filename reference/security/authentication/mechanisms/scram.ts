@@ -75,9 +75,9 @@ function accountOf(
     const token = credentials.token(user); // AUN-034
     return token && accountOfToken(token);
   }
-  const credential = credentials.scram(user, kind.type);
+  const credential = credentials.scram(user, kind.type); // AUN-046
   if (credential === undefined || credential.iterations < FEWEST_ITERATIONS) return undefined;
-  return { credential, principal: userPrincipal(user) };
+  return { credential, principal: userPrincipal(user) }; // AUN-065
 }
 
 function verify(text: string, { account, nonce, transcript }: Challenged, options: ScramOptions): Step {

@@ -74,7 +74,7 @@ export const unsignedValidator =
   ({ userClaim, scopeClaim, requiredScopes, clockSkewMs }: UnsignedOptions): TokenValidator =>
   (text, wallMs) => {
     const token = parseToken(text);
-    if (token?.header.alg !== 'none' || token.signature.length > 0) return INVALID;
+    if (token?.header.alg !== 'none' || token.signature.length > 0) return INVALID; // AUN-050
     const { claims } = token;
     const issuedAtMs = millisecondsOf(claims.iat);
     const isIssued = issuedAtMs <= wallMs + clockSkewMs && issuedAtMs < millisecondsOf(claims.exp);

@@ -49,7 +49,7 @@ function tokensOf(text: string): Token[] | undefined {
   return tokens;
 }
 
-/** `setting` is the name for the message. */
+/** `setting` is the name for the message. @requirement AUN-063 */
 export function parseJaas(setting: string, text: string): LoginModule {
   const malformed = `${setting} must be one login module: <class> required name="value" …;`;
   const [module, flag, ...rest] = tokensOf(text) ?? [];

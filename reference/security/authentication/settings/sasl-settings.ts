@@ -49,7 +49,7 @@ export function saslSettings(settings: ListenerSettings, parts: SaslParts): Sasl
     );
   const offered = (name: string): [string, OfferedMechanism] => {
     checkMechanism(name, setting);
-    const own = settings.of(name);
+    const own = settings.of(name); // AUN-060
     return [
       name,
       { begin: mechanismOf(name, own, parts), maxSessionMs: own.number('connections.max.reauth.ms') },
@@ -68,7 +68,7 @@ function mechanismOf(name: string, settings: ListenerSettings, parts: SaslParts)
   const kind = SCRAM_KINDS.find((one) => one.name === name);
   knownClass(settings, HANDLER, [kind ? 'ScramServerCallbackHandler' : 'PlainServerCallbackHandler']);
   if (kind === undefined) {
-    const users = [...options].filter(([option]) => option.startsWith(USER_OPTION));
+    const users = [...options].filter(([option]) => option.startsWith(USER_OPTION)); // AUN-058
     const passwords = new Map(
       users.map(([option, password]) => [option.slice(USER_OPTION.length), password]),
     );
@@ -113,6 +113,7 @@ function validatorOf(
   });
 }
 
+/** @requirement AUN-059 */
 function unsignedValidatorOf(options: ReadonlyMap<string, string>): TokenValidator {
   const option = (name: string): string | undefined =>
     options.get(`unsecuredValidator${name}`)?.trim() || undefined;

@@ -62,7 +62,7 @@ export function decideScramChanges({ deletions, upsertions }: Request, rules: Sc
   }
   return [...byUser].map(([user, asked]) => {
     const refused = faultOfUser(asked, rules);
-    if (refused !== undefined) return { user, ...refused, changes: [] };
+    if (refused !== undefined) return { user, ...refused, changes: [] }; // AUN-047
     const changes = asked.map((one) => changeOf(one, rules.cryptography));
     return { user, errorCode: errorCodes.NONE, errorMessage: null, changes };
   });

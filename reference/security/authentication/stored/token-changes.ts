@@ -52,6 +52,7 @@ const after = (wallMs: number, ms: number): number => Math.min(wallMs + ms, Numb
 const endOf = (token: DelegationToken): number =>
   Math.min(Number(token.expirationTimestamp), Number(token.maxTimestamp));
 
+/** @requirement AUN-061 */
 export const isRemoved = (
   token: DelegationToken,
   { config, wallMs }: Pick<TokenStore, 'config' | 'wallMs'>,
@@ -61,7 +62,7 @@ export const isRemoved = (
 export const mayManageTokens = (principal: Principal): boolean =>
   !principal.tokenAuthenticated && principalText(principal) !== principalText(ANONYMOUS);
 
-/** Responses have them from version 3 on. */
+/** Responses have them from version 3 on. @requirement AUN-064 */
 export const requesterFields = ({ type, name }: Pick<Principal, 'type' | 'name'>, apiVersion: number) =>
   apiVersion < 3 ? {} : { tokenRequesterPrincipalType: type, tokenRequesterPrincipalName: name };
 
@@ -109,7 +110,7 @@ export function createToken(creation: Creation, store: TokenStore): TokenDecisio
   };
 }
 
-/** A client that asks for 0 or less gets the limit. */
+/** A client that asks for 0 or less gets the limit. @requirement AUN-054 */
 const atMost = (askedMs: number | bigint, limitMs: number): number =>
   askedMs > 0 ? Math.min(Number(askedMs), limitMs) : limitMs;
 
@@ -139,7 +140,7 @@ function ownToken(hmac: Uint8Array, principal: Principal, store: TokenStore): De
   if (!mayManageTokens(principal)) return errorCodes.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
   if (secrets === undefined) return errorCodes.DELEGATION_TOKEN_AUTH_DISABLED;
   const token = tokens.find(({ tokenId }) => secrets.isHmacOf(tokenId, hmac));
-  if (token === undefined || isRemoved(token, store)) return errorCodes.DELEGATION_TOKEN_NOT_FOUND;
+  if (token === undefined || isRemoved(token, store)) return errorCodes.DELEGATION_TOKEN_NOT_FOUND; // AUN-057
   const mayChange = [token.owner, ...token.renewers].includes(principalText(principal)); // AUN-041
   return mayChange ? token : errorCodes.DELEGATION_TOKEN_OWNER_MISMATCH;
 }
@@ -176,7 +177,7 @@ export function expireToken(
 ): Changed {
   const token = ownToken(hmac, principal, store);
   if (typeof token === 'number') return refused(token);
-  if (expiryTimePeriodMs >= 0) return expiringIn(token, Number(expiryTimePeriodMs), store);
+  if (expiryTimePeriodMs >= 0) return expiringIn(token, Number(expiryTimePeriodMs), store); // AUN-053
   return {
     answer: { errorCode: errorCodes.NONE, expiryTimestampMs: store.wallMs },
     removed: [token.tokenId],

@@ -1,0 +1,77 @@
+import { defineCase } from '../../case.ts';
+import { utf8 } from '../../driver/sasl/mechanism.ts';
+import { bearerMessage, unsecuredToken } from '../../driver/sasl/oauth-bearer.ts';
+import { bearerReply } from './bearer-replies.ts';
+import { failed, saslApis } from './logins.ts';
+
+/** In seconds, and more than any difference between clocks. */
+const hour = 3600;
+
+/** `|` stands for the byte 1, and `$` for a valid token. */
+const messages: readonly (readonly [string, string])[] = [
+  ['n,,|auth=Bearer $||', 'accepted'],
+  ['n,,|auth=bEARER  $||', 'accepted'],
+  ['n,,|one=a|auth=Bearer $|two=b||', 'accepted'],
+  ['|', failed],
+  ['n,,|auth=Bearer $|', failed],
+  ['n,,|auth=Bearer $|x', failed],
+  ['p=tls-unique,,|auth=Bearer $||', failed],
+  ['n|auth=Bearer $||', failed],
+  ['n,|auth=Bearer $||', failed],
+  ['n,,,|auth=Bearer $||', failed],
+  ['n,,x|auth=Bearer $||', failed],
+  ['n,,|one=a||', failed],
+  ['n,,|auth=Bearer $ x||', failed],
+  ['n,,|auth=Bearer $|one||', failed],
+];
+
+const part = (text: string): string => Buffer.from(text).toString('base64url');
+
+function invalidTokens(sub: string, seconds: number): Record<string, string> {
+  const exp = seconds + 2 * hour;
+  const [header, claims] = unsecuredToken({ sub, exp }).split('.');
+  return {
+    'two parts': `${header}.${claims}`,
+    'four parts': `${header}.${claims}..${claims}`,
+    'a signature': `${header}.${claims}.${part('signed')}`,
+    'a signature that is no base64': `${header}.${claims}.a`,
+    'an algorithm': `${part('{"alg":"HS256"}')}.${claims}.`,
+    'a header that is no JSON': `${part('{')}.${claims}.`,
+    'claims that are no JSON': `${header}.${part('{')}.`,
+    'null as its claims': `${header}.${part('null')}.`,
+    'a blank subject': unsecuredToken({ sub: ' ', exp }),
+    'a number as its subject': unsecuredToken({ sub: 7, exp }),
+    'no expiry': unsecuredToken({ sub }),
+    'a text as its expiry': unsecuredToken({ sub, exp: String(exp) }),
+    'an issue time in the future': unsecuredToken({ sub, exp, iat: seconds + hour }),
+  };
+}
+
+export default defineCase({
+  id: 'authentication/bearer-grammar',
+  why: 'A malformed message is an error at once, and an invalid token gets a status first.',
+  checks: ['AUN-049', 'AUN-050'],
+  needs: ['sasl'],
+  apis: saslApis,
+
+  async run(context) {
+    const { client, security, expect } = context;
+    const { name: sub } = await security.user('OAUTHBEARER');
+    const seconds = Math.floor((await client.now()).wallMs / 1000);
+    const token = unsecuredToken({ sub, iat: seconds - hour, exp: seconds + hour });
+    for (const [text, wanted] of messages) {
+      const message = utf8(text.replaceAll('|', '\x01').replace('$', token));
+      expect('AUN-049', await bearerReply(context, message), `answer to ${text}`).equals(wanted);
+    }
+    const basic = utf8(`n,,\x01auth=Basic ${token}\x01\x01`);
+    expect('AUN-049', await bearerReply(context, basic), 'answer to the word Basic').notEquals('accepted');
+
+    for (const [what, invalid] of Object.entries(invalidTokens(sub, seconds)))
+      expect(
+        'AUN-050',
+        await bearerReply(context, bearerMessage(invalid)),
+        `answer to a token with ${what}`,
+      ).equals('invalid_token');
+    await client.expectAlive();
+  },
+});

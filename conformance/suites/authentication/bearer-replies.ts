@@ -1,0 +1,14 @@
+/** The first answer of a broker in an OAUTHBEARER login. */
+import { textOf } from '../../driver/sasl/mechanism.ts';
+import { afterHandshake, type Context } from './logins.ts';
+
+/** `accepted`, `error 58`, `closed`, or the status of a token that is refused. */
+export async function bearerReply(context: Context, authBytes: Uint8Array): Promise<string> {
+  const connection = await afterHandshake(context, 'OAUTHBEARER');
+  const reply = await connection.tryRequest('SaslAuthenticate', 1, { authBytes });
+  await connection.close();
+  if (reply.kind !== 'answer') return reply.kind;
+  if (reply.body.errorCode !== 0) return `error ${reply.body.errorCode}`;
+  const text = textOf(reply.body.authBytes as Uint8Array);
+  return text === '' ? 'accepted' : (/"status"\s*:\s*"(\w+)"/.exec(text)?.[1] ?? text);
+}

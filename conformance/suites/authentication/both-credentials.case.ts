@@ -1,0 +1,41 @@
+import { defineCase } from '../../case.ts';
+import type { ScramName } from '../../driver/sasl/scram.ts';
+import { alter, credentialApis, deletion, scramOf, upsertion } from './credentials.ts';
+import { failed, onAllBrokers, scramNames } from './logins.ts';
+
+export default defineCase({
+  id: 'authentication/both-credentials',
+  why: 'A change of one credential of a user must not touch the other.',
+  checks: ['AUN-046'],
+  needs: ['sasl'],
+  apis: credentialApis,
+  since: '3.5',
+
+  async run(context) {
+    const { client, security, expect, topicName, untestable } = context;
+    const [old, fresh] = scramNames;
+    const { mechanisms } = await (await security.connect()).request('SaslHandshake', 1, { mechanism: old });
+    if (!scramNames.every((name) => (mechanisms as string[]).includes(name)))
+      untestable('the subject does not offer both SCRAM mechanisms');
+    const user = topicName('user');
+    const expectLogins = async (name: ScramName, password: string, wanted: string, when: string) => {
+      const results = await onAllBrokers(context, scramOf(user, name, password), wanted);
+      expect('AUN-046', results, `logins with ${name} and the ${password} password ${when}`)
+        .equals([wanted])
+        .orStop();
+    };
+
+    await alter(client, [upsertion(user, old, 'first')]);
+    await expectLogins(old, 'first', 'accepted', 'with one credential');
+    await expectLogins(fresh, 'first', failed, 'with one credential');
+
+    await alter(client, [upsertion(user, fresh, 'second')]);
+    await expectLogins(fresh, 'second', 'accepted', 'with both credentials');
+    await expectLogins(old, 'first', 'accepted', 'with both credentials');
+    await expectLogins(old, 'second', failed, 'with both credentials');
+
+    await alter(client, [], [deletion(user, old)]);
+    await expectLogins(old, 'first', failed, 'after the deletion');
+    await expectLogins(fresh, 'second', 'accepted', 'after the deletion');
+  },
+});

@@ -1,0 +1,61 @@
+import { defineCase } from '../../case.ts';
+import type { Account } from '../../driver/operations.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { eventually } from '../support/replicas.ts';
+import { entriesFor, lifetimeMs, principalOf, renew, tokenApis, tokenOf, whenKnown } from './tokens.ts';
+
+const allowed = { permissionType: 3, resourcePatternType: 3, host: '*' };
+const describeOnToken = { ...allowed, operation: 8, resourceType: 6 };
+const describeTokensOnUser = { ...allowed, operation: 14, resourceType: 7 };
+
+export default defineCase({
+  id: 'authentication/listed-tokens',
+  why: 'The list of owners and the permissions each choose among the tokens.',
+  checks: ['AUN-055', 'AUN-056'],
+  needs: ['sasl', 'acls'],
+  apis: { ...tokenApis, CreateAcls: 3 },
+  since: '3.6',
+
+  async run(context) {
+    const { client, security, expect } = context;
+    const [ann, bob, renewer] = [await security.user(), await security.user(), await security.user()];
+    const renewers = [principalOf(renewer)];
+    const tokens: Tree[] = [];
+    for (const owner of [ann, ann, bob]) tokens.push(await tokenOf(context, owner, { renewers }));
+    const listed = (account: Account, owners: Account[] | null, wanted: boolean[]): Promise<boolean[]> =>
+      eventually(
+        client,
+        async () => {
+          const entries = await entriesFor(security.as(account), tokens, owners?.map(principalOf) ?? null);
+          return entries.map((entry) => entry !== undefined);
+        },
+        (found) => found.join() === wanted.join(),
+      );
+
+    const [ofOne, ofOwner] = [await security.user(), await security.user()];
+    const filters: readonly (readonly [string, Account[], boolean[]])[] = [
+      ['both owners', [bob, ann], [true, true, true]],
+      ['the first owner', [ann], [true, true, false]],
+      ['the second owner and another user', [ofOne, bob], [false, false, true]],
+      ['another user', [ofOne], [false, false, false]],
+    ];
+    for (const [what, owners, wanted] of filters)
+      expect('AUN-055', await listed(renewer, owners, wanted), `tokens listed for ${what}`).equals(wanted);
+
+    await client.request('CreateAcls', 3, {
+      creations: [
+        { ...describeOnToken, resourceName: tokens[0]!.tokenId!, principal: ofOne.principal },
+        { ...describeTokensOnUser, resourceName: ann.principal, principal: ofOwner.principal },
+      ],
+    });
+    const permissions: readonly (readonly [string, Account, boolean[]])[] = [
+      ['Describe on the first token', ofOne, [true, false, false]],
+      ['DescribeTokens on the first owner', ofOwner, [true, true, false]],
+    ];
+    for (const [what, account, wanted] of permissions) {
+      expect('AUN-056', await listed(account, null, wanted), `tokens listed with ${what}`).equals(wanted);
+      const renewal = await whenKnown(context, () => renew(security.as(account), tokens[0]!, lifetimeMs));
+      expect('AUN-056', renewal.errorCode, `error code of a renewal with ${what}`).notEquals(0);
+    }
+  },
+});

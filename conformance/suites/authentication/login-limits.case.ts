@@ -1,0 +1,43 @@
+import { defineCase } from '../../case.ts';
+import { plainMessage } from '../../driver/sasl/plain.ts';
+import { encodeRequest } from '../../wire/request.ts';
+import { limits, loginSettings, settingsApis } from './login-settings.ts';
+import { afterHandshake, endOf, replyTo } from './logins.ts';
+
+const { failureDelayMs, frameBytes } = limits;
+/** Of the header of a request, without the text of the client id. */
+const headerBytes = 10;
+
+export default defineCase({
+  id: 'authentication/login-limits',
+  why: 'The operator chooses what a client without a password can make the broker do.',
+  checks: ['AUN-010', 'AUN-062'],
+  needs: ['sasl', 'config'],
+  apis: settingsApis,
+  config: loginSettings,
+  since: '3.3',
+
+  async run(context) {
+    const { client, security, expect } = context;
+    const guessing = await afterHandshake(context, 'PLAIN');
+    const before = await client.now();
+    await replyTo(guessing, plainMessage('ann', 'wrong'));
+    const tookMs = (await client.now()).monotonicMs - before.monotonicMs;
+    // Timers round.
+    expect('AUN-062', tookMs, 'milliseconds until a wrong password is answered').atLeast(failureDelayMs - 50);
+
+    const connection = await security.connect();
+    const clientId = 'k'.repeat(frameBytes - headerBytes);
+    await connection.sendFrame(encodeRequest('ApiVersions', 0, {}, { correlationId: 1, clientId }));
+    expect('AUN-062', await endOf(connection), 'reply to a frame at the limit')
+      .equals('frame')
+      .orStop();
+    const size = new Uint8Array(4);
+    new DataView(size.buffer).setInt32(0, frameBytes + 1);
+    await connection.sendBytes(size);
+    expect('AUN-010', await endOf(connection), 'the connection after the size of a larger frame').equals(
+      'closed',
+    );
+    await client.expectAlive();
+  },
+});

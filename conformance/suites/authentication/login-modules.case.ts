@@ -1,0 +1,45 @@
+import { defineCase } from '../../case.ts';
+import { bearerMessage, unsecuredToken } from '../../driver/sasl/oauth-bearer.ts';
+import { plain } from '../../driver/sasl/plain.ts';
+import { bearerReply } from './bearer-replies.ts';
+import { loginSettings, needListener, passwords, settingsApis } from './login-settings.ts';
+import { accepted, attempt, refused } from './logins.ts';
+
+/** In seconds. The clock skew of the listener is two hours. */
+const hour = 3600;
+
+export default defineCase({
+  id: 'authentication/login-modules',
+  why: 'The options of a login module decide who may log in.',
+  checks: ['AUN-058', 'AUN-059'],
+  needs: ['sasl', 'config'],
+  apis: settingsApis,
+  config: loginSettings,
+
+  async run(context) {
+    const { client, expect } = context;
+    await needListener(context);
+    for (const [user, password] of Object.entries(passwords))
+      expect('AUN-058', await attempt(context, plain(user, password)), `login of ${user}`).equals(accepted);
+    for (const [user, password] of Object.entries({ dora: 'in a comment', emil: 'another option' }))
+      expect('AUN-058', await attempt(context, plain(user, password)), `login of ${user}`).equals(refused);
+
+    const now = Math.floor((await client.now()).wallMs / 1000);
+    const valid = { name: 'ann', roles: ['write', 'more', 'read'], exp: now + 4 * hour };
+    const rows: readonly (readonly [string, Record<string, unknown>, string])[] = [
+      ['all claims', {}, 'accepted'],
+      ['the user only in sub', { name: undefined, sub: 'ann' }, 'invalid_token'],
+      ['one of two scopes', { roles: ['read'] }, 'insufficient_scope'],
+      ['the scopes only in scope', { roles: undefined, scope: valid.roles }, 'insufficient_scope'],
+      ['an expiry an hour ago', { exp: now - hour }, 'accepted'],
+      ['an expiry three hours ago and no scope', { exp: now - 3 * hour, roles: [] }, 'invalid_token'],
+      ['an issue time in an hour', { iat: now + hour }, 'accepted'],
+      ['an issue time in three hours', { iat: now + 3 * hour }, 'invalid_token'],
+      ['an expiry before the issue time', { iat: now + hour, exp: now + hour - 1 }, 'invalid_token'],
+    ];
+    for (const [what, claims, wanted] of rows) {
+      const message = bearerMessage(unsecuredToken({ ...valid, ...claims }));
+      expect('AUN-059', await bearerReply(context, message), `answer to a token with ${what}`).equals(wanted);
+    }
+  },
+});

@@ -1,0 +1,39 @@
+import { defineCase } from '../../case.ts';
+import { logIn } from '../../driver/sasl/log-in.ts';
+import type { MechanismName } from '../../driver/sasl/mechanism.ts';
+import { Acls, aclApis, allow } from '../authorization/acls.ts';
+import { byName, topicNamed } from '../support/metadata.ts';
+import { saslApis, scramNames } from './logins.ts';
+
+export default defineCase({
+  id: 'authentication/login-principal',
+  why: 'A login that succeeds with another principal gives the client the permissions of somebody else.',
+  checks: ['AUN-065'],
+  needs: ['sasl', 'acls'],
+  apis: { ...saslApis, ...aclApis, Metadata: 4 },
+  axes: { mechanism: [...scramNames, 'OAUTHBEARER'] },
+
+  async run(context) {
+    const { security, expect, axis, topicName, untestable } = context;
+    const name = axis.mechanism as MechanismName;
+    const [ann, bob] = [await security.user(name), await security.user()];
+    const topics = [topicName('ann'), topicName('bob')] as const;
+    const acls = new Acls(context);
+    await acls.set(allow(ann, 'Describe', 'Topic', topics[0]), allow(bob, 'Describe', 'Topic', topics[1]));
+
+    const mechanism = await security.mechanism(ann, name);
+    const refusals = async (): Promise<boolean[]> => {
+      const connection = await security.connect();
+      if ((await logIn(connection, mechanism)).kind !== 'accepted')
+        untestable('the subject refuses the login');
+      const response = await connection.request('Metadata', 4, byName(4, topics));
+      await connection.close();
+      return topics.map((topic) => topicNamed(response, topic)?.errorCode === 29);
+    };
+    expect(
+      'AUN-065',
+      await acls.soon(refusals, [false, true]),
+      'whether the own topic and that of another user are refused',
+    ).equals([false, true]);
+  },
+});

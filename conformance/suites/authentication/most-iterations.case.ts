@@ -1,0 +1,22 @@
+import { defineCase } from '../../case.ts';
+import { alter, credentialApis, offeredScram, upsertion } from './credentials.ts';
+
+export default defineCase({
+  id: 'authentication/most-iterations',
+  why: 'The limit itself is a valid number of iterations.',
+  checks: ['AUN-048'],
+  needs: ['sasl'],
+  apis: credentialApis,
+  since: '3.5',
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const name = await offeredScram(context);
+    const [at, above] = [topicName('at'), topicName('above')];
+    const upsertions = [upsertion(at, name, 'secret', 16_384), upsertion(above, name, 'secret', 16_385)];
+    expect('AUN-048', await alter(client, upsertions), 'error codes by user').equals({
+      [at]: [0],
+      [above]: [93],
+    });
+  },
+});

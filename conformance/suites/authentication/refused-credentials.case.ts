@@ -1,0 +1,52 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { alter, credentialApis, deletion, offeredScram, scramOf, upsertion } from './credentials.ts';
+import { failed, onAllBrokers } from './logins.ts';
+
+export default defineCase({
+  id: 'authentication/refused-credentials',
+  why: 'A change that is refused must not lock its user out.',
+  checks: ['AUN-018', 'AUN-047'],
+  needs: ['sasl'],
+  apis: credentialApis,
+  since: '3.5',
+
+  async run(context) {
+    const { client, expect, topicName, untestable } = context;
+    const name = await offeredScram(context);
+    const [ann, bob, last] = [topicName('ann'), topicName('bob'), topicName('last')];
+    const logins = (user: string, password: string, wanted: string): Promise<string[]> =>
+      onAllBrokers(context, scramOf(user, name, password), wanted);
+    const create = async (user: string): Promise<void> => {
+      await alter(client, [upsertion(user, name, 'first')]);
+      if ((await logins(user, 'first', 'accepted')).join() !== 'accepted')
+        untestable('the subject does not accept a new credential (AUN-017)');
+    };
+    await create(ann);
+
+    const [replaced, deleted] = [upsertion(ann, name, 'second'), deletion(ann, name)];
+    const ofBob = upsertion(bob, name, 'second');
+    const rows: readonly (readonly [string, Tree[], Tree[], Record<string, number[]>])[] = [
+      ['too few iterations', [upsertion(ann, name, 'second', 4095)], [], { [ann]: [93] }],
+      ['two upsertions', [replaced, ofBob, replaced, ofBob], [], { [ann]: [92], [bob]: [92] }],
+      ['two deletions', [], [deleted, deleted], { [ann]: [92] }],
+      ['a deletion and an upsertion', [replaced], [deleted], { [ann]: [92] }],
+      ['the deletion of an unknown mechanism', [], [{ ...deleted, mechanism: 0 }], { [ann]: [33] }],
+      ['a deletion without a name', [], [deletion('', name)], { '': [93] }],
+    ];
+    for (const [what, upsertions, deletions, codes] of rows)
+      expect('AUN-018', await alter(client, upsertions, deletions), `error codes for ${what}`)
+        .equals(codes)
+        .orStop();
+
+    // A broker that knows this credential has had time for the changes before it.
+    await create(last);
+    expect('AUN-047', await logins(ann, 'first', 'accepted'), 'logins with the old password').equals([
+      'accepted',
+    ]);
+    expect('AUN-047', await logins(bob, 'second', failed), 'logins of a user that was refused').equals([
+      failed,
+    ]);
+    await client.expectAlive();
+  },
+});

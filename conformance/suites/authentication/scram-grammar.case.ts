@@ -1,0 +1,57 @@
+import { defineCase } from '../../case.ts';
+import { saslName } from '../../driver/sasl/mechanism.ts';
+import { offeredScram } from './credentials.ts';
+import { type Attempt, accepted, attempt, refused, saslApis } from './logins.ts';
+import { type ScramTexts, scramWith, usualTexts } from './scram-texts.ts';
+
+type Rows = Readonly<Record<string, Partial<ScramTexts>>>;
+
+const valid = (user: string): Rows => ({
+  'the usual messages': {},
+  'an unknown extension': { bare: `n=${user},r=ktck,One=a b` },
+  'tokenauth=false': { bare: `n=${user},r=ktck,tokenauth=false` },
+});
+
+const invalid = (user: string): Rows => ({
+  'channel binding': { header: 'p=tls-unique,,' },
+  'an empty authorization id': { header: 'n,a=,' },
+  'another letter for the authorization id': { header: `n,b=${user},` },
+  'an invalid escape in the authorization id': { header: 'n,a==41,' },
+  'another letter for the user': { bare: `u=${user},r=ktck` },
+  'another letter for the nonce': { bare: `n=${user},s=ktck` },
+  'a blank in the nonce': { bare: `n=${user},r=kt ck` },
+  'an extension without a value': { bare: `n=${user},r=ktck,one=a,two` },
+  'another letter for the binding': { final: (nonce) => `d=biws,r=${nonce}` },
+  'a binding that is no base64': { final: (nonce) => `c=bi*s,r=${nonce}` },
+  'a binding without its padding': { final: (nonce) => `c=biw,r=${nonce}` },
+  'another letter for the final nonce': { final: (nonce) => `c=biws,s=${nonce}` },
+  'only the nonce of the client': { final: () => 'c=biws,r=ktck' },
+  'text after the final nonce': { final: (nonce) => `c=biws,r=${nonce}x` },
+  'a final extension without a value': { final: (nonce) => `c=biws,r=${nonce},one=a,two` },
+  'another letter for the proof': { proofField: ',q=' },
+});
+
+export default defineCase({
+  id: 'authentication/scram-grammar',
+  why: 'With a right proof only the parser can refuse a message.',
+  checks: ['AUN-045'],
+  needs: ['sasl'],
+  apis: saslApis,
+  since: '3.9',
+
+  async run(context) {
+    const { client, security, expect } = context;
+    const name = await offeredScram(context);
+    const ann = await security.user(name);
+    const user = saslName(ann.name);
+    const expectAll = async (rows: Rows, wanted: Attempt): Promise<void> => {
+      for (const [what, changes] of Object.entries(rows)) {
+        const login = scramWith(name, ann.password!, { ...usualTexts(`n=${user},r=ktck`), ...changes });
+        expect('AUN-045', await attempt(context, login), `login with ${what}`).equals(wanted);
+      }
+    };
+    await expectAll(valid(user), accepted);
+    await expectAll(invalid(user), refused);
+    await client.expectAlive();
+  },
+});

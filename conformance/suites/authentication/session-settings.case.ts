@@ -1,0 +1,55 @@
+import { defineCase } from '../../case.ts';
+import { logIn } from '../../driver/sasl/log-in.ts';
+import type { Mechanism } from '../../driver/sasl/mechanism.ts';
+import { oauthBearer, unsecuredToken } from '../../driver/sasl/oauth-bearer.ts';
+import { plain } from '../../driver/sasl/plain.ts';
+import { offeredScram } from './credentials.ts';
+import { limits, loginSettings, needListener, passwords, settingsApis } from './login-settings.ts';
+import { onAllBrokers } from './logins.ts';
+import { askForToken, tokenApis, tokenLogin } from './tokens.ts';
+
+const bearerMs = 86_400_000;
+/** For the time that the case takes, and the difference between clocks. */
+const marginMs = 120_000;
+
+export default defineCase({
+  id: 'authentication/session-settings',
+  why: 'A session that is too short makes clients log in all the time, and one that is too long outlives its credential.',
+  checks: ['AUN-060'],
+  needs: ['sasl', 'config'],
+  apis: { ...settingsApis, ...tokenApis },
+  config: loginSettings,
+  since: '3.9',
+
+  async run(context) {
+    const { client, security, expect } = context;
+    await needListener(context);
+    const lifetimeOf = async (mechanism: Mechanism): Promise<number | string> => {
+      const outcome = await logIn(await security.connect(), mechanism);
+      return outcome.kind === 'accepted' ? outcome.sessionLifetimeMs : outcome.kind;
+    };
+    const expectAbout = async (mechanism: Mechanism, wantedMs: number, what: string): Promise<void> => {
+      expect('AUN-060', await lifetimeOf(mechanism), `lifetime with ${what}`).holds(
+        (ms: number) => Math.abs(ms - wantedMs) < marginMs,
+        `about ${wantedMs}`,
+      );
+    };
+    const name = await offeredScram(context);
+    const scram = await security.mechanism(await security.user(name), name);
+    const ann = plain('ann', passwords.ann);
+    expect('AUN-060', await lifetimeOf(scram), 'lifetime with SCRAM').equals(limits.sessionMs);
+    expect('AUN-060', await lifetimeOf(ann), 'lifetime with PLAIN')
+      .equals(limits.plainSessionMs)
+      .orStop();
+
+    const exp = Math.floor(((await client.now()).wallMs + bearerMs) / 1000);
+    const bearer = oauthBearer(unsecuredToken({ name: 'ann', roles: ['read', 'write'], exp }));
+    await expectAbout(bearer, bearerMs, 'a bearer token');
+
+    const connection = await security.connect();
+    await logIn(connection, ann);
+    const delegated = tokenLogin(name, await askForToken(connection));
+    await onAllBrokers(context, delegated, 'accepted');
+    await expectAbout(delegated, Number(limits.tokenExpiryMs), 'a delegation token');
+  },
+});

@@ -1,0 +1,30 @@
+import { defineCase } from '../../case.ts';
+import { askForToken, expire, renew, tokenApis, whenKnown } from './tokens.ts';
+
+export default defineCase({
+  id: 'authentication/token-defaults',
+  why: 'Taken as a time, −1 gives a token that has already expired.',
+  checks: ['AUN-054'],
+  needs: ['sasl', 'accounts'],
+  apis: tokenApis,
+  since: '3.6',
+
+  async run(context) {
+    const { client, security, expect } = context;
+    const owning = security.as(await security.user());
+    const token = await askForToken(owning, { maxLifetimeMs: -1n });
+    expect('AUN-054', token.errorCode, 'error code of the creation').equals(0).orStop();
+    const issuedMs = token.issueTimestampMs as bigint;
+    expect('AUN-054', token.expiryTimestampMs, 'expiry of the new token').atLeast(issuedMs + 1n);
+
+    for (const which of ['first', 'second']) {
+      const renewal = await whenKnown(context, () => renew(owning, token, -1n));
+      expect('AUN-054', renewal.errorCode, `error code of the ${which} renewal`).equals(0);
+      expect('AUN-054', renewal.expiryTimestampMs, `expiry after the ${which} renewal`).atLeast(
+        issuedMs + 1n,
+      );
+      await client.sleep(100);
+    }
+    await expire(owning, token, -1n);
+  },
+});

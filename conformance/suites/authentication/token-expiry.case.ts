@@ -1,0 +1,60 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { eventually } from '../support/replicas.ts';
+import { entriesFor, expire, lifetimeMs, principalOf, tokenApis, tokenOf, whenKnown } from './tokens.ts';
+
+export default defineCase({
+  id: 'authentication/token-expiry',
+  why: 'The expiry in an answer counts only if the cluster has stored it, for this token alone.',
+  checks: ['AUN-053'],
+  needs: ['sasl', 'accounts'],
+  apis: tokenApis,
+  since: '3.6',
+
+  async run(context) {
+    const { client, security, expect } = context;
+    const [ann, renewer] = [await security.user(), await security.user()];
+    const [owning, renewing] = [security.as(ann), security.as(renewer)];
+    const other = await tokenOf(context, ann);
+    const token = await tokenOf(context, ann, { renewers: [principalOf(renewer)] });
+    const [issuedMs, maxMs] = [token.issueTimestampMs as bigint, token.maxTimestampMs as bigint];
+    const expectStored = async ({ errorCode, expiryTimestampMs }: Tree, what: string): Promise<void> => {
+      expect('AUN-053', errorCode, `error code for ${what}`).equals(0).orStop();
+      const wanted = [expiryTimestampMs, other.expiryTimestampMs];
+      const described = await eventually(
+        client,
+        async () => (await entriesFor(owning, [token, other])).map((entry) => entry?.expiryTimestamp),
+        (times) => times.join() === wanted.join(),
+      );
+      expect('AUN-053', described, `expiries of both tokens after ${what}`).equals(wanted).orStop();
+    };
+
+    const shortened = await whenKnown(context, () => expire(renewing, token, lifetimeMs / 2n));
+    await expectStored(shortened, 'half the lifetime');
+    // The clock of another broker may be a little behind.
+    expect('AUN-053', shortened.expiryTimestampMs, 'expiryTimestampMs').holds(
+      (ms: bigint) => ms > issuedMs + lifetimeMs / 4n && ms < maxMs,
+      'about half way to the maximum time',
+    );
+
+    const extended = await whenKnown(context, () => expire(owning, token, 2n * lifetimeMs));
+    await expectStored(extended, 'twice the lifetime');
+    expect('AUN-053', extended.expiryTimestampMs, 'expiryTimestampMs').equals(maxMs);
+
+    const ended = await expire(owning, token, 0n);
+    expect('AUN-053', ended.errorCode, 'error code for the period 0').equals(0).orStop();
+    expect('AUN-053', ended.expiryTimestampMs, 'expiryTimestampMs').atMost(issuedMs + lifetimeMs / 2n);
+    // A node that does not know the new expiry yet would replace it.
+    await eventually(
+      client,
+      () => entriesFor(owning, [token]),
+      ([entry]) => entry?.expiryTimestamp !== maxMs,
+    );
+    await client.sleep(1_000);
+    expect(
+      'AUN-053',
+      (await expire(owning, token, lifetimeMs)).errorCode,
+      'error code after the expiry',
+    ).isOneOfErrors(['DELEGATION_TOKEN_EXPIRED', 'DELEGATION_TOKEN_NOT_FOUND']);
+  },
+});

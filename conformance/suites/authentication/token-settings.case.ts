@@ -1,0 +1,82 @@
+import { defineCase } from '../../case.ts';
+import { logIn } from '../../driver/sasl/log-in.ts';
+import { plain } from '../../driver/sasl/plain.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { eventually } from '../support/replicas.ts';
+import { limits, loginSettings, needListener, passwords, settingsApis } from './login-settings.ts';
+import { askForToken, entriesFor, expire, renew, tokenApis, whenKnown } from './tokens.ts';
+
+const { tokenLifetimeMs, tokenExpiryMs } = limits;
+/** For the time that the case takes, and the difference between clocks. */
+const marginMs = 120_000n;
+
+export default defineCase({
+  id: 'authentication/token-settings',
+  why: 'A client gets no longer time than the operator allows, whatever it asks for.',
+  checks: ['AUN-061'],
+  needs: ['sasl', 'config'],
+  apis: { ...settingsApis, ...tokenApis },
+  config: loginSettings,
+  since: '3.9',
+
+  async run(context) {
+    const { client, security, expect, untestable } = context;
+    await needListener(context);
+    const connection = await security.connect();
+    if ((await logIn(connection, plain('ann', passwords.ann))).kind !== 'accepted')
+      untestable('the subject refuses the login (AUN-058)');
+
+    const tokens: Tree[] = [];
+    for (const askedMs of [-1n, 0n, tokenLifetimeMs + 1n, tokenLifetimeMs - 1n]) {
+      const token = await connection.request('CreateDelegationToken', 1, {
+        renewers: [],
+        maxLifetimeMs: askedMs,
+      });
+      expect('AUN-061', token.errorCode, `error code of the creation for ${askedMs}`).equals(0).orStop();
+      const since = (ms: unknown): bigint => (ms as bigint) - (token.issueTimestampMs as bigint);
+      expect(
+        'AUN-061',
+        [since(token.maxTimestampMs), since(token.expiryTimestampMs)],
+        `lifetime and time to the expiry for ${askedMs}`,
+      )
+        .equals([askedMs === tokenLifetimeMs - 1n ? askedMs : tokenLifetimeMs, tokenExpiryMs])
+        .orStop();
+      const renewal = await whenKnown(context, () => renew(connection, token, askedMs));
+      expect(
+        'AUN-061',
+        since(renewal.expiryTimestampMs),
+        `time to the expiry after a renewal for ${askedMs}`,
+      ).holds(
+        (ms: bigint) => ms > tokenExpiryMs - marginMs && ms < tokenExpiryMs + marginMs,
+        `about ${tokenExpiryMs}`,
+      );
+      tokens.push(token);
+    }
+
+    const listed = (wanted: boolean[]): Promise<boolean[]> =>
+      eventually(
+        client,
+        async () => (await entriesFor(connection, tokens)).map((entry) => entry !== undefined),
+        (found) => found.join() === wanted.join(),
+      );
+    const [ended] = tokens as [Tree];
+    const others = [false, true, true, true];
+    await listed([true, true, true, true]);
+    await expire(connection, ended, 1n);
+    expect('AUN-061', await listed(others), 'tokens listed after the first has expired')
+      .equals(others)
+      .orStop();
+    const renewal = await eventually(
+      client,
+      () => renew(connection, ended, -1n),
+      ({ errorCode }) => errorCode === 62,
+    );
+    expect('AUN-061', renewal.errorCode, 'error code of its renewal').isError('DELEGATION_TOKEN_NOT_FOUND');
+
+    tokens.push(await askForToken(connection));
+    expect('AUN-061', await listed([...others, true]), 'tokens listed after another creation').equals([
+      ...others,
+      true,
+    ]);
+  },
+});

@@ -1,0 +1,36 @@
+import { defineCase } from '../../case.ts';
+import { alterQuotas, type Entity, entityText, ofClient, quotaApis, set } from './quotas.ts';
+
+export default defineCase({
+  id: 'quotas/value-limits',
+  why: 'A value that does not fit would become another one.',
+  checks: ['QTA-036'],
+  since: '3.9',
+  apis: quotaApis,
+
+  async run({ client, expect, topicName }) {
+    const own = ofClient(topicName());
+    // Reserved for documentation (RFC 5737, RFC 3849): no client has them.
+    const [four, six] = [{ ip: '192.0.2.255' }, { ip: '2001:db8::1' }];
+    const rows: readonly (readonly [Entity, string, number, number])[] = [
+      [own, 'producer_byte_rate', 2 ** 62, 0],
+      [own, 'producer_byte_rate', 2 ** 64, 42],
+      [own, 'consumer_byte_rate', 2 ** 62, 0],
+      [own, 'consumer_byte_rate', 2 ** 64, 42],
+      [own, 'request_percentage', 0.5, 0],
+      [own, 'controller_mutation_rate', 0.5, 0],
+      [four, 'connection_creation_rate', 2 ** 31 - 1, 0],
+      [six, 'connection_creation_rate', 2 ** 31 - 1, 0],
+      [{ ip: null }, 'connection_creation_rate', 2 ** 31 - 1, 0],
+      [four, 'connection_creation_rate', 2 ** 31, 42],
+      [four, 'connection_creation_rate', 1000.5, 42],
+    ];
+    for (const [entity, key, value, errorCode] of rows) {
+      const codes = await alterQuotas(client, [set(entity, { [key]: value })], { validateOnly: true });
+      expect('QTA-036', codes, `error codes for ${key}=${value} of ${entityText(entity)}`).equals([
+        [errorCode],
+      ]);
+    }
+    await client.expectAlive();
+  },
+});
