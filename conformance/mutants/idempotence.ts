@@ -140,4 +140,37 @@ export const idempotenceMutants: readonly Mutant[] = [
     to: 'baseSequence(records, 0) < 0 &&',
     killedBy: 'idempotence/transactional-beginning',
   },
+  {
+    id: 'IDM-007-b',
+    requirement: 'IDM-007',
+    file: 'reference/storage/idempotence/producer-snapshot.ts',
+    from: 'lastOffset >= 0',
+    to: 'lastOffset > 0',
+    killedBy: 'idempotence/restart',
+  },
+  {
+    id: 'IDM-007-c',
+    requirement: 'IDM-007',
+    file: 'reference/storage/idempotence/producer-entry.ts',
+    from: '(by - sequence) + 1;',
+    to: '(by - sequence);',
+    killedBy: 'idempotence/restart',
+  },
+  {
+    id: 'IDM-004-b',
+    requirement: 'IDM-004',
+    file: 'reference/storage/idempotence/producer-entry.ts',
+    from: `    entry.batches.length = 0;
+`,
+    to: '',
+    killedBy: 'idempotence/epochs',
+  },
+  {
+    id: 'IDM-021-a',
+    requirement: 'IDM-021',
+    file: 'reference/storage/idempotence/producer-entry.ts',
+    from: 'entry.lastTimestampMs = batch.timestampMs;',
+    to: 'entry.lastTimestampMs = entry.batches[0]!.timestampMs;',
+    killedBy: 'idempotence/expiry',
+  },
 ];

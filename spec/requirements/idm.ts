@@ -244,4 +244,15 @@ export const idm = area('IDM', {
     observed: ['3.9.2, 4.3.1: none after DeleteRecords of all records and a clean restart'],
     ambiguity: 'AMB-IDM-1',
   }),
+  'IDM-021': must({
+    title: 'The state of a producer is kept for its whole expiration time',
+    text: `While its batches are in the log, the state of a producer MUST NOT be removed before producer.id.expiration.ms have
+      passed since the timestamp of its latest batch, however old its first one is.`,
+    why: 'A retry of a producer that the partition has forgotten is stored twice.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '3.4' },
+    seenBy: ['wire', 'time'],
+    source: [`${storage}/ProducerStateManager.java#isProducerExpired`, 'KIP-854'],
+  }),
 });

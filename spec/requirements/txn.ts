@@ -490,4 +490,102 @@ export const txn = area('TXN', {
       'KIP-447',
     ],
   }),
+  'TXN-041': must({
+    title: 'A marker that is refused for a while is written later',
+    text: `If a partition of a transaction has fewer in-sync replicas than min.insync.replicas when the producer commits, it MUST
+      get its marker once the replicas are back, and a repeated EndTxn MUST then succeed.`,
+    why: 'Without the marker READ_COMMITTED consumers wait for ever, and the next transaction decides about the records.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: always,
+    seenBy: ['wire', 'lifecycle'],
+    source: [`${KAFKA}/coordinator/transaction/TransactionMarkerRequestCompletionHandler.scala`],
+  }),
+  'TXN-042': must({
+    title: 'A transaction goes on when its coordinator is back',
+    text: `While the coordinator of a transaction is down, a Produce or TxnOffsetCommit for a partition or group that was added to
+      it MUST NOT be answered with an error that is not retriable. When the coordinator is back, the producer MUST be able to
+      repeat these requests and to commit.`,
+    why: 'Other brokers ask the coordinator about the first batch. After any other error the producer aborts, or the application ends.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: always,
+    seenBy: ['wire', 'lifecycle'],
+    source: [`${KAFKA}/server/ReplicaManager.scala#handleProduceAppend`, 'KIP-890'],
+  }),
+  'TXN-043': must({
+    title: 'A coordinator with too few replicas refuses changes, and goes on later',
+    text: `While the partition of \`__transaction_state\` has fewer in-sync replicas than transaction.state.log.min.isr, requests
+      that would change a transactional id MUST get COORDINATOR_NOT_AVAILABLE (15), and AddPartitionsToTxn, AddOffsetsToTxn
+      and EndTxn MUST NOT change it. When the replicas are back, the requests MUST succeed, and a transaction that has got its
+      last marker meanwhile MUST be completed.`,
+    why: 'A change that only the coordinator has is lost with it. A transaction that is never completed blocks its producer.',
+    profile: 'apache',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '3.0' },
+    seenBy: ['wire', 'lifecycle'],
+    source: [
+      `${STATE}#appendTransactionToLog`,
+      `${KAFKA}/coordinator/transaction/TransactionMarkerChannelManager.scala#tryAppendToLog`,
+    ],
+  }),
+  'TXN-044': must({
+    title: 'No partition begins a transaction while the last one is being completed',
+    text: `While the markers of a transaction are being written, a batch of its producer for another partition MUST NOT be
+      appended. Produce MUST return NOT_ENOUGH_REPLICAS (19), and from version 12 on CONCURRENT_TRANSACTIONS (51).`,
+    why: 'No marker would follow the batch. Producers repeat it after both errors, but older ones know only the first.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['zk', 'kraft'], since: '3.7' },
+    seenBy: ['wire'],
+    source: [`${KAFKA}/server/ReplicaManager.scala#handleProduceAppend`, 'KIP-890'],
+  }),
+  'TXN-045': must({
+    title: 'A producer can go on after its transactional id was forgotten',
+    text: `From version 3 on, InitProducerId that names a producer id and an epoch MUST succeed for a transactional id that the
+      coordinator does not know. The producer MUST be able to begin a transaction with the id and epoch of the response.`,
+    why: 'A producer that was idle for long recovers from INVALID_PRODUCER_ID_MAPPING in this way.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: always,
+    seenBy: ['wire'],
+    source: [`${COORDINATOR}#prepareInitProducerIdTransit`, 'KIP-360'],
+  }),
+  'TXN-046': must({
+    title: 'A transactional id is kept for its whole expiration time',
+    text: `A transactional id MUST NOT be deleted before transactional.id.expiration.ms have passed since its last InitProducerId
+      and since the end of its last transaction.`,
+    why: 'A producer whose id is deleted between two transactions gets INVALID_PRODUCER_ID_MAPPING.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: always,
+    seenBy: ['wire', 'time'],
+    source: [`${STATE}#shouldExpire`],
+  }),
+  'TXN-047': must({
+    title: 'DescribeTransactions shows when the last transaction began',
+    text: `The start time in DescribeTransactions MUST be −1 after the first InitProducerId. It MUST be set when a transaction gets its first
+      partition, or when EndTxn from version 5 on aborts without one, and MUST stay when further partitions are added and when
+      the transaction ends.`,
+    why: 'Operators see from it how long a transaction has held back the consumers.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.0' },
+    seenBy: ['wire'],
+    source: [`${METADATA}#prepareAddPartitions`, 'KIP-664'],
+    observed: ['3.9.2: a later InitProducerId keeps the start time', '4.3.1: it sets −1'],
+  }),
+  'TXN-048': must({
+    title: 'Simultaneous requests for a transactional id take effect one after the other',
+    text: `Of requests for one transactional id that arrive together on several connections, each InitProducerId that succeeds MUST
+      return the same producer id and an epoch of its own, and each partition for which AddPartitionsToTxn succeeds MUST be in
+      the transaction. A commit and an abort up to version 4 MUST NOT both succeed, and the one that succeeds MUST decide the
+      transaction.`,
+    why: 'Two instances of an application can start together, and a request on a lost connection can arrive beside its successor.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: always,
+    seenBy: ['wire'],
+    source: [`${METADATA}#prepareTransitionTo`],
+  }),
 });

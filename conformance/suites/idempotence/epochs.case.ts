@@ -19,7 +19,11 @@ export default defineCase({
     await expectAppended(context, 'IDM-004', topic, producer.bytes(0, first), {
       what: 'epoch 0, sequence 0',
     });
-    for (const sequence of [1, 5]) {
+    // The next epoch uses this sequence too, and its batch is no retry.
+    await expectAppended(context, 'IDM-004', topic, producer.bytes(1, first), {
+      what: 'epoch 0, sequence 1',
+    });
+    for (const sequence of [1, 2, 5]) {
       const what = `a new epoch at sequence ${sequence}`;
       const early = await expectRefused(context, 'IDM-004', topic, producer.bytes(sequence, second), {
         what,
@@ -29,7 +33,7 @@ export default defineCase({
     await expectAppended(context, 'IDM-004', topic, producer.bytes(0, second), {
       what: 'a new epoch at sequence 0',
     });
-    for (const sequence of [1, 0]) {
+    for (const sequence of [2, 1, 0]) {
       const what = `the old epoch at sequence ${sequence}`;
       const ghost = await expectRefused(context, 'IDM-003', topic, producer.bytes(sequence, first), { what });
       expect('IDM-003', ghost.errorCode, `error code for ${what}`).isError('INVALID_PRODUCER_EPOCH');

@@ -1,16 +1,26 @@
 import { defineCase } from '../../case.ts';
-import { expectAppended, expectRefused } from '../support/refusal.ts';
+import { batch, records } from '../support/batches.ts';
+import { expectAppended, expectRefused, wallClock } from '../support/refusal.ts';
 import { Producer } from './producer.ts';
+
+const expirationMs = 6_000;
+/** Between the two batches of the producer. */
+const pauseMs = 2_000;
+/** The clocks of broker and case may differ. */
+const toleranceMs = 1_000;
 
 export default defineCase({
   id: 'idempotence/expiry',
   why: 'Every short-lived producer leaves an entry in the producer state, which must not grow for ever.',
-  checks: ['IDM-009', 'IDM-002'],
+  checks: ['IDM-009', 'IDM-002', 'IDM-021'],
   needs: ['config'],
   since: '3.4',
   apis: { InitProducerId: 0 },
   // Long enough that the producer does not expire during a pause of the machine.
-  config: { 'producer.id.expiration.ms': '6000', 'producer.id.expiration.check.interval.ms': '500' },
+  config: {
+    'producer.id.expiration.ms': String(expirationMs),
+    'producer.id.expiration.check.interval.ms': '500',
+  },
   minEvidence: { refused: 1, appended: 1 },
 
   async run(context) {
@@ -22,6 +32,14 @@ export default defineCase({
     await expectRefused(context, 'IDM-002', topic, producer.bytes(9), {
       what: 'a gap while the producer is known',
     });
+    await client.sleep(pauseMs);
+    const latestMs = await wallClock(client);
+    const latest = batch(records(1, latestMs), {
+      producerId: producer.producerId,
+      producerEpoch: producer.epoch(0),
+      baseSequence: 1,
+    });
+    await expectAppended(context, 'IDM-009', topic, latest, { what: 'sequence 1' });
 
     let errorCode = 45;
     for (let attempt = 0; attempt < 120 && errorCode !== 0; attempt++) {
@@ -29,5 +47,10 @@ export default defineCase({
       errorCode = (await producer.send(9)).errorCode;
     }
     expect('IDM-009', errorCode, 'error code of the same batch after the producer expired').equals(0);
+    expect(
+      'IDM-021',
+      (await wallClock(client)) - latestMs,
+      'milliseconds from the latest batch until then',
+    ).atLeast(BigInt(expirationMs - toleranceMs));
   },
 });

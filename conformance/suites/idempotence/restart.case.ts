@@ -3,6 +3,38 @@ import { untilServed } from '../support/offsets.ts';
 import { endOffset, expectAppended, expectRefused } from '../support/refusal.ts';
 import { Producer } from './producer.ts';
 
+interface Sent {
+  readonly sequence: number;
+  readonly count: number;
+  /** How far its epoch is above the first one. */
+  readonly raised?: number;
+}
+
+interface Written {
+  readonly name: string;
+  readonly producer: Producer;
+  readonly last: Sent;
+  readonly baseOffset: bigint;
+}
+
+const sequences = 2 ** 31;
+
+/** The batches of each producer before the restart. */
+const histories: Readonly<Record<string, readonly Sent[]>> = {
+  'a producer with only the first record of the log': [{ sequence: 0, count: 1 }],
+  'a producer with several batches': [0, 1, 2, 3].map((sequence) => ({ sequence, count: 1 })),
+  'a producer with one batch of several records': [{ sequence: 0, count: 3 }],
+  'a producer in its second epoch': [
+    { sequence: 0, count: 4 },
+    { sequence: 0, count: 2, raised: 1 },
+  ],
+  'a producer at the greatest sequence': [{ sequence: sequences - 2, count: 2 }],
+  'a producer whose batch passes the greatest sequence': [{ sequence: sequences - 2, count: 4 }],
+};
+
+const bytesOf = (producer: Producer, { sequence, count, raised = 0 }: Sent): Uint8Array =>
+  producer.bytes(sequence, { count, epoch: producer.epoch(raised) });
+
 export default defineCase({
   id: 'idempotence/restart',
   why: `The response is most likely to be lost when the broker restarts, and the producer then sends the batch
@@ -18,29 +50,42 @@ export default defineCase({
     const { client, cluster, expect, axis, evidence, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { configs: { 'flush.messages': '1' } });
-    const producer = await Producer.init(client, topic);
-    let last = 0n;
-    for (let i = 0; i < 4; i++) {
-      const sent = await expectAppended(context, 'IDM-007', topic, producer.bytes(i), {
-        what: `sequence ${i}`,
-      });
-      last = sent.baseOffset;
+    const written: Written[] = [];
+    for (const [name, batches] of Object.entries(histories)) {
+      const producer = await Producer.init(client, topic);
+      let baseOffset = -1n;
+      for (const [at, last] of batches.entries()) {
+        const bytes = bytesOf(producer, last);
+        if (at === 0 && last.sequence > 0) {
+          // Whether a producer may begin there is the subject of IDM-005.
+          const first = await client.produce(topic, 0, bytes);
+          baseOffset = first.errorCode === 0 ? first.baseOffset : -1n;
+        } else
+          ({ baseOffset } = await expectAppended(context, 'IDM-007', topic, bytes, {
+            what: `batch ${at} of ${name}`,
+          }));
+      }
+      if (baseOffset >= 0n) written.push({ name, producer, last: batches.at(-1)!, baseOffset });
     }
     await cluster.restart(await client.leaderOf(topic), axis.how === 'kill' ? 'kill' : 'clean');
     await untilServed(client, topic);
 
-    const end = await endOffset(client, topic);
-    const retry = await producer.send(3);
-    expect('IDM-007', retry.errorCode, 'error code of the last batch sent again').equals(0);
-    expect('IDM-007', retry.baseOffset, 'base offset of the last batch sent again').equals(last);
-    expect('IDM-007', await endOffset(client, topic), 'log end offset after the retry').equals(end);
-    if (retry.errorCode === 0) evidence('recognised');
-    const gap = await expectRefused(context, 'IDM-007', topic, producer.bytes(6), {
-      what: 'a gap after the restart',
-    });
-    expect('IDM-007', gap.errorCode, 'error code of the batch after a gap').isError(
-      'OUT_OF_ORDER_SEQUENCE_NUMBER',
-    );
-    await expectAppended(context, 'IDM-007', topic, producer.bytes(4), { what: 'the next sequence' });
+    for (const { name, producer, last, baseOffset } of written) {
+      const end = await endOffset(client, topic);
+      const retry = await client.produce(topic, 0, bytesOf(producer, last));
+      expect('IDM-007', retry.errorCode, `error code of the last batch of ${name} sent again`).equals(0);
+      expect('IDM-007', retry.baseOffset, 'its base offset').equals(baseOffset);
+      expect('IDM-007', await endOffset(client, topic), 'log end offset after the retry').equals(end);
+      if (retry.errorCode === 0) evidence('recognised');
+      const after = (gap: number): Uint8Array =>
+        bytesOf(producer, { ...last, sequence: (last.sequence + last.count + gap) % sequences, count: 1 });
+      const gap = await expectRefused(context, 'IDM-007', topic, after(2), {
+        what: `a gap of ${name} after the restart`,
+      });
+      expect('IDM-007', gap.errorCode, 'error code of the batch after a gap').isError(
+        'OUT_OF_ORDER_SEQUENCE_NUMBER',
+      );
+      await expectAppended(context, 'IDM-007', topic, after(0), { what: `the next sequence of ${name}` });
+    }
   },
 });

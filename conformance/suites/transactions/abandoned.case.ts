@@ -1,12 +1,12 @@
 import { defineCase } from '../../case.ts';
 import { endsOf } from '../markers/transactions.ts';
 import { committedValues } from '../support/committed.ts';
-import { newProducer, openProducer, transactionApis, untilDone } from './producers.ts';
+import { newProducer, openProducer, settled, transactionApis } from './producers.ts';
 
 export default defineCase({
   id: 'transactions/abandoned',
   why: 'An application that starts again must not wait until the transaction that it left open has timed out.',
-  checks: ['TXN-004'],
+  checks: ['TXN-004', 'TXN-002'],
   apis: transactionApis,
 
   async run(context) {
@@ -18,7 +18,10 @@ export default defineCase({
     await before.write(topic, 'left open ');
 
     const after = await newProducer(context);
-    const next = await untilDone(client, 'InitProducerId', async () => await after.tryInit());
+    const next = await settled(client, async () => await after.tryInit());
+    expect('TXN-004', next.errorCode, 'error code of InitProducerId in the end').equals(0).orStop();
+    expect('TXN-002', next.producerId, 'producer id').equals(before.producerId).orStop();
+    expect('TXN-002', next.producerEpoch, 'epoch').atLeast(before.producerEpoch + 1);
     const { highWatermark, lastStableOffset } = await endsOf(context, topic);
     expect('TXN-004', lastStableOffset, 'last stable offset when InitProducerId has succeeded').equals(
       highWatermark,

@@ -27,10 +27,12 @@ export default defineCase({
 
     const unknown = await newProducer(context, { name: 'unknown' });
     unknown.take({ producerId: producer.producerId, producerEpoch: 0 });
+    const nobody = producer.claiming({ producerId: -1n });
     producer.take({ producerId: producer.producerId + 1_000_000n, producerEpoch: producer.producerEpoch });
     for (const [what, one] of [
       ['an unknown transactional id', unknown],
       ['another producer id', producer],
+      ['producer id −1', nobody],
     ] as const) {
       const added = Object.values(await one.tryAdd([[topic, 0]], version));
       expect('TXN-008', added[0], `error code of AddPartitionsToTxn with ${what}`).isError(

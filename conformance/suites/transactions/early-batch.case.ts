@@ -15,13 +15,19 @@ export default defineCase({
     const producer = await openProducer(context);
     const early = await producer.tryWrite(topic, 'first', { sequence: 0 });
     if (early.errorCode === 0) untestable('a partition that was not added takes the batch (TXN-009)');
+    // The lowest sequence counts, not the last one that was refused.
+    await producer.tryWrite(topic, 'second', { sequence: 1 });
     await producer.add(topic);
-    const second = await producer.tryWrite(topic, 'second', { sequence: 1 });
-    expect('TXN-022', second.errorCode, 'error code of the second batch').isError(
-      'OUT_OF_ORDER_SEQUENCE_NUMBER',
-    );
-    const first = await producer.tryWrite(topic, 'first', { sequence: 0 });
-    expect('TXN-022', first.errorCode, 'error code of the first batch, sent again').equals(0);
+    for (const sequence of [1, 2]) {
+      const { errorCode } = await producer.tryWrite(topic, 'later', { sequence });
+      expect('TXN-022', errorCode, `error code for sequence ${sequence}`).isError(
+        'OUT_OF_ORDER_SEQUENCE_NUMBER',
+      );
+    }
+    for (const sequence of [0, 1]) {
+      const { errorCode } = await producer.tryWrite(topic, 'again', { sequence });
+      expect('TXN-022', errorCode, `error code for sequence ${sequence}, sent again in order`).equals(0);
+    }
     await producer.finish(false);
   },
 });

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { endOffset } from '../support/refusal.ts';
-import { classic, newProducer, Producer, transactionApis, untilDone } from './producers.ts';
+import { classic, type Initialized, newProducer, Producer, settled, transactionApis } from './producers.ts';
 
 export default defineCase({
   id: 'transactions/epochs',
@@ -17,8 +17,11 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     const current = await newProducer(context);
-    const init = async () =>
-      await untilDone(client, 'InitProducerId', async () => await current.tryInit(Math.min(version, 2)));
+    const init = async (): Promise<Initialized> => {
+      const answer = await settled(client, async () => await current.tryInit(Math.min(version, 2)));
+      expect('TXN-002', answer.errorCode, 'error code of InitProducerId').equals(0).orStop();
+      return answer;
+    };
     const first = await init();
     expect('TXN-002', first.producerId, 'producer id').atLeast(0n);
     expect('TXN-002', first.producerEpoch, 'first epoch').equals(0);

@@ -1,16 +1,20 @@
 import { defineCase } from '../../case.ts';
 import { eventually } from '../support/replicas.ts';
-import { openProducer, transactionApis } from './producers.ts';
+import { openProducer, transactionApis, untilDone } from './producers.ts';
+
+const expirationMs = 2_000;
+/** The clocks of broker and case do not run at exactly the same rate. */
+const toleranceMs = 100;
 
 export default defineCase({
   id: 'transactions/expiry',
   why: 'Applications that make up a new transactional id at each start would fill the memory of the coordinator.',
-  checks: ['TXN-019'],
+  checks: ['TXN-019', 'TXN-046'],
   needs: ['config'],
   since: '3.0',
   apis: { ...transactionApis, DescribeTransactions: 0 },
   config: {
-    'transactional.id.expiration.ms': '2000',
+    'transactional.id.expiration.ms': String(expirationMs),
     'transaction.remove.expired.transaction.cleanup.interval.ms': '500',
   },
 
@@ -20,17 +24,25 @@ export default defineCase({
     await client.createTopic(topic);
     const open = await openProducer(context, { name: 'open' });
     await open.add(topic);
+    const nowMs = async (): Promise<number> => (await client.now()).monotonicMs;
+    const initializedMs = await nowMs();
     const unused = await openProducer(context, { name: 'unused' });
     const errorOf = async (transactionalId: string): Promise<unknown> => {
       const answer = await client.request('DescribeTransactions', 0, { transactionalIds: [transactionalId] });
       return (answer.transactionStates as readonly { errorCode: number }[])[0]!.errorCode;
     };
-    const gone = await eventually(
-      client,
-      async () => await errorOf(unused.transactionalId),
-      (code) => code !== 0,
-    );
-    expect('TXN-019', gone, 'error code of an unused id').isError('TRANSACTIONAL_ID_NOT_FOUND');
+    const expectExpiry = async (transactionalId: string, usedMs: number, what: string): Promise<void> => {
+      const gone = await eventually(
+        client,
+        async () => await errorOf(transactionalId),
+        (code) => code !== 0,
+      );
+      expect('TXN-019', gone, `error code of ${what}`).isError('TRANSACTIONAL_ID_NOT_FOUND').orStop();
+      expect('TXN-046', (await nowMs()) - usedMs, `milliseconds until ${what} is deleted`).atLeast(
+        expirationMs - toleranceMs,
+      );
+    };
+    await expectExpiry(unused.transactionalId, initializedMs, 'an unused id');
     expect(
       'TXN-019',
       await errorOf(open.transactionalId),
@@ -40,6 +52,9 @@ export default defineCase({
     await unused.init();
     expect('TXN-019', unused.producerEpoch, 'epoch of the next producer').equals(0);
     expect('TXN-019', unused.producerId, 'its producer id').notEquals(before);
-    await open.finish(false);
+
+    const endedMs = await nowMs();
+    await untilDone(client, 'EndTxn', async () => await open.tryEnd(false));
+    await expectExpiry(open.transactionalId, endedMs, 'an id whose transaction has ended');
   },
 });

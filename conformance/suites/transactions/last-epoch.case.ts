@@ -4,13 +4,15 @@ import { batch } from '../support/batches.ts';
 import { committedValues } from '../support/committed.ts';
 import { partitionOfKey, partitionsOf } from '../support/internal-topics.ts';
 import { wallClock } from '../support/refusal.ts';
+import { markersIn } from './described.ts';
 import {
   type Identity,
+  type Initialized,
   newProducer,
   openProducer,
   type Producer,
+  settled,
   transactionApis,
-  untilDone,
 } from './producers.ts';
 
 const internal = '__transaction_state';
@@ -39,7 +41,7 @@ async function storeEpoch({ client, untestable }: CaseContext, id: string, epoch
 export default defineCase({
   id: 'transactions/last-epoch',
   why: 'With an epoch for each transaction, a busy producer uses up its epochs within an hour.',
-  checks: ['TXN-039'],
+  checks: ['TXN-039', 'TXN-008', 'TXN-028', 'TXN-004'],
   apis: { ...transactionApis, InitProducerId: 3 },
   needs: ['lifecycle'],
   destructive: true,
@@ -48,7 +50,12 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
-    const epochs = { restarting: lastEpoch - 1, recovering: lastEpoch, ending: lastEpoch };
+    const epochs = {
+      restarting: lastEpoch - 1,
+      recovering: lastEpoch,
+      abandoning: lastEpoch,
+      ending: lastEpoch,
+    };
     const identities = new Map<string, Identity>();
     const coordinators = new Set<number>();
     for (const [name, producerEpoch] of Object.entries(epochs)) {
@@ -71,8 +78,13 @@ export default defineCase({
         0,
       ]);
     };
+    const succeeded = async (api: string, ask: () => Promise<Initialized>): Promise<Identity> => {
+      const answer = await settled(client, ask);
+      expect('TXN-039', answer.errorCode, `error code of ${api}`).equals(0).orStop();
+      return answer;
+    };
     const init = async (producer: Producer, known?: Identity): Promise<Identity> =>
-      await untilDone(client, 'InitProducerId', async () => await producer.tryInit(undefined, known));
+      await succeeded('InitProducerId', async () => await producer.tryInit(undefined, known));
 
     const restarting = await reopen('restarting');
     const last = await init(restarting);
@@ -86,16 +98,54 @@ export default defineCase({
     const recovered = await init(recovering, recovering);
     expectNewId(recovering, recovered, 'InitProducerId with the last epoch');
     expect('TXN-039', await init(recovering, recovering), 'response to its repetition').equals(recovered);
+    // Only the former id together with the last epoch is a repetition.
+    const strangersOf = (producer: Producer): Record<string, Producer> => ({
+      'the former producer id and an earlier epoch': producer.claiming({ producerEpoch: lastEpoch - 1 }),
+      'another producer id and the last epoch': producer.claiming({
+        producerId: producer.producerId + 1_000_000n,
+      }),
+    });
+    for (const [what, stranger] of Object.entries(strangersOf(recovering))) {
+      const { errorCode } = await stranger.tryInit(undefined, stranger);
+      expect('TXN-028', errorCode, `error code of InitProducerId with ${what}`).isOneOfErrors([
+        'PRODUCER_FENCED',
+        'INVALID_PRODUCER_EPOCH',
+      ]);
+    }
+    expect(
+      'TXN-008',
+      await recovering.tryAddOne(topic),
+      'error code of AddPartitionsToTxn with the former producer id',
+    ).isError('INVALID_PRODUCER_ID_MAPPING');
+
+    const abandoning = await reopen('abandoning');
+    const other = topicName('abandoned');
+    await client.createTopic(other);
+    await abandoning.add(other);
+    await abandoning.write(other, 'left open');
+    const successor = await init(abandoning);
+    expect(
+      'TXN-039',
+      successor.producerId,
+      'producer id after InitProducerId during the last transaction',
+    ).notEquals(abandoning.producerId);
+    expect('TXN-004', await markersIn(client, other, 0, 1), 'markers of that transaction').equals(['ABORT']);
 
     if ((client.versions('EndTxn')?.max ?? 0) < 5) return;
     const ending = await reopen('ending');
     const end = async (): Promise<Identity> =>
-      await untilDone(client, 'EndTxn', async () => await ending.tryEnd(true, 5));
+      await succeeded('EndTxn', async () => await ending.tryEnd(true, 5));
     await ending.add(topic);
     await ending.write(topic, 'last');
     const next = await end();
     expectNewId(ending, next, 'EndTxn');
     expect('TXN-039', await end(), 'response to its repetition').equals(next);
+    for (const [what, stranger] of Object.entries(strangersOf(ending))) {
+      const { errorCode } = await stranger.tryEnd(true, 5);
+      expect('TXN-008', errorCode, `error code of EndTxn with ${what}`).isError(
+        'INVALID_PRODUCER_ID_MAPPING',
+      );
+    }
     ending.take(next);
     await ending.add(topic);
     await ending.write(topic, 'first');

@@ -52,6 +52,12 @@ export async function untilDone<Answer extends { readonly errorCode: number }>(
   }
 }
 
+/** The first answer whose error does not pass, for cases that check it. */
+export const settled = async <Answer extends { readonly errorCode: number }>(
+  client: Client,
+  ask: () => Promise<Answer>,
+): Promise<Answer> => await eventually(client, ask, ({ errorCode }) => !passing.has(errorCode));
+
 /** The coordinator of a transactional id, once there is one. */
 export async function findCoordinator(client: Client, transactionalId: string): Promise<number> {
   const version = client.version('FindCoordinator', 3);
@@ -151,6 +157,11 @@ export class Producer implements Identity {
     return codesOf(answer.resultsByTopicV3AndBelow as readonly Tree[]);
   }
 
+  /** The error code of AddPartitionsToTxn for one partition. */
+  async tryAddOne(topic: string, partition = 0): Promise<number> {
+    return Object.values(await this.tryAdd([[topic, partition]]))[0] ?? -1;
+  }
+
   /** Adds partitions of one topic, by default its first. */
   async add(topic: string, ...partitions: readonly number[]): Promise<void> {
     const asked = (partitions.length === 0 ? [0] : partitions).map((each) => [topic, each] as const);
@@ -213,8 +224,7 @@ export class Producer implements Identity {
 
   /** The error code of EndTxn once it is none that passes, for cases in which a transaction that never ends is the violation. */
   async endedWith(committed: boolean): Promise<number> {
-    const ask = async (): Promise<number> => (await this.tryEnd(committed)).errorCode;
-    return await eventually(this.#client, ask, (errorCode) => !passing.has(errorCode));
+    return (await settled(this.#client, async () => await this.tryEnd(committed))).errorCode;
   }
 
   /** Ends the transaction, and repeats that until it is completed. */

@@ -1,16 +1,16 @@
 import { defineCase } from '../../case.ts';
 import { eventually } from '../support/replicas.ts';
-import { openProducer, transactionApis } from './producers.ts';
+import { newProducer, openProducer, settled, transactionApis } from './producers.ts';
 
 export default defineCase({
   id: 'transactions/recovery',
   why: 'A producer that has lost a batch goes on with a new epoch, but not if another one has taken its place.',
-  checks: ['TXN-014'],
+  checks: ['TXN-014', 'TXN-045'],
   apis: { ...transactionApis, InitProducerId: 3 },
   axes: { version: { api: 'InitProducerId', from: 3, to: 5 } },
 
   async run(context) {
-    const { client, expect, axis } = context;
+    const { client, expect, axis, topicName } = context;
     const version = Number(axis.version);
     const producer = await openProducer(context);
     const { producerId, producerEpoch } = producer;
@@ -26,8 +26,27 @@ export default defineCase({
     const after = { ...next, producerEpoch: producerEpoch + 2 };
     expect('TXN-014', await ask(producerEpoch + 1), 'response with the next epoch').equals(after);
     const { errorCode } = await producer.tryInit(version, { producerId, producerEpoch });
-    expect('TXN-014', errorCode, 'error code with the first epoch').isError(
-      version < 4 ? 'INVALID_PRODUCER_EPOCH' : 'PRODUCER_FENCED',
-    );
+    const fenced = version < 4 ? 'INVALID_PRODUCER_EPOCH' : 'PRODUCER_FENCED';
+    expect('TXN-014', errorCode, 'error code with the first epoch').isError(fenced);
+
+    // The epoch before that of a new producer is not the one of a repeated request.
+    await producer.init();
+    for (const epoch of [after.producerEpoch, next.producerEpoch])
+      expect(
+        'TXN-014',
+        (await ask(epoch)).errorCode,
+        `error code with epoch ${epoch} after another producer has begun`,
+      ).isError(fenced);
+
+    const topic = topicName();
+    await client.createTopic(topic);
+    const forgotten = await newProducer(context, { name: 'forgotten' });
+    const former = { producerId: (await client.initProducerId()).producerId, producerEpoch: 7 };
+    const fresh = await settled(client, async () => await forgotten.tryInit(version, former));
+    expect('TXN-045', fresh.errorCode, 'error code for an unknown transactional id').equals(0).orStop();
+    forgotten.take(fresh);
+    const added = await settled(client, async () => ({ errorCode: await forgotten.tryAddOne(topic) }));
+    expect('TXN-045', added.errorCode, 'error code of AddPartitionsToTxn after it').equals(0).orStop();
+    await forgotten.finish(false);
   },
 });

@@ -3,7 +3,7 @@ import { batch, records } from '../support/batches.ts';
 import { fetchAsFollower } from '../support/follower-fetch.ts';
 import { expectNoEffect } from '../support/no-effect.ts';
 import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { wallClock } from '../support/refusal.ts';
+import { endOffset, wallClock } from '../support/refusal.ts';
 import { eventually } from '../support/replicas.ts';
 import { describeTransaction } from './described.ts';
 import { classic, openProducer, transactionApis, untilDone } from './producers.ts';
@@ -11,7 +11,7 @@ import { classic, openProducer, transactionApis, untilDone } from './producers.t
 export default defineCase({
   id: 'transactions/unreplicated-marker',
   why: 'Until all in-sync replicas have the marker, an election can remove it.',
-  checks: ['TXN-033', 'TXN-023', 'TXN-006'],
+  checks: ['TXN-033', 'TXN-023', 'TXN-006', 'TXN-044'],
   controllers: 1,
   apis: { ...transactionApis, Fetch: 15, AddOffsetsToTxn: 0, DescribeTransactions: 0 },
   config: { ...puppetConfig, 'replica.lag.time.max.ms': '600000' },
@@ -94,6 +94,16 @@ export default defineCase({
         send: async () => (await producer.tryEnd(false)).errorCode,
       },
     ]);
+
+    const other = topicName('other');
+    await createOn(context, other, [node]);
+    for (const version of new Set([written.version, client.version('Produce', classic.Produce + 1)])) {
+      const { errorCode } = await producer.tryWrite(other, 'early', { version });
+      expect('TXN-044', errorCode, `error code of Produce version ${version}`).isError(
+        version > classic.Produce ? error : 'NOT_ENOUGH_REPLICAS',
+      );
+      expect('TXN-044', await endOffset(client, other), 'log end offset after it').equals(0n);
+    }
 
     await confirm(2n);
     expect(

@@ -109,6 +109,6 @@ const allRefused = ({ partitions, adds }: Admission, code: number): Refusals =>
 /** Clients that let the broker add partitions know that the transaction before may still be completed. */
 function codeFor(code: number, adds: boolean): number {
   if (code === errorCodes.PRODUCER_FENCED) return errorCodes.INVALID_PRODUCER_EPOCH; // TXN-003
-  if (code === errorCodes.CONCURRENT_TRANSACTIONS && adds) return code;
-  return passing.has(code) ? errorCodes.NOT_ENOUGH_REPLICAS : code;
+  if (code === errorCodes.CONCURRENT_TRANSACTIONS && adds) return code; // TXN-044
+  return passing.has(code) ? errorCodes.NOT_ENOUGH_REPLICAS : code; // TXN-042
 }

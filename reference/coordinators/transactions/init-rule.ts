@@ -21,7 +21,7 @@ export interface InitCommand {
 export type InitVerdict = Transaction | number | 'needs an id' | 'abort first';
 
 export function initRule(before: Transaction | undefined, command: InitCommand, nowMs: number): InitVerdict {
-  if (before === undefined) return 'needs an id';
+  if (before === undefined) return 'needs an id'; // TXN-045
   const { recovers, producerId, producerEpoch } = command;
   const isOwn =
     producerId === before.producerId ||

@@ -166,7 +166,7 @@ export class TransactionCoordinator implements Actor {
     }
     const entry = shard.entryOrNew(command.transactionalId);
     if (entry.isChanging) {
-      reply(refusedWith(errorCodes.CONCURRENT_TRANSACTIONS));
+      reply(refusedWith(errorCodes.CONCURRENT_TRANSACTIONS)); // TXN-048
       return;
     }
     const next = initRule(entry.transaction, command, now.wallMs);
@@ -303,7 +303,7 @@ export class TransactionCoordinator implements Actor {
         if (task.isOver()) return;
         shard.change(entry, completed(transaction!, then.wallMs), then, (errorCode, later) => {
           const isRefused = errorCode !== errorCodes.NONE && !entry.isChanging;
-          if (isRefused) this.#timers.start(later, RETRY_MS, task.done);
+          if (isRefused) this.#timers.start(later, RETRY_MS, task.done); // TXN-043
         });
       },
     };

@@ -127,7 +127,7 @@ export class TransactionShard implements CoordinatorState {
         !isChanging &&
         transaction.state !== 'Ongoing' &&
         !isEnding(transaction) &&
-        transaction.updatedAtMs <= now.wallMs - expirationMs,
+        transaction.updatedAtMs <= now.wallMs - expirationMs, // TXN-046
     );
     const keys = unused.map(({ transactionalId }) => transactionKey(transactionalId));
     this.writer.delete(keys, this, now, () => undefined);

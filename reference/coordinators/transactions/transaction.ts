@@ -136,7 +136,7 @@ export const ending = (before: Transaction, committed: boolean, nowMs: number): 
   ...before,
   state: committed ? 'PrepareCommit' : 'PrepareAbort',
   previousProducerId: before.producerId,
-  startedAtMs: before.state === 'Ongoing' ? before.startedAtMs : nowMs,
+  startedAtMs: before.state === 'Ongoing' ? before.startedAtMs : nowMs, // TXN-047
   updatedAtMs: nowMs,
   isRaised: false,
 });

@@ -125,7 +125,7 @@ export function addBatch(entry: ProducerEntry, epoch: number, batch: BatchMetada
   }
   if (entry.batches.length === REMEMBERED_BATCHES) entry.batches.shift();
   entry.batches.push(batch);
-  entry.lastTimestampMs = batch.timestampMs;
+  entry.lastTimestampMs = batch.timestampMs; // IDM-021
 }
 
 /** A batch by its end, as snapshots keep it. */

@@ -1,0 +1,192 @@
+import { errorName, errorRow } from '../../../spec/protocol/errors.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
+import { produceBody } from '../../driver/data-requests.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { findGroup } from '../groups/members.ts';
+import { batch, records } from '../support/batches.ts';
+import { committedValues } from '../support/committed.ts';
+import { firstErrorIn } from '../support/no-effect.ts';
+import { wallClock } from '../support/refusal.ts';
+import { eventually, listedBrokers, untilInSync, untilPartition } from '../support/replicas.ts';
+import { groupOffsetApis, stableOffset } from './group-offsets.ts';
+import {
+  classic,
+  findCoordinator,
+  fixedCoordinator,
+  newProducer,
+  openProducer,
+  type Producer,
+  transactionApis,
+  untilDone,
+} from './producers.ts';
+
+/** Longer than any restart. */
+const timeoutMs = 600_000;
+/** A broker may also keep a request until the other one is back. */
+const patience = { timeoutMs: 10_000 };
+/** Time for the coordinator to offer the marker. */
+const offerMs = 500;
+
+async function commitWithoutFollower(
+  context: CaseContext,
+  producer: Producer,
+  coordinator: number,
+): Promise<void> {
+  const { client, cluster, expect, topicName } = context;
+  const [leader, follower] = cluster.nodes.filter((node) => node !== coordinator) as [number, number];
+  const topic = topicName('strict');
+  await client.createTopic(topic, {
+    replicas: [leader, coordinator, follower],
+    configs: { 'min.insync.replicas': '3' },
+  });
+  await untilInSync(client, topic, cluster.nodes);
+  await producer.add(topic);
+  await producer.write(topic, 'a');
+  await cluster.stop(follower, 'clean');
+  await untilPartition(client, topic, ({ isr }) => !isr.includes(follower));
+  const { transactionalId, producerId, producerEpoch } = producer;
+  const body = { transactionalId, producerId, producerEpoch, committed: true };
+  const connection = await client.connect(coordinator);
+  await connection.tryRequest('EndTxn', client.version('EndTxn', classic.EndTxn), body, patience);
+  await client.sleep(offerMs);
+  await cluster.start(follower);
+  await untilInSync(client, topic, cluster.nodes);
+
+  const again = await newProducer(context, { timeoutMs });
+  again.goOnAs(producer);
+  expect('TXN-041', await again.endedWith(true), 'error code of the repeated EndTxn')
+    .equals(0)
+    .orStop();
+  expect('TXN-041', await committedValues(client, topic, 1), 'committed records')
+    .equals(['a0'])
+    .orStop();
+}
+
+/** A group and its coordinator, if possible another broker than this one. */
+async function groupBeside(context: CaseContext, node: number): Promise<readonly [string, number]> {
+  for (let attempt = 0; ; attempt++) {
+    const { id } = await findGroup(context, `group-${attempt}`);
+    const coordinator = await context.client.coordinatorOf('group', id);
+    if (coordinator !== node || attempt === 10) return [id, coordinator];
+  }
+}
+
+async function writeWithoutCoordinator(context: CaseContext): Promise<void> {
+  const { client, cluster, expect, topicName } = context;
+  const producer = await openProducer(context, { name: 'writer', timeoutMs });
+  const { transactionalId, producerId, producerEpoch } = producer;
+  const coordinator = await findCoordinator(client, transactionalId);
+  const leader = cluster.nodes.find((node) => node !== coordinator)!;
+  const topic = topicName();
+  await client.createTopic(topic, { replicas: [leader] });
+  const [groupId, groupCoordinator] = await groupBeside(context, coordinator);
+  await producer.add(topic);
+  await untilDone(client, 'AddOffsetsToTxn', async () => ({
+    errorCode: await producer.tryAddOffsets(groupId),
+  }));
+
+  const bytes = batch(records(1, await wallClock(client), 'b'), {
+    producerId,
+    producerEpoch,
+    baseSequence: 0,
+    transactional: true,
+  });
+  const version = client.version('Produce', classic.Produce);
+  const produce = {
+    ...produceBody(version, { topic, id: '', partition: 0, records: bytes }),
+    transactionalId,
+  };
+  const topics = [
+    { name: topic, partitions: [{ partitionIndex: 0, committedOffset: 4n, committedMetadata: '' }] },
+  ];
+  const commit = { transactionalId, producerId, producerEpoch, groupId, topics };
+  const expectRetriable = async (
+    node: number,
+    api: 'Produce' | 'TxnOffsetCommit',
+    body: Tree,
+    when: string,
+  ): Promise<void> => {
+    const connection = await client.connect(node);
+    const reply = await connection.tryRequest(api, client.version(api, classic[api]), body, patience);
+    await connection.close();
+    const errorCode = reply.kind === 'answer' ? firstErrorIn(reply.body) : 0;
+    const fatal =
+      errorCode === 0 || errorRow(errorCode)?.retriable ? null : (errorName(errorCode) ?? errorCode);
+    expect('TXN-042', fatal, `error of ${api} that is not retriable, ${when}`).equals(null);
+  };
+  const askBoth = async (when: string): Promise<void> => {
+    await expectRetriable(leader, 'Produce', produce, when);
+    if (groupCoordinator !== coordinator)
+      await expectRetriable(groupCoordinator, 'TxnOffsetCommit', commit, when);
+  };
+  await cluster.stop(coordinator, 'kill');
+  await askBoth('right after the kill');
+  await eventually(
+    client,
+    async () => await listedBrokers(client),
+    (ids) => !ids.includes(coordinator),
+  );
+  await askBoth('when Metadata no longer lists the coordinator');
+  await cluster.start(coordinator);
+
+  const written = await eventually(
+    client,
+    async () => await client.produce(topic, 0, bytes, { version, transactionalId }),
+    ({ errorCode }) => errorRow(errorCode)?.retriable !== true,
+  );
+  expect('TXN-042', written.errorCode, 'error code of Produce when the coordinator is back')
+    .equals(0)
+    .orStop();
+  const committed = await eventually(
+    client,
+    async () =>
+      firstErrorIn(
+        await client.request(
+          'TxnOffsetCommit',
+          client.version('TxnOffsetCommit', classic.TxnOffsetCommit),
+          commit,
+        ),
+      ),
+    (errorCode) => errorRow(errorCode)?.retriable !== true,
+  );
+  expect('TXN-042', committed, 'error code of TxnOffsetCommit when the coordinator is back')
+    .equals(0)
+    .orStop();
+  const ended = await eventually(
+    client,
+    async () =>
+      firstErrorIn(
+        await client.request('EndTxn', client.version('EndTxn', classic.EndTxn), {
+          transactionalId,
+          producerId,
+          producerEpoch,
+          committed: true,
+        }),
+      ),
+    (errorCode) => errorRow(errorCode)?.retriable !== true,
+  );
+  expect('TXN-042', ended, 'error code of EndTxn').equals(0).orStop();
+  expect('TXN-042', await committedValues(client, topic, 1), 'committed records').equals(['b0']);
+  expect('TXN-042', await stableOffset(client, groupId, topic), 'committed offset').equals(4n);
+}
+
+export default defineCase({
+  id: 'transactions/absent-brokers',
+  why: 'In a rolling restart each broker is away once while transactions are open.',
+  checks: ['TXN-041', 'TXN-042'],
+  apis: { ...transactionApis, ...groupOffsetApis },
+  needs: ['lifecycle', 'crash'],
+  optionalConfig: fixedCoordinator,
+  nodes: 3,
+  destructive: true,
+
+  async run(context) {
+    const producer = await openProducer(context, { timeoutMs });
+    await commitWithoutFollower(
+      context,
+      producer,
+      await findCoordinator(context.client, producer.transactionalId),
+    );
+    await writeWithoutCoordinator(context);
+  },
+});

@@ -1,0 +1,85 @@
+import { defineCase } from '../../case.ts';
+import type { Client } from '../../driver/client.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { eventually } from '../support/replicas.ts';
+import { describeTransaction } from './described.ts';
+import { openProducer, Producer, transactionApis, untilDone } from './producers.ts';
+
+/** Lets the clock of the coordinator go on between two steps. */
+const pauseMs = 50;
+
+export default defineCase({
+  id: 'transactions/described-steps',
+  why: 'An operator decides from the description whether a transaction hangs.',
+  checks: ['TXN-017', 'TXN-047'],
+  since: '3.0',
+  apis: { ...transactionApis, DescribeTransactions: 0 },
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const topic = topicName();
+    await client.createTopic(topic, { partitions: 3 });
+    let timeoutMs = 120_000;
+    let producer = await openProducer(context, { timeoutMs });
+    const { transactionalId, connection } = producer;
+    /** Checks the description, with the partitions if a transaction is open, and returns its start time. */
+    const startAfter = async (step: string, state: string, ...partitions: number[]): Promise<bigint> => {
+      const row = await eventually(
+        client,
+        async () => await describeTransaction(client, transactionalId),
+        ({ transactionState }) => !String(transactionState).startsWith('Prepare'),
+      );
+      expect(
+        'TXN-017',
+        [row.transactionState, row.producerId, row.producerEpoch, row.transactionTimeoutMs],
+        `state, producer id, epoch and timeout after ${step}`,
+      ).equals([state, producer.producerId, producer.producerEpoch, timeoutMs]);
+      if (state === 'Ongoing')
+        expect('TXN-017', row.partitions, `partitions after ${step}`).equals(
+          partitions.map((partition) => `${topic}-${partition}`),
+        );
+      await client.sleep(pauseMs);
+      return row.transactionStartTimeMs as bigint;
+    };
+
+    let startMs = await startAfter('InitProducerId', 'Empty');
+    expect('TXN-047', startMs, 'start time before the first transaction').equals(-1n);
+    for (const [first, second, state] of [
+      [0, 1, 'CompleteCommit'],
+      [1, 2, 'CompleteAbort'],
+    ] as const) {
+      const beforeMs = startMs;
+      await producer.add(topic, first);
+      startMs = await startAfter('the first partition', 'Ongoing', first);
+      expect('TXN-047', startMs, 'start time of a new transaction').atLeast(beforeMs + 1n);
+      await producer.add(topic, second);
+      expect(
+        'TXN-047',
+        await startAfter('the second partition', 'Ongoing', first, second),
+        'start time after the second partition',
+      ).equals(startMs);
+      await producer.finish(state === 'CompleteCommit');
+      expect('TXN-047', await startAfter('EndTxn', state), 'start time after EndTxn').equals(startMs);
+    }
+
+    timeoutMs = 90_000;
+    producer = new Producer(client, connection, transactionalId, timeoutMs);
+    await producer.init();
+    await startAfter('InitProducerId with another timeout', 'Empty');
+
+    if ((client.versions('EndTxn')?.max ?? 0) < 5 || !(await hasRaisedEpochs(client))) return;
+    producer.take(await untilDone(client, 'EndTxn', async () => await producer.tryEnd(false, 5)));
+    const { transactionStartTimeMs } = await describeTransaction(client, transactionalId);
+    expect('TXN-047', transactionStartTimeMs, 'start time after an abort without partitions').atLeast(
+      startMs + 1n,
+    );
+  },
+});
+
+async function hasRaisedEpochs(client: Client): Promise<boolean> {
+  const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
+  const { finalizedFeatures } = await client.request('ApiVersions', 3, software);
+  return rowsOf(finalizedFeatures).some(
+    ({ name, maxVersionLevel }) => name === 'transaction.version' && Number(maxVersionLevel) >= 2,
+  );
+}

@@ -1,0 +1,110 @@
+import { defineCase } from '../../case.ts';
+import type { Connection } from '../../driver/client.ts';
+import { unexpected } from '../../driver/endings.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { onlyRow } from '../guarantees/brokers.ts';
+import { markersIn } from './described.ts';
+import {
+  classic,
+  findCoordinator,
+  newProducer,
+  openProducer,
+  settled,
+  transactionApis,
+} from './producers.ts';
+
+const partitions = [0, 1, 2, 3] as const;
+
+/** Sends each request on a connection of its own, before the first response is read. */
+async function together(
+  connections: readonly Connection[],
+  api: string,
+  version: number,
+  bodies: readonly Tree[],
+): Promise<Tree[]> {
+  for (const [i, body] of bodies.entries()) await connections[i]!.send(api, version, body);
+  const answers: Tree[] = [];
+  for (const connection of connections.slice(0, bodies.length)) {
+    const reply = await connection.receive();
+    if (reply.kind !== 'answer') return unexpected('no-answer', `${api} got no response: ${reply.kind}`);
+    answers.push(reply.body);
+  }
+  return answers;
+}
+
+export default defineCase({
+  id: 'transactions/simultaneous-requests',
+  why: 'A coordinator that reads the state, waits for a write and then answers can promise two things that exclude each other.',
+  checks: ['TXN-048'],
+  apis: transactionApis,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const topic = topicName();
+    await client.createTopic(topic, { partitions: partitions.length });
+    // The first transactional id of a cluster waits until the coordinator is ready.
+    await openProducer(context, { name: 'first' });
+    const producer = await newProducer(context);
+    const { transactionalId } = producer;
+    const coordinator = await findCoordinator(client, transactionalId);
+    const connections: Connection[] = [];
+    while (connections.length < partitions.length) connections.push(await client.connect(coordinator));
+
+    const identities: Tree[] = [];
+    const inits = connections.map(() => ({ transactionalId, transactionTimeoutMs: 60_000 }));
+    for (let round = 0; round < 2; round++) {
+      const answers = await together(
+        connections,
+        'InitProducerId',
+        client.version('InitProducerId', 5),
+        inits,
+      );
+      identities.push(...answers.filter(({ errorCode }) => errorCode === 0));
+    }
+    await producer.init();
+    const { producerId, producerEpoch } = producer;
+    identities.push({ producerId, producerEpoch });
+    const distinct = (field: string): number => new Set(identities.map((one) => one[field])).size;
+    expect('TXN-048', distinct('producerId'), 'number of producer ids').equals(1);
+    expect('TXN-048', distinct('producerEpoch'), 'number of epochs').equals(identities.length);
+
+    const adds = partitions.map((partition) => ({
+      v3AndBelowTransactionalId: transactionalId,
+      v3AndBelowProducerId: producerId,
+      v3AndBelowProducerEpoch: producerEpoch,
+      v3AndBelowTopics: [{ name: topic, partitions: [partition] }],
+    }));
+    const added = await together(
+      connections,
+      'AddPartitionsToTxn',
+      client.version('AddPartitionsToTxn', classic.AddPartitionsToTxn),
+      adds,
+    );
+    for (const partition of partitions) {
+      const row = onlyRow(added[partition]?.resultsByTopicV3AndBelow, 'resultsByPartition');
+      if (row?.partitionErrorCode !== 0) await producer.add(topic, partition);
+      const { errorCode } = await settled(
+        client,
+        async () => await producer.tryWrite(topic, 'a', { partition }),
+      );
+      expect('TXN-048', errorCode, `error code of Produce for partition ${partition}`).equals(0).orStop();
+    }
+
+    const ends = [true, false].map((committed) => ({
+      transactionalId,
+      producerId,
+      producerEpoch,
+      committed,
+    }));
+    const ended = await together(connections, 'EndTxn', client.version('EndTxn', classic.EndTxn), ends);
+    const [isCommitted, isAborted] = ended.map(({ errorCode }) => errorCode === 0);
+    expect('TXN-048', isCommitted && isAborted, 'both the commit and the abort have succeeded')
+      .equals(false)
+      .orStop();
+    if (!isCommitted && !isAborted) await producer.finish(true);
+    for (const partition of partitions)
+      expect('TXN-048', (await markersIn(client, topic, partition, 1))[0], `marker in partition ${partition}`)
+        .equals(isAborted ? 'ABORT' : 'COMMIT')
+        .orStop();
+  },
+});

@@ -1,0 +1,116 @@
+import { defineCase } from '../../case.ts';
+import { committedValues } from '../support/committed.ts';
+import { expectNoEffect } from '../support/no-effect.ts';
+import { eventually, partitionState, untilInSync } from '../support/replicas.ts';
+import { describeTransaction, markersIn } from './described.ts';
+import {
+  newProducer,
+  openProducer,
+  type Producer,
+  settled,
+  transactionApis,
+  untilDone,
+} from './producers.ts';
+
+const internal = '__transaction_state';
+/** A leader applies a change of the ISR a moment after its Metadata shows it. */
+const applyMs = 1_000;
+
+export default defineCase({
+  id: 'transactions/too-few-replicas',
+  why: 'A coordinator that could not store a change must neither act on it nor stay blocked by it.',
+  checks: ['TXN-043'],
+  since: '3.0',
+  apis: { ...transactionApis, AddOffsetsToTxn: 0, DescribeTransactions: 0 },
+  needs: ['config', 'lifecycle'],
+  config: {
+    'transaction.state.log.num.partitions': '1',
+    'transaction.state.log.replication.factor': '2',
+    'transaction.state.log.min.isr': '2',
+  },
+  nodes: 3,
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const begin = async (name: string): Promise<Producer> =>
+      await openProducer(context, { name, timeoutMs: 600_000 });
+    const [ending, open, replaced, idle] = [
+      await begin('ending'),
+      await begin('open'),
+      await begin('replaced'),
+      await begin('idle'),
+    ];
+    const unknown = await newProducer(context, { name: 'unknown' });
+    const { leader: coordinator, replicas } = await partitionState(client, internal);
+    const follower = replicas.find((node) => node !== coordinator)!;
+    const third = cluster.nodes.find((node) => !replicas.includes(node))!;
+    const [topic, strict] = [topicName(), topicName('strict')];
+    await client.createTopic(topic, { partitions: 2, replicas: [coordinator] });
+    await client.createTopic(strict, {
+      replicas: [coordinator, third],
+      configs: { 'min.insync.replicas': '2' },
+    });
+    await untilInSync(client, strict, [coordinator, third]);
+    for (const [producer, to] of [
+      [ending, strict],
+      [open, topic],
+    ] as const) {
+      await producer.add(to);
+      await producer.write(to, 'a');
+    }
+    await replaced.add(topic, 1);
+    const stop = async (node: number, of: string): Promise<void> => {
+      await cluster.stop(node, 'clean');
+      await eventually(
+        client,
+        async () => await partitionState(client, of, { connection: open.connection }),
+        ({ isr }) => !isr.includes(node),
+      );
+      await client.sleep(applyMs);
+    };
+    // This transaction is decided, and its marker has to wait for the third broker.
+    await stop(third, strict);
+    await untilDone(client, 'EndTxn', async () => await ending.tryEnd(true));
+    await stop(follower, internal);
+
+    const [id, error] = ['TXN-043', 'COORDINATOR_NOT_AVAILABLE'] as const;
+    await expectNoEffect(context, async () => await describeTransaction(client, open.transactionalId), [
+      { id, what: 'AddPartitionsToTxn', error, send: async () => await open.tryAddOne(topic, 1) },
+      { id, what: 'AddOffsetsToTxn', error, send: async () => await open.tryAddOffsets(topic) },
+      { id, what: 'EndTxn', error, send: async () => (await open.tryEnd(false)).errorCode },
+    ]);
+    const starting = Object.entries({
+      'a new id': unknown,
+      'an idle id': idle,
+      'an id with an open transaction': replaced,
+    });
+    for (const [what, producer] of starting) {
+      // A broker may still have to get producer ids.
+      const { errorCode } = await eventually(
+        client,
+        async () => await producer.tryInit(),
+        (answer) => answer.errorCode !== 14,
+      );
+      expect(id, errorCode, `error code of InitProducerId for ${what}`).isError(error);
+    }
+
+    await cluster.start(third);
+    await markersIn(client, strict, 0, 1);
+    await client.sleep(applyMs);
+    await cluster.start(follower);
+    await untilInSync(client, internal, replicas);
+    expect(id, await open.endedWith(true), 'error code of EndTxn when the follower is back')
+      .equals(0)
+      .orStop();
+    expect(id, await committedValues(client, topic, 1), 'committed records').equals(['a0']);
+    for (const [what, producer] of starting) {
+      const { errorCode } = await settled(client, async () => await producer.tryInit());
+      expect(id, errorCode, `error code of InitProducerId for ${what} when the follower is back`).equals(0);
+    }
+    const look = async (): Promise<unknown> =>
+      (await describeTransaction(client, ending.transactionalId)).transactionState;
+    const state = await eventually(client, look, (found) => found === 'CompleteCommit');
+    expect(id, state, 'state of the transaction that has got its marker meanwhile').equals('CompleteCommit');
+  },
+});
