@@ -225,8 +225,8 @@ export const tieredReadMutants: readonly Mutant[] = [
     id: 'TIR-047-a',
     requirement: 'TIR-047',
     file: 'reference/storage/tiered/tiered-log.ts',
-    from: 'const span = segment && spanOf(tiered, segment);',
-    to: 'const [first] = segments.finished(at);\n  const span = first && { segment: first, endOffset: first.endOffset };',
+    from: 'const span = spanOf(tiered, segment);',
+    to: 'const span = found ?? { segment, endOffset: segment.endOffset };',
     killedBy: 'tiered/unclean-election',
   },
 ];
