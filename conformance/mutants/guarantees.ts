@@ -167,7 +167,7 @@ export const guaranteeMutants: readonly Mutant[] = [
     requirement: 'GUA-020',
     file: partition,
     from: 'const refused = this.log.assignEpochStartOffset(image.leaderEpoch);',
-    to: 'this.log.producers.reload([], this.log.logEndOffset); const refused = this.log.assignEpochStartOffset(image.leaderEpoch);',
+    to: 'this.log.producers.reload([]); const refused = this.log.assignEpochStartOffset(image.leaderEpoch);',
     killedBy: 'guarantees/killed-leader',
   },
   {

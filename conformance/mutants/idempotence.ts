@@ -95,7 +95,9 @@ export const idempotenceMutants: readonly Mutant[] = [
     file: state,
     from: 'if (producerId(bytes, batch) < 0) return undefined; // IDM-011',
     to: `if (producerId(bytes, batch) < 0) {
-      return this.#mapEndOffset < 4 ? undefined : { error: 45, reason: 'a batch without sequence' };
+      const counted = this as { batches?: number };
+      counted.batches = (counted.batches ?? 0) + 1;
+      return counted.batches <= 2 ? undefined : { error: 45, reason: 'a batch without sequence' };
     }`,
     killedBy: 'idempotence/no-producer-id',
     fundamental: 'nearly every case appends without a producer id, and more than twice',

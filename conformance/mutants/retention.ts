@@ -134,7 +134,7 @@ export const retentionMutants: readonly Mutant[] = [
     requirement: 'DRC-006',
     file: logStart,
     from: 'state.durability.nothingBelow(to);',
-    to: 'state.durability.nothingBelow(to);\n  state.transactions.producers.reload([], to);',
+    to: 'state.durability.nothingBelow(to);\n  state.transactions.producers.reload([]);',
     killedBy: 'retention/producers-stay',
   },
   {

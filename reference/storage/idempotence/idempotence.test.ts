@@ -22,8 +22,8 @@ interface Step {
 }
 
 /** Sends batches one after another; what is accepted is appended. */
-function transcript(steps: readonly Step[], state = new ProducerStateManager()): string[] {
-  let end = state.mapEndOffset;
+function transcript(steps: readonly Step[], state = new ProducerStateManager(), from = 0): string[] {
+  let end = offset(from);
   return steps.map(({ sequence, count = 1, epoch = 0, transactional = false }) => {
     const records = Array.from({ length: count }, (_, index) => record(`v${index}`));
     const batch = batchOf(records, {
@@ -102,7 +102,7 @@ describe('sequences', () => {
     const batch = batchOf([record('v')]);
     expect(state.check(batch, 0)).toBeUndefined();
     state.update(batch, 0, offset(0));
-    expect([state.size, state.mapEndOffset]).toEqual([0, 1]);
+    expect(state.size).toBe(0);
   });
 
   test('IDM-013: a plain batch inside an open transaction is refused, after a marker it is welcome', () => {
@@ -119,7 +119,7 @@ describe('sequences', () => {
     });
     const ended = state.updateControl(marker, 0, offset(1), { coordinatorEpoch: 3, committed: true });
     expect(ended).toEqual({ producerId: 7, firstOffset: 0, lastOffset: 1, committed: true });
-    expect(transcript([{ sequence: 1 }], state)).toEqual(['appended at 2']);
+    expect(transcript([{ sequence: 1 }], state, 2)).toEqual(['appended at 2']);
     expect(state.entry(7)?.coordinatorEpoch).toBe(3);
   });
 

@@ -1,9 +1,8 @@
 /**
  * The producers of one partition: their epochs, sequences and last batches.
  *
- * Shape   `check` decides before an append, `update` notes what was appended (live or replayed from the log);
- *         `mapEndOffset` is the end of what was noted. Snapshots are taken and read by the log, which owns
- *         the files.
+ * Shape   `check` decides before an append, `update` notes what was appended (live or replayed from the log).
+ *         Snapshots are taken and read by the log, which owns the files.
  * Units   offsets count records; timestamps are wall milliseconds.
  * Errors  refusals are values (see `producer-entry.ts`).
  * Source
@@ -53,12 +52,6 @@ export interface CompletedTransaction {
 /** The producers of one partition: each partition keeps its own. */
 export class ProducerStateManager {
   readonly #producers = new Map<Int64, ProducerEntry>();
-  #mapEndOffset: Offset = offset(0);
-
-  /** Everything below this offset was noted. */
-  get mapEndOffset(): Offset {
-    return this.#mapEndOffset;
-  }
 
   get size(): number {
     return this.#producers.size;
@@ -102,7 +95,6 @@ export class ProducerStateManager {
    */
   update(bytes: Uint8Array, batch: number, base: Offset): boolean {
     const delta = lastOffsetDelta(bytes, batch);
-    this.#mapEndOffset = offset(base + delta + 1);
     if (producerId(bytes, batch) < 0) return false;
     const entry = this.#entryOf(exactProducerId(bytes, batch));
     addBatch(entry, producerEpoch(bytes, batch), {
@@ -128,7 +120,6 @@ export class ProducerStateManager {
     marker: TransactionMarker | undefined,
   ): CompletedTransaction | undefined {
     const lastOffset = offset(base + lastOffsetDelta(bytes, batch));
-    this.#mapEndOffset = offset(lastOffset + 1);
     if (marker === undefined || producerId(bytes, batch) < 0) return undefined;
     const entry = this.#entryOf(exactProducerId(bytes, batch));
     const epoch = producerEpoch(bytes, batch);
@@ -155,10 +146,9 @@ export class ProducerStateManager {
   }
 
   /** Starts over from a snapshot's entries, or from nothing. */
-  reload(entries: readonly ProducerEntry[], upTo: Offset): void {
+  reload(entries: readonly ProducerEntry[]): void {
     this.#producers.clear();
     for (const entry of entries) this.#producers.set(entry.producerId, entry);
-    this.#mapEndOffset = upTo;
   }
 
   #entryOf(id: Int64): ProducerEntry {

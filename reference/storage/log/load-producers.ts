@@ -75,9 +75,7 @@ export function loadProducers(logDir: SnapshotDirectory, log: LogOfProducers): L
 
 /** Producer state of a log without records. */
 function nobodyAt(end: Offset): LoadedProducers {
-  const producers = new ProducerStateManager();
-  producers.reload([], end);
-  return { transactions: new PartitionTransactions(producers), lastSnapshotOffset: end };
+  return { transactions: new PartitionTransactions(new ProducerStateManager()), lastSnapshotOffset: end };
 }
 
 /**
@@ -169,7 +167,7 @@ function loadNewestSnapshot(
     if (entries === undefined)
       logDir.disk.remove(path); // RCV-014
     else if (at <= atMost) {
-      producers.reload(entries, at);
+      producers.reload(entries);
       return at;
     }
   }
