@@ -229,4 +229,63 @@ export const tieredReadMutants: readonly Mutant[] = [
     to: 'const span = found ?? { segment, endOffset: segment.endOffset };',
     killedBy: 'tiered/unclean-election',
   },
+  {
+    id: 'TIR-026-c',
+    requirement: 'TIR-026',
+    file: 'reference/partitions/tiered/remote-reader.ts',
+    from: 'query.listsAborted',
+    to: 'true',
+    killedBy: 'tiered/concurrent-readers',
+  },
+  {
+    id: 'TIR-026-d',
+    requirement: 'TIR-026',
+    file: 'reference/storage/tiered/segment-copy.ts',
+    from: 'const hasTransactionIndex = segment.txnIndex.entries.length > 0;',
+    to: 'const hasTransactionIndex = !segment.wasLoaded && segment.txnIndex.entries.length > 0;',
+    killedBy: 'tiered/tiered-after-restart',
+  },
+  {
+    id: 'TIR-031-c',
+    requirement: 'TIR-031',
+    file: 'reference/storage/tiered/segment-list.ts',
+    from: 'this.#largestTimestampsMs[position] = largest;',
+    to: 'this.#largestTimestampsMs[position] = this.#segments[position]!.maxTimestampMs;',
+    killedBy: 'tiered/many-segments',
+  },
+  {
+    id: 'TIR-056-a',
+    requirement: 'TIR-056',
+    file: 'reference/storage/tiered/state-after-segment.ts',
+    from: ' || count !== String(lines.length))',
+    to: ')',
+    killedBy: 'tiered/missing-snapshot',
+  },
+  {
+    id: 'TIR-057-a',
+    requirement: 'TIR-057',
+    file: 'reference/storage/tiered/segment-walk.ts',
+    from: 'if (firstBytes > wantedBytes && isPossible) return yield* this.#readBatches(firstBytes);',
+    to: `if (firstBytes > wantedBytes && isPossible) return yield* this.#readBatches(firstBytes);
+    this.#at = { position: segment.sizeBytes, nextOffset: segment.endOffset };
+    this.#isHinted = false;
+    if (isPossible) return new Uint8Array(0);`,
+    killedBy: 'tiered/missing-object',
+  },
+  {
+    id: 'TIR-014-b',
+    requirement: 'TIR-014',
+    file: 'reference/storage/tiered/checked-batches.ts',
+    from: 'lastOffset >= firstServed && !hasItsEpoch',
+    to: '!hasItsEpoch',
+    killedBy: 'tiered/delete-records',
+  },
+  {
+    id: 'TIR-029-b',
+    requirement: 'TIR-029',
+    file: 'reference/storage/tiered/remote-extent.ts',
+    from: 'ofFirstEpoch ?? NOTHING_COPIED',
+    to: 'NOTHING_COPIED',
+    killedBy: 'tiered/checkpoints',
+  },
 ];

@@ -638,4 +638,41 @@ export const tir = area('TIR', {
     seenBy: ['wire', 'disk'],
     source: [`${follower}#buildProducerSnapshotFile`],
   }),
+  'TIR-055': must({
+    title: 'Remote segments that an unclean election has cut off are removed',
+    text: `If an unclean election has cut off all records of a remote segment, the leader MUST remove its objects once its leader
+      epochs are all below the first one of the log, also if its offsets are above the log start offset.`,
+    why: 'No retention reaches these segments, because their records are not in the log.',
+    profile: 'apache',
+    harm: 'other',
+    applies: both,
+    seenBy: ['wire', 'disk', 'lifecycle'],
+    source: [`${manager}#cleanupExpiredRemoteLogSegments`],
+    observed: [
+      '4.3.1: a segment that was cut off only in part stays, if the new leader copies one with the same first offset',
+    ],
+  }),
+  'TIR-056': should({
+    title: 'A new follower does not join without the remote leader epochs',
+    text: `While the leader epochs of the remote segment before its first offset are missing, or have another version, a wrong
+      count or a malformed row, a new follower SHOULD stay out of the ISR. It SHOULD join when they are back.`,
+    why: 'As leader it would not find the remote segments, which are looked up by leader epoch.',
+    profile: 'apache',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire', 'disk'],
+    source: [`${follower}#readLeaderEpochCheckpoint`],
+  }),
+  'TIR-057': must({
+    title: 'A damaged remote record or a shortened index does not make a consumer skip records',
+    text: `If the value of a record has changed in the remote tier, or a remote offset index or time index is shorter than it was
+      written, a Fetch or a lookup by time that needs it MUST NOT be answered with later records or with OFFSET_OUT_OF_RANGE
+      (1).`,
+    why: 'A consumer that is led past a damaged record never learns of the loss.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire', 'disk'],
+    source: [`${manager}#read`, `${internals}/RemoteIndexCache.java`],
+  }),
 });

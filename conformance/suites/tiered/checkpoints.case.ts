@@ -1,16 +1,16 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../retention/deleting.ts';
-import { leaderEpochOf } from '../support/offsets.ts';
+import { leaderEpochOf, special } from '../support/offsets.ts';
 import { checkpointRows, leaderEpochs, logStarts, textOf } from '../support/partition-directory.ts';
 import { afterTiering, mostlyRemote, TieredTopic } from './tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/checkpoints',
   why: 'A broker that opens the directory learns only from the checkpoints that the log begins before its first file.',
-  checks: ['TIR-051'],
+  checks: ['TIR-051', 'TIR-029'],
   since: '3.9',
   needs: ['remote', 'disk', 'lifecycle'],
-  apis: { DeleteRecords: 0 },
+  apis: { DeleteRecords: 0, ListOffsets: 9 },
   destructive: true,
 
   async run(context) {
@@ -20,6 +20,8 @@ export default defineCase({
     const local = await TieredTopic.create(context, { suffix: 'local' });
     await local.write(3);
     await deleteRecords(client, trimmed.name, 7n);
+    const emptied = await mostlyRemote(context, { suffix: 'emptied' });
+    await deleteRecords(client, emptied.name, 21n);
     await afterTiering(context);
     const epoch = String(await leaderEpochOf(client, whole.name));
     const node = await client.leaderOf(whole.name);
@@ -44,7 +46,11 @@ export default defineCase({
         }
       });
       // Apache Kafka takes a minute to stop while it still opens its metadata topic.
-      if (stop === 'first') await afterTiering(context);
+      if (stop === 'second') break;
+      await afterTiering(context);
+      // No checkpoint has this offset.
+      const copied = await emptied.untilOffset(special.latestTiered, 19n);
+      expect('TIR-029', copied, 'offset for −5 after a restart, when all copies are deleted').equals(19n);
     }
   },
 });

@@ -11,14 +11,14 @@ const keyOf = (index: number): string => (replaced.includes(index) || index === 
 export default defineCase({
   id: 'tiered/compacted-before',
   why: 'A consumer whose position is in a gap at the end of a remote segment must get further.',
-  checks: ['TIR-027'],
+  checks: ['TIR-027', 'TIR-031'],
   since: '3.9',
   needs: ['remote'],
-  apis: { IncrementalAlterConfigs: 0 },
+  apis: { IncrementalAlterConfigs: 0, ListOffsets: 1 },
   waitsFor: ['compaction'],
 
   async run(context) {
-    const { client, cluster, untestable } = context;
+    const { client, cluster, expect, untestable } = context;
     const topic = await TieredTopic.create(context, { tiering: 'off' });
     await topic.write(28, { keyOf });
     await topic.change({ 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01' });
@@ -46,6 +46,19 @@ export default defineCase({
         await topic.read(offset),
         left,
       ).orStop();
+      const found = await topic.offset(topic.timestampOf(Number(offset)));
+      expect('TIR-031', found, `offset for the time of the removed record ${offset}`).equals(left[0]?.offset);
+    }
+    const remaining = topic.written().filter((row) => !isReplaced(row));
+    for (const partitionMaxBytes of [1, topic.batchBytes, 2 * topic.batchBytes]) {
+      const rows = await topic.read(0n, { partitionMaxBytes });
+      expectRows(
+        context,
+        'TIR-027',
+        `the records with partition_max_bytes ${partitionMaxBytes}`,
+        rows,
+        remaining,
+      );
     }
   },
 });

@@ -31,5 +31,17 @@ export default defineCase({
       ).isError('OFFSET_OUT_OF_RANGE');
       await topic.expectRead('TIR-014', `the records from ${start} on`, start);
     }
+    // The segment is copied with a record that is deleted already.
+    await topic.write(10);
+    await topic.untilRemote(30n);
+    expect('TIR-014', await topic.offset(special.earliest), 'log start offset after the next copies').equals(
+      21n,
+    );
+    expect(
+      'TIR-014',
+      (await topic.fetch(20n)).errorCode,
+      'error code at the deleted offset of a later copy',
+    ).isError('OFFSET_OUT_OF_RANGE');
+    await topic.expectRead('TIR-014', 'the records of a segment that was copied after DeleteRecords', 21n);
   },
 });

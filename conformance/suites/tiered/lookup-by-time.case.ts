@@ -36,6 +36,7 @@ export default defineCase({
       }
     };
     await expectLookups([0n, ...timestamps.flatMap((timestamp) => [timestamp, timestamp + 1n])], 0);
+    await expectLookups([2n ** 53n, 2n ** 63n - 1n], 0);
     await deleteRecords(client, topic.name, 15n); // Inside a batch.
     // Apache Kafka finds no record while the first local segment is below the log start offset.
     await untilTiered(
@@ -44,5 +45,17 @@ export default defineCase({
       (offset) => offset !== -1n,
     );
     await expectLookups([0n, timestamps[12]!, timestamps[14]!, timestamps[15]!, timestamps[20]!], 15);
+
+    const compressed = await TieredTopic.create(context, { suffix: 'compressed' });
+    // Three records have each time, also across batches and segments.
+    const timestampOf = (index: number): bigint => compressed.timestampOf(Math.floor(index / 3));
+    await compressed.write(18, { recordsEach: 2, timestampOf, spec: { codec: 'gzip' } });
+    await compressed.untilRemote(20n);
+    for (let index = 0; index < 24; index += 3)
+      expect(
+        'TIR-031',
+        await compressed.offset(timestampOf(index)),
+        `offset for the time of the compressed record ${index}`,
+      ).equals(BigInt(index));
   },
 });

@@ -50,10 +50,59 @@ async function expectOthersServed(
   await topic.expectRead('TIR-036', 'a new record of the same partition', 23n);
 }
 
+/** The batch may be served as it is stored: its checksum tells the consumer. */
+async function expectNoSkipOfDamage(
+  context: CaseContext,
+  topic: TieredTopic,
+  index: number,
+  damage: string,
+): Promise<void> {
+  const { client, expect } = context;
+  const offset = BigInt(index);
+  const { errorCode, batches } = await client.fetch(topic.name, 0, offset);
+  expect('TIR-057', errorCode, `error code of a Fetch with ${damage}`).notEquals(1);
+  const offsets = rowsOf(batches)
+    .map((row) => row.offset)
+    .filter((each) => each >= offset);
+  expect('TIR-057', offsets, `offsets of a Fetch with ${damage}`).equals(
+    offsets.map((_, at) => offset + BigInt(at)),
+  );
+  const found = await client.listOffset(topic.name, 0, topic.timestampOf(index));
+  expect('TIR-057', found.errorCode, `error code of a lookup by time with ${damage}`).notEquals(1);
+  if (found.errorCode === 0)
+    expect('TIR-057', found.offset, `offset of a lookup by time with ${damage}`).equals(offset);
+}
+
+/** Each damage is in another segment, which the broker has not read yet. */
+async function expectDamageNotSkipped(context: CaseContext): Promise<void> {
+  const { remote } = context.cluster;
+  const older = await allKeys(context);
+  const topic = await mostlyRemote(context, { suffix: 'damaged' });
+  // In the middle of a segment, and at the end of one.
+  for (const index of [2, 9]) {
+    const objects = await objectsWith(context, topic, index, older);
+    for (const { key, bytes, position } of objects)
+      await remote.write(
+        key,
+        bytes.map((byte, at) => (at === position ? byte ^ 1 : byte)),
+      );
+    for (const from of [index, index - 1])
+      await expectNoSkipOfDamage(context, topic, from, `a changed record ${index}`);
+    for (const { key, bytes } of objects) await remote.write(key, bytes);
+  }
+  for (const { key, baseOffset, suffix } of await segmentObjects(context, topic)) {
+    if (!['10.index', '15.timeindex'].includes(`${baseOffset}.${suffix}`)) continue;
+    const bytes = await remote.read(key);
+    await remote.write(key, bytes.subarray(0, -3));
+    await expectNoSkipOfDamage(context, topic, Number(baseOffset) + 3, `a shortened ${suffix}`);
+    await remote.write(key, bytes);
+  }
+}
+
 export default defineCase({
   id: 'tiered/missing-object',
   why: 'A consumer that is led past lost records never learns of the loss.',
-  checks: ['TIR-034', 'TIR-036'],
+  checks: ['TIR-034', 'TIR-036', 'TIR-057'],
   since: '3.9',
   needs: ['remote', 'objects'],
   apis: { Fetch: 4, ListOffsets: 1 },
@@ -80,5 +129,6 @@ export default defineCase({
       await cluster.remote.write(key, bytes);
     }
     await topic.expectRead('TIR-034', 'records when the objects are back');
+    await expectDamageNotSkipped(context);
   },
 });

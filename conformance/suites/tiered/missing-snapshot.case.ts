@@ -3,44 +3,75 @@ import { steadyBrokers } from '../election/moving.ts';
 import { errorOfReassignment } from '../reassignment/reassigning.ts';
 import { partitionState, sorted, untilInSync } from '../support/replicas.ts';
 import { namedObjects } from './objects.ts';
-import { mostlyRemote } from './tiered-topic.ts';
+import { mostlyRemote, TieredTopic } from './tiered-topic.ts';
+
+interface Harm {
+  readonly id: 'TIR-054' | 'TIR-056';
+  readonly suffix: string;
+  readonly what: string;
+  /** Without it the object is removed. */
+  readonly change?: (text: string) => string;
+}
+
+const epochs = { id: 'TIR-056', suffix: 'leader_epoch_checkpoint' } as const;
+const harms: readonly Harm[] = [
+  { id: 'TIR-054', suffix: 'snapshot', what: 'the snapshot is missing' },
+  { ...epochs, what: 'the leader epochs are missing' },
+  { ...epochs, what: 'the leader epochs have version 1', change: (text) => text.replace(/^0/, '1') },
+  {
+    ...epochs,
+    what: 'the leader epochs have too high a count',
+    change: (text) => text.replace(/\n\d+/, '\n9'),
+  },
+  { ...epochs, what: 'a leader epoch has no offset', change: (text) => text.replace(/ \d+/, '') },
+];
 
 export default defineCase({
   id: 'tiered/missing-snapshot',
   why: 'A replica that joined without the state of the producers would, as leader, store retries twice.',
-  checks: ['TIR-054'],
+  checks: ['TIR-054', 'TIR-056'],
   since: '3.9',
   needs: ['remote', 'objects'],
   nodes: 3,
-  optionalConfig: steadyBrokers,
+  // Without room for checksums in the metadata, a broker has only the format of an object to judge it by.
+  optionalConfig: { ...steadyBrokers, 'remote.log.metadata.custom.metadata.max.bytes': '0' },
   apis: { AlterPartitionReassignments: 0 },
   destructive: true,
 
   async run(context) {
     const { client, cluster, expect } = context;
     const [leader, added] = cluster.nodes as [number, number];
-    const topic = await mostlyRemote(context, { replicas: [leader] });
-    const snapshots = new Map<string, Uint8Array>();
-    for (const { key } of (await namedObjects(context, topic)).filter(
-      ({ suffix }) => suffix === 'snapshot',
-    )) {
-      snapshots.set(key, await cluster.remote.read(key));
-      await cluster.remote.remove(key);
+    const harmed: { harm: Harm; topic: TieredTopic; originals: Map<string, Uint8Array> }[] = [];
+    for (const [at, harm] of harms.entries()) {
+      const topic = await TieredTopic.create(context, { suffix: `${at}`, replicas: [leader] });
+      await topic.write(13);
+      harmed.push({ harm, topic, originals: new Map() });
     }
-
-    await errorOfReassignment(client, topic.name, [leader, added]);
+    for (const { harm, topic, originals } of harmed) {
+      await topic.untilRemote(10n);
+      for (const { key, suffix } of await namedObjects(context, topic)) {
+        if (suffix !== harm.suffix) continue;
+        const bytes = await cluster.remote.read(key);
+        originals.set(key, bytes);
+        if (harm.change)
+          await cluster.remote.write(key, Buffer.from(harm.change(Buffer.from(bytes).toString())));
+        else await cluster.remote.remove(key);
+      }
+      await errorOfReassignment(client, topic.name, [leader, added]);
+    }
     // A replica of another topic joins in this time.
     const other = await mostlyRemote(context, { suffix: 'other', replicas: [leader] });
     await errorOfReassignment(client, other.name, [leader, added]);
     await untilInSync(client, other.name, [leader, added]);
-    expect(
-      'TIR-054',
-      (await partitionState(client, topic.name)).isr,
-      'ISR while the snapshot is missing',
-    ).equals([leader]);
-
-    for (const [key, bytes] of snapshots) await cluster.remote.write(key, bytes);
-    const { isr } = await untilInSync(client, topic.name, [leader, added]);
-    expect('TIR-054', isr, 'ISR when it is back').equals(sorted([leader, added]));
+    for (const { harm, topic, originals } of harmed) {
+      expect(harm.id, (await partitionState(client, topic.name)).isr, `ISR while ${harm.what}`).equals([
+        leader,
+      ]);
+      for (const [key, bytes] of originals) await cluster.remote.write(key, bytes);
+    }
+    for (const { harm, topic } of harmed) {
+      const { isr } = await untilInSync(client, topic.name, [leader, added]);
+      expect(harm.id, isr, `ISR when it is no longer true that ${harm.what}`).equals(sorted([leader, added]));
+    }
   },
 });

@@ -1,24 +1,37 @@
 import { defineCase } from '../../case.ts';
+import { describe } from '../directories/directories.ts';
 import { steadyBrokers } from '../election/moving.ts';
+import { untilTiered } from './tier.ts';
 import { afterTiering, mostlyRemote } from './tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/read-from-follower',
   why: 'A consumer that reads from the replica in its rack must find the old records there too.',
-  checks: ['TIR-053'],
+  checks: ['TIR-053', 'TIR-010'],
   since: '3.9',
   needs: ['remote'],
   nodes: 3,
   optionalConfig: steadyBrokers,
-  apis: { Fetch: 11 },
+  apis: { Fetch: 11, DescribeLogDirs: 0 },
 
   async run(context) {
-    const { client, cluster } = context;
+    const { client, cluster, expect } = context;
     const [leader, follower] = cluster.nodes as [number, number];
     const topic = await mostlyRemote(context, { replicas: [leader, follower] });
     await afterTiering(context, { replicas: [follower] });
-    await topic.expectRead('TIR-053', 'the records that the follower serves', 0n, {
-      connection: await client.connect(follower),
-    });
+    const connection = await client.connect(follower);
+    const atFollower = { request: connection.request.bind(connection), version: client.version.bind(client) };
+    const localSize = async (): Promise<bigint> =>
+      (await describe(atFollower, [{ topic: topic.name, partitions: [0] }]))
+        .flatMap(({ replicas }) => replicas)
+        .reduce((sum, { sizeBytes }) => sum + sizeBytes, 0n);
+    // A follower may close its segments at other offsets than the leader.
+    const most = BigInt(8 * topic.batchBytes);
+    expect(
+      'TIR-010',
+      await untilTiered(context, localSize, (size) => size <= most),
+      'bytes on the disk of the follower',
+    ).atMost(most);
+    await topic.expectRead('TIR-053', 'the records that the follower serves', 0n, { connection });
   },
 });

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { special } from '../support/offsets.ts';
 import { untilInSync, untilPartition } from '../support/replicas.ts';
-import { TieredTopic } from './tiered-topic.ts';
+import { afterUncleanElection, quickUncleanElection } from './unclean.ts';
 
 export default defineCase({
   id: 'tiered/unclean-election',
@@ -10,26 +10,13 @@ export default defineCase({
   since: '3.9',
   needs: ['remote', 'lifecycle'],
   nodes: 3,
-  optionalConfig: { 'unclean.leader.election.interval.ms': '1000' },
+  optionalConfig: quickUncleanElection,
   destructive: true,
 
   async run(context) {
-    const { client, cluster, expect, untestable } = context;
+    const { client, cluster, expect } = context;
     const [, behind, last] = cluster.nodes as [number, number, number];
-    const configs = { 'min.insync.replicas': '1', 'unclean.leader.election.enable': 'true' };
-    const topic = await TieredTopic.create(context, { replicas: [last, behind], configs });
-    await topic.write(7);
-    await topic.untilRemote(5n);
-    await cluster.stop(behind, 'clean');
-    const { isr, leader } = await untilInSync(client, topic.name, [last]);
-    if (isr.length !== 1 || leader !== last) untestable('the partition does not go on with one replica');
-    await topic.write(16);
-    await topic.untilRemote(20n);
-
-    await cluster.stop(last, 'clean');
-    await cluster.start(behind);
-    const elected = await untilPartition(client, topic.name, (state) => state.leader === behind);
-    if (elected.leader !== behind) untestable('the subject makes no unclean election');
+    const topic = await afterUncleanElection(context);
     // A broker whose replicas share their storage may have lost nothing.
     const end = await topic.offset(special.latest);
     expect('TIR-047', end, 'log end offset of the new leader').atLeast(0n).orStop();
@@ -48,5 +35,18 @@ export default defineCase({
         await topic.offset(topic.timestampOf(index)),
         `offset for the time of record ${index}`,
       ).equals(replacing);
+
+    // The old leader returns with the lost records, and must continue after a remote segment of the new one.
+    await cluster.start(last);
+    if ((await untilInSync(client, topic.name, [last, behind])).isr.length < 2) return;
+    await cluster.stop(behind, 'clean');
+    if ((await untilPartition(client, topic.name, ({ leader }) => leader === last)).leader !== last) return;
+    await topic.untilOffset(special.latest, topic.written().at(-1)!.offset + 1n);
+    for (const offset of [0n, 7n, 19n])
+      await topic.expectRead(
+        'TIR-047',
+        `the records of the returned leader from offset ${offset} on`,
+        offset,
+      );
   },
 });

@@ -121,6 +121,6 @@ export class TieredLeader {
     }
     const { ids } = this.#unreferenced;
     while (ids.length > 0 && segments.get(ids.at(-1)!)?.state !== 'copy-finished') ids.pop();
-    return segments.get(ids.at(-1) ?? '');
+    return segments.get(ids.at(-1) ?? ''); // TIR-055
   }
 }

@@ -22,7 +22,7 @@ export function* stateAfter(segment: RemoteSegment, digest: Digest): RemoteWork<
   const kind = 'leader_epoch_checkpoint';
   const checkpoint = yield* getObject(segment, kind);
   const epochs = hasChecksum({ digest }, segment, kind, checkpoint) ? parseEpochs(checkpoint) : undefined;
-  if (epochs === undefined || !endsLike(epochs, segment)) throw objectFault(segment, kind, 'is damaged');
+  if (epochs === undefined || !endsLike(epochs, segment)) throw objectFault(segment, kind, 'is damaged'); // TIR-056
   const producerSnapshot = yield* getObject(segment, 'snapshot');
   if (decodeSnapshot(producerSnapshot, digest) === undefined)
     throw objectFault(segment, 'snapshot', 'is damaged');

@@ -1,0 +1,49 @@
+import { defineCase } from '../../case.ts';
+import { special } from '../support/offsets.ts';
+import { namedObjects, segmentObjects } from './objects.ts';
+import { untilTiered } from './tier.ts';
+import { afterTiering } from './tiered-topic.ts';
+import { afterUncleanElection, quickUncleanElection } from './unclean.ts';
+
+export default defineCase({
+  id: 'tiered/lost-segments',
+  why: 'The remote segments that an unclean election has cut off must not count for retention, and must not stay for ever.',
+  checks: ['TIR-012', 'TIR-055'],
+  since: '3.9',
+  needs: ['remote', 'objects', 'lifecycle'],
+  nodes: 3,
+  optionalConfig: quickUncleanElection,
+  apis: { IncrementalAlterConfigs: 0 },
+  destructive: true,
+
+  async run(context) {
+    const { cluster, expect, untestable } = context;
+    const topic = await afterUncleanElection(context);
+    const running = { replicas: cluster.nodes.slice(1, 2) };
+    if ((await topic.offset(special.latest)) !== 7n) untestable('the election has lost no records');
+    const lost = (await namedObjects(context, topic)).filter(({ baseOffset }) => baseOffset >= 7n);
+    const lostKeys = new Set(lost.map(({ key }) => key));
+    topic.forgetFrom(7n);
+    await topic.write(21);
+    await topic.untilRemote(25n);
+    await afterTiering(context, running);
+
+    await topic.change({ 'retention.bytes': String(18 * topic.batchBytes) });
+    await topic.untilLogStart(6n);
+    await afterTiering(context, running);
+    const start = await topic.offset(special.earliest);
+    const what = 'log start offset of 28 batches under a limit of 18';
+    expect('TIR-012', start, what).atLeast(6n).orStop();
+    expect('TIR-012', start, what).atMost(10n).orStop();
+    if (start === 6n) untestable('the log still has a record of the old leader');
+
+    const left = await untilTiered(
+      context,
+      async () =>
+        (await segmentObjects(context, topic)).map(({ key }) => key).filter((key) => lostKeys.has(key)),
+      ({ length }) => length === 0,
+    );
+    expect('TIR-055', left, 'objects of the lost segments').equals([]);
+    await topic.expectRead('TIR-012', 'the records that must stay', 10n);
+  },
+});

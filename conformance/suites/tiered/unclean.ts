@@ -1,0 +1,27 @@
+/** An unclean election that loses records which are in the remote tier. */
+import type { CaseContext } from '../../case.ts';
+import { untilInSync, untilPartition } from '../support/replicas.ts';
+import { TieredTopic } from './tiered-topic.ts';
+
+export const quickUncleanElection = { 'unclean.leader.election.interval.ms': '1000' };
+
+/** The second broker leads with 7 records. The third is stopped; it has written 23, and copied 20. */
+export async function afterUncleanElection(context: CaseContext): Promise<TieredTopic> {
+  const { client, cluster, untestable } = context;
+  const [, behind, last] = cluster.nodes as [number, number, number];
+  const configs = { 'min.insync.replicas': '1', 'unclean.leader.election.enable': 'true' };
+  const topic = await TieredTopic.create(context, { replicas: [last, behind], configs });
+  await topic.write(7);
+  await topic.untilRemote(5n);
+  await cluster.stop(behind, 'clean');
+  const { isr, leader } = await untilInSync(client, topic.name, [last]);
+  if (isr.length !== 1 || leader !== last) untestable('the partition does not go on with one replica');
+  await topic.write(16);
+  await topic.untilRemote(20n);
+
+  await cluster.stop(last, 'clean');
+  await cluster.start(behind);
+  const elected = await untilPartition(client, topic.name, (state) => state.leader === behind);
+  if (elected.leader !== behind) untestable('the subject makes no unclean election');
+  return topic;
+}
