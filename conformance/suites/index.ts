@@ -26,7 +26,9 @@ import propertiesTopics from '../properties/topics.property.ts';
 import propertiesTransactionsWithFaults from '../properties/transactions-with-faults.property.ts';
 import propertiesTransactions from '../properties/transactions.property.ts';
 import authenticationAuthorizationId from './authentication/authorization-id.case.ts';
+import authenticationBearerGrammar from './authentication/bearer-grammar.case.ts';
 import authenticationBeforeLogin from './authentication/before-login.case.ts';
+import authenticationBothCredentials from './authentication/both-credentials.case.ts';
 import authenticationCertificatePrincipal from './authentication/certificate-principal.case.ts';
 import authenticationCertificates from './authentication/certificates.case.ts';
 import authenticationChangeCredential from './authentication/change-credential.case.ts';
@@ -36,27 +38,43 @@ import authenticationDescribeCredentials from './authentication/describe-credent
 import authenticationDescribeTokens from './authentication/describe-tokens.case.ts';
 import authenticationExpiredToken from './authentication/expired-token.case.ts';
 import authenticationFrameLimit from './authentication/frame-limit.case.ts';
+import authenticationFrequentLogins from './authentication/frequent-logins.case.ts';
 import authenticationHandshakeV0 from './authentication/handshake-v0.case.ts';
 import authenticationHandshake from './authentication/handshake.case.ts';
 import authenticationIllegalState from './authentication/illegal-state.case.ts';
 import authenticationInvalidCredentials from './authentication/invalid-credentials.case.ts';
+import authenticationInvalidTokens from './authentication/invalid-tokens.case.ts';
+import authenticationLaterSessions from './authentication/later-sessions.case.ts';
+import authenticationListedTokens from './authentication/listed-tokens.case.ts';
+import authenticationLoginLimits from './authentication/login-limits.case.ts';
+import authenticationLoginModules from './authentication/login-modules.case.ts';
+import authenticationLoginPrincipal from './authentication/login-principal.case.ts';
 import authenticationMigration from './authentication/migration.case.ts';
+import authenticationMostIterations from './authentication/most-iterations.case.ts';
 import authenticationOauthbearer from './authentication/oauthbearer.case.ts';
 import authenticationPipelined from './authentication/pipelined.case.ts';
 import authenticationPlainMalformed from './authentication/plain-malformed.case.ts';
 import authenticationPlain from './authentication/plain.case.ts';
+import authenticationRefusedCredentials from './authentication/refused-credentials.case.ts';
+import authenticationRefusedModules from './authentication/refused-modules.case.ts';
 import authenticationRenewToken from './authentication/renew-token.case.ts';
 import authenticationRevokeToken from './authentication/revoke-token.case.ts';
+import authenticationScramGrammar from './authentication/scram-grammar.case.ts';
 import authenticationScramMalformed from './authentication/scram-malformed.case.ts';
 import authenticationScramNames from './authentication/scram-names.case.ts';
+import authenticationScramNonces from './authentication/scram-nonces.case.ts';
 import authenticationScramReplay from './authentication/scram-replay.case.ts';
 import authenticationScram from './authentication/scram.case.ts';
 import authenticationSecondLogin from './authentication/second-login.case.ts';
 import authenticationSessionExpiry from './authentication/session-expiry.case.ts';
+import authenticationSessionSettings from './authentication/session-settings.case.ts';
 import authenticationTls from './authentication/tls.case.ts';
+import authenticationTokenDefaults from './authentication/token-defaults.case.ts';
+import authenticationTokenExpiry from './authentication/token-expiry.case.ts';
 import authenticationTokenForAnotherUser from './authentication/token-for-another-user.case.ts';
 import authenticationTokenLifetime from './authentication/token-lifetime.case.ts';
 import authenticationTokenLogin from './authentication/token-login.case.ts';
+import authenticationTokenSettings from './authentication/token-settings.case.ts';
 import authorizationAfterARestart from './authorization/after-a-restart.case.ts';
 import authorizationAllowEveryone from './authorization/allow-everyone.case.ts';
 import authorizationAuthorizedOperations from './authorization/authorized-operations.case.ts';
@@ -85,6 +103,7 @@ import authorizationSettingsOfNewTopic from './authorization/settings-of-new-top
 import authorizationSubscriptions from './authorization/subscriptions.case.ts';
 import authorizationSuperUser from './authorization/super-user.case.ts';
 import authorizationTable from './authorization/table.case.ts';
+import authorizationUnknownCodes from './authorization/unknown-codes.case.ts';
 import authorizationWithoutAcks from './authorization/without-acks.case.ts';
 import authorizationZnodes from './authorization/znodes.case.ts';
 import brokerFailureBrokersAgree from './broker-failure/brokers-agree.case.ts';
@@ -105,6 +124,7 @@ import committedOffsetsLastCommit from './committed-offsets/last-commit.case.ts'
 import committedOffsetsPartlyDeleted from './committed-offsets/partly-deleted.case.ts';
 import committedOffsetsRefusedCommits from './committed-offsets/refused-commits.case.ts';
 import committedOffsetsStoredRecords from './committed-offsets/stored-records.case.ts';
+import committedOffsetsSubscribedTopics from './committed-offsets/subscribed-topics.case.ts';
 import committedOffsetsTransactionAndKill from './committed-offsets/transaction-and-kill.case.ts';
 import committedOffsetsUnknownTopicId from './committed-offsets/unknown-topic-id.case.ts';
 import committedOffsetsUnreplicated from './committed-offsets/unreplicated.case.ts';
@@ -176,11 +196,18 @@ import configWhatATopicHas from './config/what-a-topic-has.case.ts';
 import configWholeOrNot from './config/whole-or-not.case.ts';
 import consumerGroupsAdministration from './consumer-groups/administration.case.ts';
 import consumerGroupsAfterAKill from './consumer-groups/after-a-kill.case.ts';
+import consumerGroupsAssignmentInterval from './consumer-groups/assignment-interval.case.ts';
 import consumerGroupsAssignment from './consumer-groups/assignment.case.ts';
 import consumerGroupsAssignors from './consumer-groups/assignors.case.ts';
 import consumerGroupsBackToClassic from './consumer-groups/back-to-classic.case.ts';
 import consumerGroupsBothProtocols from './consumer-groups/both-protocols.case.ts';
+import consumerGroupsBrokerSettings from './consumer-groups/broker-settings.case.ts';
+import consumerGroupsChangedFields from './consumer-groups/changed-fields.case.ts';
+import consumerGroupsChangedSubscription from './consumer-groups/changed-subscription.case.ts';
 import consumerGroupsClassicMember from './consumer-groups/classic-member.case.ts';
+import consumerGroupsCooperativeUpgrade from './consumer-groups/cooperative-upgrade.case.ts';
+import consumerGroupsDeletedGroup from './consumer-groups/deleted-group.case.ts';
+import consumerGroupsDeletedTopic from './consumer-groups/deleted-topic.case.ts';
 import consumerGroupsEmptyGroup from './consumer-groups/empty-group.case.ts';
 import consumerGroupsEpochs from './consumer-groups/epochs.case.ts';
 import consumerGroupsExpressions from './consumer-groups/expressions.case.ts';
@@ -192,10 +219,14 @@ import consumerGroupsInvalidHeartbeats from './consumer-groups/invalid-heartbeat
 import consumerGroupsKeptPartitions from './consumer-groups/kept-partitions.case.ts';
 import consumerGroupsLeaving from './consumer-groups/leaving.case.ts';
 import consumerGroupsLostResponse from './consumer-groups/lost-response.case.ts';
+import consumerGroupsMemberIds from './consumer-groups/member-ids.case.ts';
 import consumerGroupsNewPartitions from './consumer-groups/new-partitions.case.ts';
 import consumerGroupsOffsetsOfOthers from './consumer-groups/offsets-of-others.case.ts';
 import consumerGroupsOffsets from './consumer-groups/offsets.case.ts';
+import consumerGroupsOlderEpochs from './consumer-groups/older-epochs.case.ts';
 import consumerGroupsOtherProtocolType from './consumer-groups/other-protocol-type.case.ts';
+import consumerGroupsRefusedUpgrade from './consumer-groups/refused-upgrade.case.ts';
+import consumerGroupsRemovedStaticMembers from './consumer-groups/removed-static-members.case.ts';
 import consumerGroupsRevokedInTime from './consumer-groups/revoked-in-time.case.ts';
 import consumerGroupsSharedExpression from './consumer-groups/shared-expression.case.ts';
 import consumerGroupsShortHeartbeats from './consumer-groups/short-heartbeats.case.ts';
@@ -203,11 +234,14 @@ import consumerGroupsSilentMember from './consumer-groups/silent-member.case.ts'
 import consumerGroupsSlowClassicMembers from './consumer-groups/slow-classic-members.case.ts';
 import consumerGroupsStateAfterAKill from './consumer-groups/state-after-a-kill.case.ts';
 import consumerGroupsStaticMembers from './consumer-groups/static-members.case.ts';
+import consumerGroupsStaticProtocolChange from './consumer-groups/static-protocol-change.case.ts';
 import consumerGroupsStoredRecords from './consumer-groups/stored-records.case.ts';
 import consumerGroupsSubscriptions from './consumer-groups/subscriptions.case.ts';
 import consumerGroupsTooLarge from './consumer-groups/too-large.case.ts';
 import consumerGroupsTransactionalOffsets from './consumer-groups/transactional-offsets.case.ts';
 import consumerGroupsUnconfirmedRevocation from './consumer-groups/unconfirmed-revocation.case.ts';
+import consumerGroupsWaitingClassicMember from './consumer-groups/waiting-classic-member.case.ts';
+import controllerElectionChangesBetweenControllers from './controller-election/changes-between-controllers.case.ts';
 import controllerElectionDeletedController from './controller-election/deleted-controller.case.ts';
 import controllerElectionMalformedController from './controller-election/malformed-controller.case.ts';
 import controllerElectionOtherBroker from './controller-election/other-broker.case.ts';
@@ -337,10 +371,14 @@ import fetchUnknownPartitionWaits from './fetch/unknown-partition-waits.case.ts'
 import groupsAbsentStaticMember from './groups/absent-static-member.case.ts';
 import groupsAdministration from './groups/administration.case.ts';
 import groupsBadJoins from './groups/bad-joins.case.ts';
+import groupsBusyMember from './groups/busy-member.case.ts';
+import groupsChangedProtocols from './groups/changed-protocols.case.ts';
+import groupsEmptyId from './groups/empty-id.case.ts';
 import groupsFirstDelay from './groups/first-delay.case.ts';
 import groupsFullAfterALeave from './groups/full-after-a-leave.case.ts';
 import groupsFull from './groups/full.case.ts';
 import groupsGenerations from './groups/generations.case.ts';
+import groupsGoneInARebalance from './groups/gone-in-a-rebalance.case.ts';
 import groupsHeartbeats from './groups/heartbeats.case.ts';
 import groupsIdOfAnotherKind from './groups/id-of-another-kind.case.ts';
 import groupsJoinAgain from './groups/join-again.case.ts';
@@ -351,7 +389,10 @@ import groupsProtocols from './groups/protocols.case.ts';
 import groupsRefusalsChangeNothing from './groups/refusals-change-nothing.case.ts';
 import groupsRemovedStaticMembers from './groups/removed-static-members.case.ts';
 import groupsRemovedWhileWaiting from './groups/removed-while-waiting.case.ts';
+import groupsRepeatedRequests from './groups/repeated-requests.case.ts';
 import groupsRestartedLeader from './groups/restarted-leader.case.ts';
+import groupsSameLeader from './groups/same-leader.case.ts';
+import groupsShareKey from './groups/share-key.case.ts';
 import groupsSilentMember from './groups/silent-member.case.ts';
 import groupsSlowFollowers from './groups/slow-followers.case.ts';
 import groupsSlowMembers from './groups/slow-members.case.ts';
@@ -713,6 +754,7 @@ import quotasFollowers from './quotas/followers.case.ts';
 import quotasInvalidEntries from './quotas/invalid-entries.case.ts';
 import quotasInvalidFilters from './quotas/invalid-filters.case.ts';
 import quotasInvalidValues from './quotas/invalid-values.case.ts';
+import quotasMatchTypes from './quotas/match-types.case.ts';
 import quotasMigration from './quotas/migration.case.ts';
 import quotasMutations from './quotas/mutations.case.ts';
 import quotasMuting from './quotas/muting.case.ts';
@@ -722,6 +764,7 @@ import quotasRequestTime from './quotas/request-time.case.ts';
 import quotasRestart from './quotas/restart.case.ts';
 import quotasThrottleTime from './quotas/throttle-time.case.ts';
 import quotasUsers from './quotas/users.case.ts';
+import quotasValueLimits from './quotas/value-limits.case.ts';
 import quotasWaited from './quotas/waited.case.ts';
 import quotasZnodes from './quotas/znodes.case.ts';
 import reassignmentAddAndRemove from './reassignment/add-and-remove.case.ts';
@@ -798,6 +841,7 @@ import retentionStartPersists from './retention/start-persists.case.ts';
 import retentionUncommitted from './retention/uncommitted.case.ts';
 import retentionWithoutThePolicy from './retention/without-the-policy.case.ts';
 import retentionWithoutTimestamps from './retention/without-timestamps.case.ts';
+import stateMachinesAddedPartitions from './state-machines/added-partitions.case.ts';
 import stateMachinesAlteredIsr from './state-machines/altered-isr.case.ts';
 import stateMachinesAnswersToALeader from './state-machines/answers-to-a-leader.case.ts';
 import stateMachinesBusyTopic from './state-machines/busy-topic.case.ts';
@@ -806,15 +850,22 @@ import stateMachinesDeletedTopic from './state-machines/deleted-topic.case.ts';
 import stateMachinesDeletionSwitchedOff from './state-machines/deletion-switched-off.case.ts';
 import stateMachinesIsrInTheZnode from './state-machines/isr-in-the-znode.case.ts';
 import stateMachinesIsrWithoutTopicIds from './state-machines/isr-without-topic-ids.case.ts';
+import stateMachinesLeaderBalance from './state-machines/leader-balance.case.ts';
 import stateMachinesOldOrders from './state-machines/old-orders.case.ts';
+import stateMachinesProposals from './state-machines/proposals.case.ts';
+import stateMachinesRacks from './state-machines/racks.case.ts';
+import stateMachinesReassignmentSteps from './state-machines/reassignment-steps.case.ts';
 import stateMachinesReassignment from './state-machines/reassignment.case.ts';
 import stateMachinesRefusedDeletion from './state-machines/refused-deletion.case.ts';
+import stateMachinesRefusedTopics from './state-machines/refused-topics.case.ts';
+import stateMachinesStoppingReplica from './state-machines/stopping-replica.case.ts';
 import stateMachinesTopicZnodes from './state-machines/topic-znodes.case.ts';
 import stateMachinesWaitingPartition from './state-machines/waiting-partition.case.ts';
 import tieredAbortedTransactions from './tiered/aborted-transactions.case.ts';
 import tieredBoundaries from './tiered/boundaries.case.ts';
 import tieredCheckpoints from './tiered/checkpoints.case.ts';
 import tieredCompactedBefore from './tiered/compacted-before.case.ts';
+import tieredConcurrentReaders from './tiered/concurrent-readers.case.ts';
 import tieredCopyDisabled from './tiered/copy-disabled.case.ts';
 import tieredCopying from './tiered/copying.case.ts';
 import tieredDamagedIndexCache from './tiered/damaged-index-cache.case.ts';
@@ -829,6 +880,8 @@ import tieredLeaderEpochs from './tiered/leader-epochs.case.ts';
 import tieredLocalRetention from './tiered/local-retention.case.ts';
 import tieredLookupAfterDeletion from './tiered/lookup-after-deletion.case.ts';
 import tieredLookupByTime from './tiered/lookup-by-time.case.ts';
+import tieredLostSegments from './tiered/lost-segments.case.ts';
+import tieredManySegments from './tiered/many-segments.case.ts';
 import tieredMetadataTopic from './tiered/metadata-topic.case.ts';
 import tieredMissingObject from './tiered/missing-object.case.ts';
 import tieredMissingSnapshot from './tiered/missing-snapshot.case.ts';
@@ -844,18 +897,23 @@ import tieredReadWhileMoving from './tiered/read-while-moving.case.ts';
 import tieredRemoteFiles from './tiered/remote-files.case.ts';
 import tieredRemovedObjects from './tiered/removed-objects.case.ts';
 import tieredRestart from './tiered/restart.case.ts';
+import tieredRetentionBounds from './tiered/retention-bounds.case.ts';
 import tieredRetentionBySize from './tiered/retention-by-size.case.ts';
 import tieredRetentionByTime from './tiered/retention-by-time.case.ts';
+import tieredRetentionInSteps from './tiered/retention-in-steps.case.ts';
 import tieredSameName from './tiered/same-name.case.ts';
+import tieredSegmentEpochs from './tiered/segment-epochs.case.ts';
 import tieredSettings from './tiered/settings.case.ts';
 import tieredSeveralPartitions from './tiered/several-partitions.case.ts';
 import tieredShortenedObject from './tiered/shortened-object.case.ts';
+import tieredTieredAfterRestart from './tiered/tiered-after-restart.case.ts';
 import tieredTieredAgain from './tiered/tiered-again.case.ts';
 import tieredTurnedOff from './tiered/turned-off.case.ts';
 import tieredUncleanElection from './tiered/unclean-election.case.ts';
 import tieredUnwritableTier from './tiered/unwritable-tier.case.ts';
 import tieredWithoutATier from './tiered/without-a-tier.case.ts';
 import transactionsAbandoned from './transactions/abandoned.case.ts';
+import transactionsAbsentBrokers from './transactions/absent-brokers.case.ts';
 import transactionsAdministration from './transactions/administration.case.ts';
 import transactionsAfterAKill from './transactions/after-a-kill.case.ts';
 import transactionsAfterATimeout from './transactions/after-a-timeout.case.ts';
@@ -863,6 +921,7 @@ import transactionsAllOrNone from './transactions/all-or-none.case.ts';
 import transactionsAtomic from './transactions/atomic.case.ts';
 import transactionsCoordinator from './transactions/coordinator.case.ts';
 import transactionsDeletedTopic from './transactions/deleted-topic.case.ts';
+import transactionsDescribedSteps from './transactions/described-steps.case.ts';
 import transactionsEarlyBatch from './transactions/early-batch.case.ts';
 import transactionsEmptyId from './transactions/empty-id.case.ts';
 import transactionsEpochs from './transactions/epochs.case.ts';
@@ -880,11 +939,13 @@ import transactionsRefusalsChangeNothing from './transactions/refusals-change-no
 import transactionsResultsWithRaisedEpochs from './transactions/results-with-raised-epochs.case.ts';
 import transactionsRightAfterTheEnd from './transactions/right-after-the-end.case.ts';
 import transactionsSeveralPartitionsAtOnce from './transactions/several-partitions-at-once.case.ts';
+import transactionsSimultaneousRequests from './transactions/simultaneous-requests.case.ts';
 import transactionsStateAfterAKill from './transactions/state-after-a-kill.case.ts';
 import transactionsStoredRecords from './transactions/stored-records.case.ts';
 import transactionsTimeOfATransaction from './transactions/time-of-a-transaction.case.ts';
 import transactionsTimeoutLimits from './transactions/timeout-limits.case.ts';
 import transactionsTimeout from './transactions/timeout.case.ts';
+import transactionsTooFewReplicas from './transactions/too-few-replicas.case.ts';
 import transactionsUnaddedPartition from './transactions/unadded-partition.case.ts';
 import transactionsUnreplicatedMarker from './transactions/unreplicated-marker.case.ts';
 import validationAppendTimeBit from './validation/append-time-bit.case.ts';
@@ -944,7 +1005,9 @@ export const cases: readonly CaseDefinition[] = [
   propertiesTransactionsWithFaults,
   propertiesTransactions,
   authenticationAuthorizationId,
+  authenticationBearerGrammar,
   authenticationBeforeLogin,
+  authenticationBothCredentials,
   authenticationCertificatePrincipal,
   authenticationCertificates,
   authenticationChangeCredential,
@@ -954,27 +1017,43 @@ export const cases: readonly CaseDefinition[] = [
   authenticationDescribeTokens,
   authenticationExpiredToken,
   authenticationFrameLimit,
+  authenticationFrequentLogins,
   authenticationHandshakeV0,
   authenticationHandshake,
   authenticationIllegalState,
   authenticationInvalidCredentials,
+  authenticationInvalidTokens,
+  authenticationLaterSessions,
+  authenticationListedTokens,
+  authenticationLoginLimits,
+  authenticationLoginModules,
+  authenticationLoginPrincipal,
   authenticationMigration,
+  authenticationMostIterations,
   authenticationOauthbearer,
   authenticationPipelined,
   authenticationPlainMalformed,
   authenticationPlain,
+  authenticationRefusedCredentials,
+  authenticationRefusedModules,
   authenticationRenewToken,
   authenticationRevokeToken,
+  authenticationScramGrammar,
   authenticationScramMalformed,
   authenticationScramNames,
+  authenticationScramNonces,
   authenticationScramReplay,
   authenticationScram,
   authenticationSecondLogin,
   authenticationSessionExpiry,
+  authenticationSessionSettings,
   authenticationTls,
+  authenticationTokenDefaults,
+  authenticationTokenExpiry,
   authenticationTokenForAnotherUser,
   authenticationTokenLifetime,
   authenticationTokenLogin,
+  authenticationTokenSettings,
   authorizationAfterARestart,
   authorizationAllowEveryone,
   authorizationAuthorizedOperations,
@@ -1003,6 +1082,7 @@ export const cases: readonly CaseDefinition[] = [
   authorizationSubscriptions,
   authorizationSuperUser,
   authorizationTable,
+  authorizationUnknownCodes,
   authorizationWithoutAcks,
   authorizationZnodes,
   brokerFailureBrokersAgree,
@@ -1023,6 +1103,7 @@ export const cases: readonly CaseDefinition[] = [
   committedOffsetsPartlyDeleted,
   committedOffsetsRefusedCommits,
   committedOffsetsStoredRecords,
+  committedOffsetsSubscribedTopics,
   committedOffsetsTransactionAndKill,
   committedOffsetsUnknownTopicId,
   committedOffsetsUnreplicated,
@@ -1094,11 +1175,18 @@ export const cases: readonly CaseDefinition[] = [
   configWholeOrNot,
   consumerGroupsAdministration,
   consumerGroupsAfterAKill,
+  consumerGroupsAssignmentInterval,
   consumerGroupsAssignment,
   consumerGroupsAssignors,
   consumerGroupsBackToClassic,
   consumerGroupsBothProtocols,
+  consumerGroupsBrokerSettings,
+  consumerGroupsChangedFields,
+  consumerGroupsChangedSubscription,
   consumerGroupsClassicMember,
+  consumerGroupsCooperativeUpgrade,
+  consumerGroupsDeletedGroup,
+  consumerGroupsDeletedTopic,
   consumerGroupsEmptyGroup,
   consumerGroupsEpochs,
   consumerGroupsExpressions,
@@ -1110,10 +1198,14 @@ export const cases: readonly CaseDefinition[] = [
   consumerGroupsKeptPartitions,
   consumerGroupsLeaving,
   consumerGroupsLostResponse,
+  consumerGroupsMemberIds,
   consumerGroupsNewPartitions,
   consumerGroupsOffsetsOfOthers,
   consumerGroupsOffsets,
+  consumerGroupsOlderEpochs,
   consumerGroupsOtherProtocolType,
+  consumerGroupsRefusedUpgrade,
+  consumerGroupsRemovedStaticMembers,
   consumerGroupsRevokedInTime,
   consumerGroupsSharedExpression,
   consumerGroupsShortHeartbeats,
@@ -1121,11 +1213,14 @@ export const cases: readonly CaseDefinition[] = [
   consumerGroupsSlowClassicMembers,
   consumerGroupsStateAfterAKill,
   consumerGroupsStaticMembers,
+  consumerGroupsStaticProtocolChange,
   consumerGroupsStoredRecords,
   consumerGroupsSubscriptions,
   consumerGroupsTooLarge,
   consumerGroupsTransactionalOffsets,
   consumerGroupsUnconfirmedRevocation,
+  consumerGroupsWaitingClassicMember,
+  controllerElectionChangesBetweenControllers,
   controllerElectionDeletedController,
   controllerElectionMalformedController,
   controllerElectionOtherBroker,
@@ -1255,10 +1350,14 @@ export const cases: readonly CaseDefinition[] = [
   groupsAbsentStaticMember,
   groupsAdministration,
   groupsBadJoins,
+  groupsBusyMember,
+  groupsChangedProtocols,
+  groupsEmptyId,
   groupsFirstDelay,
   groupsFullAfterALeave,
   groupsFull,
   groupsGenerations,
+  groupsGoneInARebalance,
   groupsHeartbeats,
   groupsIdOfAnotherKind,
   groupsJoinAgain,
@@ -1269,7 +1368,10 @@ export const cases: readonly CaseDefinition[] = [
   groupsRefusalsChangeNothing,
   groupsRemovedStaticMembers,
   groupsRemovedWhileWaiting,
+  groupsRepeatedRequests,
   groupsRestartedLeader,
+  groupsSameLeader,
+  groupsShareKey,
   groupsSilentMember,
   groupsSlowFollowers,
   groupsSlowMembers,
@@ -1631,6 +1733,7 @@ export const cases: readonly CaseDefinition[] = [
   quotasInvalidEntries,
   quotasInvalidFilters,
   quotasInvalidValues,
+  quotasMatchTypes,
   quotasMigration,
   quotasMutations,
   quotasMuting,
@@ -1640,6 +1743,7 @@ export const cases: readonly CaseDefinition[] = [
   quotasRestart,
   quotasThrottleTime,
   quotasUsers,
+  quotasValueLimits,
   quotasWaited,
   quotasZnodes,
   reassignmentAddAndRemove,
@@ -1716,6 +1820,7 @@ export const cases: readonly CaseDefinition[] = [
   retentionUncommitted,
   retentionWithoutThePolicy,
   retentionWithoutTimestamps,
+  stateMachinesAddedPartitions,
   stateMachinesAlteredIsr,
   stateMachinesAnswersToALeader,
   stateMachinesBusyTopic,
@@ -1724,15 +1829,22 @@ export const cases: readonly CaseDefinition[] = [
   stateMachinesDeletionSwitchedOff,
   stateMachinesIsrInTheZnode,
   stateMachinesIsrWithoutTopicIds,
+  stateMachinesLeaderBalance,
   stateMachinesOldOrders,
+  stateMachinesProposals,
+  stateMachinesRacks,
+  stateMachinesReassignmentSteps,
   stateMachinesReassignment,
   stateMachinesRefusedDeletion,
+  stateMachinesRefusedTopics,
+  stateMachinesStoppingReplica,
   stateMachinesTopicZnodes,
   stateMachinesWaitingPartition,
   tieredAbortedTransactions,
   tieredBoundaries,
   tieredCheckpoints,
   tieredCompactedBefore,
+  tieredConcurrentReaders,
   tieredCopyDisabled,
   tieredCopying,
   tieredDamagedIndexCache,
@@ -1747,6 +1859,8 @@ export const cases: readonly CaseDefinition[] = [
   tieredLocalRetention,
   tieredLookupAfterDeletion,
   tieredLookupByTime,
+  tieredLostSegments,
+  tieredManySegments,
   tieredMetadataTopic,
   tieredMissingObject,
   tieredMissingSnapshot,
@@ -1762,18 +1876,23 @@ export const cases: readonly CaseDefinition[] = [
   tieredRemoteFiles,
   tieredRemovedObjects,
   tieredRestart,
+  tieredRetentionBounds,
   tieredRetentionBySize,
   tieredRetentionByTime,
+  tieredRetentionInSteps,
   tieredSameName,
+  tieredSegmentEpochs,
   tieredSettings,
   tieredSeveralPartitions,
   tieredShortenedObject,
+  tieredTieredAfterRestart,
   tieredTieredAgain,
   tieredTurnedOff,
   tieredUncleanElection,
   tieredUnwritableTier,
   tieredWithoutATier,
   transactionsAbandoned,
+  transactionsAbsentBrokers,
   transactionsAdministration,
   transactionsAfterAKill,
   transactionsAfterATimeout,
@@ -1781,6 +1900,7 @@ export const cases: readonly CaseDefinition[] = [
   transactionsAtomic,
   transactionsCoordinator,
   transactionsDeletedTopic,
+  transactionsDescribedSteps,
   transactionsEarlyBatch,
   transactionsEmptyId,
   transactionsEpochs,
@@ -1798,11 +1918,13 @@ export const cases: readonly CaseDefinition[] = [
   transactionsResultsWithRaisedEpochs,
   transactionsRightAfterTheEnd,
   transactionsSeveralPartitionsAtOnce,
+  transactionsSimultaneousRequests,
   transactionsStateAfterAKill,
   transactionsStoredRecords,
   transactionsTimeOfATransaction,
   transactionsTimeoutLimits,
   transactionsTimeout,
+  transactionsTooFewReplicas,
   transactionsUnaddedPartition,
   transactionsUnreplicatedMarker,
   validationAppendTimeBit,
