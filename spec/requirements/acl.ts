@@ -368,7 +368,7 @@ export const acl = area('ACL', {
     title: 'An unknown code or a principal without a type gets INVALID_REQUEST',
     text: `An Apache controller MUST answer INVALID_REQUEST (42) for a new ACL with an unknown pattern type or permission type, or
       whose principal has no colon. It MUST answer the same for a filter of DeleteAcls with an unknown code in any field, and
-      MUST carry out the other filters.`,
+      MUST carry out the other filters. This does not apply to the code 0.`,
     why: 'A filter that the broker does not understand must not look as if nothing had matched.',
     profile: 'apache',
     harm: 'other',

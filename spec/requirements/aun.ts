@@ -305,8 +305,8 @@ export const aun = area('AUN', {
   'AUN-025': must({
     title: 'The last answer of a login states the lifetime of the session',
     text: `With \`connections.max.reauth.ms\` above 0, the last SaslAuthenticate response of a login MUST have a
-      \`session_lifetime_ms\` above 0. It MUST NOT be above this setting, or above the time that the
-      token of the client has left.`,
+      \`session_lifetime_ms\` above 0. It MUST NOT be above this setting for its listener and mechanism, or above the
+      time that the token of the client has left.`,
     why: `The client plans its next login by this number.`,
     profile: 'protocol',
     harm: 'client',
@@ -538,7 +538,7 @@ export const aun = area('AUN', {
     title: 'SCRAM messages follow the grammar of RFC 5802',
     text: `An Apache broker MUST ignore a single unknown extension in the first SCRAM message. It MUST answer with
       SASL_AUTHENTICATION_FAILED (58) a message that asks for channel binding or breaks the grammar of RFC 5802, and a
-      final message with another nonce than that of its challenge, also if the proof is right.`,
+      final message whose nonce does not end with that of its challenge, also if the proof is right.`,
     why: 'The proof covers the text of the messages, and not their meaning.',
     profile: 'apache',
     harm: 'other',
@@ -632,7 +632,7 @@ export const aun = area('AUN', {
     title: 'ExpireDelegationToken with a period of 0 or more moves the expiry',
     text: `For the owner or a renewer, ExpireDelegationToken with a period of 0 or more MUST set the expiry of this token, and
       of no other, to that period from now, at most to its maximum time. DescribeDelegationToken MUST come to show the new
-      expiry. A token that has expired MUST NOT get a new one.`,
+      expiry. For a token that has expired the request MUST fail.`,
     why: 'A job that ends gives its last workers a short time to finish.',
     profile: 'protocol',
     harm: 'data',

@@ -441,7 +441,8 @@ export const cgp = area('CGP', {
   'CGP-038': must({
     title: 'Topic names and the regular expression change separately',
     text: `A member with topic names and a regular expression MUST get the partitions of both. A heartbeat that changes one of them
-      MUST NOT change the other one. An empty list ends the subscription to names, and an empty text that to the expression.`,
+      MUST NOT change the other one. An empty list ends the subscription to names, and an empty text ends the
+      subscription to the expression.`,
     why: 'A consumer that subscribes anew sends only what has changed.',
     profile: 'protocol',
     harm: 'client',
@@ -517,8 +518,9 @@ export const cgp = area('CGP', {
   'CGP-045': must({
     title: 'Members with the classic protocol keep their partitions when the group changes',
     text: `When a classic group becomes a consumer group, each member MUST keep its generation, instance id, rack and partitions. A
-      member that has to give up partitions MUST get REBALANCE_IN_PROGRESS (27) for Heartbeat and the others in SyncGroup, and
-      no other member gets them until its JoinGroup lists its partitions without them. Meanwhile it MUST be able to commit
+      member that has to give up partitions MUST get REBALANCE_IN_PROGRESS (27) for Heartbeat, and from SyncGroup
+      only the partitions that it keeps;
+      no other member gets the rest until its JoinGroup lists its partitions without them. Meanwhile it MUST be able to commit
       offsets with its generation; a later one gets ILLEGAL_GENERATION (22).`,
     why: 'Consumers with cooperative rebalancing go on reading during the upgrade.',
     profile: 'apache',

@@ -284,9 +284,10 @@ export const gof = area('GOF', {
   }),
   'GOF-023': must({
     title: 'Retention begins with the last member, or with the commit',
-    text: `An Apache broker MUST keep a group with its protocol type and its offsets, however old they are, for
+    text: `An Apache broker MUST keep a group that has offsets, with its protocol type and these offsets, however old they are, for
       offsets.retention.minutes after the last member has left. In a group that never had members it MUST delete each offset
-      when this time has passed since its last commit, and not before.`,
+      when this time has passed since its last commit, and not before. This does not apply to offsets that were committed with
+      a retention time (GOF-010).`,
     why: 'A consumer of a topic without new records commits nothing for a long time, and must be able to restart.',
     profile: 'apache',
     harm: 'data',

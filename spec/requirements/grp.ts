@@ -397,7 +397,8 @@ export const grp = area('GRP', {
   }),
   'GRP-032': must({
     title: 'A static member that misses a rebalance stays a member',
-    text: `A member with an instance id that has not joined again within the rebalance timeout MUST be in the next generation, and a member
+    text: `A member with an instance id that has not joined again within the rebalance timeout MUST be in the next generation
+      unless its session has ended, and a member
       that has joined MUST lead it. If a static member is replaced between JoinGroup and the SyncGroup of the leader, another
       rebalance MUST start.`,
     why: 'The member gets its partitions when it is back. The leader assigns by member ids, so it has to know the current ones.',
@@ -516,7 +517,7 @@ export const grp = area('GRP', {
   }),
   'GRP-042': must({
     title: 'Other protocols start a rebalance',
-    text: `A JoinGroup of a member whose list of protocols has changed MUST start a rebalance, in a stable group and before the
+    text: `A JoinGroup with the id of a member and a changed list of protocols MUST start a rebalance, in a stable group and before the
       SyncGroup of the leader.`,
     why: 'The leader would assign partitions by what the member no longer asks for.',
     profile: 'protocol',
@@ -527,7 +528,8 @@ export const grp = area('GRP', {
   }),
   'GRP-043': must({
     title: 'Only the present members restrict the protocol',
-    text: `The protocols of a member that has left, and those that a member no longer lists, MUST NOT count for GRP-008. A group
+    text: `The protocols of a member that has left, and those that a member has replaced in an accepted JoinGroup,
+      MUST NOT count for GRP-008. A group
       whose members have all left MUST accept any protocol type and protocol.`,
     why: 'Applications change their assignor by restarting one consumer after the other.',
     profile: 'protocol',

@@ -10,6 +10,7 @@ import { violatedBy } from '../vectors/play-decisions.ts';
 
 /** Mutants whose change no operation can show, with the reason. */
 const outOfReach: Readonly<Record<string, string>> = {
+  'QUO-001-a': 'it changes only a quorum of one voter, and the vectors of votes have several',
   'QUO-007-a': 'it changes the node that asks for votes, and the operations have only the one that answers',
 };
 

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { askForToken, expire, renew, tokenApis, whenKnown } from './tokens.ts';
+import { askForToken, expire, renew, tokenApis, tokenOf, whenKnown } from './tokens.ts';
 
 export default defineCase({
   id: 'authentication/token-defaults',
@@ -11,11 +11,18 @@ export default defineCase({
 
   async run(context) {
     const { client, security, expect } = context;
-    const owning = security.as(await security.user());
-    const token = await askForToken(owning, { maxLifetimeMs: -1n });
-    expect('AUN-054', token.errorCode, 'error code of the creation').equals(0).orStop();
+    const owner = await security.user();
+    const owning = security.as(owner);
+    const lasting = await askForToken(owning, { maxLifetimeMs: -1n });
+    expect('AUN-054', lasting.errorCode, 'error code of the creation').equals(0).orStop();
+    // It would stay usable after the run.
+    await whenKnown(context, () => expire(owning, lasting, -1n));
+    expect('AUN-054', lasting.expiryTimestampMs, 'expiry of the new token').atLeast(
+      (lasting.issueTimestampMs as bigint) + 1n,
+    );
+
+    const token = await tokenOf(context, owner);
     const issuedMs = token.issueTimestampMs as bigint;
-    expect('AUN-054', token.expiryTimestampMs, 'expiry of the new token').atLeast(issuedMs + 1n);
 
     for (const which of ['first', 'second']) {
       const renewal = await whenKnown(context, () => renew(owning, token, -1n));
@@ -25,6 +32,5 @@ export default defineCase({
       );
       await client.sleep(100);
     }
-    await expire(owning, token, -1n);
   },
 });

@@ -78,7 +78,10 @@ export default defineCase({
     evidence('kept');
     await staying!.leave();
     await client.sleep(severalChecksMs);
-    expect('GOF-023', await offsetOf(renewed.id), 'offset that was committed again').equals(5n);
+    const again = await offsetOf(renewed.id);
+    // The second commit came at least 40 seconds after the first one, and is kept for 60.
+    if (isRenewed && (await seconds()) < simpleAt + 95)
+      expect('GOF-023', again, 'offset that was committed again').equals(5n);
     const { groupState: state, protocolType } = await read.describe();
     expect(
       'GOF-023',

@@ -14,7 +14,8 @@ export default defineCase({
     const { client, expect } = context;
     const [topic, { groupId, connection }] = (await openOnTopic(context, 1, 1)) as [string, Consumer];
     const beat = async (changes: Tree, version = 0): Promise<Tree> =>
-      await connection.request('ConsumerGroupHeartbeat', version, {
+      // Another group id may have another coordinator.
+      await ('groupId' in changes ? client : connection).request('ConsumerGroupHeartbeat', version, {
         groupId,
         memberId: '',
         memberEpoch: 0,

@@ -70,6 +70,8 @@ export default defineCase({
       generation: member!.generation,
     });
     await moved.storeOffset(topic, 2n);
+    // A coordinator may have stored the member that waited, and would wait for it in the next rebalance.
+    await Object.assign(await (await findGroup(context)).member(long), { id: waiting.id }).leave();
     const newcomer = await (await findGroup(context)).member(long);
     await newcomer.sendJoin();
     await moved.heartbeatUntilError();

@@ -4,6 +4,8 @@ import { bytes, findGroup, groupApis, type Member, text } from './members.ts';
 
 /** Long enough for a request to arrive before one on another connection. */
 const arrivalMs = 500;
+/** Between a request and its repetition. A broker may never answer the one that it reads first. */
+const repeatMs = 3_000;
 
 export default defineCase({
   id: 'groups/repeated-requests',
@@ -21,7 +23,7 @@ export default defineCase({
     await newcomer.sendJoin();
     await first.heartbeatUntilError();
     await first.sendJoin();
-    await client.sleep(arrivalMs);
+    await client.sleep(repeatMs);
     const again = await reconnected(first);
     await again.sendJoin();
     await client.sleep(arrivalMs);
@@ -51,7 +53,7 @@ export default defineCase({
     const leader = members.find(({ id, joined }) => joined.leader === id) ?? again;
     const follower = members.find((member) => member !== leader)!;
     await follower.sendSync();
-    await client.sleep(arrivalMs);
+    await client.sleep(repeatMs);
     const second = await reconnected(follower);
     await second.sendSync();
     await client.sleep(arrivalMs);

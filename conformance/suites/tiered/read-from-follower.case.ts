@@ -27,11 +27,12 @@ export default defineCase({
         .reduce((sum, { sizeBytes }) => sum + sizeBytes, 0n);
     // A follower may close its segments at other offsets than the leader.
     const most = BigInt(8 * topic.batchBytes);
+    const isTrimmed = (size: bigint): boolean => size > 0n && size <= most;
     expect(
       'TIR-010',
-      await untilTiered(context, localSize, (size) => size <= most),
+      await untilTiered(context, localSize, isTrimmed),
       'bytes on the disk of the follower',
-    ).atMost(most);
+    ).holds(isTrimmed, `from 1 to ${most}`);
     await topic.expectRead('TIR-053', 'the records that the follower serves', 0n, { connection });
   },
 });

@@ -1,17 +1,12 @@
+import { errorRow } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
 import { unexpected } from '../../driver/endings.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { onlyRow } from '../guarantees/brokers.ts';
+import { eventually } from '../support/replicas.ts';
 import { markersIn } from './described.ts';
-import {
-  classic,
-  findCoordinator,
-  newProducer,
-  openProducer,
-  settled,
-  transactionApis,
-} from './producers.ts';
+import { classic, findCoordinator, newProducer, openProducer, transactionApis } from './producers.ts';
 
 const partitions = [0, 1, 2, 3] as const;
 
@@ -83,9 +78,10 @@ export default defineCase({
     for (const partition of partitions) {
       const row = onlyRow(added[partition]?.resultsByTopicV3AndBelow, 'resultsByPartition');
       if (row?.partitionErrorCode !== 0) await producer.add(topic, partition);
-      const { errorCode } = await settled(
+      const { errorCode } = await eventually(
         client,
         async () => await producer.tryWrite(topic, 'a', { partition }),
+        (answer) => errorRow(answer.errorCode)?.retriable !== true,
       );
       expect('TXN-048', errorCode, `error code of Produce for partition ${partition}`).equals(0).orStop();
     }

@@ -1,9 +1,9 @@
 /** A broker that has forwarded a request to a paused controller answers only after its own timeout, and is not failed for that. */
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+import { defineCase } from '../../conformance/case.ts';
 import { apiKeys } from '../../spec/protocol/api-keys.ts';
-import { allProfiles, simRun } from '../../tests/support/sim-run.ts';
-import { defineCase } from '../case.ts';
+import { allProfiles, simRun } from '../support/sim-run.ts';
 
 /** The response to DescribeCluster comes after the runner has waited twice for it. */
 function withLateAnswer(inner) {
