@@ -266,4 +266,12 @@ export const electionMutants: readonly Mutant[] = [
     to: '',
     killedBy: 'election/eligible-replicas',
   },
+  {
+    id: 'ELE-025-b',
+    requirement: 'ELE-025',
+    file: 'reference/cluster/controller/alter-partition.ts',
+    from: 'wanted.newIsrWithEpochs.length > 0',
+    to: 'true',
+    killedBy: 'election/altered-partitions',
+  },
 ];

@@ -350,4 +350,60 @@ export const meta = area('META', {
     seenBy: ['wire'],
     source: ['KIP-896'],
   }),
+  'META-029': must({
+    title: 'Replicas that a client cannot reach are offline',
+    text: `In Metadata from v5 on and in DescribeTopicPartitions, an Apache broker in KRaft mode MUST list a replica as offline if
+      its broker is fenced or lacks the listener of the request, and MUST NOT list one that serves. Offline followers MUST NOT
+      cause an error of the partition.`,
+    why: 'Consumers do not fetch from an offline replica.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '3.3' },
+    seenBy: ['wire'],
+    source: [CACHE],
+  }),
+  'META-030': must({
+    title: 'A leader without the listener of the request',
+    text: `If the leader of a partition lacks the listener of the request, an Apache broker in KRaft mode MUST return the leader −1
+      in Metadata, with LISTENER_NOT_FOUND (72) from v6 on and LEADER_NOT_AVAILABLE (5) before.`,
+    why: 'The error tells a wrong configuration from an election.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '3.3' },
+    seenBy: ['wire'],
+    source: [CACHE],
+  }),
+  'META-031': must({
+    title: 'A cursor may name any partition',
+    text: `An Apache broker MUST begin a response of DescribeTopicPartitions with the first existing partition at or behind the
+      cursor, and MUST fill it up to the limit. The next cursor MUST name the partition that follows, or be null if no topic
+      follows.`,
+    why: 'The topic of a cursor may have been deleted since the last page.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['kraft'], since: '3.8' },
+    seenBy: ['wire'],
+    source: [CACHE],
+  }),
+  'META-032': must({
+    title: 'Invalid and repeated names in DescribeTopicPartitions',
+    text: `In DescribeTopicPartitions an Apache broker MUST return INVALID_TOPIC_EXCEPTION (17) for an invalid topic name
+      (TOP-001), and MUST describe a topic once that the request names twice.`,
+    why: 'A client stops asking for a topic that can never exist.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['kraft'], since: '3.8' },
+    seenBy: ['wire'],
+    source: [CACHE],
+  }),
+  'META-033': must({
+    title: 'The topics of the coordinators are internal',
+    text: `From Metadata v1 on, an Apache broker MUST set is_internal for __consumer_offsets and __transaction_state.`,
+    why: 'Consumers that subscribe to a pattern leave out internal topics.',
+    profile: 'apache',
+    harm: 'client',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [CACHE],
+  }),
 });

@@ -199,4 +199,60 @@ export const ras = area('RAS', {
     seenBy: ['wire'],
     source: [`${REPLICATION}#cancelPartitionReassignment`],
   }),
+  'RAS-016': must({
+    title: 'A cancellation takes the added replicas out of the ISR',
+    text: `When a reassignment is cancelled while former replicas are in the ISR, an Apache controller MUST keep these in the ISR,
+      MUST keep a leader that is one of them, and MUST remove the added replicas from the ISR.`,
+    why: 'A leader would wait for a replica that no longer exists.',
+    profile: 'apache',
+    harm: 'client',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [`${REPLICATION}#cancelPartitionReassignment`],
+  }),
+  'RAS-017': must({
+    title: 'A cancellation may be an unclean election',
+    text: `If only added replicas are in the ISR and unclean elections are allowed, an Apache controller MUST accept a
+      cancellation. If the broker of the first replica that remains is there, this replica MUST become the leader and the
+      whole ISR.`,
+    why: 'The topic prefers a partition that works to its last records.',
+    profile: 'apache',
+    harm: 'client',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [`${REPLICATION}#cancelPartitionReassignment`],
+  }),
+  'RAS-018': must({
+    title: 'A reassignment does not remove the whole ISR',
+    text: `While no replica that stays is in the ISR, an Apache controller MUST keep a reassignment that only removes replicas in
+      progress, and MUST accept its cancellation.`,
+    why: 'The replicas that stay may lack acknowledged records.',
+    profile: 'apache',
+    harm: 'data',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [`${REPLICATION}#changePartitionReassignment`],
+  }),
+  'RAS-019': must({
+    title: 'Replicas that are being added do not count for the replication factor',
+    text: `Without allow_replication_factor_change, an Apache controller MUST compare the number of new replicas with that of the
+      replicas that are not being added, and MUST accept a cancellation.`,
+    why: 'During a reassignment Metadata shows more replicas than the partition shall have.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['kraft'], since: '4.1' },
+    seenBy: ['wire'],
+    source: ['KIP-860'],
+  }),
+  'RAS-020': must({
+    title: 'A reassignment with a timeout of 0 is not begun',
+    text: `An Apache broker in KRaft mode MUST return REQUEST_TIMED_OUT (7) to AlterPartitionReassignments with a timeout of 0, and
+      MUST NOT change the partitions.`,
+    why: 'The controller begins no request whose time has passed.',
+    profile: 'apache',
+    harm: 'other',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: ['kafka@3.9:core/src/main/scala/kafka/server/ControllerApis.scala'],
+  }),
 });

@@ -573,4 +573,62 @@ export const top = area('TOP', {
     seenBy: ['wire'],
     source: ['kafka@3.9:core/src/main/scala/kafka/server/ZkAdminManager.scala'],
   }),
+  'TOP-053': must({
+    title: 'Each partition gets the replicas of its assignment',
+    text: `An Apache cluster MUST give each new partition the brokers of its manual assignment in their order, in whatever order
+      CreateTopics lists the partitions. From v5 on the response MUST have the numbers of partitions and replicas of the
+      assignment.`,
+    why: 'The first broker of an assignment is the preferred leader.',
+    profile: 'apache',
+    harm: 'other',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [`${REPLICATION}#createTopic`],
+  }),
+  'TOP-054': must({
+    title: 'Further partitions have the replication factor of the topic',
+    text: `For CreatePartitions without assignments, an Apache cluster MUST put each new partition on as many brokers as the
+      existing partitions have, if these all have the same number.`,
+    why: 'Producers expect the same durability of every partition.',
+    profile: 'apache',
+    harm: 'data',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: [`${REPLICATION}#createPartitions`],
+  }),
+  'TOP-055': must({
+    title: 'One DeleteTopics may have names and ids',
+    text: `From DeleteTopics v6 on, an Apache broker in KRaft mode MUST delete topics by name and by id in one request, also beside
+      unknown and repeated ones. The result of a deleted topic MUST have its name and its id, and that of an unknown or
+      repeated topic only what the request gave.`,
+    why: 'A client finds each result by the name or the id that it has sent.',
+    profile: 'apache',
+    harm: 'client',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [`${CONTROLLER_APIS}#deleteTopics`],
+  }),
+  'TOP-056': must({
+    title: 'The internal topics have a configuration of their own',
+    text: `An Apache broker that creates __consumer_offsets MUST set for it compression.type=producer, and segment.bytes to
+      offsets.topic.segment.bytes. For __transaction_state it MUST set compression.type=uncompressed,
+      unclean.leader.election.enable=false, min.insync.replicas to transaction.state.log.min.isr, and segment.bytes to
+      transaction.state.log.segment.bytes.`,
+    why: 'The defaults for other topics must not make the state of a transaction less durable.',
+    profile: 'apache',
+    harm: 'data',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: ['kafka@3.9:core/src/main/scala/kafka/server/AutoTopicCreationManager.scala'],
+  }),
+  'TOP-057': must({
+    title: 'CreatePartitions may add 10,000 partitions',
+    text: `An Apache broker in KRaft mode MUST NOT refuse a CreatePartitions that adds 10,000 partitions for their number.`,
+    why: 'The controller writes up to 10,000 records for one request.',
+    profile: 'apache',
+    harm: 'other',
+    applies: kraft,
+    seenBy: ['wire'],
+    source: [`${REPLICATION}#createPartitions`],
+  }),
 });

@@ -4,15 +4,22 @@ import type { Tree } from '../../wire/tree.ts';
 import { rowsOf } from '../guarantees/brokers.ts';
 import { expectNoEffect, firstErrorIn, type Refusal } from '../support/no-effect.ts';
 import { partitionState } from '../support/replicas.ts';
-import { aTopic, createResults } from './topics.ts';
+import { grow } from './growing.ts';
+import { assigned, aTopic, createResults } from './topics.ts';
 
 const mostRecords = 10_000;
 
 export default defineCase({
   id: 'controller/bounds-of-requests',
   why: 'A request that the controller cannot or must not carry out gets an error, and no part of it is done.',
-  checks: ['TOP-048', 'TOP-049', 'ELE-028'],
-  apis: { CreateTopics: 5, DeleteTopics: 6, ElectLeaders: 1 },
+  checks: ['TOP-048', 'TOP-049', 'TOP-057', 'RAS-020', 'ELE-028'],
+  apis: {
+    CreateTopics: 5,
+    DeleteTopics: 6,
+    ElectLeaders: 1,
+    CreatePartitions: 0,
+    AlterPartitionReassignments: 0,
+  },
 
   async run(context) {
     const { client, expect, topicName } = context;
@@ -33,18 +40,34 @@ export default defineCase({
       'error codes of two topics with as many records as the limit',
     ).equals([0, 0]);
     const connection = await client.connect();
-    for (const partitions of [mostRecords - 2, mostRecords]) {
+    const configured = aTopic(topicName('small'), { configs: [{ name: 'retention.ms', value: '1000000' }] });
+    const onOneBroker = Array.from(
+      { length: mostRecords },
+      (_, at) => [at, [context.cluster.nodes[0]!]] as const,
+    );
+    const invalid = aTopic(topicName('invalid'), { numPartitions: -5 });
+    const tooLarge: Readonly<Record<string, readonly Tree[]>> = {
+      'one record too many': topicsOf(mostRecords - 2),
+      'one record too many beside an invalid topic': [...topicsOf(mostRecords - 2), invalid],
+      'one configuration too many': [topicsOf(mostRecords - 3)[0]!, configured],
+      'one partition too many': topicsOf(mostRecords),
+      'too many partitions beside an invalid topic': [...topicsOf(mostRecords), invalid],
+      'too many assigned partitions beside an invalid topic': [
+        assigned(topicName('large'), onOneBroker),
+        configured,
+        invalid,
+      ],
+    };
+    for (const [what, topics] of Object.entries(tooLarge)) {
       // The client would take POLICY_VIOLATION for a rule of the operator.
-      await connection.send('CreateTopics', 5, { topics: topicsOf(partitions), ...validation });
+      await connection.send('CreateTopics', 5, { topics, ...validation });
       const reply = await connection.receiveFrame(validation.timeoutMs);
       const results =
         reply.kind === 'frame' ? decodeResponse('CreateTopics', 5, reply.frame).body.topics : [];
-      expect(
-        'TOP-048',
-        codesOf(results),
-        `error codes of topics with ${partitions} partitions and with one`,
-      ).equals([44, 44]);
+      expect('TOP-048', codesOf(results), `error codes for ${what}`).equals(topics.map(() => 44));
     }
+    const growth = await grow(client, [[name, 1 + mostRecords]], validation);
+    expect('TOP-057', growth.get(name), `error code for ${mostRecords} further partitions`).equals(0);
 
     const deletion = (what: string, topic: Tree, timeoutMs: number): Refusal => ({
       id: 'TOP-049',
@@ -60,9 +83,19 @@ export default defineCase({
       topicPartitions: [{ topic: name, partitions: [0] }],
       timeoutMs: 30_000,
     };
+    const reassignment = {
+      timeoutMs: 0,
+      topics: [{ name, partitions: [{ partitionIndex: 0, replicas: [context.cluster.nodes.at(-1)!] }] }],
+    };
     await expectNoEffect(context, async () => await partitionState(client, name), [
       deletion('name', { name }, 0),
       deletion('id', { name: null, topicId }, -1),
+      {
+        id: 'RAS-020',
+        what: 'AlterPartitionReassignments with a timeout of 0 ms',
+        error: 'REQUEST_TIMED_OUT',
+        send: async () => firstErrorIn(await client.request('AlterPartitionReassignments', 0, reassignment)),
+      },
       {
         id: 'ELE-028',
         what: 'ElectLeaders of an unknown type',

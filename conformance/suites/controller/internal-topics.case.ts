@@ -8,10 +8,25 @@ const partitionSettings: Readonly<Record<string, string>> = {
   __transaction_state: 'transaction.state.log.num.partitions',
 };
 
+/** The configuration of each topic: a value, or the broker setting that has it. */
+const configs: Readonly<Record<string, Readonly<Record<string, string | { readonly setting: string }>>>> = {
+  __consumer_offsets: {
+    'compression.type': 'producer',
+    'segment.bytes': { setting: 'offsets.topic.segment.bytes' },
+  },
+  __transaction_state: {
+    'compression.type': 'uncompressed',
+    'unclean.leader.election.enable': 'false',
+    'min.insync.replicas': { setting: 'transaction.state.log.min.isr' },
+    'segment.bytes': { setting: 'transaction.state.log.segment.bytes' },
+  },
+};
+const setForTopic = 1;
+
 export default defineCase({
   id: 'controller/internal-topics',
   why: 'Groups and transactional ids are spread over these partitions by their number, which can never change.',
-  checks: ['TOP-037'],
+  checks: ['TOP-037', 'TOP-056', 'META-033'],
   apis: { DescribeConfigs: 1, Metadata: 4 },
   axes: { topic: Object.keys(partitionSettings) },
   needs: ['config'],
@@ -32,5 +47,20 @@ export default defineCase({
     expect('TOP-037', partitions.length, `partitions of ${name}`).equals(Number(wanted?.value));
     const policy = (await described(client, TOPIC, name, ['cleanup.policy'])).get('cleanup.policy');
     expect('TOP-037', policy?.value, `cleanup.policy of ${name}`).equals('compact');
+    expect('META-033', topicNamed(answer, name)?.isInternal, `is_internal of ${name}`).equals(true);
+
+    const ofTopic = await described(client, TOPIC, name, Object.keys(configs[name]!));
+    for (const [key, from] of Object.entries(configs[name]!)) {
+      const value =
+        typeof from === 'string'
+          ? from
+          : (await described(client, BROKER, String(cluster.nodes[0]), [from.setting])).get(from.setting)
+              ?.value;
+      const entry = ofTopic.get(key);
+      expect('TOP-056', [entry?.value, entry?.configSource], `value and source of ${key}`).equals([
+        value,
+        setForTopic,
+      ]);
+    }
   },
 });

@@ -77,5 +77,17 @@ export default defineCase({
       (await untilInSync(client, topic, both)).isr,
     ];
     expect('ELE-025', shown, 'their ISRs in Metadata').equals([[leader.id], sorted(both)]);
+
+    // Version 2 has the ISR without broker epochs.
+    const controller = await client.connect(context.cluster.controller);
+    const partitions = [
+      { partitionIndex: 0, leaderEpoch: 0, partitionEpoch: 1, leaderRecoveryState: 0, newIsr: both },
+    ];
+    const { topics } = await controller.request('AlterPartition', 2, {
+      brokerId: leader.id,
+      brokerEpoch: leader.epoch,
+      topics: [{ topicId: otherId, partitions }],
+    });
+    expect('ELE-025', rowsOf(topics)[0]?.partitions, 'response in version 2').equals([state(both, 2)]);
   },
 });

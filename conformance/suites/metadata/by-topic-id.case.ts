@@ -35,6 +35,13 @@ export default defineCase({
       null,
       unusedId,
     ]);
+    const topics = [unusedId, topicId].map((id) => ({ topicId: id, name: null }));
+    const both = topicsOf(await client.request('Metadata', version, { topics }));
+    expect(
+      'META-007',
+      topics.map(({ topicId: id }) => both.find((row) => row.topicId === id)?.errorCode),
+      'error codes for both ids in one request',
+    ).equals([100, 0]);
     evidence('answers');
   },
 });

@@ -8,13 +8,14 @@ export default defineCase({
   apis: { DescribeTopicPartitions: 0 },
 
   async run({ client, expect, topicName }) {
-    const [first, second] = [topicName('a'), topicName('b')].sort() as [string, string];
+    const names = [topicName('a'), topicName('b'), topicName('c')].sort();
+    const [first, missing, second] = names as [string, string, string];
     await client.createTopic(second, { partitions: 2 });
     await client.createTopic(first, { partitions: 3 });
     const all = [`${first}-0`, `${first}-1`, `${first}-2`, `${second}-0`, `${second}-1`];
-    // A page ends inside a topic, at the end of a topic, and at the end of all.
+    // A page ends inside a topic, at the end of a topic, and at the end of all. A missing topic lies between the two.
     for (const limit of [1, 2, 3, 5]) {
-      const pages = await allPages(client, [second, first], { limit, mostPages: all.length + 2 });
+      const pages = await allPages(client, [second, missing, first], { limit, mostPages: all.length + 3 });
       const sizes = pages.map((page) => partitionNames(page).length);
       expect('META-024', Math.max(...sizes), `partitions in a response with the limit ${limit}`).atMost(
         limit,

@@ -64,7 +64,7 @@ function asTheClientSays(topic: NewTopic, image: MetadataImage): Assignment | To
       );
     }
     replicationFactor = brokerIds.length; // TOP-051
-    chosen.set(partitionIndex, brokerIds);
+    chosen.set(partitionIndex, brokerIds); // TOP-053
   }
   const replicas: (readonly number[])[] = [];
   for (let partition = 0; partition < chosen.size; partition += 1) {

@@ -22,7 +22,7 @@ import { placeReplicas } from './placement.ts';
 import { isTopicFault, late, quotaFault, type TopicFault, topicFault } from './topic-fault.ts';
 
 /** One request makes at most so many partitions. */
-const MAX_NEW_PARTITIONS = 10_000;
+const MAX_NEW_PARTITIONS = 10_000; // TOP-057
 
 export interface CreatePartitionsDecision {
   readonly results: readonly CreatePartitionsResult[];
@@ -78,7 +78,7 @@ function grown(
   }
   // OURS: Apache Kafka creates partitions up to the limit, and answers UNKNOWN_SERVER_ERROR (AMB-TOP-3).
   if (added > limit) return topicFault(44, 'Excessively large number of partitions per request.');
-  const replicationFactor = topic.partitions.get(0)?.replicas.length ?? 1;
+  const replicationFactor = topic.partitions.get(0)?.replicas.length ?? 1; // TOP-054
   const replicas =
     assignments === null
       ? placeReplicas(added, replicationFactor, image, random)

@@ -63,12 +63,7 @@ export function decideCreateTopics(
     records.length > MAX_RECORDS_PER_OPERATION
       ? topicFault(44, 'Unable to perform excessively large batch operation.')
       : batchFault(records);
-  if (fault !== undefined) {
-    return {
-      results: results.map((result) => (result.errorCode === 0 ? refused(result.name, fault) : result)),
-      records: [],
-    };
-  }
+  if (fault !== undefined) return { results: results.map(({ name }) => refused(name, fault)), records: [] };
   return { results, records: validateOnly ? [] : records }; // TOP-018
 }
 

@@ -16,7 +16,7 @@ export interface DeleteTopicsDecision {
   readonly records: readonly MetadataRecord[];
 }
 
-/** @requirement TOP-021 */
+/** @requirement TOP-021 TOP-055 */
 export function decideDeleteTopics(
   { topics, timeoutMs, quota }: DeleteTopicsCommand,
   image: MetadataImage,

@@ -24,7 +24,7 @@ import { isTopicFault, late, type TopicFault, topicFault } from './topic-fault.t
 
 export function decideReassignments(request: ReassignRequest, view: ClusterView): Decision<ReassignAnswer> {
   const { topics, timeoutMs, allowReplicationFactorChange } = request;
-  const tooLate = late(timeoutMs);
+  const tooLate = late(timeoutMs); // RAS-020
   const records: MetadataRecord[] = [];
   const responses = topics.map(({ name, partitions }) => ({
     name,
@@ -60,7 +60,7 @@ function reassigned(
   const { partition } = found;
   const fault = replicaListFault(replicas, undefined, view.image);
   if (fault !== undefined) return topicFault(39, fault); // RAS-001
-  const factor = partition.replicas.length - (partition.addingReplicas?.length ?? 0);
+  const factor = partition.replicas.length - (partition.addingReplicas?.length ?? 0); // RAS-019
   if (!mayChangeFactor && factor !== replicas.length)
     return topicFault(38, `The replication factor is changed from ${factor} to ${replicas.length}`); // RAS-001, RAS-013
   const removingReplicas = sorted(partition.replicas.filter((id) => !replicas.includes(id)));
@@ -77,18 +77,18 @@ function cancelled(found: PartitionOfTopic, view: ClusterView): readonly Metadat
   if (!isReassigned(partition)) return topicFault(85, 'No partition reassignment is in progress.'); // RAS-005
   const stays = (id: number): boolean => partition.addingReplicas?.includes(id) !== true;
   const replicas = partition.replicas.filter(stays);
-  const inSync = partition.isr.filter(stays);
+  const inSync = partition.isr.filter(stays); // RAS-016
   if (inSync.length === 0 && !view.allowsUncleanElection(topic.name)) {
     const what = `Unable to revert partition assignment for ${topic.name}:${partition.partition}`;
     return topicFault(39, `${what} because it would require an unclean leader election.`); // RAS-015
   }
-  const isr = inSync.length > 0 ? inSync : replicas.slice(0, 1);
+  const isr = inSync.length > 0 ? inSync : replicas.slice(0, 1); // RAS-017
   const wanted = { replicas, isr, addingReplicas: [], removingReplicas: [] };
   return partitionChange(view, found, wanted); // RAS-005
 }
 
 const isReassigned = ({ addingReplicas = [], removingReplicas = [] }: PartitionImage): boolean =>
-  addingReplicas.length > 0 || removingReplicas.length > 0;
+  addingReplicas.length > 0 || removingReplicas.length > 0; // RAS-018
 
 const sorted = (ids: readonly number[]): number[] => [...ids].sort((a, b) => a - b);
 

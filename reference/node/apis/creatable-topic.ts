@@ -77,6 +77,6 @@ export function creatableTopic(name: string, config: BrokerConfig, brokers: numb
     // OURS: Kafka refuses more replicas than there are brokers, and its default is 3.
     replicationFactor: Math.min(config.number(internal.replicas), brokers),
     assignments: [],
-    configs,
+    configs, // TOP-056
   };
 }

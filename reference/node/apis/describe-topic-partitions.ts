@@ -39,7 +39,7 @@ export const describeTopicPartitionsHandler =
       return;
     }
     const cursor = body.cursor ?? BEGINNING;
-    const names = asked.length === 0 ? image().topics.keys() : new Set(asked); // META-023
+    const names = asked.length === 0 ? image().topics.keys() : new Set(asked); // META-023, META-032
     const ahead = [...names].filter((name) => name >= cursor.topicName).sort(); // META-024
     const limit = Math.min(body.responsePartitionLimit, config().number('max.request.partition.size.limit'));
     const access = accessOf(request);
@@ -65,7 +65,7 @@ function page(names: readonly string[], cursor: Cursor, limit: number, view: Cli
       topics.push(missingTopic(name, view));
       continue;
     }
-    const first = name === cursor.topicName ? cursor.partitionIndex : 0;
+    const first = name === cursor.topicName ? cursor.partitionIndex : 0; // META-031
     const count = Math.min(room, Math.max(0, topic.partitions.size - first));
     topics.push(topicAnswer(topic, first, count, view));
     const next = first + count;

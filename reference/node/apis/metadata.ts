@@ -160,7 +160,7 @@ function topicAnswer(topic: TopicImage, view: ClientView): TopicAnswer {
     errorCode: 0,
     name: topic.name,
     topicId: topic.id,
-    isInternal: isInternalTopic(topic.name),
+    isInternal: isInternalTopic(topic.name), // META-033
     partitions: [...topic.partitions.values()].map((partition) => partitionAnswer(partition, view)),
   };
 }
@@ -174,7 +174,7 @@ export function partitionAnswer(
     return broker === undefined || broker.fenced || clientAddress(broker, listenerName) === undefined;
   };
   const hasLeader = partition.leader >= 0 && !isOffline(partition.leader);
-  const lacksListener = image.brokers.get(partition.leader)?.fenced === false;
+  const lacksListener = image.brokers.get(partition.leader)?.fenced === false; // META-030
   const noLeader =
     lacksListener && apiVersion >= FIRST_VERSION_WITH_LISTENER_ERROR
       ? errorCodes.LISTENER_NOT_FOUND
@@ -186,7 +186,7 @@ export function partitionAnswer(
     leaderEpoch: partition.leaderEpoch, // META-008
     replicaNodes: partition.replicas,
     isrNodes: partition.isr,
-    offlineReplicas: partition.offlineReplicas ?? partition.replicas.filter(isOffline),
+    offlineReplicas: partition.offlineReplicas ?? partition.replicas.filter(isOffline), // META-029
   };
 }
 

@@ -1,0 +1,67 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { grow, grown } from './growing.ts';
+import { assigned, create } from './topics.ts';
+
+export default defineCase({
+  id: 'controller/replicas-of-new-partitions',
+  why: 'A partition that is added later must survive the loss of a broker like the first ones.',
+  checks: ['TOP-031', 'TOP-053', 'TOP-054'],
+  nodes: 3,
+  apis: { CreateTopics: 5, CreatePartitions: 0 },
+
+  async run({ client, cluster, expect, topicName, untestable }) {
+    const [a, b, c] = cluster.nodes as [number, number, number];
+    const name = topicName();
+    const replicasOf = async (count: number): Promise<(readonly number[])[]> => {
+      const rows = ((await grown(client, name, count))?.partitions ?? []) as readonly Tree[];
+      return [...rows]
+        .sort((one, other) => Number(one.partitionIndex) - Number(other.partitionIndex))
+        .map((row) => row.replicaNodes as readonly number[]);
+    };
+    const given = [
+      [c, a],
+      [a, b],
+      [b, a],
+    ];
+    const topic = assigned(
+      name,
+      [2, 0, 1].map((partition) => [partition, given[partition]!] as const),
+    );
+    const result = (await create(client, client.version('CreateTopics', 7), [topic])).get(name);
+    expect('TOP-053', result?.errorCode, 'error code of CreateTopics').equals(0).orStop();
+    expect(
+      'TOP-053',
+      [result?.numPartitions, result?.replicationFactor],
+      'partitions and replicas in the response',
+    ).equals([3, 2]);
+    const placed = await replicasOf(3);
+    expect('TOP-053', placed, 'replicas').equals(given);
+    if (placed.map(({ length }) => length).join() !== '2,2,2')
+      untestable('Metadata does not show as many replicas as were assigned');
+
+    const further = [
+      [c, b],
+      [a, c],
+    ];
+    for (const wrong of [[a], [a, b, c]]) {
+      const codes = await grow(client, [[name, 5, [[c, b], wrong]]]);
+      expect('TOP-031', codes.get(name), `error code for a partition with ${wrong.length} replicas`).isError(
+        'INVALID_REPLICA_ASSIGNMENT',
+      );
+    }
+    expect('TOP-053', (await grow(client, [[name, 5, further]])).get(name), 'error code of CreatePartitions')
+      .equals(0)
+      .orStop();
+    expect('TOP-053', await replicasOf(5), 'replicas after CreatePartitions').equals([...given, ...further]);
+
+    expect('TOP-054', (await grow(client, [[name, 9]])).get(name), 'error code without assignments')
+      .equals(0)
+      .orStop();
+    expect(
+      'TOP-054',
+      (await replicasOf(9)).map((ids) => new Set(ids).size),
+      'brokers of each partition',
+    ).equals(Array.from({ length: 9 }, () => 2));
+  },
+});

@@ -1,0 +1,38 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { deleteByName, existing } from '../controller/topics.ts';
+import { brokerSetting } from '../support/broker-settings.ts';
+import { topicNamed } from '../support/metadata.ts';
+import { eventually } from '../support/replicas.ts';
+
+export default defineCase({
+  id: 'metadata/created-again',
+  why: 'A producer asks for all its topics in one request, and goes on writing to one that was deleted.',
+  checks: ['META-015'],
+  apis: { Metadata: 4, DeleteTopics: 0 },
+  optionalConfig: { 'auto.create.topics.enable': 'true', 'num.partitions': '3' },
+
+  async run(context) {
+    const { client, expect, topicName, untestable } = context;
+    if ((await brokerSetting(context, 'auto.create.topics.enable')) !== 'true')
+      untestable('DescribeConfigs does not say that auto.create.topics.enable is true');
+    const [there, first, second] = [topicName('there'), topicName('first'), topicName('second')];
+    await client.createTopic(there);
+    const names = [first, there, second];
+    const body = { topics: names.map((name) => ({ name })), allowAutoTopicCreation: true };
+    const codesIn = (answer: Tree): unknown[] => names.map((name) => topicNamed(answer, name)?.errorCode);
+    const ask = async (): Promise<unknown[]> =>
+      await eventually(
+        client,
+        async () => codesIn(await client.request('Metadata', client.version('Metadata', 12), body)),
+        (codes) => codes.every((code) => code === 0),
+      );
+    expect('META-015', await ask(), 'error codes of two new topics and an old one')
+      .equals([0, 0, 0])
+      .orStop();
+
+    await deleteByName(client, client.version('DeleteTopics'), [first]);
+    if ((await existing(client, [first], 0)).length > 0) untestable('the topic was not deleted');
+    expect('META-015', await ask(), 'error codes after one of them was deleted').equals([0, 0, 0]);
+  },
+});

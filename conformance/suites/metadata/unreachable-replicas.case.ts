@@ -1,0 +1,68 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { absentBroker } from '../support/leader-epochs.ts';
+import { byName, topicNamed } from '../support/metadata.ts';
+import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
+import { eventually, sorted, untilPartition } from '../support/replicas.ts';
+import { describeTopics, partitionsOf } from './topic-partitions.ts';
+
+export default defineCase({
+  id: 'metadata/unreachable-replicas',
+  why: 'Clients must not choose a leader or a replica that they cannot reach, and tools show why a partition is offline.',
+  checks: ['META-029', 'META-030'],
+  controllers: 1,
+  apis: { Metadata: 5 },
+  config: puppetConfig,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const [serving, lost] = [
+      await PuppetBroker.join(context, unusedId(context)),
+      await PuppetBroker.join(context, unusedId(context)),
+    ];
+    const fenced = await absentBroker(context);
+    const hidden = await PuppetBroker.open(context, unusedId(context));
+    await hidden.register('first', { listeners: [] });
+    await eventually(
+      client,
+      async () => await hidden.heartbeat(),
+      ({ isFenced }) => !isFenced,
+    );
+
+    const [led, leaderless, unlisted] = [topicName('led'), topicName('leaderless'), topicName('unlisted')];
+    await createOn(context, led, [serving.id, fenced, hidden.id], [serving.id, hidden.id]);
+    await createOn(context, unlisted, [hidden.id, serving.id]);
+    await createOn(context, leaderless, [lost.id]);
+    await lost.heartbeat({ wantFence: true });
+    await untilPartition(client, leaderless, ({ leader, offline }) => leader === -1 && offline.length > 0);
+
+    const stateIn = (answer: Tree, name: string): unknown[] => {
+      const [row] = partitionsOf(topicNamed(answer, name));
+      return [row?.errorCode, row?.leaderId, sorted(row?.offlineReplicas ?? [])];
+    };
+    const what = 'error code, leader and offline replicas';
+    const ofLed = [0, serving.id, sorted([fenced, hidden.id])];
+    for (const version of new Set([5, client.version('Metadata', 6), client.version('Metadata', 12)])) {
+      const answer = await client.request('Metadata', version, byName(version, [led, leaderless, unlisted]));
+      expect('META-029', stateIn(answer, led), `${what} in v${version}`).equals(ofLed);
+      expect('META-029', stateIn(answer, leaderless), `${what} without a leader in v${version}`).equals([
+        5,
+        -1,
+        [lost.id],
+      ]);
+      expect(
+        'META-030',
+        stateIn(answer, unlisted),
+        `${what} if the leader lacks the listener in v${version}`,
+      ).equals([version >= 6 ? 72 : 5, -1, [hidden.id]]);
+    }
+    await hidden.heartbeat({ wantFence: true });
+    if (client.versions('DescribeTopicPartitions') === undefined) return;
+    const described = await describeTopics(client, [led, leaderless]);
+    expect(
+      'META-029',
+      [led, leaderless].map((name) => stateIn(described, name).at(-1)),
+      'offline replicas in DescribeTopicPartitions',
+    ).equals([ofLed.at(-1), [lost.id]]);
+  },
+});

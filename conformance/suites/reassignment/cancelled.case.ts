@@ -1,0 +1,95 @@
+import { defineCase } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { rowsOf } from '../guarantees/brokers.ts';
+import { absentBroker } from '../support/leader-epochs.ts';
+import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
+import { sorted, untilPartition } from '../support/replicas.ts';
+import { errorOfReassignment, inProgress } from './reassigning.ts';
+
+export default defineCase({
+  id: 'reassignment/cancelled',
+  why: 'An operator cancels a reassignment at any step, and the partition must then have a leader among its former replicas.',
+  checks: ['RAS-016', 'RAS-017', 'RAS-018'],
+  controllers: 1,
+  apis: { AlterPartitionReassignments: 0, ListPartitionReassignments: 0 },
+  config: puppetConfig,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const join = async (): Promise<PuppetBroker> => await PuppetBroker.join(context, unusedId(context));
+    const [first, second, added] = [await join(), await join(), await join()];
+    const absent = await absentBroker(context);
+    const former = [first.id, second.id];
+    const oneIsEnough = { 'min.insync.replicas': '1' };
+
+    /** Begins a reassignment that cannot end, in which one added replica gets in sync. */
+    const halfMoved = async (suffix: string, configs: Readonly<Record<string, string>>): Promise<string> => {
+      const topic = topicName(suffix);
+      await createOn(context, topic, former, undefined, { ...oneIsEnough, ...configs });
+      await errorOfReassignment(client, topic, [absent, added.id]); // No election can prefer the first one.
+      const newIsrWithEpochs = [first, second, added].map(({ id, epoch }) => ({
+        brokerId: id,
+        brokerEpoch: epoch,
+      }));
+      await first.alterPartition(await client.topicId(topic), {
+        leaderEpoch: 0,
+        partitionEpoch: 1,
+        newIsrWithEpochs,
+      });
+      await untilPartition(client, topic, ({ isr }) => isr.includes(added.id));
+      return topic;
+    };
+    const cancel = async (topic: string): Promise<unknown> => {
+      const errorCode = await errorOfReassignment(client, topic, null);
+      if (errorCode !== 0) return [errorCode];
+      const { replicas, isr, leader } = await untilPartition(
+        client,
+        topic,
+        (state) => state.replicas.length === 2,
+      );
+      return [errorCode, sorted(replicas), isr, leader, await inProgress(client, topic)];
+    };
+    const outcome = 'error code, replicas, ISR, leader and listed replicas after a cancellation';
+    const restored = (isr: readonly number[], leader: number): unknown[] => [
+      0,
+      sorted(former),
+      sorted(isr),
+      leader,
+      [],
+    ];
+
+    const inSync = await halfMoved('in-sync', {});
+    expect('RAS-016', await cancel(inSync), `${outcome} with an added replica in the ISR`).equals(
+      restored(former, first.id),
+    );
+
+    const shrunk = topicName('shrunk');
+    await createOn(context, shrunk, [first.id, absent], [first.id], oneIsEnough);
+    expect('RAS-018', await errorOfReassignment(client, shrunk, [absent]), 'error code')
+      .equals(0)
+      .orStop();
+    const topics = [{ name: shrunk, partitionIndexes: [0] }];
+    const listed = await client.request('ListPartitionReassignments', 0, { timeoutMs: 30_000, topics });
+    const rows: readonly Tree[] = rowsOf(rowsOf(listed.topics)[0]?.partitions);
+    expect(
+      'RAS-018',
+      rows.map((row) => [sorted(row.replicas), row.addingReplicas, row.removingReplicas]),
+      'replicas, adding and removing replicas while the one that stays is not in sync',
+    ).equals([[sorted([first.id, absent]), [], [first.id]]]);
+    expect(
+      'RAS-018',
+      [await errorOfReassignment(client, shrunk, null), await inProgress(client, shrunk)],
+      'error code of its cancellation, and listed replicas afterwards',
+    ).equals([0, []]);
+
+    // The former replicas leave the ISR, the added one leads, and their brokers return.
+    const unclean = await halfMoved('unclean', { 'unclean.leader.election.enable': 'true' });
+    for (const broker of [first, second]) await broker.heartbeat({ wantFence: true });
+    for (const broker of [first, second]) await broker.heartbeat();
+    const { replicas } = await untilPartition(client, unclean, ({ isr }) => isr.join() === String(added.id));
+    const wanted = replicas.find((id) => former.includes(id))!;
+    expect('RAS-017', await cancel(unclean), `${outcome} without a former replica in the ISR`).equals(
+      restored([wanted], wanted),
+    );
+  },
+});

@@ -1,0 +1,48 @@
+import { defineCase } from '../../case.ts';
+import { absentBroker } from '../support/leader-epochs.ts';
+import { firstErrorIn } from '../support/no-effect.ts';
+import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
+import { sorted } from '../support/replicas.ts';
+import { inProgress } from './reassigning.ts';
+
+export default defineCase({
+  id: 'reassignment/same-factor',
+  why: 'A tool that plans with the replicas in Metadata during a reassignment must not raise the replication factor by mistake.',
+  checks: ['RAS-019'],
+  controllers: 1,
+  apis: { AlterPartitionReassignments: 1, ListPartitionReassignments: 0 },
+  config: puppetConfig,
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const { id: old } = await PuppetBroker.join(context, unusedId(context));
+    const [added, other] = [await absentBroker(context), await absentBroker(context)];
+    const name = topicName();
+    await createOn(context, name, [old]);
+    const reassign = async (replicas: readonly number[] | null): Promise<number> =>
+      firstErrorIn(
+        await client.request('AlterPartitionReassignments', 1, {
+          timeoutMs: 30_000,
+          allowReplicationFactorChange: false,
+          topics: [{ name, partitions: [{ partitionIndex: 0, replicas }] }],
+        }),
+      );
+    expect('RAS-019', await reassign([added]), 'error code of the first reassignment')
+      .equals(0)
+      .orStop();
+    for (const replicas of [
+      [old, other],
+      [old, added, other],
+    ])
+      expect(
+        'RAS-019',
+        await reassign(replicas),
+        `error code for ${replicas.length} replicas during it`,
+      ).isError('INVALID_REPLICATION_FACTOR');
+    expect('RAS-019', await inProgress(client, name), 'replicas after the refusals').equals(
+      sorted([old, added]),
+    );
+    expect('RAS-019', await reassign([other]), 'error code for one replica during it').equals(0);
+    expect('RAS-019', await reassign(null), 'error code of a cancellation').equals(0);
+  },
+});
