@@ -326,4 +326,12 @@ export const fetchMutants: readonly Mutant[] = [
     to: 'a.logEndOffset - b.logEndOffset',
     killedBy: 'fetch/closest-of-several',
   },
+  {
+    id: 'FET-041-a',
+    requirement: 'FET-041',
+    file: 'reference/partitions/apis/fetch.ts',
+    from: 'if (last === undefined || last.topic !== target.topic || last.topicId !== target.topicId) {',
+    to: 'if (last === undefined) {',
+    killedBy: 'fetch/several-topics',
+  },
 ];

@@ -143,4 +143,20 @@ export const isrMutants: readonly Mutant[] = [
     to: 'leadership.lowWatermark(this.log) <= before',
     killedBy: 'isr/waiting-deletion',
   },
+  {
+    id: 'DRC-010-a',
+    requirement: 'DRC-010',
+    file: 'reference/partitions/offsets/delayed-delete.ts',
+    from: 'return errorCodes.NOT_LEADER_OR_FOLLOWER;',
+    to: 'return errorCodes.NONE;',
+    killedBy: 'isr/interrupted-deletion',
+  },
+  {
+    id: 'ISR-026-a',
+    requirement: 'ISR-026',
+    file: 'reference/partitions/offsets/list-offsets.ts',
+    from: 'query.replicaId === DEBUGGER_REPLICA_ID',
+    to: 'query.replicaId < 0',
+    killedBy: 'replication/requests-to-a-follower',
+  },
 ];

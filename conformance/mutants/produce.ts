@@ -228,4 +228,13 @@ export const produceMutants: readonly Mutant[] = [
     to: 'format < 0',
     killedBy: 'produce/whole-request',
   },
+  {
+    id: 'PRD-008-s',
+    requirement: 'PRD-008',
+    file: 'reference/partitions/produce/entries.ts',
+    from: '  if (isPlainlyDistinct(topics)) return topics;',
+    to: `  if (isPlainlyDistinct(topics)) return topics;
+  topics = topics.slice(-1);`,
+    killedBy: 'produce/several-topics',
+  },
 ];

@@ -64,4 +64,22 @@ export const purgatoryMutants: readonly Mutant[] = [
     to: 'if (!(partition instanceof Partition)) continue;',
     killedBy: 'purgatory/deleted-partition',
   },
+  {
+    id: 'PURG-004-r',
+    requirement: 'PURG-004',
+    file: 'reference/partitions/fetch/note-follower.ts',
+    from: 'replicas.wake(partition.key, now);',
+    to: 'replicas.produces.checkAndComplete(partition.key, now);',
+    killedBy: 'purgatory/replicated-records',
+  },
+  {
+    id: 'PURG-009-a',
+    requirement: 'PURG-009',
+    file: 'reference/partitions/replication/replica-manager.ts',
+    from: `    partition.update(image, now);
+    this.wake(partition.key, now);`,
+    to: `    partition.update(image, now);
+    this.produces.checkAndComplete(partition.key, now);`,
+    killedBy: 'purgatory/lost-leadership',
+  },
 ];

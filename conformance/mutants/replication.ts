@@ -278,4 +278,12 @@ export const replicationMutants: readonly Mutant[] = [
     to: '',
     killedBy: 'replication/state-after-truncation',
   },
+  {
+    id: 'REP-026-a',
+    requirement: 'REP-026',
+    file: 'reference/partitions/followers/followed-partition.ts',
+    from: "if (found <= logEndOffset) return 'progress';",
+    to: "if (found < logEndOffset) return 'progress';",
+    killedBy: 'replication/out-of-range',
+  },
 ];

@@ -111,4 +111,27 @@ export const drc = area('DRC', {
     seenBy: ['wire', 'lifecycle'],
     source: [`${replicaManager}#deleteRecords`],
   }),
+  'DRC-009': must({
+    title: 'Each partition of a DeleteRecords has its own offset and result',
+    text: `A DeleteRecords that names several topics and partitions, each once, MUST apply to each partition its own offset, and
+      the response MUST contain exactly one result for each. An offset out of range in one partition MUST NOT prevent the
+      deletion in the others.`,
+    why: 'Kafka Streams deletes the consumed records of all its repartition topics with one request.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#deleteRecordsOnLocalLog'],
+  }),
+  'DRC-010': must({
+    title: 'A former leader does not confirm a deletion',
+    text: `If an Apache broker ceases to lead a partition while a DeleteRecords waits for its followers, it MUST answer with
+      NOT_LEADER_OR_FOLLOWER (6), UNKNOWN_TOPIC_OR_PARTITION (3) or REQUEST_TIMED_OUT (7).`,
+    why: 'The next leader may still have the records.',
+    profile: 'apache',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DelayedDeleteRecords.scala#tryComplete'],
+  }),
 });

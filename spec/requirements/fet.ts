@@ -409,4 +409,15 @@ export const fet = area('FET', {
       'KIP-392',
     ],
   }),
+  'FET-041': must({
+    title: 'Each partition of a Fetch has its own result',
+    text: `The response to a Fetch without a session that names several topics and partitions MUST contain exactly one result for
+      each partition, under its topic, with the high watermark and only the records of this partition.`,
+    why: 'A consumer reads all its partitions on a broker with one request.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleFetchRequest'],
+  }),
 });

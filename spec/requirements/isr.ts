@@ -162,4 +162,19 @@ export const isr = area('ISR', {
     seenBy: ['wire'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DelayedProduce.scala#tryComplete'],
   }),
+  'ISR-026': must({
+    title: 'A follower leaves offsets and deletions to the leader',
+    text: `An Apache broker that has a replica of the partition but does not lead it MUST answer ListOffsets of a consumer,
+      OffsetForLeaderEpoch, DeleteRecords and the Fetch of another replica with NOT_LEADER_OR_FOLLOWER (6), and MUST NOT
+      delete records.`,
+    why: 'The log of a follower may be behind that of the leader, or differ from it.',
+    profile: 'apache',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala#getLocalLog',
+      'kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala#deleteRecordsOnLeader',
+    ],
+  }),
 });

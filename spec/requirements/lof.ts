@@ -215,4 +215,26 @@ export const lof = area('LOF', {
     seenBy: ['wire'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/cluster/Partition.scala#fetchOffsetForTimestamp'],
   }),
+  'LOF-019': must({
+    title: 'Each partition of a ListOffsets has its own result',
+    text: `The response to a ListOffsets that names several topics and partitions, each once, MUST contain exactly one result for
+      each partition, under its topic and for the timestamp that was asked for this partition.`,
+    why: 'A consumer asks for the offsets of all its partitions on a broker with one request.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleListOffsetRequest'],
+  }),
+  'LOF-020': must({
+    title: 'Replica id −2 asks any replica for its own offsets',
+    text: `An Apache follower MUST answer a ListOffsets with replica id −2 from its own log: with its log end offset for timestamp
+      −1, and with its log start offset for −2.`,
+    why: 'Operators compare the replicas of a partition in this way.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/KafkaApis.scala#handleListOffsetRequest'],
+  }),
 });

@@ -81,4 +81,15 @@ export const ole = area('OLE', {
     seenBy: ['wire'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#lastOffsetForLeaderEpoch'],
   }),
+  'OLE-007': must({
+    title: 'Each partition of an OffsetForLeaderEpoch has its own result',
+    text: `The response to an OffsetForLeaderEpoch that names several topics and partitions, each once, MUST contain exactly one
+      result for each partition, under its topic and with the end offset in this partition.`,
+    why: 'After an election a consumer checks the positions of all its partitions on a broker with one request.',
+    profile: 'protocol',
+    harm: 'client',
+    applies: { modes: ['zk', 'kraft'], since: '2.8' },
+    seenBy: ['wire'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/ReplicaManager.scala#lastOffsetForLeaderEpoch'],
+  }),
 });

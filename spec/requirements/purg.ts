@@ -106,4 +106,16 @@ export const purg = area('PURG', {
     source: [`${REPLICA_MANAGER}#completeDelayedOperationsWhenNotPartitionLeader`],
     observed: ['4.3.1: UNKNOWN_TOPIC_OR_PARTITION (3) a few milliseconds after DeleteTopics'],
   }),
+  'PURG-009': must({
+    title: 'An election answers the Fetch requests that the former leader cannot serve',
+    text: `When an Apache broker ceases to lead a partition, it MUST answer a waiting Fetch without waiting for its timeout: with FENCED_LEADER_EPOCH (74) if the Fetch names the former leader epoch, and with
+      NOT_LEADER_OR_FOLLOWER (6) if it names none and is below version 11. When its replica is removed, a waiting Fetch
+      without a leader epoch MUST get NOT_LEADER_OR_FOLLOWER (6) or UNKNOWN_TOPIC_OR_PARTITION (3) in the same way.`,
+    why: 'The consumer would read nothing until max_wait_ms has passed.',
+    profile: 'apache',
+    harm: 'client',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire', 'time'],
+    source: ['kafka@1eb7644:core/src/main/scala/kafka/server/DelayedFetch.scala#tryComplete'],
+  }),
 });

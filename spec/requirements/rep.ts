@@ -323,4 +323,18 @@ export const rep = area('REP', {
     seenBy: ['wire'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/server/RemoteLeaderEndPoint.scala#buildFetch'],
   }),
+  'REP-026': must({
+    title: 'After OFFSET_OUT_OF_RANGE a follower removes only what the leader lacks',
+    text: `If a follower gets OFFSET_OUT_OF_RANGE (1) and the log of its leader ends below its own, it MUST truncate its log to the
+      log end offset of the leader. If its log end offset is within the log of the leader, both ends included, it MUST keep
+      its records and fetch from the same offset again.`,
+    why: 'The log of the leader can change between the error and the question for its ends.',
+    profile: 'internal',
+    harm: 'data',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['wire'],
+    source: [
+      'kafka@1eb7644:core/src/main/scala/kafka/server/AbstractFetcherThread.scala#fetchOffsetAndTruncate',
+    ],
+  }),
 });

@@ -6,7 +6,7 @@ export default defineCase({
   id: 'fetch/unknown-isolation',
   why: 'With a guessed isolation level a consumer could read aborted records.',
   checks: ['FET-020'],
-  axes: { version: { api: 'Fetch', from: 7, to: 12 }, level: [2, 7, -1] },
+  axes: { version: { api: 'Fetch', from: 4, to: 12 }, level: [2, 7, -1] },
 
   async run({ client, expect, axis, topicName }) {
     const topic = topicName();

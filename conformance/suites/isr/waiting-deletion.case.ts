@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import type { Tree } from '../../wire/tree.ts';
+import { onlyRow, rowsOf } from '../guarantees/brokers.ts';
 import { batch, records } from '../support/batches.ts';
 import { fetchAsFollower } from '../support/follower-fetch.ts';
 import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
@@ -9,7 +9,7 @@ import { deleteAtLeader, eventually } from '../support/replicas.ts';
 export default defineCase({
   id: 'isr/waiting-deletion',
   why: 'DeleteRecords waits for the slowest follower, and no longer.',
-  checks: ['DRC-007', 'DRC-008'],
+  checks: ['DRC-004', 'DRC-007', 'DRC-008'],
   controllers: 1,
   apis: { Fetch: 15, DeleteRecords: 0 },
   config: puppetConfig,
@@ -25,14 +25,27 @@ export default defineCase({
       await fetchAsFollower(context, follower, { node, topic, offset: 5n, logStartOffset });
     for (const follower of [quick, slow]) await begins(follower, 0n);
 
+    const other = topicName('other');
+    await createOn(context, other, [node, quick.id]);
+    await client.store(other, 0, batch(records(5, await wallClock(client))), { acks: 1 });
+    const otherBegins = async (logStartOffset: bigint) =>
+      await fetchAsFollower(context, quick, { node, topic: other, offset: 5n, logStartOffset });
+    await otherBegins(0n);
+
     const connection = await client.connect(node);
-    const topics = [{ name: topic, partitions: [{ partitionIndex: 0, offset: 3n }] }];
+    const topics = [topic, other].map((name) => ({ name, partitions: [{ partitionIndex: 0, offset: 3n }] }));
     await connection.send('DeleteRecords', client.version('DeleteRecords'), { topics, timeoutMs: 600_000 });
     await eventually(
       client,
       async () => await begins(quick, 0n),
       ({ logStartOffset }) => logStartOffset === 3n,
     );
+    await eventually(
+      client,
+      async () => await otherBegins(0n),
+      ({ logStartOffset }) => logStartOffset === 3n,
+    );
+    await otherBegins(3n);
     await begins(quick, 3n);
     await begins(slow, 2n);
     const early = await deleteAtLeader(client, topic, 3n, 100);
@@ -47,8 +60,46 @@ export default defineCase({
     expect('DRC-007', reply, 'reply to the waiting request when all followers begin at 3')
       .isAnswer()
       .orStop();
-    const [answered] = reply.kind === 'answer' ? (reply.body.topics as readonly Tree[]) : [];
-    const [row] = (answered?.partitions ?? []) as readonly Tree[];
-    expect('DRC-007', [row?.errorCode, row?.lowWatermark], 'error code and low watermark').equals([0, 3n]);
+    const results = rowsOf(reply.kind === 'answer' ? reply.body.topics : [])
+      .flatMap(({ partitions }) => rowsOf(partitions))
+      .map(({ errorCode, lowWatermark }) => [errorCode, lowWatermark]);
+    expect('DRC-007', results, 'error codes and low watermarks').equals([
+      [0, 3n],
+      [0, 3n],
+    ]);
+
+    // The high watermark stays at 5.
+    await client.store(topic, 0, batch(records(2, await wallClock(client))), { acks: 1 });
+    const above = await deleteAtLeader(client, topic, 6n, 100);
+    expect('DRC-004', above.errorCode, 'error code for a record that is not committed').isError(
+      'OFFSET_OUT_OF_RANGE',
+    );
+    await deleteAtLeader(client, topic, -1n, 100);
+    expect('DRC-004', (await begins(quick, 5n)).logStartOffset, 'log start offset after offset −1').equals(
+      5n,
+    );
+
+    const alone = topicName('alone');
+    await createOn(context, alone, [node]);
+    await client.store(alone, 0, batch(records(5, await wallClock(client))));
+    const both = await connection.request('DeleteRecords', client.version('DeleteRecords'), {
+      topics: [topic, alone].map((name) => ({ name, partitions: [{ partitionIndex: 0, offset: 5n }] })),
+      timeoutMs: 100,
+    });
+    const codeOf = (name: string) =>
+      onlyRow(rowsOf(both.topics).filter((one) => one.name === name))?.errorCode;
+    expect('DRC-008', codeOf(topic), 'error code of the partition with a slow follower').equals(7);
+    expect('DRC-007', codeOf(alone), 'error code of the partition without followers').equals(0);
+
+    await slow.heartbeat({ wantFence: true });
+    const without = await eventually(
+      client,
+      async () => await deleteAtLeader(client, topic, 5n, 100),
+      ({ errorCode }) => errorCode === 0,
+    );
+    expect('DRC-007', without, 'answer when the slow follower is fenced').equals({
+      errorCode: 0,
+      lowWatermark: 5n,
+    });
   },
 });

@@ -7,18 +7,21 @@ export default defineCase({
   id: 'produce/same-partition-twice',
   why: 'The response must contain one result for a partition that the request names twice.',
   checks: ['PRD-028'],
+  axes: { entries: ['in one topic', 'in two topics of one name'] },
   minEvidence: { appended: 1 },
 
-  async run({ client, expect, evidence, topicName }) {
+  async run({ client, expect, evidence, axis, topicName }) {
     const topic = topicName();
     await client.createTopic(topic);
     const now = await wallClock(client);
     const entry = (prefix: string) => ({ index: 0, records: batch(records(1, now, prefix)) });
+    const [first, second] = [entry('first'), entry('second')];
+    const lists = axis.entries === 'in one topic' ? [[first, second]] : [[first], [second]];
     const answer = await client.request('Produce', client.version('Produce', 12), {
       transactionalId: null,
       acks: -1,
       timeoutMs: 15_000,
-      topicData: [{ name: topic, partitionData: [entry('first'), entry('second')] }],
+      topicData: lists.map((partitionData) => ({ name: topic, partitionData })),
     });
     const entries = (answer.responses as readonly Tree[]).flatMap(
       (one) => one.partitionResponses as readonly Tree[],

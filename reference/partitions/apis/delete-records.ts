@@ -57,7 +57,7 @@ const answerOf = (topics: readonly TopicAnswer[]): Draft<Messages['DeleteRecords
   })),
 });
 
-/** Topic → partition → offset, the last one named. */
+/** Topic → partition → offset, the last one named. @requirement DRC-009 */
 function targetsOf(request: DeleteRecordsRequest): Map<string, Map<number, Int64>> {
   const topics = new Map<string, Map<number, Int64>>();
   for (const { name, partitions } of request.topics) {

@@ -134,7 +134,7 @@ const settingsOf = (config: BrokerConfig): FetchSettings => ({
   selectsByRack: config.value('replica.selector.class') === RACK_AWARE_SELECTOR,
 });
 
-/** Partitions of one topic that follow each other share its entry, as in the request. */
+/** Partitions of one topic that follow each other share its entry, as in the request. @requirement FET-041 */
 function answerOf(
   { results, errorCode, sessionId }: SessionAnswer,
   isolation: Isolation,

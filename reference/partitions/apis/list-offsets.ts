@@ -84,7 +84,7 @@ const TIMEOUT_SETTING = 'remote.list.offsets.request.timeout.ms';
 const defaultTimeoutMs = (config: BrokerConfig): number =>
   config.number(config.definition(TIMEOUT_SETTING) === undefined ? 'request.timeout.ms' : TIMEOUT_SETTING);
 
-/** `found` has an entry for each partition of the request. */
+/** `found` has an entry for each partition of the request. @requirement LOF-019 */
 function responseOf(
   request: ListOffsetsRequest,
   version: number,

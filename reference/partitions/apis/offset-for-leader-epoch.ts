@@ -22,7 +22,7 @@ export function offsetForLeaderEpochHandler({
       topic,
       partitions: partitions.map((entry) =>
         isBroker || access.allows('Describe', 'Topic', topic)
-          ? offsetForLeaderEpoch(replicas, { topic, ...entry })
+          ? offsetForLeaderEpoch(replicas, { topic, ...entry }) // OLE-007
           : { partition: entry.partition, errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED },
       ),
     }));

@@ -62,7 +62,7 @@ export class DelayedFetch implements DelayedOperation {
     let bytes = 0;
     for (const [index, target] of this.#targets.entries()) {
       const partition = servingPartition(this.#replicas, target, this.#params);
-      if (!(partition instanceof Partition)) return true; // PURG-008: gone, fenced, or led by another.
+      if (!(partition instanceof Partition)) return true; // PURG-008, PURG-009: gone, fenced, or led by another.
       const available = this.#available(partition, target, index);
       if (available === 'changed') return true;
       bytes += Math.min(available, target.maxBytes);

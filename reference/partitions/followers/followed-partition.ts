@@ -139,7 +139,7 @@ export class FollowedPartition {
     const { logEndOffset } = this.#log;
     this.#missing = undefined;
     if (asked === LATEST) {
-      if (found < logEndOffset) return this.#truncate(offset(found), now);
+      if (found < logEndOffset) return this.#truncate(offset(found), now); // REP-026
       this.#missing = EARLIEST;
       return 'progress';
     }

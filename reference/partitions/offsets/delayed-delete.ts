@@ -61,7 +61,7 @@ export class DelayedDelete implements DelayedOperation {
     const current = this.#replicas.find(partition.topic, partition.partition);
     if (current !== partition)
       return typeof current === 'number' ? current : errorCodes.UNKNOWN_TOPIC_OR_PARTITION;
-    if (!partition.isLeader) return errorCodes.NOT_LEADER_OR_FOLLOWER;
+    if (!partition.isLeader) return errorCodes.NOT_LEADER_OR_FOLLOWER; // DRC-010
     return partition.lowWatermark >= target ? errorCodes.NONE : undefined;
   }
 }

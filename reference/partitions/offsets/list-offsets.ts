@@ -37,6 +37,8 @@ const OFFSET_NOT_AVAILABLE_SINCE_VERSION = 5;
 
 /** Consumers ask as −1; brokers and debuggers see up to the log end offset. */
 const CONSUMER_REPLICA_ID = -1;
+/** A debugger is also answered by followers. */
+const DEBUGGER_REPLICA_ID = -2;
 
 export interface OffsetQuery {
   readonly version: number;
@@ -83,7 +85,8 @@ export function listOffset(replicas: ReplicaManager, query: OffsetQuery): Offset
   const partition = replicas.find(query.topic, query.partition);
   if (!(partition instanceof Partition)) return offsetError(partition); // LOF-013
   const refused = partition.checkLeader(query.currentLeaderEpoch);
-  if (refused !== errorCodes.NONE) return offsetError(refused);
+  const isServed = refused === errorCodes.NOT_LEADER_OR_FOLLOWER && query.replicaId === DEBUGGER_REPLICA_ID; // LOF-020
+  if (refused !== errorCodes.NONE && !isServed) return offsetError(refused); // ISR-026
   switch (query.timestamp) {
     case LATEST_TIMESTAMP:
       if (isUncertain(partition, query)) return notAvailable(query); // GUA-022

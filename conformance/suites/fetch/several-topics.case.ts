@@ -1,0 +1,47 @@
+import { defineCase } from '../../case.ts';
+import { fetchBody } from '../../driver/data-requests.ts';
+import { parseBatches } from '../../wire/batch.ts';
+import { entriesOf, filledTopics, hasRetriable, type Layout, resultsFor } from '../offsets/several-topics.ts';
+import { eventually, valuesOf } from '../support/replicas.ts';
+import { fewVersions, versionAt } from './versions.ts';
+
+export default defineCase({
+  id: 'fetch/several-topics',
+  why: 'A consumer must not get the records of one partition as those of another.',
+  checks: ['FET-041'],
+  axes: { version: fewVersions },
+  minEvidence: { read: 1 },
+
+  async run(context) {
+    const { client, expect, evidence, axis } = context;
+    const version = versionAt(client, 'Fetch', axis.version);
+    const asked: Layout = {
+      topic: version >= 13 ? 'topicId' : 'topic',
+      list: 'partitions',
+      number: 'partition',
+    };
+    const answered: Layout = { ...asked, number: 'partitionIndex' };
+    const body = fetchBody(version, { topic: '', id: '', partition: 0, offset: 0n });
+    for (const places of await filledTopics(context)) {
+      const topics = entriesOf(places, asked, () => ({ fetchOffset: 0n, partitionMaxBytes: 100_000 }));
+      const { responses } = await eventually(
+        client,
+        async () => await client.request('Fetch', version, { ...body, topics }),
+        (answer) => !hasRetriable(places, answered, answer.responses),
+      );
+      for (const place of places) {
+        const results = resultsFor(place, answered, responses);
+        const found = results.map(({ errorCode, highWatermark }) => [errorCode, highWatermark]);
+        expect('FET-041', found, `error code and high watermark of ${place.label}`)
+          .equals([[0, BigInt(place.count)]])
+          .orStop();
+        const bytes = (results[0]!.records ?? new Uint8Array(0)) as Uint8Array;
+        const values = valuesOf(parseBatches(bytes, { tolerant: true }));
+        // A broker may leave the records of some partitions to the next Fetch.
+        if (values.length === 0) continue;
+        expect('FET-041', values, `records of ${place.label}`).equals(valuesOf(parseBatches(place.bytes)));
+        evidence('read');
+      }
+    }
+  },
+});

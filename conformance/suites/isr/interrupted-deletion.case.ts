@@ -1,0 +1,48 @@
+import { defineCase } from '../../case.ts';
+import { errorOfElection, reorder } from '../election/electing.ts';
+import { onlyRow } from '../guarantees/brokers.ts';
+import { errorOfReassignment } from '../reassignment/reassigning.ts';
+import { batch, records } from '../support/batches.ts';
+import { fetchAsFollower } from '../support/follower-fetch.ts';
+import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
+import { wallClock } from '../support/refusal.ts';
+import { eventually } from '../support/replicas.ts';
+
+export default defineCase({
+  id: 'isr/interrupted-deletion',
+  why: 'Records that only the former leader has deleted are served by the next one.',
+  checks: ['DRC-010'],
+  controllers: 1,
+  apis: { Fetch: 15, DeleteRecords: 0, ElectLeaders: 1, AlterPartitionReassignments: 0 },
+  config: puppetConfig,
+  axes: { event: ['elected', 'reassigned'] },
+
+  async run(context) {
+    const { client, cluster, expect, axis, topicName } = context;
+    const [node, topic] = [cluster.nodes[0]!, topicName()];
+    const follower = await PuppetBroker.join(context, unusedId(context));
+    await createOn(context, topic, [node, follower.id]);
+    await client.store(topic, 0, batch(records(2, await wallClock(client))), { acks: 1 });
+    const follow = async () =>
+      await fetchAsFollower(context, follower, { node, topic, offset: 2n, logStartOffset: 0n });
+    await follow();
+
+    const connection = await client.connect(node);
+    const topics = [{ name: topic, partitions: [{ partitionIndex: 0, offset: 1n }] }];
+    await connection.send('DeleteRecords', client.version('DeleteRecords'), { topics, timeoutMs: 3_000 });
+    await eventually(client, follow, ({ logStartOffset }) => logStartOffset === 1n);
+    if (axis.event === 'elected') {
+      await reorder(client, topic, [follower.id, node]);
+      await errorOfElection(client, topic, 'preferred');
+    } else await errorOfReassignment(client, topic, [follower.id]);
+
+    const reply = await connection.receive(60_000);
+    expect('DRC-010', reply, 'reply to DeleteRecords').isAnswer().orStop();
+    if (reply.kind === 'answer')
+      expect('DRC-010', Number(onlyRow(reply.body.topics)?.errorCode), 'error code').isOneOfErrors([
+        'NOT_LEADER_OR_FOLLOWER',
+        'UNKNOWN_TOPIC_OR_PARTITION',
+        'REQUEST_TIMED_OUT',
+      ]);
+  },
+});

@@ -1,0 +1,47 @@
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { defineCase } from '../../case.ts';
+import { special } from '../support/offsets.ts';
+import { eventually } from '../support/replicas.ts';
+import {
+  entriesOf,
+  filledTopics,
+  hasRetriable,
+  type Layout,
+  type Place,
+  resultsFor,
+} from './several-topics.ts';
+
+const layout: Layout = { topic: 'name', list: 'partitions', number: 'partitionIndex' };
+const isRefused = ({ count }: Place): boolean => count === 3;
+const offsetOf = (place: Place): bigint => BigInt(place.count + (isRefused(place) ? 1 : -1));
+
+export default defineCase({
+  id: 'offsets/several-deletions',
+  why: 'With the offset of another partition a broker deletes records that are still needed.',
+  checks: ['DRC-009'],
+  apis: { DeleteRecords: 0 },
+
+  async run(context) {
+    const { client, expect } = context;
+    const version = client.version('DeleteRecords');
+    for (const places of await filledTopics(context)) {
+      const topics = entriesOf(places, layout, (place) => ({ offset: offsetOf(place) }));
+      const answer = await eventually(
+        client,
+        async () => await client.request('DeleteRecords', version, { topics, timeoutMs: 15_000 }),
+        (one) => !hasRetriable(places, layout, one.topics),
+      );
+      for (const place of places) {
+        const [code, start] = isRefused(place) ? [errorCodes.OFFSET_OUT_OF_RANGE, 0n] : [0, offsetOf(place)];
+        const codes = resultsFor(place, layout, answer.topics).map(({ errorCode }) => errorCode);
+        expect('DRC-009', codes, `error codes of ${place.label}`).equals([code]);
+        const { offset } = await eventually(
+          client,
+          async () => await client.listOffset(place.topic, place.partition, special.earliest),
+          ({ errorCode }) => errorCode === 0,
+        );
+        expect('DRC-009', offset, `earliest offset of ${place.label}`).equals(start);
+      }
+    }
+  },
+});

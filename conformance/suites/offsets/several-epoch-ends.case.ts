@@ -1,0 +1,51 @@
+import { defineCase } from '../../case.ts';
+import { eventually, partitionState } from '../support/replicas.ts';
+import {
+  entriesOf,
+  filledTopics,
+  hasRetriable,
+  type Layout,
+  type Place,
+  resultsFor,
+} from './several-topics.ts';
+
+const layout: Layout = { topic: 'topic', list: 'partitions', number: 'partition' };
+
+export default defineCase({
+  id: 'offsets/several-epoch-ends',
+  why: 'With the end offset of another partition a consumer believes that its log was truncated.',
+  checks: ['OLE-007'],
+  apis: { Metadata: 7 },
+  axes: { version: { api: 'OffsetForLeaderEpoch', from: 3 } },
+
+  async run(context) {
+    const { client, expect, axis } = context;
+    for (const places of await filledTopics(context)) {
+      const epochs = new Map<Place, number>();
+      for (const place of places) {
+        const look = async () => await partitionState(client, place.topic, { partition: place.partition });
+        epochs.set(place, (await eventually(client, look, ({ leader }) => leader >= 0)).leaderEpoch);
+        if (epochs.get(place)! < 0) context.untestable('Metadata has no leader epoch');
+      }
+      const topics = entriesOf(places, layout, (place) => ({
+        currentLeaderEpoch: -1,
+        leaderEpoch: epochs.get(place)!,
+      }));
+      const answer = await eventually(
+        client,
+        async () =>
+          await client.request('OffsetForLeaderEpoch', Number(axis.version), { replicaId: -1, topics }),
+        (one) => !hasRetriable(places, layout, one.topics),
+      );
+      for (const place of places) {
+        const found = resultsFor(place, layout, answer.topics).map(({ errorCode, endOffset }) => [
+          errorCode,
+          endOffset,
+        ]);
+        expect('OLE-007', found, `error code and end offset of ${place.label}`).equals([
+          [0, BigInt(place.count)],
+        ]);
+      }
+    }
+  },
+});

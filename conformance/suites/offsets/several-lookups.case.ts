@@ -1,0 +1,47 @@
+import { defineCase } from '../../case.ts';
+import { listOffsetsBody } from '../../driver/data-requests.ts';
+import { fewVersions, versionAt } from '../fetch/versions.ts';
+import { special } from '../support/offsets.ts';
+import { eventually } from '../support/replicas.ts';
+import {
+  entriesOf,
+  filledTopics,
+  hasRetriable,
+  type Layout,
+  type Place,
+  resultsFor,
+} from './several-topics.ts';
+
+const layout: Layout = { topic: 'name', list: 'partitions', number: 'partitionIndex' };
+const asksForStart = ({ count }: Place): boolean => count === 3;
+
+export default defineCase({
+  id: 'offsets/several-lookups',
+  why: 'With the offset of another partition a consumer skips records or reads them twice.',
+  checks: ['LOF-019'],
+  axes: { version: fewVersions },
+
+  async run(context) {
+    const { client, expect, axis } = context;
+    const version = versionAt(client, 'ListOffsets', axis.version);
+    const body = listOffsetsBody(version, { topic: '', partition: 0, timestamp: special.latest });
+    for (const places of await filledTopics(context)) {
+      const topics = entriesOf(places, layout, (place) => ({
+        timestamp: asksForStart(place) ? special.earliest : special.latest,
+      }));
+      const answer = await eventually(
+        client,
+        async () => await client.request('ListOffsets', version, { ...body, topics }),
+        (one) => !hasRetriable(places, layout, one.topics),
+      );
+      for (const place of places) {
+        const found = resultsFor(place, layout, answer.topics).map(({ errorCode, offset }) => [
+          errorCode,
+          offset,
+        ]);
+        const wanted = asksForStart(place) ? 0n : BigInt(place.count);
+        expect('LOF-019', found, `error code and offset of ${place.label}`).equals([[0, wanted]]);
+      }
+    }
+  },
+});

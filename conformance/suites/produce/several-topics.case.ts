@@ -1,0 +1,35 @@
+import { defineCase } from '../../case.ts';
+import { parseBatches } from '../../wire/batch.ts';
+import { entriesOf, filledTopics, type Layout, resultsFor } from '../offsets/several-topics.ts';
+import { valuesOf } from '../support/replicas.ts';
+
+export default defineCase({
+  id: 'produce/several-topics',
+  why: 'A producer sends the batches of all topics of a broker in one request, in any order.',
+  checks: ['PRD-007', 'PRD-008'],
+  axes: { version: { api: 'Produce', from: 7 } },
+
+  async run(context) {
+    const { client, expect, axis, untestable } = context;
+    const version = Number(axis.version);
+    const topic = version >= 13 ? 'topicId' : 'name';
+    const asked: Layout = { topic, list: 'partitionData', number: 'index' };
+    const answered: Layout = { ...asked, list: 'partitionResponses' };
+    for (const places of await filledTopics(context)) {
+      const topicData = entriesOf(places, asked, ({ bytes }) => ({ records: bytes }));
+      const body = { transactionalId: null, acks: -1, timeoutMs: 15_000, topicData };
+      const { responses } = await client.request('Produce', version, body);
+      for (const place of places) {
+        const results = resultsFor(place, answered, responses);
+        expect('PRD-008', results.length, `results for ${place.label}`).equals(1).orStop();
+        const { errorCode, baseOffset } = results[0]!;
+        if (errorCode !== 0) untestable(`${place.label} got error ${errorCode}`);
+        expect('PRD-007', baseOffset, `base offset of ${place.label}`).equals(BigInt(place.count));
+        const stored = valuesOf(await client.fetchAll(place.topic, place.partition, BigInt(place.count)));
+        expect('PRD-007', stored, `records of ${place.label} from the base offset on`).equals(
+          valuesOf(parseBatches(place.bytes)),
+        );
+      }
+    }
+  },
+});

@@ -1,0 +1,57 @@
+import { defineCase } from '../../case.ts';
+import type { Connection } from '../../driver/client.ts';
+import { fetchBody, readFetch } from '../../driver/data-requests.ts';
+import { errorOfElection, reorder } from '../election/electing.ts';
+import { errorOfReassignment } from '../reassignment/reassigning.ts';
+import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
+import { untilPartition } from '../support/replicas.ts';
+import { longWaitMs, patienceMs } from './parked.ts';
+
+export default defineCase({
+  id: 'purgatory/lost-leadership',
+  why: 'A consumer learns from the error that it has to look for the new leader.',
+  checks: ['PURG-009'],
+  controllers: 1,
+  apis: { Fetch: 12, ElectLeaders: 1, AlterPartitionReassignments: 0 },
+  config: puppetConfig,
+
+  async run(context) {
+    const { client, cluster, expect, topicName, untestable } = context;
+    const [node, topic] = [cluster.nodes[0]!, topicName()];
+    const next = await PuppetBroker.join(context, unusedId(context));
+    await createOn(context, topic, [node, next.id]);
+    const waiting = async (version: number, currentLeaderEpoch: number): Promise<Connection> => {
+      const connection = await client.connect(node);
+      const asked = { topic, id: '', partition: 0, offset: 0n, maxWaitMs: longWaitMs, currentLeaderEpoch };
+      await connection.send('Fetch', version, fetchBody(version, asked));
+      // Gives the Fetch time to start waiting; the response must not depend on it.
+      await client.sleep(50);
+      return connection;
+    };
+    const expectError = async (
+      connection: Connection,
+      what: string,
+      errors: readonly string[],
+    ): Promise<void> => {
+      const reply = await connection.receive(patienceMs);
+      expect('PURG-009', reply, `reply to ${what}`).isAnswer().orStop();
+      if (reply.kind === 'answer')
+        expect('PURG-009', readFetch(reply.body).errorCode, `error code of ${what}`).isOneOfErrors(errors);
+    };
+
+    await reorder(client, topic, [next.id, node]);
+    const { leader, leaderEpoch } = await untilPartition(client, topic, (state) => state.leader >= 0);
+    if (leader !== node) untestable('the preferred leader was elected too early');
+    const [withEpoch, old] = [await waiting(12, leaderEpoch), await waiting(10, -1)];
+    await errorOfElection(client, topic, 'preferred');
+    await expectError(withEpoch, 'a Fetch with the former leader epoch', ['FENCED_LEADER_EPOCH']);
+    await expectError(old, 'a Fetch of version 10', ['NOT_LEADER_OR_FOLLOWER']);
+
+    const atFollower = await waiting(12, -1);
+    await errorOfReassignment(client, topic, [next.id]);
+    await expectError(atFollower, 'a Fetch of a removed replica', [
+      'NOT_LEADER_OR_FOLLOWER',
+      'UNKNOWN_TOPIC_OR_PARTITION',
+    ]);
+  },
+});

@@ -1,0 +1,76 @@
+import { defineCase } from '../../case.ts';
+import { fetchBody, listOffsetsBody, readFetch, readListOffset } from '../../driver/data-requests.ts';
+import { onlyRow } from '../guarantees/brokers.ts';
+import { longWaitMs, patienceMs, sendFetch } from '../purgatory/parked.ts';
+import { special } from '../support/offsets.ts';
+import { puppetConfig } from '../support/puppet-broker.ts';
+import { PuppetLeader } from '../support/puppet-leader.ts';
+import { partitionState } from '../support/replicas.ts';
+
+const [consumerId, debuggerId] = [-1, -2];
+
+export default defineCase({
+  id: 'replication/requests-to-a-follower',
+  why: 'A follower serves committed records to consumers, and decides nothing else for the partition.',
+  checks: ['ISR-026', 'LOF-020', 'PURG-004'],
+  since: '3.9',
+  controllers: 1,
+  needs: ['listen'],
+  apis: { Fetch: 12, ListOffsets: 7, OffsetForLeaderEpoch: 3, DeleteRecords: 0 },
+  config: puppetConfig,
+
+  async run(context) {
+    const { client, cluster, expect, topicName } = context;
+    const topic = topicName();
+    const leader = await PuppetLeader.of(context, topic);
+    leader.epochs = [0, 0, 0];
+    await leader.until(({ fetchOffset }) => fetchOffset === 3n);
+    const connection = await client.connect(cluster.nodes[0]!);
+    await sendFetch(client, connection, { topic, maxWaitMs: longWaitMs });
+    // Gives the Fetch time to start waiting; the response must not depend on it.
+    await client.sleep(100);
+    await leader.answerWith({ highWatermark: 2n });
+    const reply = await connection.receive(patienceMs);
+    expect('PURG-004', reply, 'reply to a consumer when the high watermark rises').isAnswer().orStop();
+    if (reply.kind === 'answer')
+      expect('PURG-004', readFetch(reply.body).batches.length, 'batches for the consumer').equals(2);
+
+    const listed = async (replicaId: number, timestamp: bigint) => {
+      const body = { ...listOffsetsBody(7, { topic, partition: 0, timestamp }), replicaId };
+      return readListOffset(await connection.request('ListOffsets', 7, body), 7);
+    };
+    const deleted = await connection.request('DeleteRecords', client.version('DeleteRecords'), {
+      topics: [{ name: topic, partitions: [{ partitionIndex: 0, offset: 1n }] }],
+      timeoutMs: 100,
+    });
+    const epochEnd = await connection.request('OffsetForLeaderEpoch', 3, {
+      replicaId: consumerId,
+      topics: [{ topic, partitions: [{ partition: 0, currentLeaderEpoch: -1, leaderEpoch: 0 }] }],
+    });
+    const fetch = fetchBody(12, { topic, id: '', partition: 0, offset: 0n, maxWaitMs: 0 });
+    const replicaId = (await partitionState(client, topic)).leader;
+    const codes = {
+      'ListOffsets for the end': (await listed(consumerId, special.latest)).errorCode,
+      'ListOffsets for the start': (await listed(consumerId, special.earliest)).errorCode,
+      OffsetForLeaderEpoch: onlyRow(epochEnd.topics)?.errorCode,
+      DeleteRecords: onlyRow(deleted.topics)?.errorCode,
+      'the Fetch of a replica': readFetch(await connection.request('Fetch', 12, { ...fetch, replicaId }))
+        .errorCode,
+    };
+    for (const [what, code] of Object.entries(codes))
+      expect('ISR-026', Number(code), `error code of ${what}`).isError('NOT_LEADER_OR_FOLLOWER');
+    const { logStartOffset } = readFetch(await connection.request('Fetch', 12, fetch));
+    expect('ISR-026', logStartOffset, 'log start offset after DeleteRecords').equals(0n);
+
+    for (const [timestamp, wanted] of [
+      [special.latest, 3n],
+      [special.earliest, 0n],
+    ] as const) {
+      const { errorCode, offset } = await listed(debuggerId, timestamp);
+      expect('LOF-020', [errorCode, offset], `error code and offset for timestamp ${timestamp}`).equals([
+        0,
+        wanted,
+      ]);
+    }
+  },
+});
