@@ -58,4 +58,20 @@ export const indexMutants: readonly Mutant[] = [
     to: 'if (maxTimestampMs >= this.maxTimestampMs) {',
     killedBy: 'log/state-after-restarts',
   },
+  {
+    id: 'IDX-008-a',
+    requirement: 'IDX-008',
+    file: 'reference/storage/log/timestamp-lookup.ts',
+    from: 'isLate(record) && record.offset >= startOffset',
+    to: 'isLate(record)',
+    killedBy: 'index/above-the-log-start',
+  },
+  {
+    id: 'LOF-003-c',
+    requirement: 'LOF-003',
+    file: 'reference/storage/log/segment.ts',
+    from: 'this.#maxTimestampMs = timestampMs;',
+    to: 'this.#maxTimestampMs = -1;',
+    killedBy: 'index/across-restarts',
+  },
 ];

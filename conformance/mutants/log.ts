@@ -357,4 +357,28 @@ export const logMutants: readonly Mutant[] = [
     to: '',
     killedBy: 'log/remains-of-deleted',
   },
+  {
+    id: 'LOG-005-b',
+    requirement: 'LOG-005',
+    file: 'reference/storage/log/segment.ts',
+    from: 'return batchScanner.next() ? batchScanner.maxTimestampMs : -1;',
+    to: 'return this.maxTimestampMs;',
+    killedBy: 'log/roll-after-restart',
+  },
+  {
+    id: 'RCV-036-a',
+    requirement: 'RCV-036',
+    file: 'reference/storage/idempotence/producer-snapshot.ts',
+    from: 'view.getInt16(0) !== VERSION',
+    to: 'view.getInt16(0) === VERSION',
+    killedBy: 'log/state-after-restarts',
+  },
+  {
+    id: 'CKP-006-b',
+    requirement: 'CKP-006',
+    file: 'reference/storage/log/leader-epoch-cache.ts',
+    from: 'epoch === other.epoch && startOffset === other.startOffset',
+    to: 'epoch === other.epoch && startOffset >= other.startOffset',
+    killedBy: 'log/clean-stop',
+  },
 ];

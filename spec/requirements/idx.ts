@@ -105,4 +105,15 @@ export const idx = area('IDX', {
       'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/LogSegment.java#append',
     ],
   }),
+  'IDX-008': must({
+    title: 'A lookup by time does not find deleted records',
+    text: `ListOffsets for a timestamp ≥ 0 MUST NOT return an offset below the log start offset, also if the log start offset lies
+      inside a batch or a segment.`,
+    why: 'A consumer that seeks to such an offset gets OFFSET_OUT_OF_RANGE, and may then skip to the end of the log.',
+    profile: 'protocol',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${internals}/LogSegment.java#findOffsetByTimestamp`],
+  }),
 });

@@ -409,4 +409,15 @@ export const rcv = area('RCV', {
       'kafka@1eb7644:storage/src/main/java/org/apache/kafka/storage/internals/log/ProducerStateManager.java#removeStraySnapshots',
     ],
   }),
+  'RCV-036': must({
+    title: 'A start keeps valid producer snapshots',
+    text: `After a clean stop an Apache broker MUST keep the producer snapshot at the base offset of each segment above the log
+      start offset, if the files of the partition are valid.`,
+    why: 'Without them a truncation or a recovery has to read the log from its start.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { modes: ['zk', 'kraft'], since: '3.9' },
+    seenBy: ['disk', 'lifecycle'],
+    source: [`${loader}#load`],
+  }),
 });

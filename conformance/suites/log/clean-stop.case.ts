@@ -1,5 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
+import { deleteRecords } from '../retention/deleting.ts';
 import { batch, codecs, records } from '../support/batches.ts';
 import { untilServed } from '../support/offsets.ts';
 import {
@@ -76,7 +77,14 @@ export default defineCase({
       await textOf(cluster.disk(node!), cleanShutdown),
       'the marker, while the broker runs',
     ).equals(undefined);
-    await cluster.restart(node!, 'clean', (disk) => expectStopped(context, disk, topic, [20, 6]));
+    const deleted =
+      client.versions('DeleteRecords') && (await deleteRecords(client, topic, 1n, { partition: 1 }));
+    await cluster.restart(node!, 'clean', async (disk) => {
+      await expectStopped(context, disk, topic, [20, 6]);
+      if (deleted?.errorCode !== 0) return;
+      const [row] = checkpointRows(await textOf(disk, `${topic}-1/${leaderEpochs}`), 2) ?? [];
+      expect('CKP-006', row?.[1], 'start of the first epoch after DeleteRecords').equals('1');
+    });
     await untilServed(client, topic);
     expect(
       'RCV-007',

@@ -72,6 +72,9 @@ async function continueAfterCleanStop(context: CaseContext, all: readonly Writte
   await cluster.start(cluster.nodes[0]!);
 
   for (const written of all) await untilServed(client, written.topic);
+  const snapshots = await snapshotsOf(context, topic);
+  const without = before.map(({ base }) => base).filter((base) => base > 0n && !snapshots.includes(base));
+  expect('RCV-036', without, 'base offsets without a snapshot after the start').equals([]).orStop();
   const connection = await client.connect();
   await expectLeader(context, 'RCV-034', { topic, log, what: 'after a clean stop', connection });
   await expectReplica(context, 'MARK-020', { ...other, what: 'with a wrong transaction index', connection });
@@ -118,7 +121,17 @@ async function expectRecovered(context: CaseContext, { topic, log, crash }: Writ
 export default defineCase({
   id: 'log/state-after-restarts',
   why: 'Indexes, producers, transactions and epochs are computed from the batches, and have to match those that a crash leaves.',
-  checks: ['RCV-033', 'RCV-034', 'RCV-035', 'LOG-018', 'IDX-007', 'MARK-020', 'MARK-030', ...inspected],
+  checks: [
+    'RCV-033',
+    'RCV-034',
+    'RCV-035',
+    'RCV-036',
+    'LOG-018',
+    'IDX-007',
+    'MARK-020',
+    'MARK-030',
+    ...inspected,
+  ],
   since: '3.9',
   needs: ['disk', 'lifecycle'],
   apis: {

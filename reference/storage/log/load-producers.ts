@@ -167,7 +167,7 @@ function loadNewestSnapshot(
     if (entries === undefined)
       logDir.disk.remove(path); // RCV-014
     else if (at <= atMost) {
-      producers.reload(entries);
+      producers.reload(entries); // RCV-036
       return at;
     }
   }

@@ -41,7 +41,7 @@ export function findByTimestamp(
   const hint = segment.timeIndex.lookup(targetMs).offset;
   const from = positionOf(segment, hint > startOffset ? hint : startOffset);
   const isLate: Wanted = (record) => record.timestamp >= targetMs && record.timestamp >= target;
-  const wanted: Wanted = (record) => isLate(record) && record.offset >= startOffset; // LOF-008
+  const wanted: Wanted = (record) => isLate(record) && record.offset >= startOffset; // LOF-008, IDX-008
   return findFrom(segment, from, targetMs, wanted, compression);
 }
 

@@ -1,0 +1,61 @@
+import { defineCase } from '../../case.ts';
+import { deleteRecords } from '../retention/deleting.ts';
+import { special } from '../support/offsets.ts';
+import { wallClock } from '../support/refusal.ts';
+import { eventually } from '../support/replicas.ts';
+import { lookUp, type Stored, storeTimes } from './stored.ts';
+
+/** The age of each record in seconds, batch by batch. The last record is the newest, so every lookup has one to find. */
+const agesS = [[90, 70, 80], [95], [60, 85, 65], [75, 50], [55, 88, 40]];
+
+export default defineCase({
+  id: 'index/above-the-log-start',
+  why: 'After DeleteRecords a consumer that seeks by time must get an offset at which it can fetch.',
+  checks: ['IDX-008', 'LOF-003'],
+  apis: { DeleteRecords: 0 },
+  minEvidence: { deletedMatches: 20 },
+
+  async run({ client, expect, evidence, topicName, untestable }) {
+    const place = { topic: topicName(), partition: 0 };
+    await client.createTopic(place.topic, { configs: { 'index.interval.bytes': '200' } });
+    const now = await wallClock(client);
+    const stored: Stored[] = [];
+    for (const ages of agesS)
+      stored.push(
+        ...(await storeTimes(
+          client,
+          place,
+          ages.map((age) => now - BigInt(age) * 1_000n),
+        )),
+      );
+    const times = [0n, ...stored.map(({ timestamp }) => timestamp)];
+
+    for (const { offset: start } of stored.slice(1)) {
+      await eventually(
+        client,
+        async () => await deleteRecords(client, place.topic, start),
+        ({ errorCode }) => errorCode === 0,
+      );
+      const earliest = await eventually(
+        client,
+        async () => await client.listOffset(place.topic, 0, special.earliest),
+        ({ offset }) => offset === start,
+      );
+      if (earliest.offset !== start)
+        untestable(`DeleteRecords did not move the log start offset to ${start}`);
+      for (const time of times) {
+        const matching = stored.filter(({ timestamp }) => timestamp >= time);
+        const wanted = matching.find(({ offset }) => offset >= start)!;
+        const { errorCode, offset, timestamp } = await lookUp(client, place, time);
+        const what = `for the time ${time} with the log start at ${start}`;
+        if (offset >= 0n) expect('IDX-008', offset, `offset ${what}`).atLeast(start);
+        expect('LOF-003', [errorCode, offset, timestamp], `error code, offset and timestamp ${what}`).equals([
+          0,
+          wanted.offset,
+          wanted.timestamp,
+        ]);
+        if (matching[0] !== wanted) evidence('deletedMatches');
+      }
+    }
+  },
+});
