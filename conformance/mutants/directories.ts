@@ -199,4 +199,12 @@ export const directoriesMutants: readonly Mutant[] = [
     to: '    if (directory.offline) return errorCodes.LOG_DIR_NOT_FOUND;\n',
     killedBy: 'directories/failing',
   },
+  {
+    id: 'DIR-014-c',
+    requirement: 'DIR-014',
+    file: 'reference/partitions/apis/alter-replica-log-dirs.ts',
+    from: 'byTopic.get(name) ?? new Map<number, string>()',
+    to: 'new Map<number, string>()',
+    killedBy: 'directories/several-moves',
+  },
 ];

@@ -171,4 +171,12 @@ export const retentionMutants: readonly Mutant[] = [
     to: 'this.maxTimestampMs',
     killedBy: 'retention/without-timestamps',
   },
+  {
+    id: 'RET-002-b',
+    requirement: 'RET-002',
+    file: 'reference/storage/retention/retention.ts',
+    from: 'sizeRule(view.segments.slice(gone), ',
+    to: 'sizeRule(view.segments, ',
+    killedBy: 'retention/several-rules',
+  },
 ];

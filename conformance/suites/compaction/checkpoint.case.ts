@@ -1,9 +1,30 @@
-import { defineCase } from '../../case.ts';
+import { type CaseContext, defineCase } from '../../case.ts';
 import { untilServed } from '../support/offsets.ts';
 import { checkpointBytes, checkpointRows, segmentsOf, textOf } from '../support/partition-directory.ts';
-import { rowsOf, Table } from './table.ts';
+import { wallClock } from '../support/refusal.ts';
+import { untilBorder } from './borders.ts';
+import { dataOf, type Row, rowsOf, Table } from './table.ts';
 
 const file = 'cleaner-offset-checkpoint';
+
+const hourMs = 3_600_000n;
+const cleanRecords = 200;
+
+/** A log with a large clean part, and replaced records in a dirty part that is too small for a cleaning. */
+async function mostlyClean(context: CaseContext): Promise<Table> {
+  const configs = { 'min.cleanable.dirty.ratio': '0.6', 'segment.ms': String(hourMs) };
+  const table = await Table.create(context, context.topicName('clean'), configs, 1_048_576, {
+    replicas: [context.cluster.nodes[0]!],
+  });
+  const now = await wallClock(context.client);
+  const segment = async (hoursAgo: bigint, rows: readonly Row[]): Promise<bigint> =>
+    await table.sendRecords(rows.map(([key, value]) => ({ key, value, timestamp: now - hoursAgo * hourMs })));
+  await segment(6n, rowsOf(cleanRecords, cleanRecords, 'once', 'only'));
+  await segment(3n, rowsOf(10, 2, 'few'));
+  await untilBorder(context, table.topic, 0, (border) => border === BigInt(cleanRecords));
+  await segment(0n, rowsOf(1, 1, 'end'));
+  return table;
+}
 
 export default defineCase({
   id: 'compaction/checkpoint',
@@ -34,13 +55,18 @@ export default defineCase({
     expect('CMP-020', BigInt(row![2]!), 'first dirty offset').atLeast(1n);
     expect('CMP-020', BigInt(row![2]!), 'first dirty offset').atMost(active);
 
+    const clean = await mostlyClean(context);
     await cluster.restart(node, 'clean', async (disk) => {
       const planted = [table.topic, 0, 1_000_000] as const;
-      await disk.write(file, checkpointBytes(axis.planted === 'none' ? [] : [planted]));
+      const valid = [clean.topic, 0, cleanRecords] as const;
+      await disk.write(file, checkpointBytes(axis.planted === 'none' ? [valid] : [valid, planted]));
     });
     await untilServed(client, table.topic);
     await table.send(rowsOf(40, 4, 'again'));
     await table.close();
     await table.cleaned('CMP-020', `remaining offsets, the entry of the checkpoint being ${axis.planted}`);
+    await untilServed(client, clean.topic);
+    const left = dataOf(await clean.read()).length;
+    expect('CMP-020', left, 'records of a log that is clean enough by its entry').equals(clean.sent.length);
   },
 });

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf, Table } from './table.ts';
+import { dataOf, rowsOf, Table } from './table.ts';
 
 const hourMs = 3_600_000n;
 
@@ -26,6 +26,21 @@ export default defineCase({
     // Only the time between the records makes the segment roll; without that the old records are never cleaned.
     await old.sendRecords(at(0n));
     await old.cleaned('CMP-012', 'remaining offsets of records that are older than the lag');
+    const cleanedOnce = old.survivors.map(({ offset }) => offset);
+    await old.close();
+
+    // The old records are not in the first segment of this log. Its cleaning also shows that the cleaner has run again.
+    const behind = await Table.create(context, topicName('behind'), configs);
+    await behind.sendRecords(at(0n));
+    await behind.close();
+    await behind.sendRecords(at(3n * hourMs));
+    await behind.close();
+    await behind.cleaned('CMP-012', 'remaining offsets if old records follow young ones');
+    const found = dataOf(await old.read()).map(({ offset }) => offset);
+    expect('CMP-011', found, 'remaining offsets if only the clean part has old records').equals([
+      ...cleanedOnce,
+      old.closedBelow,
+    ]);
     const left = (await young.read()).flatMap(({ records }) => records).length;
     expect('CMP-011', left, 'remaining records that are younger than the lag').equals(young.sent.length);
   },

@@ -53,9 +53,11 @@ export class Table {
     topic: string,
     configs: Readonly<Record<string, string>> = {},
     ofBytes = segmentBytes,
+    place: { readonly replicas?: readonly number[] } = {},
   ): Promise<Table> {
     const size = await createInSeveralSegments(context, topic, ofBytes, {
       configs: { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': leastDirtyRatio, ...configs },
+      ...place,
     });
     return new Table(context, topic, size);
   }

@@ -30,7 +30,7 @@ export default defineCase({
     const table = await Table.create(context, topicName(), { 'delete.retention.ms': String(retentionMs) });
     const deleted = Array.from({ length: 6 }, (_, at): Row => [`gone${at}`, null]);
     await table.send(deleted.map(([key]) => [key, 'here']));
-    await table.send([...deleted.slice(0, 3), ['kept', 'yes']]);
+    await table.send([...deleted.slice(0, 3), ['kept', 'yes'], ['empty', ''], ['replaced', 'first']]);
     await table.send(deleted.slice(3));
     const began = BigInt(Math.floor((await client.now()).wallMs));
     await table.close();
@@ -52,7 +52,8 @@ export default defineCase({
     const times = (known.length > 0 ? known : [began + BigInt(retentionMs)]).sort((a, b) => Number(a - b));
     const [earliest, last] = [times[0]!, times.at(-1)!];
     for (let round = 0; round < 2; round++) {
-      await table.send(rowsOf(20, 2, round));
+      // A batch that has a delete horizon loses a record.
+      await table.send([...rowsOf(20, 2, round), ['replaced', 'again']]);
       await table.close();
       const expected = table.survivors.map(({ offset }) => offset);
       batches = await table.readUntil((found) => found.length <= expected.length);
@@ -61,6 +62,7 @@ export default defineCase({
       const found = dataOf(batches).map(({ offset }) => offset);
       expect('CMP-004', found, `remaining offsets ${earliest - now} ms before the horizon`).equals(expected);
       expect('CMP-005', horizons(batches), `horizons after round ${round + 2}`).equals(first);
+      table.expectWhole(batches, `after round ${round + 2}`);
       evidence('roundsWithin');
     }
     while (BigInt(Math.floor((await client.now()).wallMs)) <= last) await client.sleep(200);

@@ -1,7 +1,7 @@
 import type { CaseContext } from '../../case.ts';
 import { TxnWriter } from '../markers/writers.ts';
 import { wallClock } from '../support/refusal.ts';
-import type { Table } from './table.ts';
+import type { Row, Table } from './table.ts';
 
 /** A transactional producer that writes rows of a table. */
 export class Writer {
@@ -26,10 +26,16 @@ export class Writer {
 
   /** One batch of one row, large enough that a few of them fill a small segment. */
   async put(key: string, value: string): Promise<bigint> {
-    const record = { key, value: value.padEnd(900, '.'), timestamp: await wallClock(this.#context.client) };
-    const offset = await this.#txn.addRecords([record]);
-    this.#table.noteSent([record], offset);
-    this.#offsets.push(offset);
+    return await this.send([[key, value.padEnd(900, '.')]]);
+  }
+
+  /** One batch with these rows; returns the offset of the first. */
+  async send(rows: readonly Row[]): Promise<bigint> {
+    const timestamp = await wallClock(this.#context.client);
+    const records = rows.map(([key, value]) => ({ key, value, timestamp }));
+    const offset = await this.#txn.addRecords(records);
+    this.#table.noteSent(records, offset);
+    this.#offsets.push(...rows.map((_, at) => offset + BigInt(at)));
     return offset;
   }
 

@@ -26,6 +26,8 @@ import { mostKeysIn, OffsetMap } from './offset-map.ts';
 
 /** What the cleaner wants of the node's logs; `LogManager` has it. */
 export interface CleanableLogs {
+  /** False until the logs of the last start are open. */
+  readonly isLoaded: boolean;
   logs(): Iterable<PartitionLog>;
   directories(): Iterable<Pick<DirectoryState, 'directory' | 'logs'>>;
   /** Tells of logs that go and logs that take their place. */
@@ -110,8 +112,9 @@ export class LogCleaner implements Actor, LogWatcher {
     log.logDir.guard(() => this.#checkpointOf(log).forget(log)); // CMP-028
   }
 
-  /** False if the cleaner is off or its buffer holds no key. These settings can change at run time. */
+  /** False before the logs are loaded, if the cleaner is off or if its buffer holds no key. Settings can change at run time. */
   get #isEnabled(): boolean {
+    if (!this.#options.logs.isLoaded) return false; // CMP-020: the entries of all logs would be dropped.
     const config = this.#options.config();
     if (config !== this.#enabled?.by) this.#enabled = { by: config, is: this.#isEnabledBy(config) };
     return this.#enabled.is;

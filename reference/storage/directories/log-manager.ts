@@ -138,6 +138,10 @@ export class LogManager {
     this.#watchers.push(watcher);
   }
 
+  get isLoaded(): boolean {
+    return this.#loaded;
+  }
+
   get(topic: string, partition: number): PartitionLog | undefined {
     return this.#logs.get(partitionKey(topic, partition));
   }

@@ -1,0 +1,72 @@
+import { defineCase } from '../../case.ts';
+import { transactionApis } from '../guarantees/transactional-producer.ts';
+import { committedIn } from '../support/committed.ts';
+import { type Row, rowsOf, Table } from './table.ts';
+import { Writer } from './writer.ts';
+
+/** Records with the same keys as an abort marker and a commit marker. */
+const likeMarkers = (value: string): Row[] => [
+  ['\0\0\0\0', value],
+  ['\0\0\0\x01', value],
+];
+
+export default defineCase({
+  id: 'compaction/long-transactions',
+  why: 'The marker of a transaction can be many segments after its records, and is no record with a key.',
+  checks: ['CMP-006', 'CMP-001', 'CMP-002'],
+  apis: transactionApis,
+  waitsFor: ['compaction'],
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const table = await Table.create(context, topicName(), { 'delete.retention.ms': '0' });
+    const [lost, kept] = [
+      await Writer.open(context, table, 'lost'),
+      await Writer.open(context, table, 'kept'),
+    ];
+    const brief = await Writer.open(context, table, 'brief');
+    await table.send([...likeMarkers('before'), ['deleted', 'no']]);
+    for (const at of [0, 1, 2]) {
+      await kept.send([
+        ['shared', `kept${at}`],
+        [`own${at}`, 'kept'],
+        ['replaced', 'kept'],
+      ]);
+      await lost.send([
+        ['deleted', null],
+        ['shared', `lost${at}`],
+        [`own${at}`, 'lost'],
+      ]);
+      await table.close();
+    }
+    // This transaction begins after the other aborted one, and ends before it.
+    await brief.send([['shared', 'brief']]);
+    await brief.end(false);
+    await kept.end(true);
+    await lost.end(false);
+    await lost.send([['later', 'committed']]);
+    await lost.end(true);
+
+    // The abort marker may go in the third round.
+    for (const round of [1, 2, 3, 4]) {
+      const when = `after round ${round}`;
+      await table.send([
+        ...rowsOf(2, 1, round),
+        ['replaced', when],
+        ...(round === 2 ? likeMarkers('after') : []),
+      ]);
+      await table.close();
+      const batches = await table.cleaned('CMP-006', `remaining offsets ${when}`);
+      table.expectWhole(batches, when);
+      for (const [name, { id }] of Object.entries({ kept, lost })) {
+        const last = batches.findLast(({ producerId }) => producerId === id);
+        const isMarker = last?.control === true && last.records.length === 1;
+        expect('CMP-006', isMarker, `the commit marker of ${name} is there ${when}`).equals(true);
+      }
+      const found = (await committedIn(client, table.topic)).map(({ offset }) => offset);
+      expect('CMP-006', found, `offsets for a read_committed consumer ${when}`).equals(
+        table.survivors.map(({ offset }) => offset),
+      );
+    }
+  },
+});

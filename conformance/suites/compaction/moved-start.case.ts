@@ -1,0 +1,52 @@
+import { defineCase } from '../../case.ts';
+import { transactionApis } from '../guarantees/transactional-producer.ts';
+import { deleteRecords } from '../retention/deleting.ts';
+import { earliest } from '../retention/looks.ts';
+import type { Content } from '../support/batches.ts';
+import { dataOf, rowsOf, Table } from './table.ts';
+import { Writer } from './writer.ts';
+
+export default defineCase({
+  id: 'compaction/moved-start',
+  why: 'DeleteRecords can move the log start offset beyond the clean part, into a batch and into a transaction.',
+  checks: ['CMP-019', 'CMP-006', 'CMP-002'],
+  apis: { ...transactionApis, DeleteRecords: 0 },
+  waitsFor: ['compaction'],
+
+  async run(context) {
+    const { client, expect, topicName, untestable } = context;
+    const table = await Table.create(context, topicName(), { 'cleanup.policy': 'compact,delete' });
+    const writer = await Writer.open(context, table, 'lost');
+    await table.send(rowsOf(20, 4, 'first'));
+    await table.close();
+    await table.cleaned('CMP-019', 'remaining offsets before DeleteRecords');
+
+    // These records are in the active segment, so they are still dirty when the start moves.
+    await writer.send([['k0', 'lost']]);
+    await table.send(rowsOf(8, 6, 'second'));
+    const start = table.sent.at(-5)!.offset;
+    await writer.send([
+      ['k3', 'lost'],
+      ['other', 'lost'],
+    ]);
+    await writer.end(false);
+    await table.send([['k4', 'third']]);
+    const { errorCode } = await deleteRecords(client, table.topic, start);
+    if (errorCode !== 0) untestable(`DeleteRecords was answered with error ${errorCode}`);
+
+    // A Fetch also returns the records of the first batch that are below the start.
+    const fromStart = (all: readonly Content[]): Content[] => all.filter(({ offset }) => offset >= start);
+    for (const round of [1, 2]) {
+      if (round === 2) await table.send([['k5', 'fourth']]);
+      await table.close();
+      const wanted = fromStart(table.survivors);
+      const found = fromStart(dataOf(await table.readUntil((all) => fromStart(all).length <= wanted.length)));
+      const aborted = found.filter(({ offset }) => table.aborted.has(offset));
+      expect('CMP-006', aborted, `aborted records after round ${round}`).equals([]);
+      expect('CMP-019', found, `records from the start on after round ${round}`).equals(wanted).orStop();
+      expect('CMP-002', await earliest(context, table.topic), `log start offset after round ${round}`).equals(
+        start,
+      );
+    }
+  },
+});

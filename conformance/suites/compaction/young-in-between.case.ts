@@ -1,0 +1,55 @@
+import { defineCase } from '../../case.ts';
+import { wallClock } from '../support/refusal.ts';
+import { dataOf, rowsOf, Table } from './table.ts';
+
+const hourMs = 3_600_000n;
+
+export default defineCase({
+  id: 'compaction/young-in-between',
+  why: 'In a later round too, one young record protects its segment and all after it, but none before it.',
+  checks: ['CMP-003', 'CMP-019'],
+  waitsFor: ['compaction'],
+
+  async run(context) {
+    const { client, expect, topicName } = context;
+    const table = await Table.create(context, topicName(), { 'min.compaction.lag.ms': String(hourMs) });
+    const now = await wallClock(client);
+    const old = now - 3n * hourMs;
+    const segment = async (timestamps: readonly bigint[]): Promise<bigint> => {
+      const first = table.sent.length;
+      for (const timestamp of timestamps)
+        await table.sendRecords([{ key: 'k', value: `${table.sent.length}`, timestamp }]);
+      await table.close(old);
+      return table.sent[first]!.offset;
+    };
+    for (const round of [1, 2]) {
+      await segment([old, old]);
+      await table.cleaned('CMP-019', `remaining offsets of old records after round ${round}`);
+    }
+    await segment([old, old]);
+    const young = await segment([old, now, old]);
+    await segment([old, old]);
+    table.closedBelow = young;
+
+    // Another topic shows that the cleaner has run.
+    const control = await Table.create(context, topicName('control'));
+    for (const round of [1, 2]) {
+      await control.send(rowsOf(30, 3, round));
+      await control.close();
+      await control.cleaned('CMP-019', 'remaining offsets in a topic without a lag');
+    }
+    const wanted = table.survivors.map(({ offset }) => offset);
+    const batches = await table.readUntil(({ length }) => length <= wanted.length);
+    const found = dataOf(batches).map(({ offset }) => offset);
+    const isLate = (offset: bigint): boolean => offset >= young;
+    const isEarly = (offset: bigint): boolean => offset < young;
+    expect('CMP-003', found.filter(isLate), 'offsets from the young segment on').equals(
+      wanted.filter(isLate),
+    );
+    const lost = wanted.filter((offset) => isEarly(offset) && !found.includes(offset));
+    expect('CMP-003', lost, 'offsets that were removed for a record that is not cleaned').equals([]);
+    expect('CMP-019', found.filter(isEarly), 'offsets before the young segment').equals(
+      wanted.filter(isEarly),
+    );
+  },
+});

@@ -1,0 +1,79 @@
+import { defineCase } from '../../case.ts';
+import { eventually } from '../support/replicas.ts';
+import { deleteRecords } from './deleting.ts';
+import { afterRetention, batchBytesOf, createSegmented, dayMs, earliest, produceAged } from './looks.ts';
+
+const old = 2n * dayMs;
+
+interface Scenario {
+  readonly requirement: 'RET-001' | 'RET-002';
+  /** The age of each segment. */
+  readonly agesMs: readonly bigint[];
+  /** retention.bytes, in segments. */
+  readonly segments: number;
+  readonly deletedBelow?: bigint;
+  readonly start: bigint;
+}
+
+const scenarios: Readonly<Record<string, Scenario>> = {
+  'size-then-age': { requirement: 'RET-001', agesMs: [0n, old, old, 0n, 0n], segments: 4, start: 3n },
+  'age-beyond-size': { requirement: 'RET-001', agesMs: [old, old, old, 0n], segments: 3, start: 3n },
+  'size-beyond-age': { requirement: 'RET-002', agesMs: [old, 0n, 0n, 0n, 0n], segments: 2, start: 3n },
+  'start-then-age': {
+    requirement: 'RET-001',
+    agesMs: [0n, old, old, 0n],
+    segments: 9,
+    deletedBelow: 1n,
+    start: 3n,
+  },
+  'start-then-size': {
+    requirement: 'RET-002',
+    agesMs: [0n, 0n, 0n, 0n, 0n, 0n],
+    segments: 3,
+    deletedBelow: 2n,
+    start: 3n,
+  },
+  'start-beyond-size': {
+    requirement: 'RET-002',
+    agesMs: [0n, 0n, 0n, 0n, 0n],
+    segments: 4,
+    deletedBelow: 2n,
+    start: 2n,
+  },
+};
+
+export default defineCase({
+  id: 'retention/several-rules',
+  why: 'A segment that goes for one reason must neither count for retention.bytes nor keep expired segments after it.',
+  checks: ['RET-001', 'RET-002'],
+  apis: { DeleteRecords: 0 },
+  waitsFor: ['retention'],
+
+  async run(context) {
+    const { client, expect, topicName, untestable } = context;
+    const batchBytes = await batchBytesOf(context);
+    for (const [name, { agesMs, segments, deletedBelow }] of Object.entries(scenarios)) {
+      const topic = topicName(name);
+      // Half a segment less, so that the result does not depend on how a broker counts bytes.
+      const bytes = (segments - 0.5) * batchBytes;
+      await createSegmented(context, topic, {
+        'retention.ms': String(dayMs),
+        'retention.bytes': String(bytes),
+      });
+      await produceAged(context, topic, agesMs);
+      if (deletedBelow === undefined) continue;
+      const { errorCode } = await deleteRecords(client, topic, deletedBelow);
+      if (errorCode !== 0 && (await earliest(context, topic)) < deletedBelow)
+        untestable(`DeleteRecords was answered with error ${errorCode}`);
+    }
+    await afterRetention(context);
+    for (const [name, { requirement, start }] of Object.entries(scenarios)) {
+      const found = await eventually(
+        client,
+        async () => await earliest(context, topicName(name)),
+        (offset) => offset >= start,
+      );
+      expect(requirement, found, `earliest offset of ${name}`).equals(start);
+    }
+  },
+});
