@@ -143,8 +143,10 @@ import compactionLargerThanTheLimit from './compaction/larger-than-the-limit.cas
 import compactionLastValueStays from './compaction/last-value-stays.case.ts';
 import compactionLifeOfMarkers from './compaction/life-of-markers.case.ts';
 import compactionLimitsOfMerging from './compaction/limits-of-merging.case.ts';
+import compactionLongTransactions from './compaction/long-transactions.case.ts';
 import compactionMaximumLag from './compaction/maximum-lag.case.ts';
 import compactionMoreKeysThanRoom from './compaction/more-keys-than-room.case.ts';
+import compactionMovedStart from './compaction/moved-start.case.ts';
 import compactionOldFormatsRenewed from './compaction/old-formats-renewed.case.ts';
 import compactionOldFormats from './compaction/old-formats.case.ts';
 import compactionOldLastGoes from './compaction/old-last-goes.case.ts';
@@ -153,11 +155,13 @@ import compactionOneBadLog from './compaction/one-bad-log.case.ts';
 import compactionPolicyChanges from './compaction/policy-changes.case.ts';
 import compactionProducersGoOn from './compaction/producers-go-on.case.ts';
 import compactionPutTogether from './compaction/put-together.case.ts';
+import compactionSearchByTime from './compaction/search-by-time.case.ts';
 import compactionSeveralTransactions from './compaction/several-transactions.case.ts';
 import compactionSimilarKeys from './compaction/similar-keys.case.ts';
 import compactionTombstones from './compaction/tombstones.case.ts';
 import compactionTooNew from './compaction/too-new.case.ts';
 import compactionTransactions from './compaction/transactions.case.ts';
+import compactionYoungInBetween from './compaction/young-in-between.case.ts';
 import configAllAnew from './config/all-anew.case.ts';
 import configAllOfARelease from './config/all-of-a-release.case.ts';
 import configBlanks from './config/blanks.case.ts';
@@ -270,6 +274,7 @@ import controllerMorePartitions from './controller/more-partitions.case.ts';
 import controllerNameOfADeletedTopic from './controller/name-of-a-deleted-topic.case.ts';
 import controllerNameTwice from './controller/name-twice.case.ts';
 import controllerNamedOnce from './controller/named-once.case.ts';
+import controllerNamesAndIds from './controller/names-and-ids.case.ts';
 import controllerNoDefaultReplicas from './controller/no-default-replicas.case.ts';
 import controllerOrderOfFaults from './controller/order-of-faults.case.ts';
 import controllerPartitionsAssigned from './controller/partitions-assigned.case.ts';
@@ -279,6 +284,7 @@ import controllerProducerIdsAfterRestart from './controller/producer-ids-after-r
 import controllerProducerIdsAtOnce from './controller/producer-ids-at-once.case.ts';
 import controllerProducerIds from './controller/producer-ids.case.ts';
 import controllerRacks from './controller/racks.case.ts';
+import controllerReplicasOfNewPartitions from './controller/replicas-of-new-partitions.case.ts';
 import controllerTimedOut from './controller/timed-out.case.ts';
 import controllerTopicNames from './controller/topic-names.case.ts';
 import controllerUnknownBroker from './controller/unknown-broker.case.ts';
@@ -297,6 +303,7 @@ import directoriesMove from './directories/move.case.ts';
 import directoriesOfflineAtStart from './directories/offline-at-start.case.ts';
 import directoriesOwnCheckpoints from './directories/own-checkpoints.case.ts';
 import directoriesPlacement from './directories/placement.case.ts';
+import directoriesSeveralMoves from './directories/several-moves.case.ts';
 import directoriesSlowMove from './directories/slow-move.case.ts';
 import directoriesThrottledMove from './directories/throttled-move.case.ts';
 import directoriesTwoOfOne from './directories/two-of-one.case.ts';
@@ -364,6 +371,7 @@ import fetchProgress from './fetch/progress.case.ts';
 import fetchSameBytesEveryVersion from './fetch/same-bytes-every-version.case.ts';
 import fetchSessionUnknown from './fetch/session-unknown.case.ts';
 import fetchSessionsDeclined from './fetch/sessions-declined.case.ts';
+import fetchSeveralTopics from './fetch/several-topics.case.ts';
 import fetchTopicIds from './fetch/topic-ids.case.ts';
 import fetchUncommittedRecords from './fetch/uncommitted-records.case.ts';
 import fetchUnknownIsolation from './fetch/unknown-isolation.case.ts';
@@ -433,6 +441,8 @@ import idempotenceRetryOfTheLastFive from './idempotence/retry-of-the-last-five.
 import idempotenceTransactionalBeginning from './idempotence/transactional-beginning.case.ts';
 import idempotenceUnknownProducer from './idempotence/unknown-producer.case.ts';
 import idempotenceWrap from './idempotence/wrap.case.ts';
+import indexAboveTheLogStart from './index/above-the-log-start.case.ts';
+import indexAcrossRestarts from './index/across-restarts.case.ts';
 import indexEntries from './index/entries.case.ts';
 import indexEveryOffsetAndTime from './index/every-offset-and-time.case.ts';
 import indexGarbage from './index/garbage.case.ts';
@@ -441,6 +451,7 @@ import isrBelowMinimum from './isr/below-minimum.case.ts';
 import isrBusyPartition from './isr/busy-partition.case.ts';
 import isrDeletedRecords from './isr/deleted-records.case.ts';
 import isrEnteringReplica from './isr/entering-replica.case.ts';
+import isrInterruptedDeletion from './isr/interrupted-deletion.case.ts';
 import isrJoiningFollower from './isr/joining-follower.case.ts';
 import isrNotAReplica from './isr/not-a-replica.case.ts';
 import isrNotTheLeader from './isr/not-the-leader.case.ts';
@@ -536,6 +547,7 @@ import logOffsetSpan from './log/offset-span.case.ts';
 import logPreallocated from './log/preallocated.case.ts';
 import logRemainsOfDeleted from './log/remains-of-deleted.case.ts';
 import logRestarted from './log/restarted.case.ts';
+import logRollAfterRestart from './log/roll-after-restart.case.ts';
 import logRollByTime from './log/roll-by-time.case.ts';
 import logRollLimits from './log/roll-limits.case.ts';
 import logRollWithJitter from './log/roll-with-jitter.case.ts';
@@ -590,6 +602,8 @@ import metadataAllOrNone from './metadata/all-or-none.case.ts';
 import metadataApiversionsAnyTime from './metadata/apiversions-any-time.case.ts';
 import metadataAuthorizedOperations from './metadata/authorized-operations.case.ts';
 import metadataByTopicId from './metadata/by-topic-id.case.ts';
+import metadataChosenCursor from './metadata/chosen-cursor.case.ts';
+import metadataCreatedAgain from './metadata/created-again.case.ts';
 import metadataCreatedByAsking from './metadata/created-by-asking.case.ts';
 import metadataCreatedWithOwnDefaults from './metadata/created-with-own-defaults.case.ts';
 import metadataCreationSwitchedOff from './metadata/creation-switched-off.case.ts';
@@ -604,6 +618,7 @@ import metadataLeaderEpoch from './metadata/leader-epoch.case.ts';
 import metadataNotCreated from './metadata/not-created.case.ts';
 import metadataPages from './metadata/pages.case.ts';
 import metadataSoftwareName from './metadata/software-name.case.ts';
+import metadataUnreachableReplicas from './metadata/unreachable-replicas.case.ts';
 import metadataUnsupportedApiversions from './metadata/unsupported-apiversions.case.ts';
 import metadataVersionsOfCommonClients from './metadata/versions-of-common-clients.case.ts';
 import migrationBothStores from './migration/both-stores.case.ts';
@@ -632,6 +647,9 @@ import offsetsNegativeLeaderEpochs from './offsets/negative-leader-epochs.case.t
 import offsetsNotThere from './offsets/not-there.case.ts';
 import offsetsNothingThatLate from './offsets/nothing-that-late.case.ts';
 import offsetsPartitionTwice from './offsets/partition-twice.case.ts';
+import offsetsSeveralDeletions from './offsets/several-deletions.case.ts';
+import offsetsSeveralEpochEnds from './offsets/several-epoch-ends.case.ts';
+import offsetsSeveralLookups from './offsets/several-lookups.case.ts';
 import offsetsWithoutRemoteStorage from './offsets/without-remote-storage.case.ts';
 import produceAcksZeroErrorCloses from './produce/acks-zero-error-closes.case.ts';
 import produceAcksZeroSilent from './produce/acks-zero-silent.case.ts';
@@ -653,6 +671,7 @@ import produceOldFormats from './produce/old-formats.case.ts';
 import produceReadYourWrite from './produce/read-your-write.case.ts';
 import produceSamePartitionTwice from './produce/same-partition-twice.case.ts';
 import produceSegmentLimit from './produce/segment-limit.case.ts';
+import produceSeveralTopics from './produce/several-topics.case.ts';
 import produceSizeBeforeChecksum from './produce/size-before-checksum.case.ts';
 import produceSizeLimit from './produce/size-limit.case.ts';
 import produceTransactionalBit from './produce/transactional-bit.case.ts';
@@ -713,10 +732,12 @@ import purgatoryAnyOfSeveralPartitions from './purgatory/any-of-several-partitio
 import purgatoryBytesOfSeveralPartitions from './purgatory/bytes-of-several-partitions.case.ts';
 import purgatoryDeletedPartition from './purgatory/deleted-partition.case.ts';
 import purgatoryEventIsNotAnAnswer from './purgatory/event-is-not-an-answer.case.ts';
+import purgatoryLostLeadership from './purgatory/lost-leadership.case.ts';
 import purgatoryNoLostWakeUp from './purgatory/no-lost-wake-up.case.ts';
 import purgatoryNotEarly from './purgatory/not-early.case.ts';
 import purgatoryNotLate from './purgatory/not-late.case.ts';
 import purgatoryReadyDoesNotWait from './purgatory/ready-does-not-wait.case.ts';
+import purgatoryReplicatedRecords from './purgatory/replicated-records.case.ts';
 import quorumAddedVoter from './quorum/added-voter.case.ts';
 import quorumChangedVoters from './quorum/changed-voters.case.ts';
 import quorumDescribedByBrokers from './quorum/described-by-brokers.case.ts';
@@ -768,12 +789,14 @@ import quotasValueLimits from './quotas/value-limits.case.ts';
 import quotasWaited from './quotas/waited.case.ts';
 import quotasZnodes from './quotas/znodes.case.ts';
 import reassignmentAddAndRemove from './reassignment/add-and-remove.case.ts';
+import reassignmentCancelled from './reassignment/cancelled.case.ts';
 import reassignmentEachPartition from './reassignment/each-partition.case.ts';
 import reassignmentImpossibleReplicas from './reassignment/impossible-replicas.case.ts';
 import reassignmentInProgress from './reassignment/in-progress.case.ts';
 import reassignmentJoiningBroker from './reassignment/joining-broker.case.ts';
 import reassignmentRepeated from './reassignment/repeated.case.ts';
 import reassignmentReplicaThatIsDown from './reassignment/replica-that-is-down.case.ts';
+import reassignmentSameFactor from './reassignment/same-factor.case.ts';
 import reassignmentThrottledInSync from './reassignment/throttled-in-sync.case.ts';
 import reassignmentThrottled from './reassignment/throttled.case.ts';
 import recordsCodecs from './records/codecs.case.ts';
@@ -800,9 +823,11 @@ import replicationLateAnswer from './replication/late-answer.case.ts';
 import replicationLaterEpoch from './replication/later-epoch.case.ts';
 import replicationMovedReplica from './replication/moved-replica.case.ts';
 import replicationOffsetsOfFollowers from './replication/offsets-of-followers.case.ts';
+import replicationOutOfRange from './replication/out-of-range.case.ts';
 import replicationProducersAfterTruncation from './replication/producers-after-truncation.case.ts';
 import replicationRecordsOfALostLeader from './replication/records-of-a-lost-leader.case.ts';
 import replicationRequestsOfAFollower from './replication/requests-of-a-follower.case.ts';
+import replicationRequestsToAFollower from './replication/requests-to-a-follower.case.ts';
 import replicationRestartedLog from './replication/restarted-log.case.ts';
 import replicationSessionOfAFollower from './replication/session-of-a-follower.case.ts';
 import replicationSeveralPartitions from './replication/several-partitions.case.ts';
@@ -836,6 +861,7 @@ import retentionIntervals from './retention/intervals.case.ts';
 import retentionNoLimit from './retention/no-limit.case.ts';
 import retentionOlderSegment from './retention/older-segment.case.ts';
 import retentionProducersStay from './retention/producers-stay.case.ts';
+import retentionSeveralRules from './retention/several-rules.case.ts';
 import retentionStartCheckpoint from './retention/start-checkpoint.case.ts';
 import retentionStartPersists from './retention/start-persists.case.ts';
 import retentionUncommitted from './retention/uncommitted.case.ts';
@@ -1122,8 +1148,10 @@ export const cases: readonly CaseDefinition[] = [
   compactionLastValueStays,
   compactionLifeOfMarkers,
   compactionLimitsOfMerging,
+  compactionLongTransactions,
   compactionMaximumLag,
   compactionMoreKeysThanRoom,
+  compactionMovedStart,
   compactionOldFormatsRenewed,
   compactionOldFormats,
   compactionOldLastGoes,
@@ -1132,11 +1160,13 @@ export const cases: readonly CaseDefinition[] = [
   compactionPolicyChanges,
   compactionProducersGoOn,
   compactionPutTogether,
+  compactionSearchByTime,
   compactionSeveralTransactions,
   compactionSimilarKeys,
   compactionTombstones,
   compactionTooNew,
   compactionTransactions,
+  compactionYoungInBetween,
   configAllAnew,
   configAllOfARelease,
   configBlanks,
@@ -1249,6 +1279,7 @@ export const cases: readonly CaseDefinition[] = [
   controllerNameOfADeletedTopic,
   controllerNameTwice,
   controllerNamedOnce,
+  controllerNamesAndIds,
   controllerNoDefaultReplicas,
   controllerOrderOfFaults,
   controllerPartitionsAssigned,
@@ -1258,6 +1289,7 @@ export const cases: readonly CaseDefinition[] = [
   controllerProducerIdsAtOnce,
   controllerProducerIds,
   controllerRacks,
+  controllerReplicasOfNewPartitions,
   controllerTimedOut,
   controllerTopicNames,
   controllerUnknownBroker,
@@ -1276,6 +1308,7 @@ export const cases: readonly CaseDefinition[] = [
   directoriesOfflineAtStart,
   directoriesOwnCheckpoints,
   directoriesPlacement,
+  directoriesSeveralMoves,
   directoriesSlowMove,
   directoriesThrottledMove,
   directoriesTwoOfOne,
@@ -1343,6 +1376,7 @@ export const cases: readonly CaseDefinition[] = [
   fetchSameBytesEveryVersion,
   fetchSessionUnknown,
   fetchSessionsDeclined,
+  fetchSeveralTopics,
   fetchTopicIds,
   fetchUncommittedRecords,
   fetchUnknownIsolation,
@@ -1412,6 +1446,8 @@ export const cases: readonly CaseDefinition[] = [
   idempotenceTransactionalBeginning,
   idempotenceUnknownProducer,
   idempotenceWrap,
+  indexAboveTheLogStart,
+  indexAcrossRestarts,
   indexEntries,
   indexEveryOffsetAndTime,
   indexGarbage,
@@ -1420,6 +1456,7 @@ export const cases: readonly CaseDefinition[] = [
   isrBusyPartition,
   isrDeletedRecords,
   isrEnteringReplica,
+  isrInterruptedDeletion,
   isrJoiningFollower,
   isrNotAReplica,
   isrNotTheLeader,
@@ -1515,6 +1552,7 @@ export const cases: readonly CaseDefinition[] = [
   logPreallocated,
   logRemainsOfDeleted,
   logRestarted,
+  logRollAfterRestart,
   logRollByTime,
   logRollLimits,
   logRollWithJitter,
@@ -1569,6 +1607,8 @@ export const cases: readonly CaseDefinition[] = [
   metadataApiversionsAnyTime,
   metadataAuthorizedOperations,
   metadataByTopicId,
+  metadataChosenCursor,
+  metadataCreatedAgain,
   metadataCreatedByAsking,
   metadataCreatedWithOwnDefaults,
   metadataCreationSwitchedOff,
@@ -1583,6 +1623,7 @@ export const cases: readonly CaseDefinition[] = [
   metadataNotCreated,
   metadataPages,
   metadataSoftwareName,
+  metadataUnreachableReplicas,
   metadataUnsupportedApiversions,
   metadataVersionsOfCommonClients,
   migrationBothStores,
@@ -1611,6 +1652,9 @@ export const cases: readonly CaseDefinition[] = [
   offsetsNotThere,
   offsetsNothingThatLate,
   offsetsPartitionTwice,
+  offsetsSeveralDeletions,
+  offsetsSeveralEpochEnds,
+  offsetsSeveralLookups,
   offsetsWithoutRemoteStorage,
   produceAcksZeroErrorCloses,
   produceAcksZeroSilent,
@@ -1632,6 +1676,7 @@ export const cases: readonly CaseDefinition[] = [
   produceReadYourWrite,
   produceSamePartitionTwice,
   produceSegmentLimit,
+  produceSeveralTopics,
   produceSizeBeforeChecksum,
   produceSizeLimit,
   produceTransactionalBit,
@@ -1692,10 +1737,12 @@ export const cases: readonly CaseDefinition[] = [
   purgatoryBytesOfSeveralPartitions,
   purgatoryDeletedPartition,
   purgatoryEventIsNotAnAnswer,
+  purgatoryLostLeadership,
   purgatoryNoLostWakeUp,
   purgatoryNotEarly,
   purgatoryNotLate,
   purgatoryReadyDoesNotWait,
+  purgatoryReplicatedRecords,
   quorumAddedVoter,
   quorumChangedVoters,
   quorumDescribedByBrokers,
@@ -1747,12 +1794,14 @@ export const cases: readonly CaseDefinition[] = [
   quotasWaited,
   quotasZnodes,
   reassignmentAddAndRemove,
+  reassignmentCancelled,
   reassignmentEachPartition,
   reassignmentImpossibleReplicas,
   reassignmentInProgress,
   reassignmentJoiningBroker,
   reassignmentRepeated,
   reassignmentReplicaThatIsDown,
+  reassignmentSameFactor,
   reassignmentThrottledInSync,
   reassignmentThrottled,
   recordsCodecs,
@@ -1779,9 +1828,11 @@ export const cases: readonly CaseDefinition[] = [
   replicationLaterEpoch,
   replicationMovedReplica,
   replicationOffsetsOfFollowers,
+  replicationOutOfRange,
   replicationProducersAfterTruncation,
   replicationRecordsOfALostLeader,
   replicationRequestsOfAFollower,
+  replicationRequestsToAFollower,
   replicationRestartedLog,
   replicationSessionOfAFollower,
   replicationSeveralPartitions,
@@ -1815,6 +1866,7 @@ export const cases: readonly CaseDefinition[] = [
   retentionNoLimit,
   retentionOlderSegment,
   retentionProducersStay,
+  retentionSeveralRules,
   retentionStartCheckpoint,
   retentionStartPersists,
   retentionUncommitted,
