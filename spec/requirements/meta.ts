@@ -376,7 +376,8 @@ export const meta = area('META', {
   'META-031': must({
     title: 'A cursor may name any partition',
     text: `An Apache broker MUST begin a response of DescribeTopicPartitions with the first existing partition at or behind the
-      cursor, and MUST fill it up to the limit. The next cursor MUST name the partition that follows, or be null if no topic
+      cursor, and MUST fill it up to the limit. The next cursor MUST name the following partition of the same topic, or else
+      partition 0 of the following topic, even if the request names one that does not exist. It MUST be null if no topic
       follows.`,
     why: 'The topic of a cursor may have been deleted since the last page.',
     profile: 'apache',

@@ -29,7 +29,7 @@ export const ret = area('RET', {
   'RET-002': must({
     title: 'Size-based retention deletes down to retention.bytes, never below',
     text: `With delete in cleanup.policy, each retention check MUST delete the oldest segments as long as the
-      remaining segments hold at least retention.bytes, and MUST NOT delete a segment if the log would become
+      remaining segments hold at least retention.bytes, and MUST NOT delete a segment because of retention.bytes if the log would become
       smaller than that.`,
     why: 'Consumers can rely on retention.bytes of data being available.',
     profile: 'protocol',

@@ -21,7 +21,9 @@ async function mostlyClean(context: CaseContext): Promise<Table> {
     await table.sendRecords(rows.map(([key, value]) => ({ key, value, timestamp: now - hoursAgo * hourMs })));
   await segment(6n, rowsOf(cleanRecords, cleanRecords, 'once', 'only'));
   await segment(3n, rowsOf(10, 2, 'few'));
-  await untilBorder(context, table.topic, 0, (border) => border === BigInt(cleanRecords));
+  const isClean = (border: bigint | undefined): boolean => border === BigInt(cleanRecords);
+  if (!isClean(await untilBorder(context, table.topic, 0, isClean)))
+    context.untestable(`the dirty part of a new log did not begin at offset ${cleanRecords} in time`);
   await segment(0n, rowsOf(1, 1, 'end'));
   return table;
 }

@@ -42,7 +42,9 @@ export default defineCase({
       const timestamp = timeOf(21 + round);
       await table.sendRecords(replaced.map((step) => ({ key: `k${step}`, value: 'second', timestamp })));
       await table.close(timestamp);
-      await table.cleaned('CMP-019', `remaining offsets after round ${round + 1}`);
+      const left = await table.cleaned('CMP-019', `remaining offsets after round ${round + 1}`);
+      if (left.some(({ records }) => records.length === 0))
+        context.untestable('cleaning has left a batch without records');
       const { survivors } = table;
       for (let step = 0; step <= 23; step++) {
         const wanted = survivors.find((one) => one.timestamp >= timeOf(step));

@@ -27,7 +27,9 @@ export default defineCase({
       await table.cleaned('CMP-019', `remaining offsets of old records after round ${round}`);
     }
     await segment([old, old]);
-    const young = await segment([old, now, old]);
+    // This record has its own key, because a broker may begin another segment after it.
+    const young = await table.sendRecords([{ key: 'once', value: 'old', timestamp: old }]);
+    await segment([now, old]);
     await segment([old, old]);
     table.closedBelow = young;
 

@@ -75,9 +75,9 @@ export default defineCase({
       'OFFSET_OUT_OF_RANGE',
     );
     await deleteAtLeader(client, topic, -1n, 100);
-    expect('DRC-004', (await begins(quick, 5n)).logStartOffset, 'log start offset after offset −1').equals(
-      5n,
-    );
+    const { logStartOffset: start } = await begins(quick, 5n);
+    expect('DRC-004', start, 'log start offset after offset −1').atMost(5n);
+    expect('DRC-008', start, 'log start offset after the timeout').equals(5n);
 
     const alone = topicName('alone');
     await createOn(context, alone, [node]);

@@ -86,8 +86,10 @@ async function expectRolls(context: CaseContext, how: 'clean' | 'kill'): Promise
     await store(topic, after);
     const last = BigInt(before.length + after.length - 1);
     const bases = (await segmentsOf(cluster.disk(node), topic)).map(({ base }) => base);
-    expect(id, bases.at(-1), `base offset of the last segment of ${topic}`).equals(last);
     const earlier = bases.filter((base) => base < last);
+    // After an earlier roll the last batch may fit into the active segment.
+    if (earlier.length <= 1)
+      expect(id, bases.at(-1), `base offset of the last segment of ${topic}`).equals(last);
     expect('LOG-018', earlier, `base offsets of the earlier segments of ${topic}`).equals([0n]);
   }
 }

@@ -56,9 +56,10 @@ export default defineCase({
         `${what} if the leader lacks the listener in v${version}`,
       ).equals([version >= 6 ? 72 : 5, -1, [hidden.id]]);
     }
+    const described =
+      client.versions('DescribeTopicPartitions') && (await describeTopics(client, [led, leaderless]));
     await hidden.heartbeat({ wantFence: true });
-    if (client.versions('DescribeTopicPartitions') === undefined) return;
-    const described = await describeTopics(client, [led, leaderless]);
+    if (described === undefined) return;
     expect(
       'META-029',
       [led, leaderless].map((name) => stateIn(described, name).at(-1)),

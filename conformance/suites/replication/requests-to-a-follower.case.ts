@@ -12,7 +12,7 @@ const [consumerId, debuggerId] = [-1, -2];
 export default defineCase({
   id: 'replication/requests-to-a-follower',
   why: 'A follower serves committed records to consumers, and decides nothing else for the partition.',
-  checks: ['ISR-026', 'LOF-020', 'PURG-004'],
+  checks: ['FET-033', 'ISR-026', 'LOF-020', 'PURG-004'],
   since: '3.9',
   controllers: 1,
   needs: ['listen'],
@@ -32,8 +32,11 @@ export default defineCase({
     await leader.answerWith({ highWatermark: 2n });
     const reply = await connection.receive(patienceMs);
     expect('PURG-004', reply, 'reply to a consumer when the high watermark rises').isAnswer().orStop();
-    if (reply.kind === 'answer')
-      expect('PURG-004', readFetch(reply.body).batches.length, 'batches for the consumer').equals(2);
+    if (reply.kind === 'answer') {
+      const { errorCode, batches } = readFetch(reply.body);
+      if (errorCode === 0) expect('PURG-004', batches.length, 'batches that end the wait').atLeast(1);
+      expect('FET-033', batches.length, 'batches for the consumer').equals(2);
+    }
 
     const listed = async (replicaId: number, timestamp: bigint) => {
       const body = { ...listOffsetsBody(7, { topic, partition: 0, timestamp }), replicaId };

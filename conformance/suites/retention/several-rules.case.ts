@@ -68,6 +68,8 @@ export default defineCase({
     }
     await afterRetention(context);
     for (const [name, { requirement, start }] of Object.entries(scenarios)) {
+      // The order of the rules is free, so a broker may need one check for each.
+      if ((await earliest(context, topicName(name))) < start) await afterRetention(context);
       const found = await eventually(
         client,
         async () => await earliest(context, topicName(name)),
