@@ -5,6 +5,8 @@ import { eventually } from '../support/replicas.ts';
 import { epochAt, followersOf, quorumAtRest } from './voters.ts';
 
 const noDirectory = 'AAAAAAAAAAAAAAAAAAAAAA';
+/** For the last responses of the leader. One that comes after EndQuorumEpoch makes a follower wait for its whole timeout again. */
+const arrivalMs = 1_000;
 
 export default defineCase({
   id: 'quorum/stopped-leader',
@@ -22,6 +24,7 @@ export default defineCase({
     const followers = followersOf(context, first);
     // The case speaks for the leader, whose connections stay open.
     await cluster.pause(first.leader);
+    await context.client.sleep(arrivalMs);
     const preferredCandidates = followers.map((candidateId) => ({
       candidateId,
       candidateDirectoryId: noDirectory,
