@@ -26,7 +26,6 @@ import type { Random } from '../core/ports/random.ts';
 import { topicConfigs } from '../node/broker/topic-configs.ts';
 import { MetadataCache } from '../partitions/leader-and-isr/metadata-cache.ts';
 import { isZkFailure, type ZkData, type ZkRequest } from '../zookeeper/api/zookeeper.ts';
-import { type MemoryClient, MemoryZooKeeper } from '../zookeeper/client/memory-zookeeper.ts';
 import { encodeBroker } from '../zookeeper/znodes/broker.ts';
 import {
   brokerPath,
@@ -37,6 +36,7 @@ import {
 } from '../zookeeper/znodes/paths.ts';
 import { decodePartitionState, encodeTopic, type StoredPartitionState } from '../zookeeper/znodes/topic.ts';
 import { seededRandom } from './disk-random.ts';
+import { type MemoryClient, MemoryZooKeeper } from './memory-zookeeper.ts';
 import { ScriptedBrokers } from './scripted-brokers.ts';
 import { describeRequest, describeWrite } from './zk-events.ts';
 

@@ -5,8 +5,8 @@
 import { beforeEach, expect, test } from 'vitest';
 import type { Now } from '../../core/base/actor.ts';
 import { monotonicMs, wallMs } from '../../core/base/ids.ts';
+import { type MemoryClient, MemoryZooKeeper } from '../../testing/memory-zookeeper.ts';
 import type { ZkData } from '../../zookeeper/api/zookeeper.ts';
-import { type MemoryClient, MemoryZooKeeper } from '../../zookeeper/client/memory-zookeeper.ts';
 import { encodeConfig } from '../../zookeeper/znodes/config.ts';
 import { encodeController, encodeControllerEpoch } from '../../zookeeper/znodes/controller.ts';
 import { encodeToken } from '../../zookeeper/znodes/credentials.ts';

@@ -8,7 +8,7 @@ import { SimDisk } from '../../hosts/sim/sim-disk.ts';
 import { claimBrokerDirectory } from '../../storage/directories/broker-properties.ts';
 import { compression, digest } from '../../testing/disk-log.ts';
 import { seededRandom } from '../../testing/disk-random.ts';
-import { MemoryZooKeeper } from '../../zookeeper/client/memory-zookeeper.ts';
+import { MemoryZooKeeper } from '../../testing/memory-zookeeper.ts';
 import type { NodeOptions } from '../broker/node.ts';
 import { identify } from './broker-identity.ts';
 

@@ -9,7 +9,7 @@ import { nodeDigest } from '../../hosts/node/ports/digest.ts';
 import { SimCluster } from '../../hosts/sim/sim-cluster.ts';
 import { SIM_HOST, simPort } from '../../hosts/sim/sim-node.ts';
 import { zooKeeperMaker } from '../../hosts/sim/sim-zookeeper.ts';
-import { MemoryZooKeeper } from './memory-zookeeper.ts';
+import { MemoryZooKeeper } from '../../testing/memory-zookeeper.ts';
 import { ZooKeeperClient } from './zookeeper-client.ts';
 
 const SERVER = 3;

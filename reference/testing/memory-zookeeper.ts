@@ -1,5 +1,5 @@
 /**
- * ZooKeeper in memory, for tests and the simulator: the same znodes, sessions and watches as the server has, without bytes.
+ * ZooKeeper in memory, for tests: the same znodes, sessions and watches as the server has, without bytes.
  *
  *     const zookeeper = new MemoryZooKeeper();
  *     const client = zookeeper.client('broker-1');    // a `ZooKeeper` and an actor
@@ -14,9 +14,9 @@
  * Shape   a client without a connection keeps its requests until it has one. Every client gets its turns from `settle`, or as an actor.
  * Errors  as in the API.
  */
-import type { Now } from '../../core/base/actor.ts';
-import { assert } from '../../core/base/assert.ts';
-import type { MonotonicMs } from '../../core/base/ids.ts';
+import type { Now } from '../core/base/actor.ts';
+import { assert } from '../core/base/assert.ts';
+import type { MonotonicMs } from '../core/base/ids.ts';
 import {
   isZkFailure,
   type ZkAnswer,
@@ -27,8 +27,8 @@ import {
   type ZkRead,
   type ZkRequest,
   type ZkSessionListener,
-} from '../api/zookeeper.ts';
-import { ZkDatabase } from '../tree/zk-database.ts';
+} from '../zookeeper/api/zookeeper.ts';
+import { ZkDatabase } from '../zookeeper/tree/zk-database.ts';
 
 /** Clients that answer each other for so many rounds do not come to an end. */
 const MOST_ROUNDS = 10_000;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { monotonicMs, wallMs } from '../../core/base/ids.ts';
-import type { ZkFailure, ZkRequest } from '../api/zookeeper.ts';
+import { monotonicMs, wallMs } from '../core/base/ids.ts';
+import type { ZkFailure, ZkRequest } from '../zookeeper/api/zookeeper.ts';
 import { type MemoryClient, MemoryZooKeeper } from './memory-zookeeper.ts';
 
 const now = { monotonicMs: monotonicMs(0), wallMs: wallMs(1_000) };
