@@ -123,12 +123,15 @@ async function tryShare(
     env: withCompileCache(),
   });
   const closed = once(child, 'close');
+  let missing = ofShare(mutants, share).length;
   for await (const line of createInterface({ input: child.stdout })) {
+    missing -= 1;
     const { id, ...result } = JSON.parse(line) as KillResult & { readonly id: string };
     report({ mutant: mutants.find((mutant) => mutant.id === id)!, result });
   }
   const [status, signal] = (await closed) as [number | null, NodeJS.Signals | null];
-  if (status === 0 || status === 1) return true;
+  // An exception also ends a process with 1.
+  if ((status === 0 || status === 1) && missing === 0) return true;
   process.stderr.write(
     `share ${share} ended with ${signal ?? status}: npm run mutants -- ${[...flags, ...more].join(' ')}\n`,
   );

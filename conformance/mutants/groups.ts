@@ -72,7 +72,7 @@ export const groupMutants: readonly Mutant[] = [
     id: 'GRP-007-a',
     requirement: 'GRP-007',
     file: rebalance,
-    from: 'dropMember(group, member, tools, then); // GRP-007',
+    from: 'dropMember(group, member, tools, then); // GRP-007, GRP-040',
     to: '',
     killedBy: 'groups/silent-member',
   },

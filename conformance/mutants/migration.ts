@@ -67,7 +67,7 @@ const onTheWay: readonly Omit<Mutant, 'mode' | 'release'>[] = [
     requirement: 'MIG-012',
     file: driver,
     from: 'this.#progress = { ...this.#progress, metadataOffset, metadataEpoch: this.#quorumEpoch! };',
-    to: 'this.#progress = { ...this.#progress, metadataEpoch: Math.min(metadataOffset, 0) };',
+    to: 'if (this.#progress.metadataOffset <= 0) this.#progress = { ...this.#progress, metadataOffset, metadataEpoch: this.#quorumEpoch! };',
     killedBy: 'migration/take-over',
   },
   {

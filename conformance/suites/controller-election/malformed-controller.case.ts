@@ -30,9 +30,10 @@ export default defineCase({
     await withoutController({ client, zookeeper }, cluster.nodes, 'malformed');
     const { errorCode } = await client.produce(topic, 0, batch(records(1, await wallClock(client))));
     expect('CEL-007', errorCode, 'error code of Produce while /controller is malformed').isError('NONE');
+    await zookeeper.get('/controller'); // After a long wait this opens another session.
     await zookeeper.change({ delete: '/controller' });
     const after = await untilElected({ client, zookeeper }, before);
-    expect('CEL-007', after?.brokerId, 'controller after /controller was deleted').equals(node);
+    expect('CEL-007', after?.brokerId, 'controller after /controller was deleted').equals(node).orStop();
 
     await withoutController({ client, zookeeper }, cluster.nodes);
     /** Deletes `/controller`, and returns what is there a moment later. */

@@ -25,10 +25,11 @@ export default defineCase({
     for (const member of [first, second]) {
       const { errorCode, generationId } = await member.receiveJoin();
       expect('GRP-018', [errorCode, generationId], 'JoinGroup').equals([0, 1]);
+      const waitedMs = (await client.now()).monotonicMs - begin;
+      expect('GRP-018', waitedMs, 'milliseconds until the first generation').atLeast(delayMs).orStop();
       evidence('joined');
     }
     const end = (await client.now()).monotonicMs;
-    expect('GRP-018', end - begin, 'milliseconds until the first generation').atLeast(delayMs);
     expect('GRP-045', end - secondAt, 'milliseconds after the second JoinGroup').atLeast(delayMs);
   },
 });

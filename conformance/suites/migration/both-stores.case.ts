@@ -350,11 +350,11 @@ async function repairZooKeeper(migrating: Migrating): Promise<void> {
   const epoch = Number(await epochOf());
   await reelect(context);
   const when = 'after the next election';
-  await stores.expect('MIG-005', `controller epoch ${when}`, epochOf, epoch + 1);
   await stores.expectPartitions('MIG-013', when, { ...before, 'gone/0': undefined });
   const changed = [...Object.keys(stale), ...missing].filter((path) => !path.startsWith('/delegation_token'));
   await stores.expectEntities('MIG-013', when, changed);
   await expectTaken(stores, 'MIG-013', producerId);
+  await stores.expect('MIG-005', `controller epoch ${when}`, epochOf, epoch + 1);
 }
 
 /** The case writes what a controller of a later quorum epoch would. */

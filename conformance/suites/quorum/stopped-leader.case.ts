@@ -1,8 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { leaderAmong } from '../support/controllers.ts';
 import { PuppetVoter } from '../support/puppet-voter.ts';
-import { eventually } from '../support/replicas.ts';
-import { epochAt, followersOf, quorumAtRest } from './voters.ts';
+import { followersOf, quorumAtRest } from './voters.ts';
 
 const noDirectory = 'AAAAAAAAAAAAAAAAAAAAAA';
 /** For the last responses of the leader. One that comes after EndQuorumEpoch makes a follower wait for its whole timeout again. */
@@ -38,11 +37,8 @@ export default defineCase({
       .orStop();
 
     await cluster.resume(first.leader);
-    await eventually(
-      context.client,
-      async () => await epochAt(context, first.leader),
-      (epoch) => epoch !== first.epoch,
-    );
+    // If it has missed BeginQuorumEpoch, the next one comes only after half of the long timeout.
+    await cluster.restart(first.leader, 'clean');
     const second = await quorumAtRest(context);
     const others = followersOf(context, second);
     await cluster.stop(second.leader, 'clean');
