@@ -229,13 +229,17 @@ export const gua = area('GUA', {
   'GUA-020': must({
     title: 'A batch that is sent again after an election is stored once',
     text: `If an idempotent producer sends one of its last five batches again to a new leader, the partition MUST contain the records of
-      this batch once, and the answer MUST come to be error 0 or DUPLICATE_SEQUENCE_NUMBER (46).`,
+      this batch once, and the answer MUST come to be error 0 or DUPLICATE_SEQUENCE_NUMBER (46). A leader that was restarted after it had
+      stored a later batch of this producer may answer OUT_OF_ORDER_SEQUENCE_NUMBER (45), as in IDM-007.`,
     why: 'The producer cannot know whether a leader that was lost before it answered has stored the batch.',
     profile: 'protocol',
     harm: 'data',
     applies: both,
     seenBy: withFault,
     source: ['KIP-98'],
+    observed: [
+      '4.3.1: a follower that was killed, started and elected answers 45 for the third batch from the end',
+    ],
   }),
   'GUA-021': must({
     title: 'An idempotent producer continues its sequence at a new leader',

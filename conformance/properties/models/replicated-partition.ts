@@ -36,6 +36,8 @@ const longTimeoutMs = 120_000;
 interface Written {
   readonly value: string;
   readonly bytes: Uint8Array;
+  /** A broker was restarted when a later batch of its producer had followed it. */
+  mayBeForgotten?: boolean;
 }
 
 /** A record that a client was told of, and the requirement that keeps it. */
@@ -115,6 +117,7 @@ async function deliver(
     );
     return found && !isRetriable(found.errorCode as number) ? found : undefined;
   });
+  if (written.mayBeForgotten && row.errorCode === errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER) return;
   const errorCode = row.errorCode === errorCodes.DUPLICATE_SEQUENCE_NUMBER ? 0 : row.errorCode;
   state.stage.check(requirement, 'the error code of an idempotent producer', errorCode, 0);
   noteAnswer(log, written.value, row);
@@ -273,6 +276,9 @@ async function regain(state: State): Promise<void> {
   const { lost } = failover;
   if (lost === undefined) return;
   await failover.regain();
+  if (lost.how === 'kill')
+    for (const own of logs.flatMap(({ batches }) => batches))
+      for (const earlier of own.slice(0, -1)) earlier.mayBeForgotten = true;
   await collect(state, lost.how === 'pause' ? 'GUA-017' : undefined);
   for (const log of logs) await readAt(state, log, lost.node);
 }
