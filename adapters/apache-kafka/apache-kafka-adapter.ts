@@ -56,7 +56,8 @@ export const apacheKafkaWith = (flags: readonly string[]): Adapter => ({
         release,
         isKraft,
         migrates: !isKraft && release.startsWith('3.9.'),
-        isSecurable: parsed.mode !== 'mixed',
+        // Older releases take no PEM file whose key has no password.
+        isSecurable: parsed.mode !== 'mixed' && appliesTo(release, '3.2', undefined),
         ...(appliesTo(release, '3.9', undefined) && {
           plugInSettings: () => storagePlugInSettings(release, progress),
         }),

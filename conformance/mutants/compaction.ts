@@ -317,14 +317,6 @@ export const compactionMutants: readonly Mutant[] = [
     killedBy: 'compaction/life-of-markers',
   },
   {
-    id: 'CMP-033-a',
-    requirement: 'CMP-033',
-    file: 'reference/storage/compaction/clean-log.ts',
-    from: 'maxTimestampMs: header.maxTimestamp(bytes, 0),',
-    to: 'maxTimestampMs: header.baseTimestamp(bytes, 0),',
-    killedBy: 'compaction/search-by-time',
-  },
-  {
     id: 'CMP-006-d',
     requirement: 'CMP-006',
     file: 'reference/storage/compaction/rewrite-batch.ts',

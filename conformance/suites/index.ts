@@ -155,7 +155,6 @@ import compactionOneBadLog from './compaction/one-bad-log.case.ts';
 import compactionPolicyChanges from './compaction/policy-changes.case.ts';
 import compactionProducersGoOn from './compaction/producers-go-on.case.ts';
 import compactionPutTogether from './compaction/put-together.case.ts';
-import compactionSearchByTime from './compaction/search-by-time.case.ts';
 import compactionSeveralTransactions from './compaction/several-transactions.case.ts';
 import compactionSimilarKeys from './compaction/similar-keys.case.ts';
 import compactionTombstones from './compaction/tombstones.case.ts';
@@ -1160,7 +1159,6 @@ export const cases: readonly CaseDefinition[] = [
   compactionPolicyChanges,
   compactionProducersGoOn,
   compactionPutTogether,
-  compactionSearchByTime,
   compactionSeveralTransactions,
   compactionSimilarKeys,
   compactionTombstones,

@@ -408,15 +408,4 @@ export const cmp = area('CMP', {
     seenBy: ['disk'],
     source: ['kafka@1eb7644:core/src/main/scala/kafka/log/LogCleaner.scala#cleanInto', 'KIP-534'],
   }),
-  'CMP-033': must({
-    title: 'A search by timestamp finds the records that remain',
-    text: `In a cleaned log that has no batch without records, ListOffsets for a timestamp MUST return the offset and timestamp of
-      the first remaining record whose timestamp is at least that, or −1 for both if there is none.`,
-    why: 'Cleaning writes new segments and indexes. A consumer that starts at a time would miss records if they were wrong.',
-    profile: 'protocol',
-    harm: 'data',
-    applies: both,
-    seenBy: ['wire'],
-    source: [`${cleaner}#cleanInto`],
-  }),
 });

@@ -14,6 +14,8 @@ export default defineCase({
   id: 'compaction/long-transactions',
   why: 'The marker of a transaction can be many segments after its records, and is no record with a key.',
   checks: ['CMP-006', 'CMP-001', 'CMP-002'],
+  // Apache Kafka 2.8.2 removes these commit markers too early.
+  since: '3.9',
   apis: transactionApis,
   waitsFor: ['compaction'],
 

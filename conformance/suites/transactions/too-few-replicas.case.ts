@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { committedValues } from '../support/committed.ts';
 import { expectNoEffect } from '../support/no-effect.ts';
-import { eventually, partitionState, untilInSync } from '../support/replicas.ts';
+import { eventually, partitionState, untilInSync, untilPartition } from '../support/replicas.ts';
 import { describeTransaction, markersIn } from './described.ts';
 import {
   newProducer,
@@ -42,7 +42,11 @@ export default defineCase({
       await begin('idle'),
     ];
     const unknown = await newProducer(context, { name: 'unknown' });
-    const { leader: coordinator, replicas } = await partitionState(client, internal);
+    const { leader: coordinator, replicas } = await untilPartition(
+      client,
+      internal,
+      ({ leader }) => leader !== -1,
+    );
     const follower = replicas.find((node) => node !== coordinator)!;
     const third = cluster.nodes.find((node) => !replicas.includes(node))!;
     const [topic, strict] = [topicName(), topicName('strict')];

@@ -52,6 +52,7 @@ const INTERNAL_TOPICS: ReadonlyMap<string, InternalTopic> = new Map([
 
 const MOST_REPLICAS = 0x7fff;
 
+/** `brokers` includes the fenced ones: right after the start of a cluster, a broker may not know yet that the others serve. */
 export function creatableTopic(name: string, config: BrokerConfig, brokers: number): NewTopic {
   // OURS: a client that names the topic first must not give it a retention.
   if (name === REMOTE_METADATA_TOPIC && hasRemoteTier(config)) return metadataTopic(config, brokers);

@@ -42,7 +42,7 @@ const FIRST_VERSION_WITH_LISTENER_ERROR = 6;
 export function metadataHandler(context: BrokerContext): ApiHandler<'Metadata'> {
   const { clusterId, controller, config } = context;
   const creation = new AutoTopicCreation(controller, (name) =>
-    creatableTopic(name, config(), [...liveBrokers(context.image())].length),
+    creatableTopic(name, config(), context.image().brokers.size),
   );
   return (request, respond) => {
     const { apiVersion, body, listenerName } = request;

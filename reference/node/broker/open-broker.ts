@@ -8,7 +8,6 @@
  */
 
 import type { BrokerToController } from '../../cluster/metadata/admin.ts';
-import { liveBrokers } from '../../cluster/metadata/image.ts';
 import { GroupCoordinator } from '../../coordinators/groups/group-coordinator.ts';
 import { TransactionCoordinator } from '../../coordinators/transactions/transaction-coordinator.ts';
 import type { Actor, Now } from '../../core/base/actor.ts';
@@ -135,7 +134,7 @@ export function openBroker(
     admission: transactions.gate,
     quotas,
     remoteReader,
-    internalTopic: (name) => creatableTopic(name, config(), [...liveBrokers(image())].length),
+    internalTopic: (name) => creatableTopic(name, config(), image().brokers.size),
     compression: ports.compression,
     expressions: ports.expressions,
     random: ports.random,
