@@ -42,7 +42,7 @@ export const tieredReplicas: Model<State> = {
   nodes: 3,
   steps: { ...tieredPartition.steps, 'move-leader': moveLeader },
   faults: {
-    checks: ['TXN-011', 'GUA-009'],
+    checks: [...tieredPartition.faults!.checks, 'GUA-009'],
     steps: { 'kill-leader': killLeader },
   },
 
