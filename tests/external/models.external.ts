@@ -23,6 +23,7 @@ const bugs: Readonly<Record<string, readonly string[]>> = {
   'transactions-with-faults': ['MARK-019-a'],
   compaction: ['CMP-001-a'],
   'compacted-transactions': ['CMP-006-c'],
+  'compacted-transactions-with-faults': ['CMP-006-c'],
   'classic-groups': ['GRP-009-a'],
   'classic-groups-with-faults': ['GRP-017-a'],
   'one-group': ['no-assignments'],
