@@ -99,14 +99,14 @@ export default defineCase({
     expectNewId(recovering, recovered, 'InitProducerId with the last epoch');
     expect('TXN-039', await init(recovering, recovering), 'response to its repetition').equals(recovered);
     // Only the former id together with the last epoch is a repetition.
-    const strangersOf = (producer: Producer): Record<string, Producer> => ({
+    const wrongProducersOf = (producer: Producer): Record<string, Producer> => ({
       'the former producer id and an earlier epoch': producer.claiming({ producerEpoch: lastEpoch - 1 }),
       'another producer id and the last epoch': producer.claiming({
         producerId: producer.producerId + 1_000_000n,
       }),
     });
-    for (const [what, stranger] of Object.entries(strangersOf(recovering))) {
-      const { errorCode } = await stranger.tryInit(undefined, stranger);
+    for (const [what, wrong] of Object.entries(wrongProducersOf(recovering))) {
+      const { errorCode } = await wrong.tryInit(undefined, wrong);
       expect('TXN-028', errorCode, `error code of InitProducerId with ${what}`).isOneOfErrors([
         'PRODUCER_FENCED',
         'INVALID_PRODUCER_EPOCH',
@@ -140,8 +140,8 @@ export default defineCase({
     const next = await end();
     expectNewId(ending, next, 'EndTxn');
     expect('TXN-039', await end(), 'response to its repetition').equals(next);
-    for (const [what, stranger] of Object.entries(strangersOf(ending))) {
-      const { errorCode } = await stranger.tryEnd(true, 5);
+    for (const [what, wrong] of Object.entries(wrongProducersOf(ending))) {
+      const { errorCode } = await wrong.tryEnd(true, 5);
       expect('TXN-008', errorCode, `error code of EndTxn with ${what}`).isError(
         'INVALID_PRODUCER_ID_MAPPING',
       );
