@@ -1,8 +1,10 @@
 /** `ktck repro <case>`: runs one case and prints every frame, decoded, beside its bytes. */
+
 import { Command } from 'commander';
 import { repeatFolder } from '../../conformance/reports/command-line.ts';
 import { traceFrame } from '../../conformance/reports/evidence.ts';
 import { frameOf } from '../../conformance/reports/evidence-frames.ts';
+import { harmlessLines } from '../../conformance/reports/harmless.ts';
 import { nothingAppliesText } from '../../conformance/reports/not-run.ts';
 import { Progress, standardScreen, summaryLine } from '../../conformance/reports/terminal.ts';
 import { caseName } from '../../conformance/runner/case-result.ts';
@@ -96,5 +98,5 @@ function story(result: CaseResult, frames: ReadonlyMap<string, Uint8Array>): str
   }
   for (const check of result.checks) lines.push(`${check.verdict.padEnd(12)} ${check.req}  ${check.message}`);
   if (result.reason) lines.push(result.reason);
-  return `${lines.join('\n')}\n\n`;
+  return `${harmlessLines(lines.join('\n'))}\n\n`;
 }

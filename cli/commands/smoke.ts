@@ -1,6 +1,8 @@
 /** `ktck smoke`: five verdicts in a second or two, to see whether anything works. */
+
 import { Command } from 'commander';
 import { repeatCommand } from '../../conformance/reports/command-line.ts';
+import { harmlessLines } from '../../conformance/reports/harmless.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
 import { caseName } from '../../conformance/runner/case-result.ts';
 import type { CaseResult } from '../../conformance/runner/result.ts';
@@ -57,5 +59,5 @@ function textOf({ caseId, axes, verdict, reqs, checks, reason, repro }: CaseResu
   if (verdict === 'pass') return line;
   const broken = checks.find((check) => check.verdict === 'fail' || check.verdict === 'warn');
   const why = broken?.message ?? reason ?? 'no reason was given';
-  return `${line}  ${why}\n  ${repeatCommand(repro.command, process.argv.slice(2))}\n`;
+  return `${line}  ${harmlessLines(why)}\n  ${repeatCommand(repro.command, process.argv.slice(2))}\n`;
 }

@@ -27,7 +27,7 @@ test('writes files, adds to the summary of a GitHub step, and prints to standard
   writeFileSync(summary, 'before\n');
   const formats = ['junit=new/ktck.xml', `markdown=${summary}`, 'tap=-'];
   const ran = run('builtin:self/out-of-order', formats, { GITHUB_STEP_SUMMARY: summary });
-  expect([ran.status, ran.stdout]).toEqual([1, expect.stringMatching(/^TAP version 14\n/)]);
+  expect([ran.status, ran.stdout]).toEqual([1, expect.stringMatching(/^TAP version 13\n/)]);
   expect(readFileSync(join(folder, 'new/ktck.xml'), 'utf8')).toContain('<failure type="fail"');
   expect(readFileSync(summary, 'utf8')).toMatch(/^before\n## kafka-tck/);
 });

@@ -21,7 +21,7 @@ export interface FormatTarget {
 const readers: Readonly<Record<FormatName, string>> = {
   junit: 'JUnit XML, for GitLab, Jenkins and other CI servers',
   ctrf: 'CTRF, a JSON format for test reports',
-  tap: 'TAP 14, for example for prove',
+  tap: 'TAP 13, for example for prove',
   markdown: 'a summary for the page of a GitHub workflow',
   badge: 'the data of an endpoint badge of shields.io',
 };

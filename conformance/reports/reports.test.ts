@@ -101,6 +101,13 @@ test('the HTML report needs no other file and shows the evidence', () => {
   expect(html).toContain('--out .ktck/repeat');
 });
 
+test('the HTML report shows control characters as escapes', () => {
+  const cases = report.cases.map((result) => ({ ...result, reason: 'a\0\u001b\u202e\rb' }));
+  const text = renderHtml({ ...report, cases }, new Map());
+  expect(text).toContain('a\\u0000\\u001b\\u202e\\u000db');
+  expect(text).not.toMatch(/[^\P{Cc}\n\t]|\u202e/u);
+});
+
 test('a challenge stands beside the failure, and its evidence with the requirement', () => {
   const failed = report.cases.find(({ verdict, checks }) => verdict === 'fail' && checks.length > 0)!;
   const challenge = {

@@ -1,9 +1,12 @@
 /**
  * Goal    other tools read every format: no result is lost, and a text of the subject stays text.
  * Method  a report with every verdict and with texts that each format could misread, rendered by ktck and parsed by libxml2, ctrf,
- *         tap-parser and marked.
+ *         tap-parser, prove and marked.
  */
-import { readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { parse as parseCtrf, validate as validateCtrf } from 'ctrf';
 import { XmlDocument, type XmlElement, XsdValidator } from 'libxml2-wasm';
 import { marked, type Token } from 'marked';
@@ -97,13 +100,12 @@ describe('junit', () => {
     const { verdict, text, i } = row;
     const found = document.get(`//testcase[@name='${named(verdict, i)}']/*`) as XmlElement;
     expect(found.name).toBe(elements[verdict] ?? 'error');
-    const said = verdict === 'warn' ? found.content : found.attr('message')!.value;
     const kept = withText(verdict, text).replace(
       /[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu,
       '\ufffd',
     );
-    if (verdict === 'warn') expect(said.startsWith(`${kept}\n`)).toBe(true);
-    else expect(said).toBe(kept);
+    expect(`${found.content}\n`.startsWith(`${kept}\n`)).toBe(true);
+    if (verdict !== 'warn') expect(found.attr('message')!.value).toBe(kept);
   });
 
   test('counts failures and errors', () => {
@@ -128,8 +130,13 @@ test('ctrf is valid and keeps every result', () => {
 });
 
 test('tap is read in strict mode with the same results', () => {
-  const points: { ok: boolean; name: string; skip?: unknown; todo?: unknown; diag?: { message: string } }[] =
-    [];
+  const points: {
+    ok: boolean;
+    name: string;
+    skip?: unknown;
+    todo?: unknown;
+    diag?: Record<string, unknown>;
+  }[] = [];
   const parser = new Parser({ strict: true });
   parser.on('assert', (point) => points.push(point));
   const problems: unknown[] = [];
@@ -145,9 +152,34 @@ test('tap is read in strict mode with the same results', () => {
       isSkipped,
       false,
     ]);
+    if (verdict === 'crash') expect(diag!.details).toEqual([expect.stringMatching(/^Repeat: .* run x /)]);
     if (!isSkipped && verdict !== 'pass')
       expect(diag!.message).toBe(withText(verdict, text).replace(/\p{Surrogate}/gu, '\ufffd'));
   }
+});
+
+// prove comes with Perl, which npm does not install.
+describe.skipIf(spawnSync('prove', ['--version']).status !== 0)('prove', () => {
+  function proved(changed: Report): { status: number | null; stdout: string } {
+    const folder = mkdtempSync(join(tmpdir(), 'ktck-tap-'));
+    writeFileSync(join(folder, 'report.tap'), formats.tap(changed));
+    const ran = spawnSync('prove', ['--exec', 'cat', 'report.tap'], { cwd: folder, encoding: 'utf8' });
+    rmSync(folder, { recursive: true });
+    return ran;
+  }
+
+  test('reads every test point', () => {
+    const { stdout } = proved(report);
+    expect(stdout).toContain('Tests: 80 Failed: 48)');
+    expect(stdout).not.toContain('Parse errors');
+  });
+
+  test('passes a run with only known failures', () => {
+    const known = [...texts, ': a', 'a : : b', 'a:b: c', 'ends with \\', '\0'.repeat(70_000)].map(
+      (text, i): CaseResult => ({ ...resultOf('fail', text, i), expectation: 'expected', baselineRow: text }),
+    );
+    expect(proved(reportOf([...known, resultOf('pass', '', 1)]))).toMatchObject({ status: 0 });
+  });
 });
 
 test('markdown shows each failure and keeps text of the subject in code spans', () => {
@@ -216,5 +248,6 @@ test('an undecided run has an error although no case failed', () => {
   expect(error!.attr('message')!.value).toBe(
     '1 results are undecided, for example produce/untestable-1: no disk',
   );
+  expect(error!.content).toBe(error!.attr('message')!.value);
   expect(formats.tap(undecided)).toContain('not ok 2 - every selected case was decided');
 });

@@ -43,13 +43,13 @@ function testcaseOf(entry: Entry): string {
   return body === '' ? `${head}/>\n` : `${head}>\n      ${body}\n    </testcase>\n`;
 }
 
-function bodyOf({ outcome, verdict, message, details, isKnown }: Entry): string {
+function bodyOf({ outcome, verdict, message, details }: Entry): string {
   if (message === undefined) return '';
-  const text = escaped(details.join('\n'));
-  if (outcome === 'passed') return `<system-out>${escaped(message)}\n${text}</system-out>`;
+  // GitLab shows the text and drops the attribute.
+  const text = escaped([message, ...details.filter((line) => line !== message)].join('\n'));
+  if (outcome === 'passed') return `<system-out>${text}</system-out>`;
   const attributes = `message="${escaped(message)}"`;
-  if (isKnown) return `<skipped ${attributes}>${text}</skipped>`;
-  if (outcome === 'skipped') return `<skipped ${attributes}/>`;
+  if (outcome === 'skipped') return `<skipped ${attributes}>${text}</skipped>`;
   const element = outcome === 'failed' ? 'failure' : 'error';
   return `<${element} type="${verdict}" ${attributes}>${text}</${element}>`;
 }

@@ -1,20 +1,22 @@
 /**
- * TAP 14, for `prove`, `tap` and everything else that reads the Test Anything Protocol.
+ * TAP, for `prove`, `tap` and everything else that reads the Test Anything Protocol.
  *
- * Shape   one test point for each entry; verdict, message and details follow as YAML.
+ * Shape   one test point for each entry; verdict, message and details follow as YAML. The document is valid TAP 14, but says version 13:
+ *         `prove` before 3.48 fails on any other.
  * Source  https://testanything.org/tap-version-14-specification.html
  */
 import type { Report } from '../../runner/result.ts';
+import { harmless } from '../harmless.ts';
 import { type Entry, entriesOf } from './entries.ts';
 import { oneLine, wellFormed } from './plain-text.ts';
 
-const knownFailure = 'TODO'; // Exempt from the search for unfinished work: TAP 14 has no other directive for a test point that may fail.
+const knownFailure = 'TODO'; // Exempt from the search for unfinished work: TAP has no other directive for a test point that may fail.
 
 /** The report as one TAP document. */
 export function renderTap(report: Report): string {
   const entries = entriesOf(report);
   const points = entries.map((entry, i) => pointOf(entry, i + 1));
-  return `TAP version 14\n1..${entries.length}\n${points.join('')}`;
+  return `TAP version 13\n1..${entries.length}\n${points.join('')}`;
 }
 
 function pointOf(entry: Entry, number: number): string {
@@ -24,17 +26,26 @@ function pointOf(entry: Entry, number: number): string {
   const directive = outcome === 'skipped' ? ` # ${word} ${described(message ?? verdict)}` : '';
   const line = `${isOk ? 'ok' : 'not ok'} ${number} - ${described(name)}${directive}\n`;
   if (message === undefined || (outcome === 'skipped' && !isKnown)) return line;
-  const more = details.map((detail) => `    - ${quoted(detail)}\n`).join('');
+  const more = details.map((detail) => `    - ${listItem(detail)}\n`).join('');
   const yaml = `  verdict: ${verdict}\n  message: ${quoted(message)}\n${more === '' ? '' : `  details:\n${more}`}`;
   return `${line}  ---\n${yaml}  ...\n`;
 }
 
 /** A description is one line; a `#` in it would begin a directive. */
-const described = (text: string): string => oneLine(text).replace(/[\\#]/g, '\\$&');
+const described = (text: string): string => harmless(oneLine(text)).replace(/[\\#]/g, '\\$&');
 
-/** A string of JSON is one of YAML, except for characters that YAML does not print. */
+/** `prove` takes an item for a mapping if a colon follows its first word, even within quotes. */
+const listItem = (text: string): string =>
+  quoted(text).replace(/^\S+ +\S?/, (start) => start.replaceAll(':', '\\x3a'));
+
+/** `prove` cannot read a string of more than 65,534 characters, and an escape has six. */
+const longestText = 10_000;
+const shortened = (text: string): string =>
+  text.length > longestText ? `${text.slice(0, longestText)}…` : text;
+
+/** A string of JSON is one of YAML, except for characters that YAML does not print. `##` may begin a command for a CI server. */
 const quoted = (text: string): string =>
-  JSON.stringify(wellFormed(text)).replace(
-    /[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/g,
+  JSON.stringify(wellFormed(shortened(text))).replace(
+    /[\u007f-\u009f\p{Bidi_Control}\u2028\u2029\ufeff\ufffe\uffff]|#(?=#)/gu,
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );

@@ -6,6 +6,7 @@
 import type { VNode } from 'preact';
 import { renderToString } from 'preact-render-to-string';
 import type { Report } from '../../runner/result.ts';
+import { withEscapes } from '../harmless.ts';
 import { caseList, casePages } from './case-pages.ts';
 import { h } from './element.ts';
 import { caseViews } from './model.ts';
@@ -47,7 +48,7 @@ export function renderHtml(report: Report, frames: ReadonlyMap<string, Uint8Arra
     h('script', { dangerouslySetInnerHTML: { __html: script } }),
   ]);
   const head = `<meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${escaped(title)}</title><style>${style}</style>`;
-  return `<!doctype html>\n<html lang="en"><head>${head}</head>${renderToString(body)}</html>\n`;
+  return withEscapes(`<!doctype html>\n<html lang="en"><head>${head}</head>${renderToString(body)}</html>\n`);
 }
 
 const navigation = (): VNode =>
