@@ -63,9 +63,59 @@ const layers = folders.map((folder, position) => ({
   to: { path: '^reference/', pathNot: `^reference/(${folders.slice(0, position + 1).join('|')})/` },
 }));
 
+/** `conformance/` has an order of the same kind. */
+const runnerFolders = [
+  'wire/',
+  'history/',
+  'model/',
+  'driver/',
+  'case.ts',
+  'inspect/',
+  'testkit/',
+  'suites/',
+  'properties/',
+  'library/',
+  'client/',
+  'runner/',
+  'reports/',
+  'ledger/',
+  'campaigns/',
+  'mutants/',
+  'self/',
+];
+const runnerLayers = runnerFolders.map((folder, position) => ({
+  name: `layer-conformance/${folder}`,
+  comment: `conformance/${folder} imports only itself and the folders above it.`,
+  severity: 'error',
+  from: { path: `^conformance/${folder}`, pathNot: test },
+  to: { path: '^conformance/', pathNot: `^conformance/(${runnerFolders.slice(0, position + 1).join('|')})` },
+}));
+
 module.exports = {
   forbidden: [
     ...layers,
+    ...runnerLayers,
+    {
+      name: 'unknown-conformance-folder',
+      comment: 'A folder of conformance/ that is missing in the list above.',
+      severity: 'error',
+      from: {},
+      to: { path: '^conformance/', pathNot: `^conformance/(${runnerFolders.join('|')})` },
+    },
+    {
+      name: 'no-suite-imports-another',
+      comment: 'Code that two suites need belongs to conformance/testkit.',
+      severity: 'error',
+      from: { path: '^conformance/suites/([^/]+)/' },
+      to: { path: '^conformance/suites/', pathNot: '^conformance/suites/$1/' },
+    },
+    {
+      name: 'suites-are-private',
+      comment: 'Code that is needed outside its suite belongs to conformance/testkit.',
+      severity: 'error',
+      from: { pathNot: '^conformance/suites/' },
+      to: { path: '^conformance/suites/', pathNot: '\\.case\\.ts$' },
+    },
     {
       name: 'unknown-folder',
       comment: 'A folder of reference/ that is missing in the list above.',

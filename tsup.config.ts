@@ -1,11 +1,18 @@
 import { cpSync, rmSync } from 'node:fs';
 import { defineConfig, type Options } from 'tsup';
+import { bundleCases } from './tools/bundle-cases.ts';
 
 /** The schemas, and files that are read at run time: the vectors of cases for libraries, and the adapters of `ktck init`. */
 const data = ['spec/schemas', 'spec/vectors', 'spec/fixtures/batches', 'spec/fixtures/wire', 'examples'];
 const isShipped = (path: string): boolean => !path.endsWith('.test.ts');
 
-const shared: Options = { target: 'node20', platform: 'node', sourcemap: false, outDir: 'dist' };
+const shared: Options = {
+  target: 'node20',
+  platform: 'node',
+  sourcemap: false,
+  outDir: 'dist',
+  esbuildPlugins: [bundleCases],
+};
 const library = { index: 'index.ts' };
 
 // The three builds run at the same time, so none of them may empty the folder.

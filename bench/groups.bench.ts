@@ -10,7 +10,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { freePorts } from '../adapters/common/processes.ts';
-import { RawClient } from '../conformance/clients/raw-client.ts';
+import { RawClient } from '../conformance/wire/raw-client.ts';
 import type { Tree } from '../conformance/wire/tree.ts';
 import { cached, runTool } from '../tests/support/tool-cache.ts';
 import { flagsOf } from '../tools/flags.ts';

@@ -9,7 +9,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { RawClient } from '../conformance/clients/raw-client.ts';
+import { RawClient } from '../conformance/wire/raw-client.ts';
 import type { Tree } from '../conformance/wire/tree.ts';
 import { flagsOf } from '../tools/flags.ts';
 import { buildClients, type Clients, raw, rdkafka } from './lib/clients.ts';

@@ -7,7 +7,7 @@
  */
 import { rmSync } from 'node:fs';
 import { SecuredSockets, saslSettings } from '../adapters/common/secured-cluster.ts';
-import { RawClient } from '../conformance/clients/raw-client.ts';
+import { RawClient } from '../conformance/wire/raw-client.ts';
 import { flagsOf, refuse } from '../tools/flags.ts';
 import { type BenchBroker, startApache, startReference } from './lib/brokers.ts';
 import { buildClients, type Clients } from './lib/clients.ts';

@@ -6,7 +6,7 @@
  * Units   in each row.
  * Errors  exit code 64 for invalid flags, 69 for a missing tool. A missing record or marker ends the benchmark.
  */
-import { RawClient } from '../conformance/clients/raw-client.ts';
+import { RawClient } from '../conformance/wire/raw-client.ts';
 import { flagsOf } from '../tools/flags.ts';
 import { type BenchBroker, startApache, startReference } from './lib/brokers.ts';
 import { conclude } from './lib/ending.ts';

@@ -9,7 +9,7 @@ import { realpathSync } from 'node:fs';
 import * as module from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { Command, CommanderError } from 'commander';
-import { harmlessLines } from '../conformance/reports/harmless.ts';
+import { harmlessLines } from '../conformance/wire/harmless.ts';
 import { loadZstd } from '../reference/hosts/node/ports/compression-zstd.ts';
 import { exitCodeOfError, exitCodes, sentenceOf } from './exit.ts';
 import { toolVersion } from './tool.ts';

@@ -5,9 +5,9 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { catalogue, imageGroups } from '../conformance/corruption/catalogue.ts';
 import { withoutCommit } from '../conformance/ledger/measured-commit.ts';
 import type { CaseResult } from '../conformance/runner/result.ts';
+import { catalogue, imageGroups } from '../conformance/testkit/corruption/catalogue.ts';
 import { columnOf, pageOf } from './crash-images.ts';
 
 const { tornTails } = imageGroups;

@@ -10,11 +10,11 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { CommandError, exitCodeOfError, exitCodes, sentenceOf } from '../cli/exit.ts';
 import { runSubject } from '../cli/run/run-subject.ts';
-import { catalogue, imageGroups } from '../conformance/corruption/catalogue.ts';
-import type { Image } from '../conformance/corruption/image.ts';
 import { withCommit } from '../conformance/ledger/measured-commit.ts';
 import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
 import type { Report } from '../conformance/runner/result.ts';
+import { catalogue, imageGroups } from '../conformance/testkit/corruption/catalogue.ts';
+import type { Image } from '../conformance/testkit/corruption/image.ts';
 import { flagsOf } from './flags.ts';
 
 const folder = join(fileURLToPath(new URL('..', import.meta.url)), 'docs/generated');

@@ -7,18 +7,18 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadMutants } from '../adapters/reference/mutant-adapter.ts';
+import {
+  readRecordings,
+  recordingsPage,
+  withDiagrams,
+  zkRecordingsFolder,
+} from '../conformance/campaigns/recording/page.ts';
 import { chapterPages } from '../conformance/ledger/chapter-text.ts';
 import { collectLedger, lockPath } from '../conformance/ledger/collect.ts';
 import { renewLock } from '../conformance/ledger/lock.ts';
 import { matrixPage } from '../conformance/ledger/matrix.ts';
 import { productPages } from '../conformance/ledger/product-page.ts';
 import { ambiguitiesPage } from '../conformance/ledger/render.ts';
-import {
-  readRecordings,
-  recordingsPage,
-  withDiagrams,
-  zkRecordingsFolder,
-} from '../conformance/recording/page.ts';
 import { pictureFiles } from '../docs/pictures/index.ts';
 import { clientsPage } from './clients/clients-page.ts';
 import { killMatrixPage } from './mutants/kill-matrix.ts';
@@ -103,7 +103,6 @@ export const generators: readonly Generator[] = [
 export const generatorPrograms: readonly string[] = [
   'spec/protocol/generate.ts',
   'reference/core/protocol/generate.ts',
-  'conformance/runner/generate-index.ts',
   'conformance/properties/scenarios/generate-schema.ts',
   'conformance/inspect/bit-flips.ts',
 ];

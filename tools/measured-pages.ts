@@ -1,8 +1,8 @@
 /** Checks the pages in `docs/generated` that `npm run update` cannot renew, because they take brokers or hours. */
 import { globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { catalogue } from '../conformance/corruption/catalogue.ts';
 import { namesCommit } from '../conformance/ledger/measured-commit.ts';
+import { catalogue } from '../conformance/testkit/corruption/catalogue.ts';
 
 /** `npm run update` writes these from the code beside them, so they describe the commit that they are in. */
 const alwaysCurrent = ['adapter-operations.md', 'ambiguities.md', 'bit-flips.md', 'matrix.md'];

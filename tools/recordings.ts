@@ -9,15 +9,15 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { exitCodes } from '../cli/exit.ts';
 import { withSubject } from '../cli/subjects/own-subject.ts';
+import { differencesOf, type Recorded, reasonFor } from '../conformance/campaigns/recording/compare.ts';
+import { recordingsFolder, zkRecordingsFolder } from '../conformance/campaigns/recording/page.ts';
+import { record } from '../conformance/campaigns/recording/record.ts';
+import { scenarios } from '../conformance/campaigns/recording/scenarios.ts';
+import { type Step, stepsOf } from '../conformance/campaigns/recording/steps.ts';
+import { zkScenarios } from '../conformance/campaigns/recording/zk-scenarios.ts';
 import { SubjectUnavailable } from '../conformance/driver/operations.ts';
 import { currentCommit } from '../conformance/ledger/measured-commit.ts';
-import { differencesOf, type Recorded, reasonFor } from '../conformance/recording/compare.ts';
-import { recordingsFolder, zkRecordingsFolder } from '../conformance/recording/page.ts';
-import { record } from '../conformance/recording/record.ts';
-import { scenarios } from '../conformance/recording/scenarios.ts';
-import { type Step, stepsOf } from '../conformance/recording/steps.ts';
-import { zkScenarios } from '../conformance/recording/zk-scenarios.ts';
-import { canonicalPretty } from '../conformance/reports/canonical.ts';
+import { canonicalPretty } from '../conformance/runner/canonical.ts';
 import { flagsOf } from './flags.ts';
 
 const help = `Records what the nodes of a cluster say to each other, on Apache Kafka and on the reference, and compares it.

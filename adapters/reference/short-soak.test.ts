@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { soak } from '../../conformance/soak/soak.ts';
+import { soak } from '../../conformance/campaigns/soak/soak.ts';
 import { referenceProcessAdapter } from './reference-process-adapter.ts';
 
 const release = '4.3.1';

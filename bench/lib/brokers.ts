@@ -15,7 +15,7 @@ import { ApacheBroker } from '../../adapters/apache-kafka/broker.ts';
 import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';
 import { freePorts, ManagedProcess } from '../../adapters/common/processes.ts';
 import { type ListenerPorts, protocolsIn, withListeners } from '../../adapters/common/secured-cluster.ts';
-import { RawClient } from '../../conformance/clients/raw-client.ts';
+import { RawClient } from '../../conformance/wire/raw-client.ts';
 import { acknowledged, produceFrame } from './frames.ts';
 
 export interface BenchBroker {

@@ -6,9 +6,10 @@
  * Units   values have 100 bytes, unless `valueBytes` is given.
  * Errors  a rejected batch ends the benchmark.
  */
-import type { RawClient } from '../../conformance/clients/raw-client.ts';
+
 import { buildBatch } from '../../conformance/wire/batch.ts';
 import { joinBytes } from '../../conformance/wire/bytes.ts';
+import type { RawClient } from '../../conformance/wire/raw-client.ts';
 import { decodeResponse, encodeRequest } from '../../conformance/wire/request.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 

@@ -5,7 +5,7 @@
  * Errors  an error code that is not part of a rebalance throws with the name of the API.
  * Source  the order of the requests is that of Apache Kafka's Java client.
  */
-import { RawClient } from '../../conformance/clients/raw-client.ts';
+import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 
 const NONE = 0;

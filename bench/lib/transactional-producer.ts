@@ -3,8 +3,9 @@
  *
  * Errors  an error code that a client does not retry throws.
  */
-import { RawClient } from '../../conformance/clients/raw-client.ts';
+
 import { buildBatch } from '../../conformance/wire/batch.ts';
+import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 
 /** COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR, CONCURRENT_TRANSACTIONS. */

@@ -9,7 +9,7 @@
  */
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { RawClient } from '../../conformance/clients/raw-client.ts';
+import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { BenchBroker } from './brokers.ts';
 import { type Clients, raw, rdkafka } from './clients.ts';
 import { acknowledged, produceFrame } from './frames.ts';

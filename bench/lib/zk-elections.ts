@@ -4,7 +4,7 @@
  * Units   milliseconds since the signal was sent.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { RawClient } from '../../conformance/clients/raw-client.ts';
+import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import type { TakeSent, ZkBenchCluster } from './zk-clusters.ts';
 

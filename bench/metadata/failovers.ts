@@ -4,7 +4,7 @@
  * Units   milliseconds; CPU time of the active controller in microseconds for each change.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { RawClient } from '../../conformance/clients/raw-client.ts';
+import type { RawClient } from '../../conformance/wire/raw-client.ts';
 import { median } from '../lib/measure.ts';
 import { cpuSeconds } from '../lib/process-cost.ts';
 import type { QuorumCluster } from '../lib/quorum-clusters.ts';

@@ -5,7 +5,7 @@
  * Errors  `NotController` if another controller has become active meanwhile; other error codes are thrown.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { RawClient } from '../../conformance/clients/raw-client.ts';
+import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import type { QuorumCluster } from '../lib/quorum-clusters.ts';
 

@@ -4,8 +4,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Endpoint } from '../../adapters/common/endpoint.ts';
 import { mechanismOf } from '../../adapters/common/secured-cluster.ts';
 import { socketOperations } from '../../adapters/common/sockets.ts';
-import { RawClient } from '../../conformance/clients/raw-client.ts';
 import { saltedPassword, scram, scramCodes } from '../../conformance/driver/sasl/scram.ts';
+import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { BenchBroker } from '../lib/brokers.ts';
 import { cpuSeconds } from '../lib/process-cost.ts';
 

@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { ManagedProcess } from '../../adapters/common/processes.ts';
-import { RawClient } from '../../conformance/clients/raw-client.ts';
+import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { acknowledged, produceFrame } from '../lib/frames.ts';
 

@@ -7,8 +7,8 @@
 import { spawnSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { RawClient } from '../../conformance/clients/raw-client.ts';
 import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { BenchBroker } from '../lib/brokers.ts';
 import { type Clients, raw } from '../lib/clients.ts';
 import { acknowledged, fetched, fetchFrame, produceFrame } from '../lib/frames.ts';

@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { Command } from 'commander';
 import { type Baseline, changed, keyOf, linesOf } from '../../conformance/reports/baseline/baseline.ts';
-import { harmless } from '../../conformance/reports/harmless.ts';
 import { isOwnCase, loadSuite } from '../../conformance/runner/suite.ts';
+import { harmless } from '../../conformance/wire/harmless.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { helpText } from '../help.ts';
 import { defaultBaseline, emptyBaseline, readBaseline, writeBaseline } from '../io/baseline-file.ts';

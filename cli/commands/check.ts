@@ -8,7 +8,7 @@ import type { Severity } from '../../conformance/inspect/finding.ts';
 import type { Stop } from '../../conformance/inspect/partition-view.ts';
 import { inspectionText } from '../../conformance/inspect/report-text.ts';
 import { inspectionSarif } from '../../conformance/inspect/sarif.ts';
-import { quoted } from '../../conformance/reports/command-line.ts';
+import { quoted } from '../../conformance/runner/command-line.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { inspected, refuseInside } from '../inspect.ts';

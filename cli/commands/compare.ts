@@ -2,15 +2,15 @@
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { Command, Option } from 'commander';
-import { type Compared, compare, type Finding } from '../../conformance/compare/compare.ts';
+import { type Compared, compare, type Finding } from '../../conformance/campaigns/compare/compare.ts';
+import { digest } from '../../conformance/driver/chance.ts';
 import { prefixOf } from '../../conformance/driver/operations.ts';
 import type { Session } from '../../conformance/driver/session.ts';
 import { stepsText } from '../../conformance/properties/scenarios/model.ts';
 import { models } from '../../conformance/properties/scenarios/models.ts';
-import { harmlessLines } from '../../conformance/reports/harmless.ts';
 import { standardScreen } from '../../conformance/reports/terminal.ts';
-import { digest } from '../../conformance/runner/chance.ts';
 import { startCluster } from '../../conformance/runner/cluster-host.ts';
+import { harmlessLines } from '../../conformance/wire/harmless.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { readPatterns } from '../io/text-input.ts';

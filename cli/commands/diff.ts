@@ -1,9 +1,9 @@
 /** `ktck diff <old> <new>`: compares two reports. */
 import { Command } from 'commander';
-import { canonicalPretty } from '../../conformance/reports/canonical.ts';
 import { differencesOf, exitCodeOfDifferences } from '../../conformance/reports/diff/differences.ts';
 import { differencesText } from '../../conformance/reports/diff/differences-text.ts';
-import { harmlessLines } from '../../conformance/reports/harmless.ts';
+import { canonicalPretty } from '../../conformance/runner/canonical.ts';
+import { harmlessLines } from '../../conformance/wire/harmless.ts';
 import { helpText } from '../help.ts';
 import { readReport } from '../io/read-report.ts';
 

@@ -11,7 +11,7 @@ import { Command } from 'commander';
 import type { CaseDefinition } from '../../conformance/case.ts';
 
 import { clientCases } from '../../conformance/client/client-cases.ts';
-import { asTyped } from '../../conformance/reports/command-line.ts';
+import { asTyped } from '../../conformance/runner/command-line.ts';
 import { faultTitle, knownFaults, violatedBy } from '../../conformance/runner/known-faults.ts';
 import { mechanismOfRequirement } from '../../conformance/runner/mechanisms.ts';
 import { levelOf } from '../../conformance/runner/plan.ts';

@@ -7,7 +7,7 @@ import { constants, copyFileSync, existsSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Command, Option } from 'commander';
-import { asTyped } from '../../conformance/reports/command-line.ts';
+import { asTyped } from '../../conformance/runner/command-line.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 

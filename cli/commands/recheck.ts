@@ -2,16 +2,16 @@
 
 import { resolve } from 'node:path';
 import { Command } from 'commander';
-import { harmlessLines } from '../../conformance/reports/harmless.ts';
+import { digest } from '../../conformance/driver/chance.ts';
 import { recheckText } from '../../conformance/reports/recheck-text.ts';
 import { evidencePath } from '../../conformance/reports/report-folder.ts';
 import { standardScreen } from '../../conformance/reports/terminal.ts';
 import { caseName } from '../../conformance/runner/case-result.ts';
-import { digest } from '../../conformance/runner/chance.ts';
 import { suiteFacts } from '../../conformance/runner/header.ts';
 import { notRechecked, recheck } from '../../conformance/runner/history/recheck.ts';
 import type { CaseResult } from '../../conformance/runner/result.ts';
 import { loadSuite } from '../../conformance/runner/suite.ts';
+import { harmlessLines } from '../../conformance/wire/harmless.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { withOwnCases } from '../io/cases-file.ts';

@@ -1,11 +1,11 @@
 /** `ktck record <subject> <scenario>`: shows what the nodes of a cluster say to each other. */
 import { writeFileSync } from 'node:fs';
 import { Argument, Command } from 'commander';
-import { record } from '../../conformance/recording/record.ts';
-import { type Scenario, scenarios } from '../../conformance/recording/scenarios.ts';
-import { diagramOf, stepsOf } from '../../conformance/recording/steps.ts';
-import { transcriptText } from '../../conformance/recording/transcript-text.ts';
-import { zkScenarios } from '../../conformance/recording/zk-scenarios.ts';
+import { record } from '../../conformance/campaigns/recording/record.ts';
+import { type Scenario, scenarios } from '../../conformance/campaigns/recording/scenarios.ts';
+import { diagramOf, stepsOf } from '../../conformance/campaigns/recording/steps.ts';
+import { transcriptText } from '../../conformance/campaigns/recording/transcript-text.ts';
+import { zkScenarios } from '../../conformance/campaigns/recording/zk-scenarios.ts';
 import { helpText } from '../help.ts';
 import { withSubject } from '../subjects/own-subject.ts';
 

@@ -1,14 +1,14 @@
 /** `ktck repro <case>`: runs one case and prints every frame, decoded, beside its bytes. */
 
 import { Command } from 'commander';
-import { repeatFolder } from '../../conformance/reports/command-line.ts';
-import { traceFrame } from '../../conformance/reports/evidence.ts';
 import { frameOf } from '../../conformance/reports/evidence-frames.ts';
-import { harmlessLines } from '../../conformance/reports/harmless.ts';
 import { nothingAppliesText } from '../../conformance/reports/not-run.ts';
 import { Progress, standardScreen, summaryLine } from '../../conformance/reports/terminal.ts';
 import { caseName } from '../../conformance/runner/case-result.ts';
+import { repeatFolder } from '../../conformance/runner/command-line.ts';
+import { traceFrame } from '../../conformance/runner/evidence.ts';
 import type { CaseResult } from '../../conformance/runner/result.ts';
+import { harmlessLines } from '../../conformance/wire/harmless.ts';
 import { renderFrame } from '../../conformance/wire/hexdump.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { helpText } from '../help.ts';

@@ -2,11 +2,11 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { comparisonText } from '../../conformance/reports/baseline/comparison-text.ts';
 import { failedCases } from '../../conformance/reports/failed-cases.ts';
-import { harmlessLines } from '../../conformance/reports/harmless.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
 import { durationsOf } from '../../conformance/runner/durations.ts';
 import type { Selection } from '../../conformance/runner/plan.ts';
 import { parseShard, type Shard } from '../../conformance/runner/shards.ts';
+import { harmlessLines } from '../../conformance/wire/harmless.ts';
 import { type Level, type Profile, profiles } from '../../spec/requirements/define.ts';
 import { duration } from '../duration.ts';
 import { CommandError, exitCodes } from '../exit.ts';

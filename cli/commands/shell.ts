@@ -7,7 +7,7 @@ import { type FoundEntry, findEntries } from '../../conformance/inspect/metadata
 import { metadataTopic, partitionName } from '../../conformance/inspect/names.ts';
 import { nodeTree } from '../../conformance/inspect/node-tree.ts';
 import { type ReadMetadata, readMetadata } from '../../conformance/inspect/read-metadata.ts';
-import { harmless } from '../../conformance/reports/harmless.ts';
+import { harmless } from '../../conformance/wire/harmless.ts';
 import type { Json } from '../../conformance/wire/json.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';

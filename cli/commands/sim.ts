@@ -1,6 +1,6 @@
 /** `ktck sim`: runs the reference brokers in virtual time under faults, and checks replication all the time. */
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { asTyped, quoted } from '../../conformance/reports/command-line.ts';
+import { asTyped, quoted } from '../../conformance/runner/command-line.ts';
 import { type Counts, noCounts } from '../../reference/simulation/counts.ts';
 import { type Mode, modes, type Size } from '../../reference/simulation/layout.ts';
 import {

@@ -1,11 +1,11 @@
 /** `ktck smoke`: five verdicts in a second or two, to see whether anything works. */
 
 import { Command } from 'commander';
-import { repeatCommand } from '../../conformance/reports/command-line.ts';
-import { harmlessLines } from '../../conformance/reports/harmless.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
 import { caseName } from '../../conformance/runner/case-result.ts';
+import { repeatCommand } from '../../conformance/runner/command-line.ts';
 import type { CaseResult } from '../../conformance/runner/result.ts';
+import { harmlessLines } from '../../conformance/wire/harmless.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';

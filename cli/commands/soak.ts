@@ -2,11 +2,11 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { Command, InvalidArgumentError } from 'commander';
 import { mostNodes } from '../../adapters/launch/launch-options.ts';
+import { soak } from '../../conformance/campaigns/soak/soak.ts';
+import { fewestForFailover } from '../../conformance/campaigns/soak/soak-topics.ts';
 import type { Operation } from '../../conformance/history/operations.ts';
-import { asTyped, quoted } from '../../conformance/reports/command-line.ts';
-import { harmlessLines } from '../../conformance/reports/harmless.ts';
-import { soak } from '../../conformance/soak/soak.ts';
-import { fewestForFailover } from '../../conformance/soak/soak-topics.ts';
+import { asTyped, quoted } from '../../conformance/runner/command-line.ts';
+import { harmlessLines } from '../../conformance/wire/harmless.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
 import { claimsOf } from '../run/run-subject.ts';

@@ -15,7 +15,7 @@ import {
   namesIn,
   recoveryPoints,
   textOf,
-} from '../../conformance/suites/support/partition-directory.ts';
+} from '../../conformance/testkit/files/partition-directory.ts';
 
 const metadata = 'partition.metadata';
 const carried = [recoveryPoints, highWatermarks, logStarts] as const;

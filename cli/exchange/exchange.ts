@@ -9,7 +9,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { leaderEpochOf, untilServed } from '../../conformance/suites/support/offsets.ts';
+import { leaderEpochOf, untilServed } from '../../conformance/testkit/records/list-offsets.ts';
 import { type PartitionCopy, pack, unpack } from './copy-partition.ts';
 import { type Cell, inspect, writeAll } from './exchanged-topic.ts';
 import { createFor, type Kind, type Load } from './load.ts';

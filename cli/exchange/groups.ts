@@ -4,9 +4,10 @@
  * Shape   `writeGroups` before the writer stops, `inspectGroups` at the reader.
  * Errors  what differs is a finding; a coordinator that never answers throws.
  */
-import { commit, fetchOffset } from '../../conformance/suites/committed-offsets/offsets.ts';
-import { Consumer } from '../../conformance/suites/consumer-groups/consumers.ts';
-import { findGroup, type Group, type Member, text } from '../../conformance/suites/groups/members.ts';
+
+import { findGroup, type Group, type Member, text } from '../../conformance/testkit/groups/classic-member.ts';
+import { commit, fetchOffset } from '../../conformance/testkit/groups/committed-offsets.ts';
+import { Consumer } from '../../conformance/testkit/groups/consumer-member.ts';
 import type { Cell } from './exchanged-topic.ts';
 import type { Partner } from './partner.ts';
 

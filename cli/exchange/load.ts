@@ -14,8 +14,8 @@ export interface OpenTransaction {
  */
 import { produceBody } from '../../conformance/driver/data-requests.ts';
 import type { KafkaClient } from '../../conformance/driver/kafka-client.ts';
-import { type Codec, codecs } from '../../conformance/suites/support/batches.ts';
-import { createInSmallSegments } from '../../conformance/suites/support/partition-directory.ts';
+import { createInSmallSegments } from '../../conformance/testkit/files/partition-directory.ts';
+import { type Codec, codecs } from '../../conformance/testkit/records/batches.ts';
 import { buildBatch, type RecordSpec } from '../../conformance/wire/batch.ts';
 
 export const kinds = ['plain', 'numbered', 'stamped', 'trimmed', 'compacted', 'transactional'] as const;

@@ -5,7 +5,7 @@
  * Units   offsets and timestamps are bigint.
  */
 import type { KafkaClient } from '../../conformance/driver/kafka-client.ts';
-import { endOfEpoch } from '../../conformance/suites/support/offsets.ts';
+import { endOfEpoch } from '../../conformance/testkit/records/list-offsets.ts';
 import type { ParsedBatch } from '../../conformance/wire/batch.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 

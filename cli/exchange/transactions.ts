@@ -7,7 +7,7 @@
  */
 import type { CaseContext } from '../../conformance/case.ts';
 import type { KafkaClient } from '../../conformance/driver/kafka-client.ts';
-import { Txn, writeMarkers } from '../../conformance/suites/markers/transactions.ts';
+import { Txn, writeMarkers } from '../../conformance/testkit/producers/markers.ts';
 import type { Load, OpenTransaction } from './load.ts';
 
 const contextOf = (client: KafkaClient): CaseContext =>

@@ -9,9 +9,9 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { MemoryDisk } from '../../conformance/corruption/memory-disk.ts';
 import type { NodeDisk } from '../../conformance/driver/cluster.ts';
-import { untilServed } from '../../conformance/suites/support/offsets.ts';
+import { MemoryDisk } from '../../conformance/testkit/corruption/memory-disk.ts';
+import { untilServed } from '../../conformance/testkit/records/list-offsets.ts';
 import type { ExchangeOptions } from './exchange.ts';
 import { type Cell, inspect, type Written, writeAll } from './exchanged-topic.ts';
 import { inspectGroups, type LeftMembers, writeGroups } from './groups.ts';

@@ -6,8 +6,8 @@
  */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { quoted } from '../../conformance/reports/command-line.ts';
-import { digest } from '../../conformance/runner/chance.ts';
+import { digest } from '../../conformance/driver/chance.ts';
+import { quoted } from '../../conformance/runner/command-line.ts';
 import type { Report } from '../../conformance/runner/result.ts';
 import { addOwnRequirements } from '../../spec/requirements/own.ts';
 

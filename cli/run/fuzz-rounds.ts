@@ -5,13 +5,14 @@
  *         and the cases that were running then have their verdicts: one of them may be shrinking a failure.
  * Units   real milliseconds.
  */
-import { harmlessLines } from '../../conformance/reports/harmless.ts';
+
 import { Progress, type Screen } from '../../conformance/reports/terminal.ts';
 import { caseName } from '../../conformance/runner/case-result.ts';
 import { timeIsUp } from '../../conformance/runner/left-out.ts';
 import type { CaseResult } from '../../conformance/runner/result.ts';
 import type { Shard } from '../../conformance/runner/shards.ts';
 import { exitCodeOf } from '../../conformance/runner/verdicts.ts';
+import { harmlessLines } from '../../conformance/wire/harmless.ts';
 import { endingText } from './run-ending.ts';
 import { type RunRequest, runSubject } from './run-subject.ts';
 

@@ -4,10 +4,10 @@
  * Errors  `CommandError` 65 for a path that is no directory, or has no files of Kafka.
  */
 import { resolve } from 'node:path';
-import { directoryCases, directoryResult } from '../../conformance/inspect/directory-cases.ts';
 import type { Finding } from '../../conformance/inspect/finding.ts';
 import { nodeTree } from '../../conformance/inspect/node-tree.ts';
 import { type DirectoryTree, joinPath } from '../../conformance/inspect/source.ts';
+import { directoryCases, directoryResult } from '../../conformance/runner/directory-cases.ts';
 import type { Evidence } from '../../conformance/runner/result.ts';
 import type { Claims } from '../../conformance/runner/verdicts.ts';
 import { inspected, refuseInside } from '../inspect.ts';

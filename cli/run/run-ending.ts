@@ -1,5 +1,5 @@
 /** What stands on the terminal after the last case of a run, or after a merge. */
-import { harmless } from '../../conformance/reports/harmless.ts';
+
 import { leftOutText, nothingAppliesText, notRunNotice } from '../../conformance/reports/not-run.ts';
 import {
   findingsText,
@@ -9,6 +9,7 @@ import {
   type Screen,
   summaryLine,
 } from '../../conformance/reports/terminal.ts';
+import { harmless } from '../../conformance/wire/harmless.ts';
 import type { SubjectRun } from './run-report.ts';
 
 const shownLeftovers = 5;

@@ -5,12 +5,12 @@
  */
 import { join } from 'node:path';
 import type { CaseFacts } from '../../conformance/case.ts';
+import { digest } from '../../conformance/driver/chance.ts';
 import { type Baseline, marked } from '../../conformance/reports/baseline/baseline.ts';
-import { canonical } from '../../conformance/reports/canonical.ts';
 import { renderHtml } from '../../conformance/reports/html/html.ts';
 import type { ReportFolder } from '../../conformance/reports/report-folder.ts';
 import type { Progress } from '../../conformance/reports/terminal.ts';
-import { digest } from '../../conformance/runner/chance.ts';
+import { canonical } from '../../conformance/runner/canonical.ts';
 import { headerOf, type Invocation, type SubjectFacts } from '../../conformance/runner/header.ts';
 import { timeIsUp } from '../../conformance/runner/left-out.ts';
 import type { CaseResult, Header, Report, Summary } from '../../conformance/runner/result.ts';

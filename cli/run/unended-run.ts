@@ -5,7 +5,7 @@
  * Errors  `undefined` if the run was killed before its subject had answered.
  */
 import { readFileSync, statSync } from 'node:fs';
-import { digest } from '../../conformance/runner/chance.ts';
+import { digest } from '../../conformance/driver/chance.ts';
 import type { CaseResult, Header, Report } from '../../conformance/runner/result.ts';
 import { summarise } from '../../conformance/runner/summary.ts';
 

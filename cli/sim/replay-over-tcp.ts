@@ -4,9 +4,10 @@
  * Shape   the faults come at the same times, and the clients are those of `ktck soak`. The messages take other ways than in the simulation, so
  *         that a violation may need several attempts.
  */
+
+import type { ScriptedFault } from '../../conformance/campaigns/soak/scripted-faults.ts';
+import { type SoakResult, soak } from '../../conformance/campaigns/soak/soak.ts';
 import type { Cluster } from '../../conformance/driver/cluster.ts';
-import type { ScriptedFault } from '../../conformance/soak/scripted-faults.ts';
-import { type SoakResult, soak } from '../../conformance/soak/soak.ts';
 import type { PlannedFault } from '../../reference/simulation/planned-fault.ts';
 import type { RunPlan } from '../../reference/simulation/run-plan.ts';
 import { withSubject } from '../subjects/own-subject.ts';

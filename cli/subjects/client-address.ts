@@ -1,6 +1,6 @@
 /** The addresses of client libraries: `client:COMMAND`, and in a clone the mutants of the example client. */
 import { fileURLToPath } from 'node:url';
-import { quoted } from '../../conformance/reports/command-line.ts';
+import { quoted } from '../../conformance/runner/command-line.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 
 const scheme = 'client:';

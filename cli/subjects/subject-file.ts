@@ -7,7 +7,7 @@
 import { dirname, resolve } from 'node:path';
 import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
 import { type Document, isMap, isNode, isScalar, isSeq, type LineCounter } from 'yaml';
-import { harmless } from '../../conformance/reports/harmless.ts';
+import { harmless } from '../../conformance/wire/harmless.ts';
 import schema from '../../spec/schemas/subject.schema.json' with { type: 'json' };
 import type { CommandError } from '../exit.ts';
 import { readText } from '../io/text-input.ts';

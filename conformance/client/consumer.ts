@@ -1,7 +1,7 @@
 /** The client under test as a consumer in a group of its own, and the checks that most of its cases end with. */
 import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { ClientArgs } from '../driver/client-adapter.ts';
-import { untilCommitted } from '../suites/groups/members.ts';
+import { untilCommitted } from '../testkit/groups/classic-member.ts';
 import type { ClientContext } from './client-case.ts';
 import { expectNone } from './expect-none.ts';
 import { faultsOfReads, isSame } from './histories.ts';

@@ -1,8 +1,8 @@
 /** The topic of a case, as the runner writes, reads and moves it behind the proxy. Each partition has one replica, at first on one broker. */
 import { CaseEnded } from '../driver/endings.ts';
-import { batch } from '../suites/support/batches.ts';
-import { committedIn } from '../suites/support/committed.ts';
-import { eventually, partitionState } from '../suites/support/replicas.ts';
+import { eventually, partitionState } from '../testkit/cluster/replicas.ts';
+import { batch } from '../testkit/records/batches.ts';
+import { committedIn } from '../testkit/records/read-committed.ts';
 import type { BatchSpec } from '../wire/batch.ts';
 import type { ClientContext } from './client-case.ts';
 import { textOf } from './proxy/answers.ts';

@@ -4,8 +4,9 @@
  * Units   timestamps are shown in milliseconds and as a date in UTC. Bytes that are no text are hexadecimal with
  *         the prefix 0x.
  */
-import { harmless } from '../reports/harmless.ts';
+
 import { fromBase64, toHex } from '../wire/bytes.ts';
+import { harmless } from '../wire/harmless.ts';
 import { renderFrame, renderHexdump } from '../wire/hexdump.ts';
 import type { Json } from '../wire/json.ts';
 import { type Trace, type TraceNode, traceBatches } from '../wire/trace.ts';

@@ -5,7 +5,7 @@
  * Units   places are byte ranges [start, end).
  */
 
-import { harmless } from '../reports/harmless.ts';
+import { harmless } from '../wire/harmless.ts';
 import type { Inspection } from './check-directory.ts';
 import { type Finding, folded, type Severity } from './finding.ts';
 

@@ -3,7 +3,7 @@
  *
  * Shape   failures with the same remedy have one cause and stand together, each cause with the bytes of one example.
  */
-import { quoted } from '../reports/command-line.ts';
+import { quoted } from '../runner/command-line.ts';
 import { evidenceLines, faultTitle, knownFaults, violatedBy } from '../runner/known-faults.ts';
 import { mechanismOfRequirement } from '../runner/mechanisms.ts';
 import type { KnownFault } from '../runner/result.ts';

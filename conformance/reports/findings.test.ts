@@ -4,8 +4,8 @@
  * Method  results made here: many failures of one requirement, one of another, a crash, a warning.
  */
 import { expect, test } from 'vitest';
+import { repeatCommand, runCommand } from '../runner/command-line.ts';
 import type { CaseResult, CheckResult, Header, Summary, Verdict } from '../runner/result.ts';
-import { repeatCommand, runCommand } from './command-line.ts';
 import { effectText, findingsOf } from './findings.ts';
 import { notRunNotice } from './not-run.ts';
 import { findingsText, summaryLine } from './terminal.ts';

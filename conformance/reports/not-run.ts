@@ -1,7 +1,7 @@
 /** What a report says about cases that did not run: how many, why, and how to run them. */
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
+import { asTyped, quoted } from '../runner/command-line.ts';
 import type { CaseResult, Header, Summary } from '../runner/result.ts';
-import { asTyped, quoted } from './command-line.ts';
 
 /** A sentence, and the command that helps where there is one. */
 export interface NotRunNotice {

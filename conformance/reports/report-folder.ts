@@ -8,9 +8,9 @@
 import { createHash, type Hash } from 'node:crypto';
 import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { digest } from '../runner/chance.ts';
+import { digest } from '../driver/chance.ts';
+import { canonical, canonicalPretty } from '../runner/canonical.ts';
 import type { CaseResult, Footer, Header, Report, Summary } from '../runner/result.ts';
-import { canonical, canonicalPretty } from './canonical.ts';
 
 /** The place of some bytes in the folder. */
 export const evidencePath = (sha256: string): string => `evidence/${sha256.slice(0, 16)}.bin`;

@@ -6,13 +6,13 @@
 
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { caseName } from '../runner/case-result.ts';
+import { repeatCommand } from '../runner/command-line.ts';
 import { evidenceLines, faultsIn, faultTitle, violatedBy } from '../runner/known-faults.ts';
 import { mechanisms } from '../runner/mechanisms.ts';
 import type { CaseResult, Summary, Verdict } from '../runner/result.ts';
 import { isKnownFailure } from '../runner/verdicts.ts';
-import { repeatCommand } from './command-line.ts';
+import { harmless, harmlessLines } from '../wire/harmless.ts';
 import { effectText, type Finding, findingsOf } from './findings.ts';
-import { harmless, harmlessLines } from './harmless.ts';
 
 /** Where the text goes. */
 export interface Screen {

@@ -1,8 +1,8 @@
 /** Builds the `CaseResult` of a case for the reports. */
 import type { CaseFacts } from '../case.ts';
+import { digest } from '../driver/chance.ts';
 import { withoutSecrets } from '../driver/secrets.ts';
-import { quoted } from '../reports/command-line.ts';
-import { digest } from './chance.ts';
+import { quoted } from './command-line.ts';
 import { knownFaultOf } from './known-faults.ts';
 import { type AxisValues, levelOf, type Refusal } from './plan.ts';
 import type { CaseResult, CheckResult, Evidence } from './result.ts';

@@ -6,6 +6,7 @@
  *         an operation that failed although the subject is running is a `harness-fault`.
  */
 import type { CaseContext, CaseDefinition } from '../case.ts';
+import { chanceOf, digest } from '../driver/chance.ts';
 import { deleteTopics } from '../driver/delete-topics.ts';
 import { CaseEnded, type Ending, OperationFailed, untestable } from '../driver/endings.ts';
 import { makeExpect, type Observation } from '../driver/expectations.ts';
@@ -21,7 +22,6 @@ import { absence, probeAll, type Session } from '../driver/session.ts';
 import { Transcript, type TranscriptFrame } from '../driver/transcript.ts';
 import { WireError } from '../wire/wire-error.ts';
 import { CaseSubject } from './case-subject.ts';
-import { chanceOf, digest } from './chance.ts';
 import type { AxisValues } from './plan.ts';
 import type { Trace } from './verdicts.ts';
 

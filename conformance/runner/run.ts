@@ -5,9 +5,9 @@
  * Errors  `SubjectUnavailable` if the first cluster cannot be opened; later failures become verdicts.
  */
 import type { CaseDefinition } from '../case.ts';
+import { digest } from '../driver/chance.ts';
 import { prefixOf, type Subject } from '../driver/operations.ts';
 import { Permits } from '../driver/permits.ts';
-import { digest } from './chance.ts';
 import { ClusterHost } from './cluster-host.ts';
 import {
   expandAxes,

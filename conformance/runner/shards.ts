@@ -5,7 +5,7 @@
  *         same cases and durations give the same shards everywhere.
  */
 import type { CaseFacts } from '../case.ts';
-import { digest } from './chance.ts';
+import { digest } from '../driver/chance.ts';
 import type { Durations } from './durations.ts';
 
 /** `index` counts from 1. */

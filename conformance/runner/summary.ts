@@ -5,7 +5,7 @@
  */
 import type { Level } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirementIds, requirements } from '../../spec/requirements/index.ts';
-import { challengesTo } from '../reports/challenges.ts';
+import { challengesTo } from './challenges.ts';
 import { mechanismOf } from './mechanisms.ts';
 import {
   type CaseResult,

@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { SubjectUnavailable } from '../driver/operations.ts';
-import { canonicalPretty } from '../reports/canonical.ts';
+import { canonicalPretty } from '../runner/canonical.ts';
 import { firstOfEachAxis } from '../runner/plan.ts';
 import type { CaseResult } from '../runner/result.ts';
 import { Run } from '../runner/run.ts';

@@ -7,9 +7,10 @@
  * Shape   one response of the case is changed in one place; in half of the cases all later responses of its API are changed there too.
  * Errors  after `mostOperations` in one case every operation fails and `isEndless` is true: the case has a loop without a bound.
  */
+
+import { chanceOf } from '../driver/chance.ts';
 import type { Subject } from '../driver/operations.ts';
 import { fromBase64, toBase64 } from '../driver/perform.ts';
-import { chanceOf } from '../runner/chance.ts';
 import { decodeRequest, decodeResponse, encodeResponse } from '../wire/request.ts';
 import type { Tree, Value } from '../wire/tree.ts';
 import { WireError } from '../wire/wire-error.ts';

@@ -9,13 +9,13 @@
  * Errors  the message names the seed of the round and the command that repeats it.
  */
 import { setFlagsFromString } from 'node:v8';
+import { chanceOf } from '../../conformance/driver/chance.ts';
 import { imageFiles } from '../../conformance/inspect/archive.ts';
 import { inspectDirectory } from '../../conformance/inspect/check-directory.ts';
 import { dumpFile, filesBelow } from '../../conformance/inspect/dump.ts';
 import { itemText } from '../../conformance/inspect/dump-text.ts';
 import { inspectionText } from '../../conformance/inspect/report-text.ts';
 import { type DirectoryTree, memoryTree } from '../../conformance/inspect/source.ts';
-import { chanceOf } from '../../conformance/runner/chance.ts';
 import { flagsOf, wholeNumber } from '../../tools/flags.ts';
 
 const usage = `Puts mangled directories before the inspector and the dump.

@@ -4,13 +4,13 @@
  */
 import { beforeAll, expect, test } from 'vitest';
 import { Partner, type Stop } from '../../cli/exchange/partner.ts';
-import { BaseLog } from '../../conformance/corruption/base.ts';
-import { catalogue } from '../../conformance/corruption/catalogue.ts';
-import type { Image } from '../../conformance/corruption/image.ts';
-import { MemoryDisk } from '../../conformance/corruption/memory-disk.ts';
-import { type Damage, PartitionFiles } from '../../conformance/corruption/partition-files.ts';
 import { inspectDirectory } from '../../conformance/inspect/check-directory.ts';
 import type { Finding } from '../../conformance/inspect/finding.ts';
+import { BaseLog } from '../../conformance/testkit/corruption/base.ts';
+import { catalogue } from '../../conformance/testkit/corruption/catalogue.ts';
+import type { Image } from '../../conformance/testkit/corruption/image.ts';
+import { MemoryDisk } from '../../conformance/testkit/corruption/memory-disk.ts';
+import { type Damage, PartitionFiles } from '../../conformance/testkit/corruption/partition-files.ts';
 
 /** Images whose damage the files do not show. */
 const invisible: Readonly<Record<string, string>> = {

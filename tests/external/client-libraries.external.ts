@@ -17,8 +17,8 @@ import {
   committedVerdicts,
   differences,
 } from '../../conformance/ledger/verdict-file.ts';
-import { quoted } from '../../conformance/reports/command-line.ts';
 import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
+import { quoted } from '../../conformance/runner/command-line.ts';
 import { readVerdicts, writeVerdicts } from '../../tools/products/verdict-files.ts';
 import { clientLibraries } from '../client-libraries/libraries.ts';
 import { conclude } from '../support/external-session.ts';

@@ -4,9 +4,9 @@
  * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 equal, 1 different, 69 a tool is missing.
  */
 
-import { kafkajsScript } from '../../conformance/clients/kafkajs.ts';
-import { hasKcat, kcatScript } from '../../conformance/clients/kcat.ts';
-import type { ClientResult, ClientSubject } from '../../conformance/clients/script.ts';
+import { kafkajsScript } from '../real-clients/kafkajs.ts';
+import { hasKcat, kcatScript } from '../real-clients/kcat.ts';
+import type { ClientResult, ClientSubject } from '../real-clients/script.ts';
 import { compareResults, recordsOf, withBroker } from '../support/client-brokers.ts';
 import { conclude } from '../support/external-session.ts';
 

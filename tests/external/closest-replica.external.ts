@@ -6,11 +6,11 @@
  */
 import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
-import { hasKcat } from '../../conformance/clients/kcat.ts';
-import { RawClient } from '../../conformance/clients/raw-client.ts';
 import { type NodeAddress, SubjectUnavailable } from '../../conformance/driver/operations.ts';
 import { buildBatch } from '../../conformance/wire/batch.ts';
+import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
+import { hasKcat } from '../real-clients/kcat.ts';
 import { done, withCluster } from '../support/client-brokers.ts';
 import { conclude } from '../support/external-session.ts';
 

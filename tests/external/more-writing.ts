@@ -10,12 +10,12 @@
 import type { Partner, Stop } from '../../cli/exchange/partner.ts';
 import { produceBody } from '../../conformance/driver/data-requests.ts';
 import type { KafkaClient } from '../../conformance/driver/kafka-client.ts';
-import { messageSet, oldCodecs, three, wrapper } from '../../conformance/suites/legacy/messages.ts';
 import {
   checkpointRows,
   createInSmallSegments,
   textOf,
-} from '../../conformance/suites/support/partition-directory.ts';
+} from '../../conformance/testkit/files/partition-directory.ts';
+import { messageSet, oldCodecs, three, wrapper } from '../../conformance/testkit/records/legacy-messages.ts';
 import { buildBatch } from '../../conformance/wire/batch.ts';
 import { codecNames } from '../../conformance/wire/compression.ts';
 import { writeGroup, writeTransactions } from './coordinators.ts';

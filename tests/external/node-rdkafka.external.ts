@@ -5,7 +5,7 @@
  */
 import { deepEqual } from 'node:assert/strict';
 import { promisify } from 'node:util';
-import { RawClient } from '../../conformance/clients/raw-client.ts';
+import { RawClient } from '../../conformance/wire/raw-client.ts';
 import { startCluster } from '../../index.ts';
 import { conclude } from '../support/external-session.ts';
 import { installNodeRdkafka, type Message, type NodeRdkafka } from '../support/node-rdkafka.ts';

@@ -4,10 +4,10 @@
  * Shape   part of `npm run test:external`: the last line on standard error is the verdict. Exit 0 equal, 1 different, 69 a tool is missing.
  */
 
-import { hasKcat } from '../../conformance/clients/kcat.ts';
-import { ages, oldKcatScript } from '../../conformance/clients/old-kcat.ts';
-import type { ClientResult } from '../../conformance/clients/script.ts';
 import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { hasKcat } from '../real-clients/kcat.ts';
+import { ages, oldKcatScript } from '../real-clients/old-kcat.ts';
+import type { ClientResult } from '../real-clients/script.ts';
 import { compareResults, recordsOf, withBroker } from '../support/client-brokers.ts';
 import { conclude } from '../support/external-session.ts';
 

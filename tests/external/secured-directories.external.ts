@@ -7,19 +7,19 @@
  */
 import type { Partner } from '../../cli/exchange/partner.ts';
 import { manySnapshots, replace, SNAPSHOT } from '../../cli/exchange/whole.ts';
-import { MemoryDisk } from '../../conformance/corruption/memory-disk.ts';
 import type { Requester } from '../../conformance/driver/client.ts';
 import { saltedPassword, scramCodes } from '../../conformance/driver/sasl/scram.ts';
-import { ofClient, set } from '../../conformance/suites/quotas/quotas.ts';
+import { eventually } from '../../conformance/testkit/cluster/replicas.ts';
+import { MemoryDisk } from '../../conformance/testkit/corruption/memory-disk.ts';
+import { untilServed } from '../../conformance/testkit/records/list-offsets.ts';
 import {
   burstBytes,
   firstPartition,
   isThrottled,
   rate,
   Traffic,
-} from '../../conformance/suites/quotas/traffic.ts';
-import { untilServed } from '../../conformance/suites/support/offsets.ts';
-import { eventually } from '../../conformance/suites/support/replicas.ts';
+} from '../../conformance/testkit/security/quota-traffic.ts';
+import { ofClient, set } from '../../conformance/testkit/security/quotas.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { conclude } from '../support/external-session.ts';
 import { hasError } from '../support/has-error.ts';

@@ -7,8 +7,8 @@
 
 import { exitCodes } from '../../cli/exit.ts';
 import { withSubject } from '../../cli/subjects/own-subject.ts';
+import { soak } from '../../conformance/campaigns/soak/soak.ts';
 import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
-import { soak } from '../../conformance/soak/soak.ts';
 
 const runs = [
   { address: 'reference-process', kills: 20, records: 100_000 },

@@ -4,8 +4,9 @@
  * Shape   the commands run one after the other; each result is the text that the tool printed, without the port of the broker.
  * Errors  a command that fails has its message as text, so that two brokers can be compared.
  */
-import { RawClient } from '../../conformance/clients/raw-client.ts';
+
 import { buildBatch } from '../../conformance/wire/batch.ts';
+import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { javaTool } from '../support/java-tool.ts';
 

@@ -4,8 +4,9 @@
  * Shape   `joinAndLeave` has the steps on a running broker and leaves one member behind; `survivesRestart` comes after the restart.
  * Errors  a step that does not succeed in time is the sentence in its result; the steps after it are not tried.
  */
-import { RawClient } from '../../conformance/clients/raw-client.ts';
+
 import { buildBatch } from '../../conformance/wire/batch.ts';
+import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import type { GroupClient, StartMember } from './clients.ts';
 import type { Feature, Results } from './features.ts';

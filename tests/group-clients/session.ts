@@ -1,5 +1,5 @@
 /** Takes all clients through the scenario on one broker. The broker restarts once, while each client has a member in its group. */
-import type { ClientSubject } from '../../conformance/clients/script.ts';
+import type { ClientSubject } from '../real-clients/script.ts';
 import { withBroker } from '../support/client-brokers.ts';
 import type { GroupClient } from './clients.ts';
 import type { Results } from './features.ts';

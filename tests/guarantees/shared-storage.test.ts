@@ -1,10 +1,11 @@
 /** Tests that the cases of the guarantees assume no replication between brokers. */
 import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
-import { cases } from '../../conformance/suites/index.ts';
+import { loadSuite } from '../../conformance/runner/suite.ts';
 import { allProfiles, repeating, seed, simRun } from '../support/sim-run.ts';
 import { onSharedStorage } from './shared-storage.ts';
 
+const cases = await loadSuite();
 test('a correct cluster on shared storage violates no MUST of the guarantees', {
   timeout: 300_000,
 }, async () => {

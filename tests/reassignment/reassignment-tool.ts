@@ -8,9 +8,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { RawClient } from '../../conformance/clients/raw-client.ts';
 import type { NodeAddress } from '../../conformance/driver/operations.ts';
 import { buildBatch } from '../../conformance/wire/batch.ts';
+import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { javaTool } from '../support/java-tool.ts';
 

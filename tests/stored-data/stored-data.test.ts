@@ -7,7 +7,7 @@ import { afterEach, expect, test } from 'vitest';
 import { Partner } from '../../cli/exchange/partner.ts';
 import { filesOfArchive } from '../../conformance/inspect/archive.ts';
 import { renderHtml } from '../../conformance/reports/html/html.ts';
-import { untilServed } from '../../conformance/suites/support/offsets.ts';
+import { untilServed } from '../../conformance/testkit/records/list-offsets.ts';
 import { contentsOf } from './contents.ts';
 
 const here = import.meta.dirname;

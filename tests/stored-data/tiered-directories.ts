@@ -4,12 +4,12 @@
  * Shape   the files are those of spec/fixtures/data-dirs/4.3.1-tiered.tar.gz: below `data/` and `remote/`. A view is JSON, with int64 as text.
  */
 import { Partner, type PartnerOptions } from '../../cli/exchange/partner.ts';
-import { MemoryDisk } from '../../conformance/corruption/memory-disk.ts';
 import type { Client } from '../../conformance/driver/client.ts';
 import { remoteRoot } from '../../conformance/inspect/names.ts';
-import { committedIn } from '../../conformance/suites/support/committed.ts';
-import { endOfEpoch, special, untilServed } from '../../conformance/suites/support/offsets.ts';
-import { eventually } from '../../conformance/suites/support/replicas.ts';
+import { eventually } from '../../conformance/testkit/cluster/replicas.ts';
+import { MemoryDisk } from '../../conformance/testkit/corruption/memory-disk.ts';
+import { endOfEpoch, special, untilServed } from '../../conformance/testkit/records/list-offsets.ts';
+import { committedIn } from '../../conformance/testkit/records/read-committed.ts';
 import { toHex } from '../../conformance/wire/bytes.ts';
 
 export type Files = ReadonlyMap<string, Uint8Array>;

@@ -7,10 +7,10 @@
  */
 import type { Partner } from '../../cli/exchange/partner.ts';
 import type { Client } from '../../conformance/driver/client.ts';
-import { sizedBatch } from '../../conformance/suites/support/batches.ts';
-import { special, untilServed } from '../../conformance/suites/support/offsets.ts';
-import { deleteAtLeader, eventually } from '../../conformance/suites/support/replicas.ts';
-import { openProducer } from '../../conformance/suites/transactions/producers.ts';
+import { deleteAtLeader, eventually } from '../../conformance/testkit/cluster/replicas.ts';
+import { openProducer } from '../../conformance/testkit/producers/transactions.ts';
+import { sizedBatch } from '../../conformance/testkit/records/batches.ts';
+import { special, untilServed } from '../../conformance/testkit/records/list-offsets.ts';
 import { tieredPartitions } from './tiered-directories.ts';
 
 const tiered = {

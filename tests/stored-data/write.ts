@@ -13,9 +13,9 @@ import { gzipSync } from 'node:zlib';
 import { writeAll } from '../../cli/exchange/exchanged-topic.ts';
 import { createPortable } from '../../cli/exchange/load.ts';
 import { Partner, type Stop } from '../../cli/exchange/partner.ts';
-import { MemoryDisk } from '../../conformance/corruption/memory-disk.ts';
 import type { KafkaClient } from '../../conformance/driver/kafka-client.ts';
-import { untilServed } from '../../conformance/suites/support/offsets.ts';
+import { MemoryDisk } from '../../conformance/testkit/corruption/memory-disk.ts';
+import { untilServed } from '../../conformance/testkit/records/list-offsets.ts';
 import { contentsOf } from './contents.ts';
 
 const here = import.meta.dirname;

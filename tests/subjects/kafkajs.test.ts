@@ -3,13 +3,8 @@
  * the runner's codec. `npm run test:external` compares with Apache Kafka, and also uses kcat.
  */
 import { expect, test } from 'vitest';
-import { kafkajsScript } from '../../conformance/clients/kafkajs.ts';
-import {
-  checkStored,
-  firstDifference,
-  manyRecords,
-  type StoredRecord,
-} from '../../conformance/clients/script.ts';
+import { kafkajsScript } from '../real-clients/kafkajs.ts';
+import { checkStored, firstDifference, manyRecords, type StoredRecord } from '../real-clients/script.ts';
 import { recordsOf, withBroker } from '../support/client-brokers.ts';
 
 test('kafkajs works with the reference: admin, five codecs, nulls, headers, 10,000 records, transactions and a restart', {

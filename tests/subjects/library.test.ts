@@ -10,8 +10,8 @@ import { stdioAdapter } from '../../adapters/stdio/stdio-adapter.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
 import type { LibraryCase } from '../../conformance/library/library-case.ts';
 import { libraryCases } from '../../conformance/library/library-cases.ts';
-import { runLibrary } from '../../conformance/library/run-library.ts';
 import type { CaseResult } from '../../conformance/runner/result.ts';
+import { runLibrary } from '../../conformance/runner/run-library.ts';
 
 const workDirectory = mkdtempSync(join(tmpdir(), 'ktck-library-'));
 afterAll(() => rmSync(workDirectory, { recursive: true, force: true }));

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { endingText } from '../../cli/run/run-ending.ts';
 import { runSubject } from '../../cli/run/run-subject.ts';
-import { RawClient } from '../../conformance/clients/raw-client.ts';
 import { Progress } from '../../conformance/reports/terminal.ts';
+import { RawClient } from '../../conformance/wire/raw-client.ts';
 import { startCluster } from '../../index.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'ktck-no-topics-'));

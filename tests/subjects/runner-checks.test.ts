@@ -4,8 +4,8 @@ import { basename, dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { stdioAdapter } from '../../adapters/stdio/stdio-adapter.ts';
 import { defineLibraryCase } from '../../conformance/library/library-case.ts';
-import { performCase } from '../../conformance/library/perform-case.ts';
 import type { RecordedExample } from '../../conformance/library/recorded-examples.ts';
+import { performCase } from '../../conformance/runner/perform-case.ts';
 import { judge } from '../../conformance/runner/verdicts.ts';
 
 interface RunnerCheck {

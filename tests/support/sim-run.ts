@@ -2,8 +2,8 @@
 
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
+import { chanceOf } from '../../conformance/driver/chance.ts';
 import type { Subject } from '../../conformance/driver/operations.ts';
-import { chanceOf } from '../../conformance/runner/chance.ts';
 import { firstOfEachAxis } from '../../conformance/runner/plan.ts';
 import type { CaseResult } from '../../conformance/runner/result.ts';
 import { Run, type RunOutcome } from '../../conformance/runner/run.ts';

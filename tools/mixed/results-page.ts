@@ -3,8 +3,9 @@
  *
  * Shape   a run of one mode renews its table and keeps the other.
  */
+
+import type { RoundsResult } from '../../conformance/campaigns/soak/rounds.ts';
 import { withCommit } from '../../conformance/ledger/measured-commit.ts';
-import type { RoundsResult } from '../../conformance/soak/rounds.ts';
 import { type MixedCluster, type Mode, zkRelease } from './clusters.ts';
 import { kraftRelease } from './kraft-subject.ts';
 

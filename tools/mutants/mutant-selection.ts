@@ -11,9 +11,9 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 import type { Mutant } from '../../adapters/reference/mutant-adapter.ts';
 import { clientCases } from '../../conformance/client/client-cases.ts';
+import { chanceOf } from '../../conformance/driver/chance.ts';
 import { currentCommit } from '../../conformance/ledger/measured-commit.ts';
 import { caseDigest } from '../../conformance/runner/case-result.ts';
-import { chanceOf } from '../../conformance/runner/chance.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { isKilledByVectors } from './kill-by-vectors.ts';
 import { isOfClient } from './kill-client.ts';
@@ -32,14 +32,14 @@ export interface Selection {
 const read = (path: string): string =>
   existsSync(join(root, path)) ? readFileSync(join(root, path), 'utf8') : '';
 
-/** The text of a case and of the helpers in `conformance/suites` that it imports, directly or not. */
+/** The text of a case and of the helpers in its suite and in the test kit that it imports, directly or not. */
 function caseTexts(path: string, seen = new Map<string, string>()): Map<string, string> {
   if (seen.has(path)) return seen;
   const text = read(path);
   seen.set(path, text);
   for (const [, specifier] of text.matchAll(/from '(\.[^']+\.ts)'/g)) {
     const imported = normalize(join(dirname(path), specifier!));
-    if (imported.startsWith('conformance/suites/')) caseTexts(imported, seen);
+    if (/^conformance\/(suites|testkit)\//.test(imported)) caseTexts(imported, seen);
   }
   return seen;
 }

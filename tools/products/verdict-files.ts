@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type CommittedVerdicts, withKnownFacts } from '../../conformance/ledger/verdict-file.ts';
-import { canonicalPretty } from '../../conformance/reports/canonical.ts';
+import { canonicalPretty } from '../../conformance/runner/canonical.ts';
 
 /** Where they are in the clone. */
 export const verdictsFolder = (root: string): string => join(root, 'docs/generated/verdicts');

@@ -1,7 +1,7 @@
 /** Cases on the bytes in the answers to Fetch. A broker returns one batch alone where its segment ends, or its limit is reached. */
 
-import { TxnWriter } from '../../suites/markers/writers.ts';
-import { codecs, flipBit } from '../../suites/support/batches.ts';
+import { TxnWriter } from '../../testkit/producers/writers.ts';
+import { codecs, flipBit } from '../../testkit/records/batches.ts';
 import { buildBatch } from '../../wire/batch.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 import { type ClientCase, type ClientContext, consumerCase } from '../client-case.ts';

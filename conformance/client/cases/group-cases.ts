@@ -1,6 +1,6 @@
 /** Cases on a member of a group, and on its committed offsets. */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { Member } from '../../suites/groups/members.ts';
+import { Member } from '../../testkit/groups/classic-member.ts';
 import { decodeMessage } from '../../wire/codec.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { type ClientCase, type ClientContext, consumerCase } from '../client-case.ts';

@@ -1,6 +1,6 @@
 /** Cases on a producer with a transactional id. */
 
-import { openProducer } from '../../suites/transactions/producers.ts';
+import { openProducer } from '../../testkit/producers/transactions.ts';
 import { type ClientCase, type ClientContext, transactionCase } from '../client-case.ts';
 import { expectNone } from '../expect-none.ts';
 import { Producer } from '../producer.ts';

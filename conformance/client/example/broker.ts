@@ -1,7 +1,8 @@
 /** A connection of the example client to one broker, with the versions of this broker. One request at a time. */
-import { RawClient } from '../../clients/raw-client.ts';
+
 import { writtenVersion } from '../../driver/connection.ts';
 import { apiNameOf } from '../../driver/ranges.ts';
+import { RawClient } from '../../wire/raw-client.ts';
 import { decodeResponse, encodeRequest } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { rowsOf } from '../proxy/answers.ts';

@@ -1,5 +1,5 @@
 /** The example client as a member of a classic group: it joins, assigns partitions as the leader, and reads and commits offsets. */
-import { subscription } from '../../suites/groups/members.ts';
+import { subscription } from '../../testkit/groups/classic-member.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 import { decodeMessage, encodeMessage } from '../../wire/codec.ts';
 import type { Tree } from '../../wire/tree.ts';

@@ -4,11 +4,11 @@
  * Units   times are those of `performance.now()`.
  */
 import type { Socket } from 'node:net';
-import { RawClient } from '../../clients/raw-client.ts';
 import { writtenVersion } from '../../driver/connection.ts';
 import type { NodeAddress } from '../../driver/operations.ts';
 import { framed } from '../../driver/session.ts';
 import { FrameSplitter } from '../../wire/frames.ts';
+import { RawClient } from '../../wire/raw-client.ts';
 import { decodeRequest, decodeResponse, encodeRequest, encodeResponse } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { WireError } from '../../wire/wire-error.ts';

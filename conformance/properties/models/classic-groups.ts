@@ -2,9 +2,10 @@
  * Three members of a group with the classic protocol join, sync, send heartbeats, commit and leave, also in the middle of a rebalance. The
  * third is a static member where the subject has them.
  */
-import { fetchOffset } from '../../suites/committed-offsets/offsets.ts';
-import { findGroup, groupApis, text } from '../../suites/groups/members.ts';
-import { rowsOf } from '../../suites/guarantees/brokers.ts';
+
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { findGroup, groupApis, text } from '../../testkit/groups/classic-member.ts';
+import { fetchOffset } from '../../testkit/groups/committed-offsets.ts';
 import { between, oneOf } from '../scenarios/fields.ts';
 import { interrupt, interruptions } from '../scenarios/interruptions.ts';
 import { type Model, type Stage, stepKind } from '../scenarios/model.ts';

@@ -1,7 +1,8 @@
 /** The requests of a member of a group with the classic protocol, in any version. */
-import { subscription } from '../../suites/groups/members.ts';
-import { onlyRow, rowsOf } from '../../suites/guarantees/brokers.ts';
-import { offsetsOf } from '../../suites/guarantees/commits.ts';
+
+import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
+import { subscription } from '../../testkit/groups/classic-member.ts';
+import { offsetsOf } from '../../testkit/groups/commits.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { Request, Sent } from '../scenarios/concurrent-requests.ts';
 import type { Stage } from '../scenarios/model.ts';

@@ -4,8 +4,8 @@
  * Shape   a member that sends JoinGroup or SyncGroup waits until the model knows that its answer is due.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { bytes, text } from '../../suites/groups/members.ts';
-import { rowsOf } from '../../suites/guarantees/brokers.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { bytes, text } from '../../testkit/groups/classic-member.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { answersTo, type Request, sendInOrder } from '../scenarios/concurrent-requests.ts';
 import type { Stage } from '../scenarios/model.ts';

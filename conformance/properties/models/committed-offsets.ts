@@ -5,9 +5,9 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { existing } from '../../suites/controller/topics.ts';
-import { findGroup, untilCommitted } from '../../suites/groups/members.ts';
-import { rowsOf } from '../../suites/guarantees/brokers.ts';
+import { existing } from '../../testkit/admin/topics.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { findGroup, untilCommitted } from '../../testkit/groups/classic-member.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { answersTo, type Request, sendAtOnce, sendInOrder } from '../scenarios/concurrent-requests.ts';
 import { between, distinct, listOf, oneOf, recordOf, type ValuesOf } from '../scenarios/fields.ts';

@@ -1,6 +1,7 @@
 /** What the models of compaction share: drawn rows, and the checks of a log that the cleaner may be working on. */
-import { dataOf, type Row, type Table } from '../../suites/compaction/table.ts';
-import type { Content } from '../../suites/support/batches.ts';
+
+import type { Content } from '../../testkit/records/batches.ts';
+import { dataOf, type Row, type Table } from '../../testkit/records/compacted-topic.ts';
 import { between, listOf, oneOf, recordOf } from '../scenarios/fields.ts';
 import type { Stage } from '../scenarios/model.ts';
 

@@ -1,10 +1,11 @@
 /** Two transactional producers and one without transactions overwrite a few keys of a compacted topic, while the cleaner works. */
-import { Table } from '../../suites/compaction/table.ts';
-import type { Content } from '../../suites/support/batches.ts';
-import { committedIn } from '../../suites/support/committed.ts';
-import { untilServed } from '../../suites/support/offsets.ts';
-import { wallClock } from '../../suites/support/refusal.ts';
-import { transactionApis } from '../../suites/transactions/producers.ts';
+
+import { transactionApis } from '../../testkit/producers/transactions.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import type { Content } from '../../testkit/records/batches.ts';
+import { Table } from '../../testkit/records/compacted-topic.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { committedIn } from '../../testkit/records/read-committed.ts';
 import { between, oneOf } from '../scenarios/fields.ts';
 import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
 import {

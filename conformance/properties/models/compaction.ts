@@ -1,8 +1,8 @@
 /** A producer writes, overwrites and deletes the rows of a compacted topic, and the broker is stopped while its cleaner may be at work. */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { dataOf, Table } from '../../suites/compaction/table.ts';
-import { codecs } from '../../suites/support/batches.ts';
-import { special, untilServed } from '../../suites/support/offsets.ts';
+import { codecs } from '../../testkit/records/batches.ts';
+import { dataOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { special, untilServed } from '../../testkit/records/list-offsets.ts';
 import { oneOf } from '../scenarios/fields.ts';
 import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
 import {

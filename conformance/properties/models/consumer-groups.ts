@@ -5,11 +5,11 @@
  * Shape   a partition is `<number of its topic>-<its number>`.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { consumerApis, consumersSince } from '../../suites/consumer-groups/consumers.ts';
-import { growResults } from '../../suites/controller/growing.ts';
-import { findGroup, notReady } from '../../suites/groups/members.ts';
-import { onlyRow, rowsOf } from '../../suites/guarantees/brokers.ts';
-import { offsetsOf } from '../../suites/guarantees/commits.ts';
+import { growResults } from '../../testkit/admin/create-partitions.ts';
+import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
+import { findGroup, notReady } from '../../testkit/groups/classic-member.ts';
+import { offsetsOf } from '../../testkit/groups/commits.ts';
+import { consumerApis, consumersSince } from '../../testkit/groups/consumer-member.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { answersTo, type Request, sendAtOnce } from '../scenarios/concurrent-requests.ts';
 import { between, listOf, oneOf, recordOf } from '../scenarios/fields.ts';

@@ -3,9 +3,9 @@
  *
  * Shape   one broker at most is lost at a time, and all replicas are in sync before.
  */
-import { Brokers } from '../../suites/guarantees/brokers.ts';
-import { isInSync, untilInSync, viewOf } from '../../suites/guarantees/durable-topics.ts';
-import type { Partition } from '../../suites/guarantees/partition-requests.ts';
+import { Brokers } from '../../testkit/cluster/brokers.ts';
+import { isInSync, untilInSync, viewOf } from '../../testkit/cluster/durable-topics.ts';
+import type { Partition } from '../../testkit/cluster/partition-requests.ts';
 import { oneOf } from '../scenarios/fields.ts';
 import type { Stage } from '../scenarios/model.ts';
 

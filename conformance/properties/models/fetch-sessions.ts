@@ -4,15 +4,15 @@
  * Units   a place in a partition is thousandths of its records; each batch has one record.
  */
 import type { Connection } from '../../driver/client.ts';
+import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 import {
   readResponse,
   type SessionRequest,
   type SessionResponse,
   sessionBody,
-} from '../../suites/fetch-sessions/session.ts';
-import { onlyRow } from '../../suites/guarantees/brokers.ts';
-import { batch, records } from '../../suites/support/batches.ts';
-import { wallClock } from '../../suites/support/refusal.ts';
+} from '../../testkit/records/fetch-session.ts';
 import { between, distinct, listOf, oneOf, recordOf, type ValuesOf } from '../scenarios/fields.ts';
 import { type Model, racing, type Stage, stepKind } from '../scenarios/model.ts';
 

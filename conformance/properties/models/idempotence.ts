@@ -1,10 +1,10 @@
 /** Two idempotent producers write to two partitions with several batches in flight, send them again, leave gaps, and change their epochs. */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { produceBody, readProduce } from '../../driver/data-requests.ts';
-import { batch, records } from '../../suites/support/batches.ts';
-import { untilServed } from '../../suites/support/offsets.ts';
-import { wallClock } from '../../suites/support/refusal.ts';
-import { isRetriable, valuesOf } from '../../suites/support/replicas.ts';
+import { isRetriable, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { answersTo, type Request, sendAtOnce, sendInOrder } from '../scenarios/concurrent-requests.ts';
 import { between, listOf, oneOf, type ValuesOf } from '../scenarios/fields.ts';

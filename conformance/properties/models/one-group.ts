@@ -4,8 +4,16 @@
  * Shape   timeouts decide who is in a generation, so the model predicts no answer. It checks that the consumers never contradict each other.
  * Units   milliseconds; offsets are bigint.
  */
-import { fetchOffset } from '../../suites/committed-offsets/offsets.ts';
-import { bytes, findGroup, type Group, groupApis, type Member, text } from '../../suites/groups/members.ts';
+
+import {
+  bytes,
+  findGroup,
+  type Group,
+  groupApis,
+  type Member,
+  text,
+} from '../../testkit/groups/classic-member.ts';
+import { fetchOffset } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { between, listOf, oneOf } from '../scenarios/fields.ts';
 import { type Model, type Stage, stepKind } from '../scenarios/model.ts';

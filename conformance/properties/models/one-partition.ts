@@ -5,9 +5,9 @@
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { produceBody, readProduce } from '../../driver/data-requests.ts';
-import { batch, codecs, contents, flipBit } from '../../suites/support/batches.ts';
-import { firstAtOrAfter, special } from '../../suites/support/offsets.ts';
-import { wallClock } from '../../suites/support/refusal.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, codecs, contents, flipBit } from '../../testkit/records/batches.ts';
+import { firstAtOrAfter, special } from '../../testkit/records/list-offsets.ts';
 import { answersTo, type Request, sendAtOnce } from '../scenarios/concurrent-requests.ts';
 import { between, listOf, oneOf } from '../scenarios/fields.ts';
 import { type Model, racing, type Stage, stepKind } from '../scenarios/model.ts';

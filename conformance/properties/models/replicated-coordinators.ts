@@ -4,15 +4,15 @@
  * Shape   a cluster may abort a transaction that is open during a failover (GUA-035), so each is ended right after one.
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { mustSucceed } from '../../suites/guarantees/brokers.ts';
-import { Commits, commitApis } from '../../suites/guarantees/commits.ts';
-import { Coordinator } from '../../suites/guarantees/coordinator.ts';
-import { createDurableTopic, viewOf } from '../../suites/guarantees/durable-topics.ts';
-import { Partition, partitionApis } from '../../suites/guarantees/partition-requests.ts';
-import { Traffic } from '../../suites/guarantees/traffic.ts';
-import { TransactionalProducer, transactionApis } from '../../suites/guarantees/transactional-producer.ts';
-import { committedIn } from '../../suites/support/committed.ts';
-import { partitionOfKey } from '../../suites/support/internal-topics.ts';
+import { mustSucceed } from '../../testkit/cluster/brokers.ts';
+import { Coordinator } from '../../testkit/cluster/coordinator.ts';
+import { createDurableTopic, viewOf } from '../../testkit/cluster/durable-topics.ts';
+import { partitionOfKey } from '../../testkit/cluster/internal-topics.ts';
+import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
+import { Commits, commitApis } from '../../testkit/groups/commits.ts';
+import { TransactionalProducer, transactionApis } from '../../testkit/producers/transactional-producer.ts';
+import { committedIn } from '../../testkit/records/read-committed.ts';
+import { Traffic } from '../../testkit/records/traffic.ts';
 import { between, oneOf, type ValuesOf } from '../scenarios/fields.ts';
 import { delayField } from '../scenarios/interruptions.ts';
 import { type Model, type Stage, stepKind } from '../scenarios/model.ts';

@@ -8,17 +8,17 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { fetchBody, produceBody } from '../../driver/data-requests.ts';
-import { onlyRow } from '../../suites/guarantees/brokers.ts';
-import { createDurableTopic } from '../../suites/guarantees/durable-topics.ts';
+import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
 import {
   Partition,
   partitionApis,
   producedRow,
   succeeded,
-} from '../../suites/guarantees/partition-requests.ts';
-import { type ProducerId, producerIdFrom } from '../../suites/guarantees/producer-ids.ts';
-import { missingIn, recordsOf, type StoredRecord, Traffic } from '../../suites/guarantees/traffic.ts';
-import { isRetriable } from '../../suites/support/replicas.ts';
+} from '../../testkit/cluster/partition-requests.ts';
+import { isRetriable } from '../../testkit/cluster/replicas.ts';
+import { type ProducerId, producerIdFrom } from '../../testkit/producers/producer-ids.ts';
+import { missingIn, recordsOf, type StoredRecord, Traffic } from '../../testkit/records/traffic.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { answersIfAny, type Request, type Sent, sendAtOnce } from '../scenarios/concurrent-requests.ts';
 import { between, oneOf } from '../scenarios/fields.ts';

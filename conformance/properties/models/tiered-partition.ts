@@ -7,13 +7,13 @@
  */
 import { errorName } from '../../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { deleteRecords } from '../../suites/retention/deleting.ts';
-import { special, untilServed } from '../../suites/support/offsets.ts';
-import { fetchCommitted } from '../../suites/tiered/committed-rows.ts';
-import { type Row, rowsOf } from '../../suites/tiered/rows.ts';
-import { isRetriableError } from '../../suites/tiered/tier.ts';
-import { TieredTopic, type Writing } from '../../suites/tiered/tiered-topic.ts';
-import { transactionApis } from '../../suites/transactions/producers.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { transactionApis } from '../../testkit/producers/transactions.ts';
+import { special, untilServed } from '../../testkit/records/list-offsets.ts';
+import { fetchCommitted } from '../../testkit/tiered/committed-rows.ts';
+import { type Row, rowsOf } from '../../testkit/tiered/rows.ts';
+import { isRetriableError } from '../../testkit/tiered/tier.ts';
+import { TieredTopic, type Writing } from '../../testkit/tiered/tiered-topic.ts';
 import { parseBatches } from '../../wire/batch.ts';
 import { between, oneOf } from '../scenarios/fields.ts';
 import { type Model, type Stage, stepKind } from '../scenarios/model.ts';

@@ -4,7 +4,7 @@
  * Shape   nothing is written while a broker is lost. So no follower has to begin at the leader's local log start offset, where Apache Kafka
  *         has a known fault.
  */
-import { Partition } from '../../suites/guarantees/partition-requests.ts';
+import { Partition } from '../../testkit/cluster/partition-requests.ts';
 import { between } from '../scenarios/fields.ts';
 import { type Model, stepKind } from '../scenarios/model.ts';
 import { Failover, follower } from './failover.ts';

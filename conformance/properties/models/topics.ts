@@ -5,14 +5,14 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { DELETE, described, SET, TOPIC } from '../../suites/config/configs.ts';
-import { growResults } from '../../suites/controller/growing.ts';
-import { aTopic, deleteByName } from '../../suites/controller/topics.ts';
-import { rowsOf } from '../../suites/guarantees/brokers.ts';
-import { batch, records } from '../../suites/support/batches.ts';
-import { topicNamed } from '../../suites/support/metadata.ts';
-import { untilServed } from '../../suites/support/offsets.ts';
-import { wallClock } from '../../suites/support/refusal.ts';
+import { DELETE, described, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { growResults } from '../../testkit/admin/create-partitions.ts';
+import { aTopic, deleteByName } from '../../testkit/admin/topics.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { topicNamed } from '../../testkit/cluster/metadata.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { answersTo, type Request, sendAtOnce } from '../scenarios/concurrent-requests.ts';
 import { between, distinct, listOf, oneOf, recordOf, type ValuesOf } from '../scenarios/fields.ts';

@@ -5,10 +5,10 @@
  *         transaction violates TXN-005. Other refusals make the case inconclusive.
  */
 import { produceBody, readProduce } from '../../driver/data-requests.ts';
-import { mustSucceed, onlyRow } from '../../suites/guarantees/brokers.ts';
-import { batch } from '../../suites/support/batches.ts';
-import { isRetriable } from '../../suites/support/replicas.ts';
-import { classic, type Identity } from '../../suites/transactions/producers.ts';
+import { mustSucceed, onlyRow } from '../../testkit/cluster/brokers.ts';
+import { isRetriable } from '../../testkit/cluster/replicas.ts';
+import { classic, type Identity } from '../../testkit/producers/transactions.ts';
+import { batch } from '../../testkit/records/batches.ts';
 import type { RecordSpec } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { Request } from '../scenarios/concurrent-requests.ts';

@@ -6,14 +6,14 @@
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { readProduce } from '../../driver/data-requests.ts';
-import { findGroup } from '../../suites/groups/members.ts';
-import { onlyRow, rowsOf } from '../../suites/guarantees/brokers.ts';
-import { offsetsOf } from '../../suites/guarantees/commits.ts';
-import { batch } from '../../suites/support/batches.ts';
-import { committedIn } from '../../suites/support/committed.ts';
-import { special, untilServed } from '../../suites/support/offsets.ts';
-import { wallClock } from '../../suites/support/refusal.ts';
-import { classic, transactionApis } from '../../suites/transactions/producers.ts';
+import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
+import { findGroup } from '../../testkit/groups/classic-member.ts';
+import { offsetsOf } from '../../testkit/groups/commits.ts';
+import { classic, transactionApis } from '../../testkit/producers/transactions.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch } from '../../testkit/records/batches.ts';
+import { special, untilServed } from '../../testkit/records/list-offsets.ts';
+import { committedIn } from '../../testkit/records/read-committed.ts';
 import type { RecordSpec } from '../../wire/batch.ts';
 import { answersTo, sendInOrder } from '../scenarios/concurrent-requests.ts';
 import { between, oneOf } from '../scenarios/fields.ts';

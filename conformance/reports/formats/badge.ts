@@ -3,9 +3,10 @@
  *
  * Shape   counts MUSTs, not cases. Grey if the run was incomplete or tested a selection: such a result says nothing about the whole.
  */
+
+import { canonicalPretty } from '../../runner/canonical.ts';
 import { isViolatedByKnownFaults } from '../../runner/known-faults.ts';
 import type { Report } from '../../runner/result.ts';
-import { canonicalPretty } from '../canonical.ts';
 
 const selecting = /^--(select|skip|req|level|shard|budget|rerun-failed)(=|$)/;
 

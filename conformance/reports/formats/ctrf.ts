@@ -4,8 +4,9 @@
  * Shape   `crash` and `timeout` are `failed` like a violated MUST; what could not be decided is `other`. `rawStatus` is the verdict of ktck.
  * Source  version 0.0.0 of the format's JSON schema
  */
+
+import { canonicalPretty } from '../../runner/canonical.ts';
 import type { Report, Verdict } from '../../runner/result.ts';
-import { canonicalPretty } from '../canonical.ts';
 import { type Entry, entriesOf } from './entries.ts';
 import { wellFormed } from './plain-text.ts';
 

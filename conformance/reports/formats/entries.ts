@@ -6,12 +6,12 @@
  */
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { caseName } from '../../runner/case-result.ts';
+import { challengeText, isAbout } from '../../runner/challenges.ts';
+import { repeatCommand } from '../../runner/command-line.ts';
 import { evidenceLines, faultTitle } from '../../runner/known-faults.ts';
 import { mechanismOf } from '../../runner/mechanisms.ts';
 import type { CaseResult, Challenge, Report, Summary, Verdict } from '../../runner/result.ts';
 import { isKnownFailure } from '../../runner/verdicts.ts';
-import { challengeText, isAbout } from '../challenges.ts';
-import { repeatCommand } from '../command-line.ts';
 import { leftOutText } from '../not-run.ts';
 
 /** `failed` and `error` count as failures; an `error` did not come from a violated requirement. */

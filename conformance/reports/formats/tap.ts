@@ -6,7 +6,7 @@
  * Source  https://testanything.org/tap-version-14-specification.html
  */
 import type { Report } from '../../runner/result.ts';
-import { harmless } from '../harmless.ts';
+import { harmless } from '../../wire/harmless.ts';
 import { type Entry, entriesOf } from './entries.ts';
 import { oneLine, wellFormed } from './plain-text.ts';
 

@@ -1,11 +1,11 @@
 /** The list of cases, and one page for each: its runs, and for every failure the evidence. */
 import type { VNode } from 'preact';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
+import { challengeText, isAbout } from '../../runner/challenges.ts';
+import { repeatCommand } from '../../runner/command-line.ts';
 import { faultsIn } from '../../runner/known-faults.ts';
 import { mechanismOf } from '../../runner/mechanisms.ts';
 import type { CaseResult, Challenge, CheckResult, Report, Verdict } from '../../runner/result.ts';
-import { challengeText, isAbout } from '../challenges.ts';
-import { repeatCommand } from '../command-line.ts';
 import { h } from './element.ts';
 import { evidenceView } from './evidence-view.ts';
 import { knownFaultView } from './known-faults.ts';

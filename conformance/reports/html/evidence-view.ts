@@ -1,9 +1,9 @@
 /** Frames of a failure: the field tree beside the bytes, with the unexpected field marked in both. */
 import type { ComponentChild, VNode } from 'preact';
+import { traceFrame } from '../../runner/evidence.ts';
 import type { CaseResult, Evidence } from '../../runner/result.ts';
 import type { Trace, TraceNode } from '../../wire/trace.ts';
 import type { Value } from '../../wire/tree.ts';
-import { traceFrame } from '../evidence.ts';
 import { frameOf } from '../evidence-frames.ts';
 import { h } from './element.ts';
 

@@ -6,7 +6,7 @@
 import type { VNode } from 'preact';
 import { renderToString } from 'preact-render-to-string';
 import type { Report } from '../../runner/result.ts';
-import { withEscapes } from '../harmless.ts';
+import { withEscapes } from '../../wire/harmless.ts';
 import { caseList, casePages } from './case-pages.ts';
 import { h } from './element.ts';
 import { caseViews } from './model.ts';

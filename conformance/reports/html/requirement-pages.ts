@@ -2,9 +2,9 @@
 import type { VNode } from 'preact';
 import type { Requirement } from '../../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
+import { challengeText } from '../../runner/challenges.ts';
 import { faultsIn, violatedBy } from '../../runner/known-faults.ts';
 import type { Challenge, Report, RequirementState } from '../../runner/result.ts';
-import { challengeText } from '../challenges.ts';
 import { h } from './element.ts';
 import { knownFaultView } from './known-faults.ts';
 import type { CaseView } from './model.ts';

@@ -1,7 +1,7 @@
 /** The page about the run itself: the subject, the tool, the machine, and the versions that the subject advertises. */
 import type { VNode } from 'preact';
+import { runCommand } from '../../runner/command-line.ts';
 import type { Report } from '../../runner/result.ts';
-import { runCommand } from '../command-line.ts';
 import { h } from './element.ts';
 import { command, page, row, table } from './parts.ts';
 

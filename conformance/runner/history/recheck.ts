@@ -5,8 +5,8 @@
  */
 import type { CaseDefinition } from '../../case.ts';
 import { rememberDefaults } from '../../driver/defaults.ts';
-import { evidenceOf, type FrameStore } from '../../reports/evidence.ts';
 import { caseResult } from '../case-result.ts';
+import { evidenceOf, type FrameStore } from '../evidence.ts';
 import { type Executed, execute } from '../execute.ts';
 import type { AxisValues } from '../plan.ts';
 import type { CaseResult, Evidence, Header } from '../result.ts';

@@ -3,7 +3,7 @@ import type { MechanismName } from '../../driver/sasl/mechanism.ts';
 import { oauthBearer, unsecuredToken } from '../../driver/sasl/oauth-bearer.ts';
 import { plain } from '../../driver/sasl/plain.ts';
 import { scram } from '../../driver/sasl/scram.ts';
-import { accepted, attempt, saslApis } from './logins.ts';
+import { accepted, attempt, saslApis } from '../../testkit/security/logins.ts';
 
 export default defineCase({
   id: 'authentication/authorization-id',

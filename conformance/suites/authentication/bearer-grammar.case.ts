@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { utf8 } from '../../driver/sasl/mechanism.ts';
 import { bearerMessage, unsecuredToken } from '../../driver/sasl/oauth-bearer.ts';
+import { failed, saslApis } from '../../testkit/security/logins.ts';
 import { bearerReply } from './bearer-replies.ts';
-import { failed, saslApis } from './logins.ts';
 
 /** In seconds, and more than any difference between clocks. */
 const hour = 3600;

@@ -1,6 +1,6 @@
 /** The first answer of a broker in an OAUTHBEARER login. */
 import { textOf } from '../../driver/sasl/mechanism.ts';
-import { afterHandshake, type Context } from './logins.ts';
+import { afterHandshake, type Context } from '../../testkit/security/logins.ts';
 
 /** `accepted`, `error 58`, `closed`, or the status of a token that is refused. */
 export async function bearerReply(context: Context, authBytes: Uint8Array): Promise<string> {

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { mechanismNames } from '../../driver/sasl/mechanism.ts';
-import { afterHandshake, isServed, saslApis } from './logins.ts';
+import { afterHandshake, isServed, saslApis } from '../../testkit/security/logins.ts';
 
 export default defineCase({
   id: 'authentication/before-login',

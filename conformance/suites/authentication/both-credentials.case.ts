@@ -1,7 +1,13 @@
 import { defineCase } from '../../case.ts';
 import type { ScramName } from '../../driver/sasl/scram.ts';
-import { alter, credentialApis, deletion, scramOf, upsertion } from './credentials.ts';
-import { failed, onAllBrokers, scramNames } from './logins.ts';
+import { failed, onAllBrokers, scramNames } from '../../testkit/security/logins.ts';
+import {
+  alter,
+  credentialApis,
+  deletion,
+  scramOf,
+  upsertion,
+} from '../../testkit/security/scram-credentials.ts';
 
 export default defineCase({
   id: 'authentication/both-credentials',

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { principalOn } from './tokens.ts';
+import { principalOn } from '../../testkit/security/delegation-tokens.ts';
 
 export default defineCase({
   id: 'authentication/certificate-principal',

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { isServed } from './logins.ts';
+import { isServed } from '../../testkit/security/logins.ts';
 
 export default defineCase({
   id: 'authentication/certificates',

@@ -1,6 +1,13 @@
 import { defineCase } from '../../case.ts';
-import { alter, credentialApis, deletion, offeredScram, scramOf, upsertion } from './credentials.ts';
-import { failed, onAllBrokers } from './logins.ts';
+import { failed, onAllBrokers } from '../../testkit/security/logins.ts';
+import {
+  alter,
+  credentialApis,
+  deletion,
+  offeredScram,
+  scramOf,
+  upsertion,
+} from '../../testkit/security/scram-credentials.ts';
 
 export default defineCase({
   id: 'authentication/change-credential',

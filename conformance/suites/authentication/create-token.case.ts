@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { askForToken, lifetimeMs, tokenApis } from './tokens.ts';
+import { askForToken, lifetimeMs, tokenApis } from '../../testkit/security/delegation-tokens.ts';
 
 export default defineCase({
   id: 'authentication/create-token',

@@ -1,8 +1,15 @@
 import { defineCase } from '../../case.ts';
 import { scramCodes } from '../../driver/sasl/scram.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import {
+  alter,
+  codesByUser,
+  credentialApis,
+  describe,
+  offeredScram,
+  upsertion,
+} from '../../testkit/security/scram-credentials.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually } from '../support/replicas.ts';
-import { alter, codesByUser, credentialApis, describe, offeredScram, upsertion } from './credentials.ts';
 
 export default defineCase({
   id: 'authentication/describe-credentials',

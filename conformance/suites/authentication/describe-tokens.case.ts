@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import type { Account } from '../../driver/operations.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { principalOf, tokenApis, tokenOf } from '../../testkit/security/delegation-tokens.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually } from '../support/replicas.ts';
-import { principalOf, tokenApis, tokenOf } from './tokens.ts';
 
 export default defineCase({
   id: 'authentication/describe-tokens',

@@ -1,7 +1,13 @@
 import { defineCase } from '../../case.ts';
-import { offeredScram } from './credentials.ts';
-import { attempt } from './logins.ts';
-import { lifetimeMs, renew, tokenApis, tokenLogin, tokenOf } from './tokens.ts';
+import {
+  lifetimeMs,
+  renew,
+  tokenApis,
+  tokenLogin,
+  tokenOf,
+} from '../../testkit/security/delegation-tokens.ts';
+import { attempt } from '../../testkit/security/logins.ts';
+import { offeredScram } from '../../testkit/security/scram-credentials.ts';
 
 export default defineCase({
   id: 'authentication/expired-token',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { logIn } from '../../driver/sasl/log-in.ts';
-import { afterHandshake, endOf, saslApis } from './logins.ts';
+import { afterHandshake, endOf, saslApis } from '../../testkit/security/logins.ts';
 
 const limitBytes = 524_288;
 

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { Account } from '../../driver/operations.ts';
-import { accepted, attempt, saslApis } from './logins.ts';
+import { accepted, attempt, saslApis } from '../../testkit/security/logins.ts';
 
 export default defineCase({
   id: 'authentication/handshake-v0',

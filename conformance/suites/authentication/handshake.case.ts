@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { saslApis } from '../../testkit/security/logins.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { saslApis } from './logins.ts';
 
 export default defineCase({
   id: 'authentication/handshake',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { logIn } from '../../driver/sasl/log-in.ts';
 import { plainMessage } from '../../driver/sasl/plain.ts';
-import { afterHandshake, endOf, isServed, saslApis } from './logins.ts';
+import { afterHandshake, endOf, isServed, saslApis } from '../../testkit/security/logins.ts';
 
 export default defineCase({
   id: 'authentication/illegal-state',

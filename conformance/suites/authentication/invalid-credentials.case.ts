@@ -1,6 +1,12 @@
 import { defineCase } from '../../case.ts';
+import {
+  alter,
+  credentialApis,
+  deletion,
+  offeredScram,
+  upsertion,
+} from '../../testkit/security/scram-credentials.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { alter, credentialApis, deletion, offeredScram, upsertion } from './credentials.ts';
 
 export default defineCase({
   id: 'authentication/invalid-credentials',

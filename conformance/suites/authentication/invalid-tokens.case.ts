@@ -8,7 +8,7 @@ import {
   tokenApis,
   tokenOf,
   whenKnown,
-} from './tokens.ts';
+} from '../../testkit/security/delegation-tokens.ts';
 
 export default defineCase({
   id: 'authentication/invalid-tokens',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { logIn } from '../../driver/sasl/log-in.ts';
 import { plain } from '../../driver/sasl/plain.ts';
-import { brokersRequest, isServed, resultOf, saslApis } from './logins.ts';
+import { brokersRequest, isServed, resultOf, saslApis } from '../../testkit/security/logins.ts';
 
 const sessionMs = 3_000;
 

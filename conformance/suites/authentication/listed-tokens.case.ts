@@ -1,8 +1,16 @@
 import { defineCase } from '../../case.ts';
 import type { Account } from '../../driver/operations.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import {
+  entriesFor,
+  lifetimeMs,
+  principalOf,
+  renew,
+  tokenApis,
+  tokenOf,
+  whenKnown,
+} from '../../testkit/security/delegation-tokens.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually } from '../support/replicas.ts';
-import { entriesFor, lifetimeMs, principalOf, renew, tokenApis, tokenOf, whenKnown } from './tokens.ts';
 
 const allowed = { permissionType: 3, resourcePatternType: 3, host: '*' };
 const describeOnToken = { ...allowed, operation: 8, resourceType: 6 };

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { plainMessage } from '../../driver/sasl/plain.ts';
+import { afterHandshake, endOf, replyTo } from '../../testkit/security/logins.ts';
 import { encodeRequest } from '../../wire/request.ts';
 import { limits, loginSettings, settingsApis } from './login-settings.ts';
-import { afterHandshake, endOf, replyTo } from './logins.ts';
 
 const { failureDelayMs, frameBytes } = limits;
 /** Of the header of a request, without the text of the client id. */

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import { bearerMessage, unsecuredToken } from '../../driver/sasl/oauth-bearer.ts';
 import { plain } from '../../driver/sasl/plain.ts';
+import { accepted, attempt, refused } from '../../testkit/security/logins.ts';
 import { bearerReply } from './bearer-replies.ts';
 import { loginSettings, needListener, passwords, settingsApis } from './login-settings.ts';
-import { accepted, attempt, refused } from './logins.ts';
 
 /** In seconds. The clock skew of the listener is two hours. */
 const hour = 3600;

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import { logIn } from '../../driver/sasl/log-in.ts';
 import type { MechanismName } from '../../driver/sasl/mechanism.ts';
-import { Acls, aclApis, allow } from '../authorization/acls.ts';
-import { byName, topicNamed } from '../support/metadata.ts';
-import { saslApis, scramNames } from './logins.ts';
+import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { Acls, aclApis, allow } from '../../testkit/security/acls.ts';
+import { saslApis, scramNames } from '../../testkit/security/logins.ts';
 
 export default defineCase({
   id: 'authentication/login-principal',

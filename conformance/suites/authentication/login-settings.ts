@@ -1,7 +1,7 @@
 /** One cluster on which the settings about logins have other values than their defaults. */
 import { untestable } from '../../driver/endings.ts';
-import { BROKER, described } from '../config/configs.ts';
-import { type Context, saslApis } from './logins.ts';
+import { BROKER, described } from '../../testkit/admin/configs.ts';
+import { type Context, saslApis } from '../../testkit/security/logins.ts';
 
 export const ofPlain = 'listener.name.sasl_plaintext.plain.';
 const ofBearer = 'listener.name.sasl_plaintext.oauthbearer.';

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
+import { expectCopied, migrates, restartWith } from '../../testkit/admin/migration.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { alter, deletion, upsertion } from '../../testkit/security/scram-credentials.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { expectCopied, migrates, restartWith } from '../support/migration.ts';
-import { eventually } from '../support/replicas.ts';
-import { alter, deletion, upsertion } from './credentials.ts';
 
 const mechanism = 'SCRAM-SHA-256';
 

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { alter, credentialApis, offeredScram, upsertion } from './credentials.ts';
+import { alter, credentialApis, offeredScram, upsertion } from '../../testkit/security/scram-credentials.ts';
 
 export default defineCase({
   id: 'authentication/most-iterations',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { oauthBearer, unsecuredToken } from '../../driver/sasl/oauth-bearer.ts';
-import { accepted, attempt, refused, saslApis } from './logins.ts';
+import { accepted, attempt, refused, saslApis } from '../../testkit/security/logins.ts';
 
 /** In seconds, and more than any difference between clocks. */
 const hour = 3600;

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import { bearerMessage, unsecuredToken } from '../../driver/sasl/oauth-bearer.ts';
+import { brokersRequest, saslApis } from '../../testkit/security/logins.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 import { encodeRequest } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { brokersRequest, saslApis } from './logins.ts';
 
 function framed(correlationId: number, api: string, version: number, body: Tree): Uint8Array {
   const payload = encodeRequest(api, version, body, { correlationId, clientId: 'ktck' });

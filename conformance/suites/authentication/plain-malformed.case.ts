@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { utf8 } from '../../driver/sasl/mechanism.ts';
-import { afterHandshake, replyTo, saslApis } from './logins.ts';
+import { afterHandshake, replyTo, saslApis } from '../../testkit/security/logins.ts';
 
 export default defineCase({
   id: 'authentication/plain-malformed',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { plain } from '../../driver/sasl/plain.ts';
-import { accepted, attempt, refused, saslApis } from './logins.ts';
+import { accepted, attempt, refused, saslApis } from '../../testkit/security/logins.ts';
 
 export default defineCase({
   id: 'authentication/plain',

@@ -1,7 +1,14 @@
 import { defineCase } from '../../case.ts';
+import { failed, onAllBrokers } from '../../testkit/security/logins.ts';
+import {
+  alter,
+  credentialApis,
+  deletion,
+  offeredScram,
+  scramOf,
+  upsertion,
+} from '../../testkit/security/scram-credentials.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { alter, credentialApis, deletion, offeredScram, scramOf, upsertion } from './credentials.ts';
-import { failed, onAllBrokers } from './logins.ts';
 
 export default defineCase({
   id: 'authentication/refused-credentials',

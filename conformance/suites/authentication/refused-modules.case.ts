@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { refusesToStart } from '../directories/directories.ts';
+import { refusesToStart } from '../../testkit/admin/log-dirs.ts';
 import { needListener, ofPlain, plainModule, settingsApis } from './login-settings.ts';
 
 const [jaas, handler] = [`${ofPlain}sasl.jaas.config`, `${ofPlain}sasl.server.callback.handler.class`];

@@ -1,5 +1,13 @@
 import { defineCase } from '../../case.ts';
-import { expire, lifetimeMs, principalOf, renew, tokenApis, tokenOf, whenKnown } from './tokens.ts';
+import {
+  expire,
+  lifetimeMs,
+  principalOf,
+  renew,
+  tokenApis,
+  tokenOf,
+  whenKnown,
+} from '../../testkit/security/delegation-tokens.ts';
 
 export default defineCase({
   id: 'authentication/renew-token',

@@ -1,8 +1,16 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../support/replicas.ts';
-import { offeredScram } from './credentials.ts';
-import { failed, onAllBrokers } from './logins.ts';
-import { expire, lifetimeMs, renew, tokenApis, tokenLogin, tokenOf, whenKnown } from './tokens.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import {
+  expire,
+  lifetimeMs,
+  renew,
+  tokenApis,
+  tokenLogin,
+  tokenOf,
+  whenKnown,
+} from '../../testkit/security/delegation-tokens.ts';
+import { failed, onAllBrokers } from '../../testkit/security/logins.ts';
+import { offeredScram } from '../../testkit/security/scram-credentials.ts';
 
 export default defineCase({
   id: 'authentication/revoke-token',

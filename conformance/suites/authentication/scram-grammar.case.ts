@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { saslName } from '../../driver/sasl/mechanism.ts';
-import { offeredScram } from './credentials.ts';
-import { type Attempt, accepted, attempt, refused, saslApis } from './logins.ts';
+import { type Attempt, accepted, attempt, refused, saslApis } from '../../testkit/security/logins.ts';
+import { offeredScram } from '../../testkit/security/scram-credentials.ts';
 import { type ScramTexts, scramWith, usualTexts } from './scram-texts.ts';
 
 type Rows = Readonly<Record<string, Partial<ScramTexts>>>;

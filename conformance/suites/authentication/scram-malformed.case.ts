@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { textOf, utf8 } from '../../driver/sasl/mechanism.ts';
 import { parseServerFirst, scramFirst } from '../../driver/sasl/scram.ts';
-import { offeredScram } from './credentials.ts';
-import { afterHandshake, isServed, replyTo, saslApis } from './logins.ts';
+import { afterHandshake, isServed, replyTo, saslApis } from '../../testkit/security/logins.ts';
+import { offeredScram } from '../../testkit/security/scram-credentials.ts';
 
 export default defineCase({
   id: 'authentication/scram-malformed',

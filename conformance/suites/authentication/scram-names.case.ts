@@ -1,6 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { alter, credentialApis, offeredScram, scramOf, upsertion } from './credentials.ts';
-import { onAllBrokers } from './logins.ts';
+import { onAllBrokers } from '../../testkit/security/logins.ts';
+import {
+  alter,
+  credentialApis,
+  offeredScram,
+  scramOf,
+  upsertion,
+} from '../../testkit/security/scram-credentials.ts';
 
 export default defineCase({
   id: 'authentication/scram-names',

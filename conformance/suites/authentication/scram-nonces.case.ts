@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { scram } from '../../driver/sasl/scram.ts';
-import { offeredScram } from './credentials.ts';
-import { accepted, attempt, saslApis } from './logins.ts';
+import { accepted, attempt, saslApis } from '../../testkit/security/logins.ts';
+import { offeredScram } from '../../testkit/security/scram-credentials.ts';
 
 const printable = Array.from({ length: 94 }, (_, at) => String.fromCharCode(33 + at))
   .join('')

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import type { Account } from '../../driver/operations.ts';
 import type { ScramName } from '../../driver/sasl/scram.ts';
-import { accepted, attempt, refused, saslApis, scramNames } from './logins.ts';
+import { accepted, attempt, refused, saslApis, scramNames } from '../../testkit/security/logins.ts';
 
 export default defineCase({
   id: 'authentication/scram',

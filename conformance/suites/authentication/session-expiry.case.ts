@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { logIn } from '../../driver/sasl/log-in.ts';
-import { brokersRequest, isServed, resultOf, saslApis } from './logins.ts';
+import { brokersRequest, isServed, resultOf, saslApis } from '../../testkit/security/logins.ts';
 
 const sessionMs = 3_000;
 

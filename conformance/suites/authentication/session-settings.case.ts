@@ -3,10 +3,10 @@ import { logIn } from '../../driver/sasl/log-in.ts';
 import type { Mechanism } from '../../driver/sasl/mechanism.ts';
 import { oauthBearer, unsecuredToken } from '../../driver/sasl/oauth-bearer.ts';
 import { plain } from '../../driver/sasl/plain.ts';
-import { offeredScram } from './credentials.ts';
+import { askForToken, tokenApis, tokenLogin } from '../../testkit/security/delegation-tokens.ts';
+import { onAllBrokers } from '../../testkit/security/logins.ts';
+import { offeredScram } from '../../testkit/security/scram-credentials.ts';
 import { limits, loginSettings, needListener, passwords, settingsApis } from './login-settings.ts';
-import { onAllBrokers } from './logins.ts';
-import { askForToken, tokenApis, tokenLogin } from './tokens.ts';
 
 const bearerMs = 86_400_000;
 /** For the time that the case takes, and the difference between clocks. */

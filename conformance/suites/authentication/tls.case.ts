@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { isServed } from '../../testkit/security/logins.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { isServed } from './logins.ts';
 
 export default defineCase({
   id: 'authentication/tls',

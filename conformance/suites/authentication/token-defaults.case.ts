@@ -1,5 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { askForToken, expire, renew, tokenApis, tokenOf, whenKnown } from './tokens.ts';
+import {
+  askForToken,
+  expire,
+  renew,
+  tokenApis,
+  tokenOf,
+  whenKnown,
+} from '../../testkit/security/delegation-tokens.ts';
 
 export default defineCase({
   id: 'authentication/token-defaults',

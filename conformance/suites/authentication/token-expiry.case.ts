@@ -1,7 +1,14 @@
 import { defineCase } from '../../case.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import {
+  entriesFor,
+  expire,
+  principalOf,
+  tokenApis,
+  tokenOf,
+  whenKnown,
+} from '../../testkit/security/delegation-tokens.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually } from '../support/replicas.ts';
-import { entriesFor, expire, principalOf, tokenApis, tokenOf, whenKnown } from './tokens.ts';
 
 export default defineCase({
   id: 'authentication/token-expiry',

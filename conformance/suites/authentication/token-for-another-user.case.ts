@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { askForToken, principalOf, tokenApis } from '../../testkit/security/delegation-tokens.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually } from '../support/replicas.ts';
-import { askForToken, principalOf, tokenApis } from './tokens.ts';
 
 /** Allow, CreateTokens, on one user by its name. */
 const allowsCreateTokens = {

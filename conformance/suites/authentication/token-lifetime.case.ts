@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { logIn } from '../../driver/sasl/log-in.ts';
 import { oauthBearer, unsecuredToken } from '../../driver/sasl/oauth-bearer.ts';
-import { saslApis } from './logins.ts';
+import { saslApis } from '../../testkit/security/logins.ts';
 
 const sessionMs = 3_000;
 const tokenMs = 2_500;

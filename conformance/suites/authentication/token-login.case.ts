@@ -1,7 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { logIn } from '../../driver/sasl/log-in.ts';
-import { offeredScram } from './credentials.ts';
-import { attempt, onAllBrokers } from './logins.ts';
 import {
   askForToken,
   expire,
@@ -11,7 +9,9 @@ import {
   tokenApis,
   tokenLogin,
   tokenOf,
-} from './tokens.ts';
+} from '../../testkit/security/delegation-tokens.ts';
+import { attempt, onAllBrokers } from '../../testkit/security/logins.ts';
+import { offeredScram } from '../../testkit/security/scram-credentials.ts';
 
 export default defineCase({
   id: 'authentication/token-login',

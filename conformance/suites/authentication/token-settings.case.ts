@@ -1,10 +1,17 @@
 import { defineCase } from '../../case.ts';
 import { logIn } from '../../driver/sasl/log-in.ts';
 import { plain } from '../../driver/sasl/plain.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import {
+  askForToken,
+  entriesFor,
+  expire,
+  renew,
+  tokenApis,
+  whenKnown,
+} from '../../testkit/security/delegation-tokens.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually } from '../support/replicas.ts';
 import { limits, loginSettings, needListener, passwords, settingsApis } from './login-settings.ts';
-import { askForToken, entriesFor, expire, renew, tokenApis, whenKnown } from './tokens.ts';
 
 const { tokenLifetimeMs, tokenExpiryMs } = limits;
 /** For the time that the case takes, and the difference between clocks. */

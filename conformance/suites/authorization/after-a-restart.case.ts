@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { byName, topicNamed } from '../support/metadata.ts';
-import { Acls, aclApis, allow, deny, describeError, prefixed } from './acls.ts';
+import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { Acls, aclApis, allow, deny, describeError, prefixed } from '../../testkit/security/acls.ts';
 
 export default defineCase({
   id: 'authorization/after-a-restart',

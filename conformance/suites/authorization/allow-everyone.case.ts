@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { Acls, aclApis, allow, deny, describeError, prefixed } from './acls.ts';
+import { Acls, aclApis, allow, deny, describeError, prefixed } from '../../testkit/security/acls.ts';
 
 export default defineCase({
   id: 'authorization/allow-everyone',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { byName } from '../support/metadata.ts';
-import { Acls, aclApis, allow, deny, valuesAt } from './acls.ts';
+import { byName } from '../../testkit/cluster/metadata.ts';
+import { Acls, aclApis, allow, deny, valuesAt } from '../../testkit/security/acls.ts';
 import { createResources } from './row-requests.ts';
 
 const notAsked = -2_147_483_648;

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { topicNamed } from '../support/metadata.ts';
-import { eventually } from '../support/replicas.ts';
-import { Acls, aclApis, allow, describeError } from './acls.ts';
+import { topicNamed } from '../../testkit/cluster/metadata.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { Acls, aclApis, allow, describeError } from '../../testkit/security/acls.ts';
 
 export default defineCase({
   id: 'authorization/automatic-creation',

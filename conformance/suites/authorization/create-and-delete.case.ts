@@ -1,8 +1,18 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../driver/destinations.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import {
+  Acls,
+  aclApis,
+  allow,
+  deny,
+  everyAcl,
+  filterFor,
+  prefixed,
+  textsOf,
+  valuesAt,
+} from '../../testkit/security/acls.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually } from '../support/replicas.ts';
-import { Acls, aclApis, allow, deny, everyAcl, filterFor, prefixed, textsOf, valuesAt } from './acls.ts';
 
 export default defineCase({
   id: 'authorization/create-and-delete',

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { Acls, aclApis, allow, valuesAt } from './acls.ts';
+import { Acls, aclApis, allow, valuesAt } from '../../testkit/security/acls.ts';
 
 export default defineCase({
   id: 'authorization/delete-on-cluster',

@@ -1,5 +1,13 @@
 import { defineCase } from '../../case.ts';
-import { Acls, aclApis, allow, deny, describeError, prefixed, valuesAt } from './acls.ts';
+import {
+  Acls,
+  aclApis,
+  allow,
+  deny,
+  describeError,
+  prefixed,
+  valuesAt,
+} from '../../testkit/security/acls.ts';
 
 export default defineCase({
   id: 'authorization/deny-and-implied',

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { aclApis, valuesAt } from './acls.ts';
+import { aclApis, valuesAt } from '../../testkit/security/acls.ts';
 import { clientRows } from './permission-table.ts';
 import { createResources, nameOf, trialOf, versionsOf } from './row-requests.ts';
 

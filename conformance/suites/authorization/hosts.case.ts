@@ -1,7 +1,7 @@
 import type { CaseContext } from '../../case.ts';
 import { defineCase } from '../../case.ts';
-import { eventually } from '../support/replicas.ts';
-import { Acls, aclApis, allow, deny, describeError, valuesAt } from './acls.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { Acls, aclApis, allow, deny, describeError, valuesAt } from '../../testkit/security/acls.ts';
 
 /** Reserved for documentation, so that no client has it. */
 const otherHost = '192.0.2.1';

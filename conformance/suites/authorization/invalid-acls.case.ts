@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../support/replicas.ts';
-import { Acls, aclApis, allow, textsOf, valuesAt } from './acls.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { Acls, aclApis, allow, textsOf, valuesAt } from '../../testkit/security/acls.ts';
 
 export default defineCase({
   id: 'authorization/invalid-acls',

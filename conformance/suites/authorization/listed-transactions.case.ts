@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { openProducer, transactionApis } from '../transactions/producers.ts';
-import { Acls, aclApis, allow, valuesAt } from './acls.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
+import { Acls, aclApis, allow, valuesAt } from '../../testkit/security/acls.ts';
 
 export default defineCase({
   id: 'authorization/listed-transactions',

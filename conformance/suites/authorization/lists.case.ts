@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { Acls, aclApis, allow, valuesAt } from '../../testkit/security/acls.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { Acls, aclApis, allow, valuesAt } from './acls.ts';
 
 export default defineCase({
   id: 'authorization/lists',

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { expectCopied, migrates, restartWith } from '../support/migration.ts';
-import { eventually } from '../support/replicas.ts';
-import { errorOfCreation } from '../support/zk-topics.ts';
-import { Acls, aclApis, allow, describeError, filterFor, valuesAt } from './acls.ts';
+import { expectCopied, migrates, restartWith } from '../../testkit/admin/migration.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
+import { Acls, aclApis, allow, describeError, filterFor, valuesAt } from '../../testkit/security/acls.ts';
 
 /** A controller that the case starts has no settings of the brokers. They reach it without a login. */
 const authorizer = {

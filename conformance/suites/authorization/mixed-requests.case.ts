@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../driver/destinations.ts';
+import { byName } from '../../testkit/cluster/metadata.ts';
+import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
+import { Acls, aclApis, allow, describeError, valuesAt } from '../../testkit/security/acls.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { batch, records } from '../support/batches.ts';
-import { byName } from '../support/metadata.ts';
-import { endOffset, wallClock } from '../support/refusal.ts';
-import { Acls, aclApis, allow, describeError, valuesAt } from './acls.ts';
 
 export default defineCase({
   id: 'authorization/mixed-requests',

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { aclApis, allow, everyAcl, filterFor, valuesAt } from './acls.ts';
+import { aclApis, allow, everyAcl, filterFor, valuesAt } from '../../testkit/security/acls.ts';
 
 export default defineCase({
   id: 'authorization/no-authorizer',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
+import { Acls, aclApis, allow, everyAcl, valuesAt } from '../../testkit/security/acls.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { batch, records } from '../support/batches.ts';
-import { Acls, aclApis, allow, everyAcl, valuesAt } from './acls.ts';
 import { createResources } from './row-requests.ts';
 
 export default defineCase({

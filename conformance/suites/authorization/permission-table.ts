@@ -6,10 +6,17 @@
  * Source  observed on Apache Kafka 4.3.1 and 3.9.2
  */
 
+import { byName } from '../../testkit/cluster/metadata.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
+import {
+  allow,
+  everyAcl,
+  filterFor,
+  type Operation,
+  type ResourceType,
+  refusalCodes,
+} from '../../testkit/security/acls.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { batch, records } from '../support/batches.ts';
-import { byName } from '../support/metadata.ts';
-import { allow, everyAcl, filterFor, type Operation, type ResourceType, refusalCodes } from './acls.ts';
 
 export interface Resources {
   readonly topic: string;

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { Acls, aclApis, allow, describeError } from './acls.ts';
+import { Acls, aclApis, allow, describeError } from '../../testkit/security/acls.ts';
 
 export default defineCase({
   id: 'authorization/principals',

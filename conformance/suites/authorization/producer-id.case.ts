@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { Acls, aclApis, allow, deny, prefixed } from '../../testkit/security/acls.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { Acls, aclApis, allow, deny, prefixed } from './acls.ts';
 
 /** Reserved for documentation (RFC 5737): no client has it. */
 const otherHost = '192.0.2.1';

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
+import { uuidOf } from '../../testkit/peers/fake-broker.ts';
+import { Acls, aclApis, allow, describeError, valuesAt } from '../../testkit/security/acls.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { expectNoEffect } from '../support/no-effect.ts';
-import { uuidOf } from '../support/puppet-broker.ts';
-import { Acls, aclApis, allow, describeError, valuesAt } from './acls.ts';
 
 const noId = 'AAAAAAAAAAAAAAAAAAAAAA';
 

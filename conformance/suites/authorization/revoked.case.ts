@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
-import { Acls, aclApis, allow, valuesAt } from './acls.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
+import { Acls, aclApis, allow, valuesAt } from '../../testkit/security/acls.ts';
 
 export default defineCase({
   id: 'authorization/revoked',

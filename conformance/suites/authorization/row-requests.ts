@@ -1,9 +1,9 @@
 /** Sends the request of one row of the permission table, and finds the refusals in its response. */
 import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { type ResourceType, refusalCodes, valuesAt } from '../../testkit/security/acls.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
-import { wallClock } from '../support/refusal.ts';
-import { type ResourceType, refusalCodes, valuesAt } from './acls.ts';
 import { clientRows, type Resources, type Row } from './permission-table.ts';
 
 export const nameOf = ({ api, form }: Row): string => (form === undefined ? api : `${api} (${form})`);

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../driver/destinations.ts';
+import { Acls, aclApis, allow } from '../../testkit/security/acls.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { Acls, aclApis, allow } from './acls.ts';
 
 export default defineCase({
   id: 'authorization/settings-of-new-topic',

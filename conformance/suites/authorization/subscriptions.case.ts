@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { consumerApis } from '../consumer-groups/consumers.ts';
-import { eventually } from '../support/replicas.ts';
-import { Acls, aclApis, allow, describeError, valuesAt } from './acls.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { consumerApis } from '../../testkit/groups/consumer-member.ts';
+import { Acls, aclApis, allow, describeError, valuesAt } from '../../testkit/security/acls.ts';
 
 export default defineCase({
   id: 'authorization/subscriptions',

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { Acls, aclApis, deny } from './acls.ts';
+import { Acls, aclApis, deny } from '../../testkit/security/acls.ts';
 
 export default defineCase({
   id: 'authorization/super-user',

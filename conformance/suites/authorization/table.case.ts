@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { aclApis } from './acls.ts';
+import { aclApis } from '../../testkit/security/acls.ts';
 import { clientRows } from './permission-table.ts';
 import { tryTable } from './try-table.ts';
 

@@ -1,7 +1,7 @@
 /** Sends the rows of the table as a user who has one operation at a time on one type of resource. */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import { Acls, allow, type Operation, type ResourceType, theCluster } from './acls.ts';
+import { Acls, allow, type Operation, type ResourceType, theCluster } from '../../testkit/security/acls.ts';
 import type { Row } from './permission-table.ts';
 import { createResources, nameOf, trialOf, versionsOf } from './row-requests.ts';
 

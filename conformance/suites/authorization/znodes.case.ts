@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
-import { eventually } from '../support/replicas.ts';
-import { Acls, aclApis, allow, describeError, filterFor, prefixed } from './acls.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { Acls, aclApis, allow, describeError, filterFor, prefixed } from '../../testkit/security/acls.ts';
 
 export default defineCase({
   id: 'authorization/znodes',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { eventually, partitionState, untilInSync } from '../support/replicas.ts';
-import { storedPartition, untilStored } from '../support/zk-topics.ts';
+import { eventually, partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
 
 const sessionTimeoutMs = 6_000;
 

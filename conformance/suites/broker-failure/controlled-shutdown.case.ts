@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { withoutController } from '../../testkit/cluster/zk-controller.ts';
+import { createAssigned, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { withoutController } from '../support/zk-controller.ts';
-import { ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned, storedPartition, untilStored } from '../support/zk-topics.ts';
 
 const stopping = 901;
 
@@ -17,9 +17,9 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
-    const puppet = await ZkPuppet.register(context, stopping);
-    const { zookeeper } = puppet;
-    await puppet.until((requests) => requests.length > 0);
+    const fake = await FakeZkBroker.register(context, stopping);
+    const { zookeeper } = fake;
+    await fake.until((requests) => requests.length > 0);
     const replicas = [[stopping, node], [node, stopping], [stopping], [stopping, 999]];
     await createAssigned({ client, zookeeper }, topic, replicas);
     for (const partition of replicas.keys())
@@ -34,7 +34,7 @@ export default defineCase({
       return state && [state.leader, state.isr];
     };
 
-    const stale = await shutDown(stopping, puppet.epoch - 1n);
+    const stale = await shutDown(stopping, fake.epoch - 1n);
     expect('SHD-003', stale.errorCode, 'error code for an old broker epoch').isError('STALE_BROKER_EPOCH');
     const unknown = await shutDown(998, -1n);
     expect('SHD-003', unknown.errorCode, 'error code for a broker that is not registered').isError(
@@ -45,7 +45,7 @@ export default defineCase({
       [stopping, node],
     ]);
 
-    const accepted = await shutDown(stopping, puppet.epoch);
+    const accepted = await shutDown(stopping, fake.epoch);
     expect('SHD-002', accepted.errorCode, 'error code').isError('NONE');
     const remaining = (accepted.remainingPartitions as readonly Tree[]).map((one) => one.partitionIndex);
     expect('SHD-002', remaining, 'partitions that it still leads').equals([3]);
@@ -60,7 +60,7 @@ export default defineCase({
     ]);
 
     await withoutController({ client, zookeeper }, cluster.nodes);
-    const former = await shutDown(stopping, puppet.epoch);
+    const former = await shutDown(stopping, fake.epoch);
     expect('SHD-003', former.errorCode, 'error code at a broker that is not the controller').isError(
       'STALE_CONTROLLER_EPOCH',
     );

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../support/replicas.ts';
-import { partitionsOf, ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned } from '../support/zk-topics.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 
 const path = '/log_dir_event_notification/log_dir_event_0000000000';
 const failing = 901;
@@ -17,15 +17,15 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
-    const puppet = await ZkPuppet.register(context, failing);
-    const { zookeeper } = puppet;
+    const fake = await FakeZkBroker.register(context, failing);
+    const { zookeeper } = fake;
     await createAssigned({ client, zookeeper }, topic, [[node, failing], [node], [failing, node]]);
-    await puppet.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
-    const earlier = puppet.requests.length;
+    await fake.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
+    const earlier = fake.requests.length;
 
     const data = JSON.stringify({ version: 1, broker: failing, event: 1 });
     await zookeeper.change({ create: path, data });
-    const seen = await puppet.until((requests) =>
+    const seen = await fake.until((requests) =>
       requests.slice(earlier).some(({ api }) => api === 'LeaderAndIsr'),
     );
     const asked = seen.slice(earlier).find(({ api }) => api === 'LeaderAndIsr');

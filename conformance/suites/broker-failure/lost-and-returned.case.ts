@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { fetchAsFollower } from '../support/follower-fetch.ts';
-import { eventually } from '../support/replicas.ts';
-import { partitionsOf, ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned, storedPartition, untilStored } from '../support/zk-topics.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { createAssigned, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
+import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 
 const [lost, other] = [901, 902];
 
@@ -18,10 +18,10 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
-    const puppet = await ZkPuppet.register(context, lost);
-    const survivor = await ZkPuppet.register(context, other);
+    const fake = await FakeZkBroker.register(context, lost);
+    const survivor = await FakeZkBroker.register(context, other);
     const { zookeeper } = survivor;
-    await puppet.until((requests) => requests.length > 0);
+    await fake.until((requests) => requests.length > 0);
     await survivor.until((requests) => requests.length > 0);
     const replicas = [[node, lost], [lost, other, node], [lost]];
     await createAssigned({ client, zookeeper }, topic, replicas);
@@ -42,7 +42,7 @@ export default defineCase({
       ])
       .orStop();
 
-    await puppet.leave();
+    await fake.leave();
     const changed = async (partition: number): Promise<unknown> => {
       const state = await untilStored(
         { client, zookeeper },
@@ -65,7 +65,7 @@ export default defineCase({
       [lost],
     ]);
 
-    const returned = await ZkPuppet.register(context, lost);
+    const returned = await FakeZkBroker.register(context, lost);
     const seen = await returned.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
     const told = seen
       .filter(({ api }) => api === 'LeaderAndIsr')

@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
-import { batch, records } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually } from '../support/replicas.ts';
-import { withoutController } from '../support/zk-controller.ts';
-import { ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned, untilStored } from '../support/zk-topics.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { withoutController } from '../../testkit/cluster/zk-controller.ts';
+import { createAssigned, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 const notifications = '/log_dir_event_notification';
 const follower = 901;
@@ -29,9 +29,9 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
-    const puppet = await ZkPuppet.register(context, follower);
-    const { zookeeper } = puppet;
-    await puppet.until((requests) => requests.length > 0);
+    const fake = await FakeZkBroker.register(context, follower);
+    const { zookeeper } = fake;
+    await fake.until((requests) => requests.length > 0);
     await createAssigned({ client, zookeeper }, topic, [[node, follower]]);
     const names = (await cluster.disk(node, 1).list('.')).map(({ name }) => name);
     const directory = names.includes(`${topic}-0`) ? 1 : 0;

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { untilInSync } from '../support/replicas.ts';
-import { storedController } from '../support/zk-controller.ts';
-import { statePath, storedPartition } from '../support/zk-topics.ts';
+import { untilInSync } from '../../testkit/cluster/replicas.ts';
+import { storedController } from '../../testkit/cluster/zk-controller.ts';
+import { statePath, storedPartition } from '../../testkit/cluster/zk-topics.ts';
 
 export default defineCase({
   id: 'broker-failure/stopping-broker',

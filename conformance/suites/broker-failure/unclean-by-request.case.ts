@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { errorOfElection } from '../../testkit/admin/elections.ts';
+import { createAssigned, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { errorOfElection } from '../election/electing.ts';
-import { partitionsOf, ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned, untilStored } from '../support/zk-topics.ts';
 
 const [lost, behind] = [901, 902];
 
@@ -17,9 +17,9 @@ export default defineCase({
   async run(context) {
     const { client, expect, topicName } = context;
     const topic = topicName();
-    const leader = await ZkPuppet.register(context, lost);
+    const leader = await FakeZkBroker.register(context, lost);
     await leader.until((requests) => requests.length > 0);
-    const other = await ZkPuppet.open(context, behind);
+    const other = await FakeZkBroker.open(context, behind);
     const both = { client, zookeeper: other.zookeeper };
     await createAssigned(both, topic, [[lost, behind]]);
     const elect = async (): Promise<unknown> => await errorOfElection(client, topic, 'unclean');

@@ -1,11 +1,18 @@
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { batch, records } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually, readUpTo, SteadyProducer, sorted, untilInSync, valuesOf } from '../support/replicas.ts';
-import { storedController } from '../support/zk-controller.ts';
-import { untilStored } from '../support/zk-topics.ts';
+import {
+  eventually,
+  readUpTo,
+  SteadyProducer,
+  sorted,
+  untilInSync,
+  valuesOf,
+} from '../../testkit/cluster/replicas.ts';
+import { storedController } from '../../testkit/cluster/zk-controller.ts';
+import { untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 /** Longer than the lag after which the leader wants its followers out of the ISR. */
 const produceTimeoutMs = 4_000;

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
+import { findGroup, groupApis, notReady, text } from '../../testkit/groups/classic-member.ts';
+import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { findGroup, groupApis, notReady, text } from '../groups/members.ts';
-import { fetchOffset, offsetApis, storeOffsets } from './offsets.ts';
 
 const retriable = ['COORDINATOR_LOAD_IN_PROGRESS', 'COORDINATOR_NOT_AVAILABLE', 'NOT_COORDINATOR'];
 

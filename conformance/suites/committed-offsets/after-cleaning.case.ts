@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, groupApis } from '../groups/members.ts';
-import { fetchOffset, offsetApis, storeOffsets } from './offsets.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 
 const internal = '__consumer_offsets';
 /** Together larger than the smallest segment that every release allows. */

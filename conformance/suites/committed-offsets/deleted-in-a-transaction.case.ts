@@ -1,8 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { findGroup } from '../groups/members.ts';
-import { commitOffset, groupOffsetApis, stableOffset } from '../transactions/group-offsets.ts';
-import { openProducer, transactionApis } from '../transactions/producers.ts';
-import { offsetApis } from './offsets.ts';
+import { findGroup } from '../../testkit/groups/classic-member.ts';
+import { offsetApis } from '../../testkit/groups/committed-offsets.ts';
+import {
+  commitOffset,
+  groupOffsetApis,
+  stableOffset,
+} from '../../testkit/producers/transactional-offsets.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 
 export default defineCase({
   id: 'committed-offsets/deleted-in-a-transaction',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
+import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { findGroup, groupApis, subscription } from '../groups/members.ts';
-import { fetchOffset, offsetApis, storeOffsets } from './offsets.ts';
 
 export default defineCase({
   id: 'committed-offsets/deleted',

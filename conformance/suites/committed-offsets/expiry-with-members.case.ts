@@ -1,7 +1,13 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, type Group, groupApis, type Member, subscription } from '../groups/members.ts';
-import { eventually } from '../support/replicas.ts';
-import { fetchOffset, offsetApis, storeOffsets } from './offsets.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import {
+  findGroup,
+  type Group,
+  groupApis,
+  type Member,
+  subscription,
+} from '../../testkit/groups/classic-member.ts';
+import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 
 const lastWithRetentionTime = 4;
 

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, groupApis, subscription } from '../groups/members.ts';
-import { fetchOffset, offsetApis, storeOffsets } from './offsets.ts';
+import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
+import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 
 const lastWithRetentionTime = 4;
 const severalChecksMs = 2_000;

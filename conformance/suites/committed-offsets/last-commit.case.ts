@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { findGroup } from '../groups/members.ts';
-import { commit, fetchOffset, offsetApis } from './offsets.ts';
+import { findGroup } from '../../testkit/groups/classic-member.ts';
+import { commit, fetchOffset, offsetApis } from '../../testkit/groups/committed-offsets.ts';
 
 export default defineCase({
   id: 'committed-offsets/last-commit',

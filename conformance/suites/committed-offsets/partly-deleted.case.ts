@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { findGroup, groupApis } from '../groups/members.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { expectNoEffect } from '../support/no-effect.ts';
-import { eventually } from '../support/replicas.ts';
-import { offsetApis, storeOffsets } from './offsets.ts';
 
 export default defineCase({
   id: 'committed-offsets/partly-deleted',

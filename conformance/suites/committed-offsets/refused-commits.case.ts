@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, groupApis } from '../groups/members.ts';
-import { commit, fetchOffset, offsetApis, storeOffsets } from './offsets.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { commit, fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 
 export default defineCase({
   id: 'committed-offsets/refused-commits',

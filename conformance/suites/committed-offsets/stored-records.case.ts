@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, groupApis } from '../groups/members.ts';
-import { partitionOfKey, partitionsOf, versionOf } from '../support/internal-topics.ts';
-import { offsetApis, storeOffsets } from './offsets.ts';
+import { partitionOfKey, partitionsOf, versionOf } from '../../testkit/cluster/internal-topics.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 
 const internal = '__consumer_offsets';
 

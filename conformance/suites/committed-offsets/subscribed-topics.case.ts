@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, groupApis, subscription } from '../groups/members.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { fetchOffset, offsetApis, storeOffsets } from './offsets.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
+import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 
 export default defineCase({
   id: 'committed-offsets/subscribed-topics',

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { findGroup } from '../../testkit/groups/classic-member.ts';
+import { offsetApis } from '../../testkit/groups/committed-offsets.ts';
+import { uuidOf } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { findGroup } from '../groups/members.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { uuidOf } from '../support/puppet-broker.ts';
-import { offsetApis } from './offsets.ts';
 
 export default defineCase({
   id: 'committed-offsets/unknown-topic-id',

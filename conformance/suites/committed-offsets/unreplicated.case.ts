@@ -1,11 +1,11 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { bytes, findGroup, groupApis } from '../groups/members.ts';
-import { transactionApis } from '../guarantees/transactional-producer.ts';
-import { committedValues } from '../support/committed.ts';
-import { eventually, untilInSync } from '../support/replicas.ts';
-import { markersIn } from '../transactions/described.ts';
-import { classic, openProducer } from '../transactions/producers.ts';
-import { fetchOffset, offsetApis, storeOffsets } from './offsets.ts';
+import { eventually, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { bytes, findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
+import { markersIn } from '../../testkit/producers/describe-transactions.ts';
+import { transactionApis } from '../../testkit/producers/transactional-producer.ts';
+import { classic, openProducer } from '../../testkit/producers/transactions.ts';
+import { committedValues } from '../../testkit/records/read-committed.ts';
 
 /** Long enough for a coordinator that does not wait for its followers to answer. */
 const watchMs = 1_000;

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { findGroup } from '../../testkit/groups/classic-member.ts';
+import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { findGroup } from '../groups/members.ts';
-import { offsetApis, storeOffsets } from './offsets.ts';
 
 /** Topic → [partition, offset, error code], in the order of the names. */
 const shown = (topics: Tree[string] | undefined): Readonly<Record<string, unknown>> =>

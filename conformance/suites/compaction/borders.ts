@@ -4,7 +4,7 @@
  * Units   offsets are bigint; directories are numbered as in log.dirs.
  */
 import type { CaseContext } from '../../case.ts';
-import { checkpointRows, textOf } from '../support/partition-directory.ts';
+import { checkpointRows, textOf } from '../../testkit/files/partition-directory.ts';
 
 export const borderFile = 'cleaner-offset-checkpoint';
 

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { errorsOf, SET, TOPIC } from '../config/configs.ts';
+import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import {
   anotherThan,
   directoryNumber,
@@ -7,9 +7,9 @@ import {
   move,
   placeOf,
   threeDirectories,
-} from '../directories/directories.ts';
+} from '../../testkit/admin/log-dirs.ts';
+import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 import { borderIn, untilBorder } from './borders.ts';
-import { rowsOf, Table } from './table.ts';
 
 export default defineCase({
   id: 'compaction/checkpoint-moves',

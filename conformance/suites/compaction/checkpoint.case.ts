@@ -1,9 +1,14 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { untilServed } from '../support/offsets.ts';
-import { checkpointBytes, checkpointRows, segmentsOf, textOf } from '../support/partition-directory.ts';
-import { wallClock } from '../support/refusal.ts';
+import {
+  checkpointBytes,
+  checkpointRows,
+  segmentsOf,
+  textOf,
+} from '../../testkit/files/partition-directory.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { dataOf, type Row, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { untilBorder } from './borders.ts';
-import { dataOf, type Row, rowsOf, Table } from './table.ts';
 
 const file = 'cleaner-offset-checkpoint';
 

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { patienceFor } from '../support/patience.ts';
-import { rowsOf, Table } from './table.ts';
+import { patienceFor } from '../../testkit/cluster/patience.ts';
+import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 
 const hourMs = 3_600_000n;
 const pollMs = 200;

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 import { untilBorder } from './borders.ts';
-import { rowsOf, Table } from './table.ts';
 
 export default defineCase({
   id: 'compaction/deleted-partition',

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { batch } from '../support/batches.ts';
-import { untilServed } from '../support/offsets.ts';
-import { filesOf, segmentsOf } from '../support/partition-directory.ts';
-import { rowsOf, Table } from './table.ts';
+import { filesOf, segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { batch } from '../../testkit/records/batches.ts';
+import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'compaction/emptied-batch',

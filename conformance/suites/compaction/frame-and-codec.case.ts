@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { codecs } from '../../testkit/records/batches.ts';
+import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
-import { codecs } from '../support/batches.ts';
-import { rowsOf, Table } from './table.ts';
 
 export default defineCase({
   id: 'compaction/frame-and-codec',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 import { lastOffset } from '../../wire/batch.ts';
-import { rowsOf, Table } from './table.ts';
 
 export default defineCase({
   id: 'compaction/gaps-are-passed',

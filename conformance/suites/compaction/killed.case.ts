@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { untilServed } from '../support/offsets.ts';
-import { type Row, rowsOf, Table } from './table.ts';
+import { type Row, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 const kills = 3;
 /** Large enough that the cleaner needs several reads for a segment. */

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { codecs } from '../support/batches.ts';
-import { type Row, Table } from './table.ts';
+import { codecs } from '../../testkit/records/batches.ts';
+import { type Row, Table } from '../../testkit/records/compacted-topic.ts';
 
 export default defineCase({
   id: 'compaction/larger-than-the-buffer',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { errorsOf, SET, TOPIC } from '../config/configs.ts';
-import { type Row, Table } from './table.ts';
+import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { type Row, Table } from '../../testkit/records/compacted-topic.ts';
 
 /** Smaller than every batch of the case. */
 const lowered = '1000';

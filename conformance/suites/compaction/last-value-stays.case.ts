@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf, Table } from './table.ts';
+import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 
 export default defineCase({
   id: 'compaction/last-value-stays',

@@ -1,12 +1,12 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { abortedEntry, abortedEntryBytes } from '../../inspect/index-entries.ts';
+import { filesOf } from '../../testkit/files/partition-directory.ts';
+import { markersApi, verificationOff } from '../../testkit/producers/markers.ts';
+import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { expectProducers } from '../../testkit/records/derived-state.ts';
+import { type Log, replayed, writeScript } from '../../testkit/records/log-scripts.ts';
 import { deleteHorizonMs, lastOffset, type ParsedBatch } from '../../wire/batch.ts';
-import { markersApi, verificationOff } from '../markers/transactions.ts';
-import { expectProducers } from '../support/derived-state.ts';
-import { type Log, replayed, writeScript } from '../support/log-scripts.ts';
-import { filesOf } from '../support/partition-directory.ts';
 import { untilBorder } from './borders.ts';
-import { rowsOf, Table } from './table.ts';
 
 /** The last transactions of `a` and `b` have data, and those of `c` and `d` end with the next producer epoch. */
 const script = 'a1 b2 a- i1 b+ c1 a2 b1 c+ b- a+ d! i2 c2 a1 b1 a1 c! a- b+ b+ b-';

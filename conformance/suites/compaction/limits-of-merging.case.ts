@@ -1,14 +1,14 @@
 import { defineCase } from '../../case.ts';
-import { parseBatches } from '../../wire/batch.ts';
-import { batch, concat, contents } from '../support/batches.ts';
-import { untilServed } from '../support/offsets.ts';
 import {
   createInSmallSegments,
   recoveryPoints,
   replaceSegments,
   segmentsOf,
-} from '../support/partition-directory.ts';
-import { wallClock } from '../support/refusal.ts';
+} from '../../testkit/files/partition-directory.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, concat, contents } from '../../testkit/records/batches.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { parseBatches } from '../../wire/batch.ts';
 import { untilBorder } from './borders.ts';
 
 const span = 2n ** 31n;

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { transactionApis } from '../guarantees/transactional-producer.ts';
-import { committedIn } from '../support/committed.ts';
-import { type Row, rowsOf, Table } from './table.ts';
+import { transactionApis } from '../../testkit/producers/transactional-producer.ts';
+import { type Row, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { committedIn } from '../../testkit/records/read-committed.ts';
 import { Writer } from './writer.ts';
 
 /** Records with the same keys as an abort marker and a commit marker. */

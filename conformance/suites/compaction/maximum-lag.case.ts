@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { dataOf, rowsOf, Table } from './table.ts';
+import { dataOf, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 
 const hourMs = 3_600_000n;
 

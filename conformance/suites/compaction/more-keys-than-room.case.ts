@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { Table } from './table.ts';
+import { Table } from '../../testkit/records/compacted-topic.ts';
 
 /** The smallest dedupe buffer that Apache Kafka accepts, and more keys than the about 41,000 that fit into it. */
 const memoryBytes = 1_100_000;

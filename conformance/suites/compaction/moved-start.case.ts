@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { transactionApis } from '../guarantees/transactional-producer.ts';
-import { deleteRecords } from '../retention/deleting.ts';
-import { earliest } from '../retention/looks.ts';
-import type { Content } from '../support/batches.ts';
-import { dataOf, rowsOf, Table } from './table.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { transactionApis } from '../../testkit/producers/transactional-producer.ts';
+import type { Content } from '../../testkit/records/batches.ts';
+import { dataOf, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { earliest } from '../../testkit/records/retention.ts';
 import { Writer } from './writer.ts';
 
 export default defineCase({

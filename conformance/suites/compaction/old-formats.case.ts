@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { lastOffsetOf } from '../../testkit/records/legacy-messages.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { joinBytes } from '../../wire/bytes.ts';
-import { lastOffsetOf } from '../legacy/messages.ts';
 import { cleanedOld, forms, keptOf, latestOf, type OldTable, plantOldTables } from './old-tables.ts';
 
 /** The compared fields of a message or wrapper. */

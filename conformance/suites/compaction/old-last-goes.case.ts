@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { bytesOf, plain, plant, seenIn } from '../legacy/planted.ts';
-import { wallClock } from '../support/refusal.ts';
-import { dataOf, rowsOf, segmentBytes, Table } from './table.ts';
+import { bytesOf, plain, plant, seenIn } from '../../testkit/files/legacy-segments.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { dataOf, rowsOf, segmentBytes, Table } from '../../testkit/records/compacted-topic.ts';
 
 export default defineCase({
   id: 'compaction/old-last-goes',

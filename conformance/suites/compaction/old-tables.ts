@@ -7,13 +7,19 @@
  */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
+import { bytesOf, type Piece, packed, plain, plant, seenIn } from '../../testkit/files/legacy-segments.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import type { Content } from '../../testkit/records/batches.ts';
+import { Table } from '../../testkit/records/compacted-topic.ts';
+import {
+  type Format,
+  type Message,
+  message,
+  messageSet,
+  seenOf,
+} from '../../testkit/records/legacy-messages.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { type Codec, codecNames, compress } from '../../wire/compression.ts';
-import { type Format, type Message, message, messageSet, seenOf } from '../legacy/messages.ts';
-import { bytesOf, type Piece, packed, plain, plant, seenIn } from '../legacy/planted.ts';
-import type { Content } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
-import { Table } from './table.ts';
 
 /** The format of the old messages in one topic. */
 export interface Form {

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import type { Message } from '../legacy/messages.ts';
-import { bytesOf, type Piece, packed, plain, plant, seenIn } from '../legacy/planted.ts';
-import { wallClock } from '../support/refusal.ts';
-import { dataOf, rowsOf, segmentBytes, Table } from './table.ts';
+import { bytesOf, type Piece, packed, plain, plant, seenIn } from '../../testkit/files/legacy-segments.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { dataOf, rowsOf, segmentBytes, Table } from '../../testkit/records/compacted-topic.ts';
+import type { Message } from '../../testkit/records/legacy-messages.ts';
 
 const retentionMs = 2_000;
 

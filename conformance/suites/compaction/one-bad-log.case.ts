@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { untilServed } from '../support/offsets.ts';
-import { segmentsOf } from '../support/partition-directory.ts';
-import { rowsOf, Table } from './table.ts';
+import { segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 /** Where the records of a batch begin: a length that no record has makes the batch unreadable. */
 const recordsAt = 61;

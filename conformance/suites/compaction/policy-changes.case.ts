@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { errorsOf, SET, TOPIC } from '../config/configs.ts';
-import { wallClock } from '../support/refusal.ts';
-import { rowsOf, Table } from './table.ts';
+import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 
 export default defineCase({
   id: 'compaction/policy-changes',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { batch } from '../support/batches.ts';
-import { untilServed } from '../support/offsets.ts';
-import { rowsOf, Table } from './table.ts';
+import { batch } from '../../testkit/records/batches.ts';
+import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'compaction/producers-go-on',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { segmentsOf } from '../support/partition-directory.ts';
-import { rowsOf, segmentBytes, Table } from './table.ts';
+import { segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { rowsOf, segmentBytes, Table } from '../../testkit/records/compacted-topic.ts';
 
 export default defineCase({
   id: 'compaction/put-together',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { wallClock } from '../support/refusal.ts';
-import { Table } from './table.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { Table } from '../../testkit/records/compacted-topic.ts';
 
 /** Around the ends of the blocks of common hash functions. */
 const lengths = [1, 2, 3, 4, 5, 55, 56, 63, 64, 65, 128, 135];

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { dataOf, type Row, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
-import { dataOf, type Row, rowsOf, Table } from './table.ts';
 
 const leastRetentionMs = 10_000;
 const horizonBit = 0x40;

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
+import { transactionApis } from '../../testkit/producers/transactions.ts';
+import type { Content } from '../../testkit/records/batches.ts';
+import { dataOf, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { committedIn } from '../../testkit/records/read-committed.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
-import type { Content } from '../support/batches.ts';
-import { committedIn } from '../support/committed.ts';
-import { transactionApis } from '../transactions/producers.ts';
-import { dataOf, rowsOf, Table } from './table.ts';
 import { Writer } from './writer.ts';
 
 const byKey = (found: readonly Content[]) => Object.fromEntries(found.map(({ key, value }) => [key, value]));

@@ -1,7 +1,7 @@
 import type { CaseContext } from '../../case.ts';
-import { TxnWriter } from '../markers/writers.ts';
-import { wallClock } from '../support/refusal.ts';
-import type { Row, Table } from './table.ts';
+import { TxnWriter } from '../../testkit/producers/writers.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import type { Row, Table } from '../../testkit/records/compacted-topic.ts';
 
 /** A transactional producer that writes rows of a table. */
 export class Writer {

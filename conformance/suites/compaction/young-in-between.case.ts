@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { wallClock } from '../support/refusal.ts';
-import { dataOf, rowsOf, Table } from './table.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { dataOf, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 
 const hourMs = 3_600_000n;
 

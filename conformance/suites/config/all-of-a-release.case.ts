@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { described, TOPIC } from './configs.ts';
+import { described, TOPIC } from '../../testkit/admin/configs.ts';
 
 /** Public topic configurations that every release of Kafka since 3.9 defines. */
 const names = [

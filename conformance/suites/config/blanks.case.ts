@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { errorsOf, SET, TOPIC, untilValue } from './configs.ts';
+import { errorsOf, SET, TOPIC, untilValue } from '../../testkit/admin/configs.ts';
 
 const name = 'compression.type';
 

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { BROKER } from './configs.ts';
+import { BROKER } from '../../testkit/admin/configs.ts';
 import { between, expectLimits, fileAtLimits, type Trial, trialsOf } from './limits.ts';
 
 const mebibyte = 1_048_576;

@@ -1,5 +1,14 @@
 import { defineCase } from '../../case.ts';
-import { APPEND, BROKER, type Change, DELETE, described, errorsOf, SET, untilValue } from './configs.ts';
+import {
+  APPEND,
+  BROKER,
+  type Change,
+  DELETE,
+  described,
+  errorsOf,
+  SET,
+  untilValue,
+} from '../../testkit/admin/configs.ts';
 
 const threads = 'num.io.threads';
 const cleaners = 'log.cleaner.threads';

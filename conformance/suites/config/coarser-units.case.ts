@@ -1,6 +1,16 @@
 import { defineCase } from '../../case.ts';
+import {
+  BROKER,
+  DELETE,
+  described,
+  errorsOf,
+  SET,
+  TOPIC,
+  until,
+  untilValue,
+  valuesOf,
+} from '../../testkit/admin/configs.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { BROKER, DELETE, described, errorsOf, SET, TOPIC, until, untilValue, valuesOf } from './configs.ts';
 import { fileAtLimits } from './limits.ts';
 
 const [millis, minutes, hours] = ['log.retention.ms', 'log.retention.minutes', 'log.retention.hours'];

@@ -1,7 +1,16 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
-import { BROKER, DELETE, described, errorsOf, SET, TOPIC, until, untilValue } from './configs.ts';
+import {
+  BROKER,
+  DELETE,
+  described,
+  errorsOf,
+  SET,
+  TOPIC,
+  until,
+  untilValue,
+} from '../../testkit/admin/configs.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 const broker = 'message.max.bytes';
 const name = 'max.message.bytes';

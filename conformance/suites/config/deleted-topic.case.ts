@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { existing } from '../controller/topics.ts';
-import { untilServed } from '../support/offsets.ts';
-import { valuesOf } from './configs.ts';
+import { valuesOf } from '../../testkit/admin/configs.ts';
+import { existing } from '../../testkit/admin/topics.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 const key = 'retention.bytes';
 /** No broker has this default. */

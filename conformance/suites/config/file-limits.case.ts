@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { refusesToStart } from '../directories/directories.ts';
+import { refusesToStart } from '../../testkit/admin/log-dirs.ts';
 
 /** Each pair of settings is as close as it may be. */
 const closest = {

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { described, errorsOf, SET, until } from '../../testkit/admin/configs.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { described, errorsOf, SET, until } from './configs.ts';
 import { between, expectLimits, fileAtLimits, type Trial, trialsOf } from './limits.ts';
 
 const GROUP = 32;

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { eventually, listedBrokers } from '../support/replicas.ts';
-import { DELETE, errorsOf, SET } from './configs.ts';
+import { DELETE, errorsOf, SET } from '../../testkit/admin/configs.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { eventually, listedBrokers } from '../../testkit/cluster/replicas.ts';
 
 const GROUP = 32;
 const setting = 'consumer.session.timeout.ms';

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { listedBrokers } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { listedBrokers } from '../support/replicas.ts';
 
 const [TOPIC, BROKER] = [2, 4];
 

@@ -1,5 +1,14 @@
 import { defineCase } from '../../case.ts';
-import { APPEND, DELETE, described, errorsOf, SET, SUBTRACT, TOPIC, until } from './configs.ts';
+import {
+  APPEND,
+  DELETE,
+  described,
+  errorsOf,
+  SET,
+  SUBTRACT,
+  TOPIC,
+  until,
+} from '../../testkit/admin/configs.ts';
 
 /** Changes in this order on one topic: the operation, its value, and the expected list. */
 const steps = [

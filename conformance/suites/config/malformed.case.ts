@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { type ChangedResource, change, changingApis, SET, TOPIC } from './configs.ts';
+import { type ChangedResource, change, changingApis, SET, TOPIC } from '../../testkit/admin/configs.ts';
 
 type Fault = (topic: string) => readonly ChangedResource[];
 

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
+import { DELETE, errorsOf, SET, TOPIC, until } from '../../testkit/admin/configs.ts';
 import { readBatches } from '../../wire/batch.ts';
 import { decodeStored } from '../../wire/stored.ts';
-import { DELETE, errorsOf, SET, TOPIC, until } from './configs.ts';
 
 const directory = '__cluster_metadata-0';
 

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { BROKER, describeAll, TOPIC } from './configs.ts';
+import { BROKER, describeAll, TOPIC } from '../../testkit/admin/configs.ts';
 
 export default defineCase({
   id: 'config/not-described',

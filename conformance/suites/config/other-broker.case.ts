@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { BROKER, changingApis, errorsOf, SET } from './configs.ts';
+import { BROKER, changingApis, errorsOf, SET } from '../../testkit/admin/configs.ts';
 
 export default defineCase({
   id: 'config/other-broker',

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { BROKER, described, unusualFile } from './configs.ts';
+import { BROKER, described, unusualFile } from '../../testkit/admin/configs.ts';
 
 const name = 'super.users';
 

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { BROKER, changingApis, described, errorsOf, SET } from './configs.ts';
+import { BROKER, changingApis, described, errorsOf, SET } from '../../testkit/admin/configs.ts';
 
 const fixed = ['num.partitions', 'log.retention.hours', 'auto.create.topics.enable'];
 const open = ['log.retention.ms', 'message.max.bytes'];

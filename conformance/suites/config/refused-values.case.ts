@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { type Change, changingApis, errorsOf, SET, TOPIC, valuesOf } from './configs.ts';
+import { type Change, changingApis, errorsOf, SET, TOPIC, valuesOf } from '../../testkit/admin/configs.ts';
 
 const faults: Readonly<Record<string, readonly Change[]>> = {
   'no such configuration': [['no.such.config', SET, '1']],

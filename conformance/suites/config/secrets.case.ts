@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { BROKER, DELETE, described, errorsOf, SET, until } from './configs.ts';
+import { BROKER, DELETE, described, errorsOf, SET, until } from '../../testkit/admin/configs.ts';
 
 const secrets = ['ssl.key.password', 'ssl.keystore.password', 'sasl.jaas.config'];
 

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { DELETE, errorsOf, SET, TOPIC, until, untilValue, valuesOf } from './configs.ts';
+import { DELETE, errorsOf, SET, TOPIC, until, untilValue, valuesOf } from '../../testkit/admin/configs.ts';
 
 export default defineCase({
   id: 'config/set-and-delete',

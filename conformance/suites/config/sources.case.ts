@@ -1,7 +1,16 @@
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
+import {
+  BROKER,
+  type Change,
+  DELETE,
+  described,
+  errorsOf,
+  SET,
+  TOPIC,
+  until,
+} from '../../testkit/admin/configs.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { BROKER, type Change, DELETE, described, errorsOf, SET, TOPIC, until } from './configs.ts';
 
 const name = 'max.message.bytes';
 const broker = 'message.max.bytes';

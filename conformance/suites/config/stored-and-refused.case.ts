@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { BROKER, described, errorsOf, SET, untilValue } from './configs.ts';
+import { BROKER, described, errorsOf, SET, untilValue } from '../../testkit/admin/configs.ts';
 
 const name = 'log.cleaner.dedupe.buffer.size';
 /** Enough for one cleaner thread and not for four. */

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { untilServed } from '../support/offsets.ts';
-import { BROKER, described, errorsOf, SET, TOPIC, until, untilValue } from './configs.ts';
+import { BROKER, described, errorsOf, SET, TOPIC, until, untilValue } from '../../testkit/admin/configs.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'config/survives',

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually } from '../support/replicas.ts';
-import { type Change, DELETE, errorsOf, SET, TOPIC, until } from './configs.ts';
+import { type Change, DELETE, errorsOf, SET, TOPIC, until } from '../../testkit/admin/configs.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 const errorCodes = { NONE: 0, MESSAGE_TOO_LARGE: 10 } as const;
 

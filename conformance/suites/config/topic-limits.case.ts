@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { TOPIC } from './configs.ts';
+import { TOPIC } from '../../testkit/admin/configs.ts';
 import { between, expectLimits, type Trial, trialsOf } from './limits.ts';
 
 const [largestInt, largestLong] = [2 ** 31 - 1, 2n ** 63n - 1n];

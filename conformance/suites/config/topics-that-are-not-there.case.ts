@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { change, changingApis, SET, TOPIC } from './configs.ts';
+import { change, changingApis, SET, TOPIC } from '../../testkit/admin/configs.ts';
 
 export default defineCase({
   id: 'config/topics-that-are-not-there',

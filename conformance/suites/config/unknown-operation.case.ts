@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { errorsOf, TOPIC, valuesOf } from './configs.ts';
+import { errorsOf, TOPIC, valuesOf } from '../../testkit/admin/configs.ts';
 
 export default defineCase({
   id: 'config/unknown-operation',

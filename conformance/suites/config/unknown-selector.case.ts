@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { refusesToStart } from '../directories/directories.ts';
+import { refusesToStart } from '../../testkit/admin/log-dirs.ts';
 
 const selector = (name: string) => ({ 'replica.selector.class': name });
 

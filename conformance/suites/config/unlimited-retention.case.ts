@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { TOPIC, until, unusualFile } from './configs.ts';
+import { TOPIC, until, unusualFile } from '../../testkit/admin/configs.ts';
 
 const name = 'retention.ms';
 

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { described, TOPIC } from './configs.ts';
+import { described, TOPIC } from '../../testkit/admin/configs.ts';
 
 const unlimited = '9223372036854775807';
 

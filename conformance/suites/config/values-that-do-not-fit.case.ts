@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { BROKER, type Change, described, errorsOf, SET } from './configs.ts';
+import { BROKER, type Change, described, errorsOf, SET } from '../../testkit/admin/configs.ts';
 
 const changes: readonly Change[] = [
   ['log.cleaner.dedupe.buffer.size', SET, '1048576'],

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { describeAll, TOPIC } from '../../testkit/admin/configs.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { describeAll, TOPIC } from './configs.ts';
 
 /** Types of configurations that a topic may have, by the numbers of the protocol. */
 const types: Readonly<Record<string, number>> = {

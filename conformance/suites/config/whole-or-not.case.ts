@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { change, changingApis, SET, TOPIC, untilValue, valuesOf } from './configs.ts';
+import { change, changingApis, SET, TOPIC, untilValue, valuesOf } from '../../testkit/admin/configs.ts';
 
 export default defineCase({
   id: 'config/whole-or-not',

@@ -1,8 +1,13 @@
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
+import { findGroup } from '../../testkit/groups/classic-member.ts';
+import {
+  consumerApis,
+  consumersSince,
+  openOnTopic,
+  untilAssigned,
+} from '../../testkit/groups/consumer-member.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { findGroup } from '../groups/members.ts';
-import { consumerApis, consumersSince, openOnTopic, untilAssigned } from './consumers.ts';
 
 const describe = async (client: Client, groupId: string): Promise<Tree> => {
   const answer = await client.request('ConsumerGroupDescribe', 0, { groupIds: [groupId] });

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { fetchOffset, storeOffsets } from '../committed-offsets/offsets.ts';
-import { findGroup, notReady } from '../groups/members.ts';
-import { eventually } from '../support/replicas.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { findGroup, notReady } from '../../testkit/groups/classic-member.ts';
+import { fetchOffset, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import {
   type Consumer,
   consumerApis,
@@ -10,7 +10,7 @@ import {
   openOnTopic,
   settle,
   untilAssigned,
-} from './consumers.ts';
+} from '../../testkit/groups/consumer-member.ts';
 import { deleteGroup } from './delete-group.ts';
 import { describeConsumers } from './described.ts';
 import { untilToldToRevoke } from './revoking.ts';

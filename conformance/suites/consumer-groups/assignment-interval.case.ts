@@ -1,7 +1,13 @@
 import { defineCase } from '../../case.ts';
-import { errorsOf, SET } from '../config/configs.ts';
-import { eventually } from '../support/replicas.ts';
-import { beatUntil, type Consumer, consumerApis, openConsumers, untilOwned } from './consumers.ts';
+import { errorsOf, SET } from '../../testkit/admin/configs.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import {
+  beatUntil,
+  type Consumer,
+  consumerApis,
+  openConsumers,
+  untilOwned,
+} from '../../testkit/groups/consumer-member.ts';
 import { describeConsumers } from './described.ts';
 
 const groupResource = 32;

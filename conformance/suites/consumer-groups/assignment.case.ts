@@ -1,5 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { consumerApis, consumersSince, openConsumers, partitionsOf, settle, sharedBy } from './consumers.ts';
+import {
+  consumerApis,
+  consumersSince,
+  openConsumers,
+  partitionsOf,
+  settle,
+  sharedBy,
+} from '../../testkit/groups/consumer-member.ts';
 
 export default defineCase({
   id: 'consumer-groups/assignment',

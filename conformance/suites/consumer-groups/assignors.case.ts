@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { consumerApis, consumersSince, openConsumers, settle } from './consumers.ts';
+import { consumerApis, consumersSince, openConsumers, settle } from '../../testkit/groups/consumer-member.ts';
 
 const numbersOf = (partitions: readonly string[], topic: string): number[] =>
   partitions

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, groupApis, subscription } from '../groups/members.ts';
-import { eventually } from '../support/replicas.ts';
-import { consumerApis, consumersSince, openOnTopic } from './consumers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
+import { consumerApis, consumersSince, openOnTopic } from '../../testkit/groups/consumer-member.ts';
 
 export default defineCase({
   id: 'consumer-groups/back-to-classic',

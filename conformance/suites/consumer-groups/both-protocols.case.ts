@@ -1,8 +1,14 @@
 import { defineCase } from '../../case.ts';
+import { findGroup, groupApis, type Member, subscription } from '../../testkit/groups/classic-member.ts';
+import {
+  Consumer,
+  consumerApis,
+  consumersSince,
+  memberId,
+  partitionsOf,
+} from '../../testkit/groups/consumer-member.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { findGroup, groupApis, type Member, subscription } from '../groups/members.ts';
 import { assigned } from './classic-bytes.ts';
-import { Consumer, consumerApis, consumersSince, memberId, partitionsOf } from './consumers.ts';
 
 /** The assignment of a member with the classic protocol, once it has joined as often as it is told to. */
 async function follow(

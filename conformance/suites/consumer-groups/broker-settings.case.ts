@@ -1,7 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, groupApis, subscription } from '../groups/members.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { type Consumer, consumerApis, consumersSince, openOnTopic } from './consumers.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
+import {
+  type Consumer,
+  consumerApis,
+  consumersSince,
+  openOnTopic,
+} from '../../testkit/groups/consumer-member.ts';
 import { describeConsumers } from './described.ts';
 
 export default defineCase({

@@ -1,6 +1,11 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { type Consumer, consumerApis, consumersSince, openOnTopic } from './consumers.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import {
+  type Consumer,
+  consumerApis,
+  consumersSince,
+  openOnTopic,
+} from '../../testkit/groups/consumer-member.ts';
 import { describeConsumers } from './described.ts';
 
 export default defineCase({

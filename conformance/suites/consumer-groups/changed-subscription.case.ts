@@ -1,6 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../support/replicas.ts';
-import { type Consumer, consumerApis, consumersSince, openConsumers, untilOwned } from './consumers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import {
+  type Consumer,
+  consumerApis,
+  consumersSince,
+  openConsumers,
+  untilOwned,
+} from '../../testkit/groups/consumer-member.ts';
 
 export default defineCase({
   id: 'consumer-groups/changed-subscription',

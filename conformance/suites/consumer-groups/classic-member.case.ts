@@ -1,7 +1,13 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, groupApis, type Member, type MemberOptions, subscription } from '../groups/members.ts';
-import { expectNoEffect, type Refusal } from '../support/no-effect.ts';
-import { eventually } from '../support/replicas.ts';
+import { expectNoEffect, type Refusal } from '../../testkit/cluster/no-effect.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import {
+  findGroup,
+  groupApis,
+  type Member,
+  type MemberOptions,
+  subscription,
+} from '../../testkit/groups/classic-member.ts';
 import {
   type Consumer,
   consumerApis,
@@ -10,7 +16,7 @@ import {
   partitionsOf,
   settle,
   untilAssigned,
-} from './consumers.ts';
+} from '../../testkit/groups/consumer-member.ts';
 import { describeConsumers } from './described.ts';
 
 const nobody = 'ktck-nobody';

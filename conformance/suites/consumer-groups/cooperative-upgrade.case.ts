@@ -1,9 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { commit } from '../committed-offsets/offsets.ts';
-import { findGroup, groupApis } from '../groups/members.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { eventually } from '../support/replicas.ts';
-import { assigned, assignmentOf, subscriptionWith } from './classic-bytes.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { commit } from '../../testkit/groups/committed-offsets.ts';
 import {
   beatUntil,
   type Consumer,
@@ -12,7 +11,8 @@ import {
   openOnTopic,
   partitionsOf,
   untilOwned,
-} from './consumers.ts';
+} from '../../testkit/groups/consumer-member.ts';
+import { assigned, assignmentOf, subscriptionWith } from './classic-bytes.ts';
 import { describeConsumers } from './described.ts';
 
 export default defineCase({

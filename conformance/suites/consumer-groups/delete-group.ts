@@ -1,6 +1,6 @@
 /** DeleteGroups for one group. */
 import type { Client } from '../../driver/client.ts';
-import { firstErrorIn } from '../support/no-effect.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 
 /** Returns the error code. */
 export const deleteGroup = async (client: Client, groupId: string): Promise<number> =>

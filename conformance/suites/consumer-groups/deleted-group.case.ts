@@ -1,8 +1,14 @@
 import { defineCase } from '../../case.ts';
-import { commit, fetchOffset } from '../committed-offsets/offsets.ts';
-import { untilCommitted } from '../groups/members.ts';
-import { expectNoEffect } from '../support/no-effect.ts';
-import { type Consumer, consumerApis, consumersSince, openOnTopic, untilAssigned } from './consumers.ts';
+import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
+import { untilCommitted } from '../../testkit/groups/classic-member.ts';
+import { commit, fetchOffset } from '../../testkit/groups/committed-offsets.ts';
+import {
+  type Consumer,
+  consumerApis,
+  consumersSince,
+  openOnTopic,
+  untilAssigned,
+} from '../../testkit/groups/consumer-member.ts';
 import { deleteGroup } from './delete-group.ts';
 import { describeConsumers } from './described.ts';
 

@@ -7,7 +7,7 @@ import {
   openConsumers,
   partitionsOf,
   untilOwned,
-} from './consumers.ts';
+} from '../../testkit/groups/consumer-member.ts';
 
 export default defineCase({
   id: 'consumer-groups/deleted-topic',

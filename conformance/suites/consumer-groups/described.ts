@@ -1,9 +1,9 @@
 /** Groups as ConsumerGroupDescribe shows them, with their lists in order. */
 import type { Client } from '../../driver/client.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { sorted } from '../../testkit/cluster/replicas.ts';
+import { byMemberId } from '../../testkit/groups/describe-groups.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { byMemberId } from '../groups/described.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { sorted } from '../support/replicas.ts';
 
 /** Partitions as sorted texts such as `orders-0`. */
 const namesIn = (assignment: unknown): string[] =>

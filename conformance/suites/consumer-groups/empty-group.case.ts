@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { Consumer, consumerApis, consumersSince, memberId } from '../../testkit/groups/consumer-member.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { findGroup, groupApis } from '../groups/members.ts';
-import { Consumer, consumerApis, consumersSince, memberId } from './consumers.ts';
 
 export default defineCase({
   id: 'consumer-groups/empty-group',

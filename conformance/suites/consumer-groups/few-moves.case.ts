@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { consumerApis, consumersSince, openOnTopic, settle } from './consumers.ts';
+import { consumerApis, consumersSince, openOnTopic, settle } from '../../testkit/groups/consumer-member.ts';
 
 const unsupportedAssignor = 112;
 

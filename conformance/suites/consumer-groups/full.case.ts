@@ -1,7 +1,13 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, subscription } from '../groups/members.ts';
-import { expectNoEffect } from '../support/no-effect.ts';
-import { type Consumer, consumerApis, consumersSince, openOnTopic, untilAssigned } from './consumers.ts';
+import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
+import { findGroup, subscription } from '../../testkit/groups/classic-member.ts';
+import {
+  type Consumer,
+  consumerApis,
+  consumersSince,
+  openOnTopic,
+  untilAssigned,
+} from '../../testkit/groups/consumer-member.ts';
 import { describeConsumers } from './described.ts';
 
 export default defineCase({

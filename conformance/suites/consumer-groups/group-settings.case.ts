@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { changingApis, described, errorsOf, SET } from '../config/configs.ts';
-import { eventually } from '../support/replicas.ts';
-import { consumerApis, consumersSince, openOnTopic } from './consumers.ts';
+import { changingApis, described, errorsOf, SET } from '../../testkit/admin/configs.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { consumerApis, consumersSince, openOnTopic } from '../../testkit/groups/consumer-member.ts';
 
 const resourceType = 32;
 const sourceOfGroup = 8;

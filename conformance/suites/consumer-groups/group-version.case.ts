@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../support/replicas.ts';
-import { consumerApis, consumersSince, openOnTopic } from './consumers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { consumerApis, consumersSince, openOnTopic } from '../../testkit/groups/consumer-member.ts';
 
 const [upgrade, safeDowngrade] = [1, 2];
 

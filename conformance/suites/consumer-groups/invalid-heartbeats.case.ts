@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { consumerApis, consumersSince, openOnTopic } from './consumers.ts';
+import { consumerApis, consumersSince, openOnTopic } from '../../testkit/groups/consumer-member.ts';
 
 export default defineCase({
   id: 'consumer-groups/invalid-heartbeats',

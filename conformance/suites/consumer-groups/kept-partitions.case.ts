@@ -6,7 +6,7 @@ import {
   partitionsOf,
   settle,
   untilAssigned,
-} from './consumers.ts';
+} from '../../testkit/groups/consumer-member.ts';
 
 export default defineCase({
   id: 'consumer-groups/kept-partitions',

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
-import type { Tree } from '../../wire/tree.ts';
-import { expectNoEffect, type Refusal } from '../support/no-effect.ts';
+import { expectNoEffect, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import {
   type Consumer,
   consumerApis,
@@ -9,7 +8,8 @@ import {
   openOnTopic,
   settle,
   untilAssigned,
-} from './consumers.ts';
+} from '../../testkit/groups/consumer-member.ts';
+import type { Tree } from '../../wire/tree.ts';
 import { describeConsumers } from './described.ts';
 
 export default defineCase({

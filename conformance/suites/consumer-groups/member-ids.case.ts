@@ -1,6 +1,11 @@
 import { defineCase } from '../../case.ts';
+import {
+  type Consumer,
+  consumerApis,
+  consumersSince,
+  openOnTopic,
+} from '../../testkit/groups/consumer-member.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { type Consumer, consumerApis, consumersSince, openOnTopic } from './consumers.ts';
 
 export default defineCase({
   id: 'consumer-groups/member-ids',

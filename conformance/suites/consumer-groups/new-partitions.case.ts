@@ -1,5 +1,11 @@
 import { defineCase } from '../../case.ts';
-import { consumerApis, consumersSince, openConsumers, partitionsOf, settle } from './consumers.ts';
+import {
+  consumerApis,
+  consumersSince,
+  openConsumers,
+  partitionsOf,
+  settle,
+} from '../../testkit/groups/consumer-member.ts';
 
 export default defineCase({
   id: 'consumer-groups/new-partitions',

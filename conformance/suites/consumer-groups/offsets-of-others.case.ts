@@ -1,8 +1,13 @@
 import { defineCase } from '../../case.ts';
+import { expectNoEffect, firstErrorIn } from '../../testkit/cluster/no-effect.ts';
+import { commit, fetchOffset } from '../../testkit/groups/committed-offsets.ts';
+import {
+  consumerApis,
+  consumersSince,
+  openOnTopic,
+  untilAssigned,
+} from '../../testkit/groups/consumer-member.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { commit, fetchOffset } from '../committed-offsets/offsets.ts';
-import { expectNoEffect, firstErrorIn } from '../support/no-effect.ts';
-import { consumerApis, consumersSince, openOnTopic, untilAssigned } from './consumers.ts';
 
 export default defineCase({
   id: 'consumer-groups/offsets-of-others',

@@ -1,6 +1,12 @@
 import { defineCase } from '../../case.ts';
+import {
+  type Consumer,
+  consumerApis,
+  consumersSince,
+  openOnTopic,
+  untilAssigned,
+} from '../../testkit/groups/consumer-member.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { type Consumer, consumerApis, consumersSince, openOnTopic, untilAssigned } from './consumers.ts';
 import { untilToldToRevoke } from './revoking.ts';
 
 export default defineCase({

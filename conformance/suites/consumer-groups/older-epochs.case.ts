@@ -1,6 +1,11 @@
 import { defineCase } from '../../case.ts';
-import { commit, fetchOffset } from '../committed-offsets/offsets.ts';
-import { type Consumer, consumerApis, openConsumers, untilOwned } from './consumers.ts';
+import { commit, fetchOffset } from '../../testkit/groups/committed-offsets.ts';
+import {
+  type Consumer,
+  consumerApis,
+  openConsumers,
+  untilOwned,
+} from '../../testkit/groups/consumer-member.ts';
 
 const unsupportedVersion = 35;
 const stale = 113;

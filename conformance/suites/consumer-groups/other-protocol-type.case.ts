@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, groupApis, subscription } from '../groups/members.ts';
-import { consumerApis, consumersSince, openOnTopic } from './consumers.ts';
+import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
+import { consumerApis, consumersSince, openOnTopic } from '../../testkit/groups/consumer-member.ts';
 
 export default defineCase({
   id: 'consumer-groups/other-protocol-type',

@@ -1,7 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { bytes, findGroup, groupApis, subscription } from '../groups/members.ts';
+import { bytes, findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
+import {
+  type Consumer,
+  consumerApis,
+  consumersSince,
+  openOnTopic,
+} from '../../testkit/groups/consumer-member.ts';
 import { assignmentOf } from './classic-bytes.ts';
-import { type Consumer, consumerApis, consumersSince, openOnTopic } from './consumers.ts';
 
 export default defineCase({
   id: 'consumer-groups/refused-upgrade',

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import {
   beatUntil,
   type Consumer,
@@ -8,7 +8,7 @@ import {
   openOnTopic,
   partitionsOf,
   untilAssigned,
-} from './consumers.ts';
+} from '../../testkit/groups/consumer-member.ts';
 import { describeConsumers } from './described.ts';
 
 export default defineCase({

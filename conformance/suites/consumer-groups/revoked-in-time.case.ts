@@ -1,5 +1,10 @@
 import { defineCase } from '../../case.ts';
-import { type Consumer, consumerApis, consumersSince, openOnTopic } from './consumers.ts';
+import {
+  type Consumer,
+  consumerApis,
+  consumersSince,
+  openOnTopic,
+} from '../../testkit/groups/consumer-member.ts';
 import { untilToldToRevoke } from './revoking.ts';
 
 const rebalanceTimeoutMs = 4_000;

@@ -1,6 +1,6 @@
 /** Brings a group into the middle of a rebalance. */
 import type { CaseContext } from '../../case.ts';
-import { type Consumer, untilAssigned } from './consumers.ts';
+import { type Consumer, untilAssigned } from '../../testkit/groups/consumer-member.ts';
 
 const mostBeats = 160;
 const beatMs = 250;

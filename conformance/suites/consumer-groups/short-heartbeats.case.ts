@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import type { Tree } from '../../wire/tree.ts';
 import {
   type Consumer,
   consumerApis,
@@ -7,7 +6,8 @@ import {
   openConsumers,
   partitionsOf,
   untilAssigned,
-} from './consumers.ts';
+} from '../../testkit/groups/consumer-member.ts';
+import type { Tree } from '../../wire/tree.ts';
 
 const beatMs = 250;
 const mostBeats = 160;

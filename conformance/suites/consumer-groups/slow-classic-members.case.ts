@@ -1,8 +1,20 @@
 import { defineCase } from '../../case.ts';
-import { shortSessionMs } from '../groups/heartbeating.ts';
-import { findGroup, groupApis, type Member, type MemberOptions, subscription } from '../groups/members.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { type Consumer, consumerApis, consumersSince, openOnTopic, untilAssigned } from './consumers.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import {
+  findGroup,
+  groupApis,
+  type Member,
+  type MemberOptions,
+  subscription,
+} from '../../testkit/groups/classic-member.ts';
+import {
+  type Consumer,
+  consumerApis,
+  consumersSince,
+  openOnTopic,
+  untilAssigned,
+} from '../../testkit/groups/consumer-member.ts';
+import { shortSessionMs } from '../../testkit/groups/heartbeats.ts';
 import { describeConsumers } from './described.ts';
 
 const beatMs = 1_000;

@@ -1,6 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { findGroup } from '../groups/members.ts';
-import { type Consumer, consumerApis, consumersSince, openOnTopic, settle } from './consumers.ts';
+import { findGroup } from '../../testkit/groups/classic-member.ts';
+import {
+  type Consumer,
+  consumerApis,
+  consumersSince,
+  openOnTopic,
+  settle,
+} from '../../testkit/groups/consumer-member.ts';
 import { describeConsumers } from './described.ts';
 import { untilToldToRevoke } from './revoking.ts';
 

@@ -1,5 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { consumerApis, consumersSince, memberId, openOnTopic, settle, untilAssigned } from './consumers.ts';
+import {
+  consumerApis,
+  consumersSince,
+  memberId,
+  openOnTopic,
+  settle,
+  untilAssigned,
+} from '../../testkit/groups/consumer-member.ts';
 
 export default defineCase({
   id: 'consumer-groups/static-members',

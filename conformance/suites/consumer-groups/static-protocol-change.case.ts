@@ -1,8 +1,14 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, groupApis, type Member, subscription } from '../groups/members.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { findGroup, groupApis, type Member, subscription } from '../../testkit/groups/classic-member.ts';
+import {
+  type Consumer,
+  consumerApis,
+  consumersSince,
+  openOnTopic,
+  untilAssigned,
+} from '../../testkit/groups/consumer-member.ts';
 import { assigned } from './classic-bytes.ts';
-import { type Consumer, consumerApis, consumersSince, openOnTopic, untilAssigned } from './consumers.ts';
 import { describeConsumers } from './described.ts';
 
 export default defineCase({

@@ -1,7 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { partitionOfKey, partitionsOf, versionOf } from '../support/internal-topics.ts';
-import { eventually } from '../support/replicas.ts';
-import { consumerApis, consumersSince, openOnTopic, untilAssigned } from './consumers.ts';
+import { partitionOfKey, partitionsOf, versionOf } from '../../testkit/cluster/internal-topics.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import {
+  consumerApis,
+  consumersSince,
+  openOnTopic,
+  untilAssigned,
+} from '../../testkit/groups/consumer-member.ts';
 import { deleteGroup } from './delete-group.ts';
 
 const internal = '__consumer_offsets';

@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, subscription } from '../groups/members.ts';
-import { limitedRecords, tooManyBytes } from '../groups/record-limit.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { findGroup, subscription } from '../../testkit/groups/classic-member.ts';
 import {
   consumerApis,
   consumersSince,
@@ -9,7 +8,8 @@ import {
   partitionsOf,
   settle,
   untilAssigned,
-} from './consumers.ts';
+} from '../../testkit/groups/consumer-member.ts';
+import { limitedRecords, tooManyBytes } from '../../testkit/groups/record-limit.ts';
 import { describeConsumers } from './described.ts';
 
 const nameBytes = 200;

@@ -1,7 +1,16 @@
 import { defineCase } from '../../case.ts';
-import { groupOffsetApis, stableOffset, tryCommitOffset } from '../transactions/group-offsets.ts';
-import { openProducer, transactionApis } from '../transactions/producers.ts';
-import { consumerApis, consumersSince, openOnTopic, untilAssigned } from './consumers.ts';
+import {
+  consumerApis,
+  consumersSince,
+  openOnTopic,
+  untilAssigned,
+} from '../../testkit/groups/consumer-member.ts';
+import {
+  groupOffsetApis,
+  stableOffset,
+  tryCommitOffset,
+} from '../../testkit/producers/transactional-offsets.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 
 export default defineCase({
   id: 'consumer-groups/transactional-offsets',

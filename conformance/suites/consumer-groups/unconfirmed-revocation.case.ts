@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import {
   type Consumer,
   consumerApis,
@@ -7,7 +7,7 @@ import {
   openOnTopic,
   partitionsOf,
   settle,
-} from './consumers.ts';
+} from '../../testkit/groups/consumer-member.ts';
 import { describeConsumers } from './described.ts';
 import { untilToldToRevoke } from './revoking.ts';
 

@@ -1,8 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, groupApis, subscription } from '../groups/members.ts';
-import { versionOf } from '../support/internal-topics.ts';
-import { eventually } from '../support/replicas.ts';
-import { assigned, subscriptionWith } from './classic-bytes.ts';
+import { versionOf } from '../../testkit/cluster/internal-topics.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
 import {
   type Consumer,
   consumerApis,
@@ -10,7 +9,8 @@ import {
   openOnTopic,
   partitionsOf,
   untilOwned,
-} from './consumers.ts';
+} from '../../testkit/groups/consumer-member.ts';
+import { assigned, subscriptionWith } from './classic-bytes.ts';
 import { describeConsumers } from './described.ts';
 
 export default defineCase({

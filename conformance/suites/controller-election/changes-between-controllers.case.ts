@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
-import { inProgress } from '../reassignment/reassigning.ts';
-import { isDeleted, joined } from '../state-machines/played-brokers.ts';
-import { eventually, sorted } from '../support/replicas.ts';
-import { withoutController } from '../support/zk-controller.ts';
-import { goodAnswer, partitionsOf, silence } from '../support/zk-puppet.ts';
-import { createAssigned, storedPartition, untilStored } from '../support/zk-topics.ts';
+import { inProgress } from '../../testkit/admin/reassignments.ts';
+import { eventually, sorted } from '../../testkit/cluster/replicas.ts';
+import { withoutController } from '../../testkit/cluster/zk-controller.ts';
+import { createAssigned, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { goodAnswer, partitionsOf, silence } from '../../testkit/peers/fake-zk-broker.ts';
+import { isDeleted, joined } from '../../testkit/peers/fake-zk-brokers.ts';
 
 const [live, other, lost] = [901, 902, 903];
 const elections = '/admin/preferred_replica_election';
@@ -23,9 +23,9 @@ export default defineCase({
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;
-    const [puppet, leaving] = [await joined(context, live), await joined(context, lost)];
+    const [fake, leaving] = [await joined(context, live), await joined(context, lost)];
     await joined(context, other);
-    const { zookeeper } = puppet;
+    const { zookeeper } = fake;
     const both = { client, zookeeper };
     const [led, preferred, moved, deleted] = [
       topicName('led'),
@@ -115,30 +115,30 @@ export default defineCase({
     // A broker gets the requests of the controller in their order.
     const later = topicName('later');
     await createAssigned(both, later, [[live]]);
-    await puppet.until((requests) => requests.flatMap(partitionsOf).some(({ topic }) => topic === later));
+    await fake.until((requests) => requests.flatMap(partitionsOf).some(({ topic }) => topic === later));
     const isThere = (await zookeeper.get(`/brokers/topics/${deleted}`)) !== undefined;
     expect('FOV-006', isThere, 'the deleted topic has its znode while a broker is lost').equals(true);
     const returned = await joined(context, lost);
     expect(
       'FOV-006',
-      await isDeleted(client, [puppet, returned], deleted),
+      await isDeleted(client, [fake, returned], deleted),
       'it is deleted after the return',
     ).equals(true);
     const state = await untilStored(both, led, 2, ({ leader }) => leader === lost);
     expect('FOV-004', state?.leader, 'leader after the return of the only replica').equals(lost);
 
-    puppet.answerTo = () => silence;
+    fake.answerTo = () => silence;
     await createAssigned(both, topicName('unanswered'), [[live]]);
-    await puppet.until(() => puppet.waiting !== undefined);
+    await fake.until(() => fake.waiting !== undefined);
     const queued = topicName('queued');
     await createAssigned(both, queued, [[live]]);
     await withoutController(both, cluster.nodes);
     // This is answered when the controller has resigned.
     await inProgress(client, queued);
-    puppet.answerTo = (request) => goodAnswer(request);
-    if (puppet.waiting !== undefined) await puppet.answer(puppet.waiting);
-    for (let looks = 0; looks < quietLooks; looks++) await puppet.look();
-    const isSent = puppet.requests.flatMap(partitionsOf).some(({ topic }) => topic === queued);
+    fake.answerTo = (request) => goodAnswer(request);
+    if (fake.waiting !== undefined) await fake.answer(fake.waiting);
+    for (let looks = 0; looks < quietLooks; looks++) await fake.look();
+    const isSent = fake.requests.flatMap(partitionsOf).some(({ topic }) => topic === queued);
     expect('CEL-010', isSent, 'a request that was waiting is sent after the resignation').equals(false);
 
     await zookeeper.change({ set: '/feature', data: JSON.stringify({ ...jsonOf(features), status: 0 }) });

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { storedController, untilElected } from '../../testkit/cluster/zk-controller.ts';
+import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { storedController, untilElected } from '../support/zk-controller.ts';
-import { partitionsOf, ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned } from '../support/zk-topics.ts';
 
 const follower = 901;
 
@@ -17,10 +17,10 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
-    const puppet = await ZkPuppet.register(context, follower);
-    const { zookeeper } = puppet;
+    const fake = await FakeZkBroker.register(context, follower);
+    const { zookeeper } = fake;
     await createAssigned({ client, zookeeper }, topic, [[node, follower], [node]]);
-    await puppet.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
+    await fake.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
     const before = (await storedController(zookeeper))!;
 
     await zookeeper.change({ delete: '/controller' });
@@ -36,7 +36,7 @@ export default defineCase({
         .map(({ partitionIndex }) => partitionIndex)
         .sort();
     const isAfter = ({ body }: { readonly body: Tree }): boolean => body.controllerEpoch === after!.epoch;
-    const seen = await puppet.until(
+    const seen = await fake.until(
       (requests) =>
         requests.some((request) => isAfter(request) && request.api === 'LeaderAndIsr') &&
         requests.some((request) => isAfter(request) && indexes(request.body).length === 2),

@@ -1,14 +1,14 @@
 import { defineCase } from '../../case.ts';
 import { type Znode, ZooKeeper } from '../../driver/zookeeper.ts';
-import { batch, records } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually } from '../support/replicas.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
 import {
   absentController,
   storedController,
   untilElected,
   withoutController,
-} from '../support/zk-controller.ts';
+} from '../../testkit/cluster/zk-controller.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 /** In this time a broker usually notices a change of `/controller`. */
 const noticedMs = 300;

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
+import { aTopic } from '../../testkit/admin/topics.ts';
+import { expectNoEffect, firstErrorIn, type Refusal } from '../../testkit/cluster/no-effect.ts';
+import { storedController } from '../../testkit/cluster/zk-controller.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { aTopic } from '../controller/topics.ts';
-import { expectNoEffect, firstErrorIn, type Refusal } from '../support/no-effect.ts';
-import { storedController } from '../support/zk-controller.ts';
 
 export default defineCase({
   id: 'controller-election/other-broker',

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { storedController, untilElected } from '../../testkit/cluster/zk-controller.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually } from '../support/replicas.ts';
-import { storedController, untilElected } from '../support/zk-controller.ts';
 
 export default defineCase({
   id: 'controller-election/paused-controller',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { storedController } from '../support/zk-controller.ts';
-import { errorOfCreation, storedPartition, untilStored } from '../support/zk-topics.ts';
+import { storedController } from '../../testkit/cluster/zk-controller.ts';
+import { errorOfCreation, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
 
 export default defineCase({
   id: 'controller-election/raised-epoch',

@@ -1,13 +1,13 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { eventually } from '../support/replicas.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
 import {
   absentController,
   storedController,
   untilElected,
   withoutController,
-} from '../support/zk-controller.ts';
-import { errorOfCreation } from '../support/zk-topics.ts';
+} from '../../testkit/cluster/zk-controller.ts';
+import { errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
 
 /** Longer than an election takes. */
 const settledAfterMs = 3_000;

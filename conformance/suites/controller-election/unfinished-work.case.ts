@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { storedController, withoutController } from '../../testkit/cluster/zk-controller.ts';
+import { createAssigned, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually } from '../support/replicas.ts';
-import { storedController, withoutController } from '../support/zk-controller.ts';
-import { partitionsOf, ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned, untilStored } from '../support/zk-topics.ts';
 
 const added = 901;
 
@@ -19,8 +19,8 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
-    const puppet = await ZkPuppet.register(context, added);
-    const { zookeeper } = puppet;
+    const fake = await FakeZkBroker.register(context, added);
+    const { zookeeper } = fake;
     const [deleted, moved, created] = [topicName('deleted'), topicName('moved'), topicName('created')];
     await createAssigned({ client, zookeeper }, deleted, [[node]]);
     await createAssigned({ client, zookeeper }, moved, [[node]]);
@@ -47,7 +47,7 @@ export default defineCase({
       topic === moved && isNew === true && String(addingReplicas) === String(added);
     const isBegun = (requests: readonly NodeRequest[]): boolean =>
       requests.some((request) => partitionsOf(request).some(isAdded));
-    const seen = await puppet.until(isBegun);
+    const seen = await fake.until(isBegun);
     expect('FOV-003', isBegun(seen), 'the new replica gets LeaderAndIsr with is_new').equals(true);
     const state = await untilStored({ client, zookeeper }, created, 0, ({ leader }) => leader === node);
     expect('FOV-003', state?.leader, 'leader of the topic without a state').equals(node);

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
+import { assigned, aTopic } from '../../testkit/admin/topics.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
+import { eventually, partitionState, sorted } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { firstErrorIn } from '../support/no-effect.ts';
-import { createOn, PuppetBroker, puppetConfig } from '../support/puppet-broker.ts';
-import { eventually, partitionState, sorted } from '../support/replicas.ts';
-import { assigned, aTopic } from './topics.ts';
 
 const [serving, fenced, stopping] = [71, 72, 73];
 const partitions = 4;
@@ -13,16 +13,16 @@ export default defineCase({
   why: 'A new partition needs a leader at once, also while brokers are down or about to stop.',
   checks: ['TOP-050', 'TOP-051'],
   controllers: 1,
-  config: puppetConfig,
+  config: fakeBrokerConfig,
   needs: ['lifecycle'],
   destructive: true,
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
-    const broker = await PuppetBroker.join(context, serving);
-    await (await PuppetBroker.open(context, fenced)).register('first');
-    const leaving = await PuppetBroker.join(context, stopping);
+    const broker = await FakeBroker.join(context, serving);
+    await (await FakeBroker.open(context, fenced)).register('first');
+    const leaving = await FakeBroker.join(context, stopping);
     const grown = topicName('grown');
     await createOn(context, grown, [stopping, serving]);
     await leaving.heartbeat({ wantShutDown: true });

@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
+import { grow } from '../../testkit/admin/create-partitions.ts';
+import { assigned, aTopic, createResults } from '../../testkit/admin/topics.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { expectNoEffect, firstErrorIn, type Refusal } from '../../testkit/cluster/no-effect.ts';
+import { partitionState } from '../../testkit/cluster/replicas.ts';
 import { decodeResponse } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { expectNoEffect, firstErrorIn, type Refusal } from '../support/no-effect.ts';
-import { partitionState } from '../support/replicas.ts';
-import { grow } from './growing.ts';
-import { assigned, aTopic, createResults } from './topics.ts';
 
 const mostRecords = 10_000;
 

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { aTopic, create } from './topics.ts';
+import { aTopic, create } from '../../testkit/admin/topics.ts';
 
 export default defineCase({
   id: 'controller/colliding-names',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { aTopic, createResults } from '../../testkit/admin/topics.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { aTopic, createResults } from './topics.ts';
 
 const configs = [
   { name: 'cleanup.policy', value: 'compact, delete' },

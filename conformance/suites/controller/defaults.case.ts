@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
+import { aTopic, create } from '../../testkit/admin/topics.ts';
+import { metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { brokerSetting } from '../support/broker-settings.ts';
-import { metadataUntil, topicNamed } from '../support/metadata.ts';
-import { aTopic, create } from './topics.ts';
 
 export default defineCase({
   id: 'controller/defaults',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { deleteByName, existing } from '../../testkit/admin/topics.ts';
+import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { aBatch } from '../purgatory/parked.ts';
-import { deleteByName, existing } from './topics.ts';
 
 const unusedTopicId = 'AAAAAAAAAAAAAAAAAAAnEA';
 

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { deleteByName, existing } from './topics.ts';
+import { deleteByName, existing } from '../../testkit/admin/topics.ts';
 
 export default defineCase({
   id: 'controller/deletion-disabled',

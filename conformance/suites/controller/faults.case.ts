@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { aTopic, create, existing } from '../../testkit/admin/topics.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { aTopic, create, existing } from './topics.ts';
 
 interface Fault {
   readonly fields: Tree;

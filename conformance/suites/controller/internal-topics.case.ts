@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { BROKER, described, TOPIC } from '../../testkit/admin/configs.ts';
+import { metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { BROKER, described, TOPIC } from '../config/configs.ts';
-import { metadataUntil, topicNamed } from '../support/metadata.ts';
 
 const partitionSettings: Readonly<Record<string, string>> = {
   __consumer_offsets: 'offsets.topic.num.partitions',

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { aTopic, create } from '../../testkit/admin/topics.ts';
+import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { byName, topicNamed } from '../support/metadata.ts';
-import { eventually } from '../support/replicas.ts';
-import { aTopic, create } from './topics.ts';
 
 /** That all begin at one of three brokers by chance happens once in a billion runs. */
 const topics = 20;

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { aBatch } from '../purgatory/parked.ts';
-import { topicsOf } from '../support/metadata.ts';
-import { existing } from './topics.ts';
+import { existing } from '../../testkit/admin/topics.ts';
+import { topicsOf } from '../../testkit/cluster/metadata.ts';
+import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'controller/made-again',

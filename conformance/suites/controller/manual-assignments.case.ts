@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { assigned, createResults } from '../../testkit/admin/topics.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { assigned, createResults } from './topics.ts';
 
 type Plan = readonly (readonly [number, readonly number[]])[];
 

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { metadataTopic } from '../support/controllers.ts';
-import { aTopic, create, needsKRaft } from './topics.ts';
+import { aTopic, create, needsKRaft } from '../../testkit/admin/topics.ts';
+import { metadataTopic } from '../../testkit/cluster/controllers.ts';
 
 export default defineCase({
   id: 'controller/metadata-topic',

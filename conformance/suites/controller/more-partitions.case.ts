@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { grow, grown } from '../../testkit/admin/create-partitions.ts';
+import { fill } from '../../testkit/records/fetches.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { fill } from '../support/logs.ts';
-import { grow, grown } from './growing.ts';
 
 export default defineCase({
   id: 'controller/more-partitions',

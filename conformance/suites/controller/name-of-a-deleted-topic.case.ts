@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../support/replicas.ts';
-import { aTopic, create, existing } from './topics.ts';
+import { aTopic, create, existing } from '../../testkit/admin/topics.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'controller/name-of-a-deleted-topic',

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { aTopic, createResults, existing } from './topics.ts';
+import { aTopic, createResults, existing } from '../../testkit/admin/topics.ts';
 
 export default defineCase({
   id: 'controller/name-twice',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { existing } from '../../testkit/admin/topics.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { existing } from './topics.ts';
 
 const ways = ['name and id', 'neither', 'a name twice', 'an id twice', 'an id and its name'];
 

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { unusualFile } from '../config/configs.ts';
-import { aTopic, createResults } from './topics.ts';
+import { unusualFile } from '../../testkit/admin/configs.ts';
+import { aTopic, createResults } from '../../testkit/admin/topics.ts';
 
 export default defineCase({
   id: 'controller/no-default-replicas',

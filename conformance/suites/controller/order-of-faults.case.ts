@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { assigned, aTopic, createResults } from '../../testkit/admin/topics.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { assigned, aTopic, createResults } from './topics.ts';
 
 const bad = { configs: [{ name: 'no.such.config', value: '1' }] };
 const holed = [[1, [1]]] as const;

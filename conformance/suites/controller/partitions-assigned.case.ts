@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { type Growth, grow, grown, partitionsOf } from '../../testkit/admin/create-partitions.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { type Growth, grow, grown, partitionsOf } from './growing.ts';
 
 export default defineCase({
   id: 'controller/partitions-assigned',

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { grow, grown, growResults, partitionsOf } from './growing.ts';
+import { grow, grown, growResults, partitionsOf } from '../../testkit/admin/create-partitions.ts';
 
 export default defineCase({
   id: 'controller/partitions-refused',

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { aTopic, create } from '../../testkit/admin/topics.ts';
+import { brokersOf, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { brokersOf, topicNamed } from '../support/metadata.ts';
-import { eventually } from '../support/replicas.ts';
-import { aTopic, create } from './topics.ts';
 
 const racks = ['a', 'a', 'b'];
 const partitions = 6;

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { grow, grown } from '../../testkit/admin/create-partitions.ts';
+import { assigned, create } from '../../testkit/admin/topics.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { grow, grown } from './growing.ts';
-import { assigned, create } from './topics.ts';
 
 export default defineCase({
   id: 'controller/replicas-of-new-partitions',

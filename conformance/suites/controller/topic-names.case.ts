@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { aTopic, create, deleteByName } from './topics.ts';
+import { aTopic, create, deleteByName } from '../../testkit/admin/topics.ts';
 
 const refused = ['', '.', '..', 'a b', 'a/b', 'a\\b', 'a:b', 'a\u0000b', 'ü', 'x'.repeat(250)];
 

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { assigned, createResults, needsKRaft } from './topics.ts';
+import { assigned, createResults, needsKRaft } from '../../testkit/admin/topics.ts';
 
 type Plan = readonly (readonly [partition: number, brokers: readonly number[]])[];
 

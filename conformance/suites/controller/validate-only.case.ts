@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { aTopic, create, existing } from './topics.ts';
+import { aTopic, create, existing } from '../../testkit/admin/topics.ts';
 
 export default defineCase({
   id: 'controller/validate-only',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { aTopic, create } from '../../testkit/admin/topics.ts';
+import { metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { metadataUntil, topicNamed } from '../support/metadata.ts';
-import { aTopic, create } from './topics.ts';
 
 export default defineCase({
   id: 'controller/what-was-created',

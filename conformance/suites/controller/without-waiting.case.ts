@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
+import { aTopic } from '../../testkit/admin/topics.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { byName, topicNamed } from '../support/metadata.ts';
-import { firstErrorIn } from '../support/no-effect.ts';
-import { eventually } from '../support/replicas.ts';
-import { aTopic } from './topics.ts';
 
 export default defineCase({
   id: 'controller/without-waiting',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { served, writtenTopic } from '../support/log-contents.ts';
-import { atLeaderOf, describe, move, threeDirectories } from './directories.ts';
+import { atLeaderOf, describe, move, threeDirectories } from '../../testkit/admin/log-dirs.ts';
+import { served, writtenTopic } from '../../testkit/records/log-contents.ts';
 
 export default defineCase({
   id: 'directories/cannot-move',

@@ -1,13 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { BROKER, DELETE, errorsOf, SET, untilValue } from '../config/configs.ts';
-import { markersApi, verificationOff } from '../markers/transactions.ts';
-import { deleteRecords } from '../retention/deleting.ts';
-import { expectLeader } from '../support/derived-state.ts';
-import { expectInspected, inspected } from '../support/inspected.ts';
-import { type Log, markerBytes, writeScript } from '../support/log-scripts.ts';
-import { untilServed } from '../support/offsets.ts';
-import { createInSmallSegments } from '../support/partition-directory.ts';
-import { eventually } from '../support/replicas.ts';
+import { BROKER, DELETE, errorsOf, SET, untilValue } from '../../testkit/admin/configs.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import {
   anotherThan,
   directoryNumber,
@@ -16,7 +9,14 @@ import {
   placeOf,
   placesOf,
   threeDirectories,
-} from './directories.ts';
+} from '../../testkit/admin/log-dirs.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { expectInspected, inspected } from '../../testkit/files/inspected.ts';
+import { createInSmallSegments } from '../../testkit/files/partition-directory.ts';
+import { markersApi, verificationOff } from '../../testkit/producers/markers.ts';
+import { expectLeader } from '../../testkit/records/derived-state.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { type Log, markerBytes, writeScript } from '../../testkit/records/log-scripts.ts';
 
 const rate = 'replica.alter.log.dirs.io.max.bytes.per.second';
 const transactions = 'a2 i2 b1 b- i3 a1 c1 b2 a- p1 c+ a1 d! b- i1 c2 p3 p1 p2 p1';

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { fill } from '../support/logs.ts';
-import { atLeaderOf, describe, threeDirectories } from './directories.ts';
+import { atLeaderOf, describe, threeDirectories } from '../../testkit/admin/log-dirs.ts';
+import { fill } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'directories/describe',

@@ -1,9 +1,9 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { served } from '../support/log-contents.ts';
-import { untilServed } from '../support/offsets.ts';
-import { wallClock } from '../support/refusal.ts';
-import { describe, directoryNumber, move, threeDirectories } from './directories.ts';
+import { describe, directoryNumber, move, threeDirectories } from '../../testkit/admin/log-dirs.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { served } from '../../testkit/records/log-contents.ts';
 
 const [lost, lastPartition] = [1, 5];
 

@@ -1,10 +1,17 @@
 import { defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
-import { expectUnchanged, served, servedDuringMove } from '../support/log-contents.ts';
-import { fill } from '../support/logs.ts';
-import { untilServed } from '../support/offsets.ts';
-import { createInSmallSegments, namesIn } from '../support/partition-directory.ts';
-import { anotherThan, directoryNumber, expectMoved, move, placeOf, threeDirectories } from './directories.ts';
+import {
+  anotherThan,
+  directoryNumber,
+  expectMoved,
+  move,
+  placeOf,
+  threeDirectories,
+} from '../../testkit/admin/log-dirs.ts';
+import { createInSmallSegments, namesIn } from '../../testkit/files/partition-directory.ts';
+import { fill } from '../../testkit/records/fetches.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { expectUnchanged, served, servedDuringMove } from '../../testkit/records/log-contents.ts';
 
 /** The name of a copy that the node began before a restart. */
 const copyName = (topic: string): string => `${topic}-0.${'0123456789abcdef'.repeat(2)}-future`;

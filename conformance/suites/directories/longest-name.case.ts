@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { anotherThan, expectMoved, move, placeOf, threeDirectories } from './directories.ts';
+import { anotherThan, expectMoved, move, placeOf, threeDirectories } from '../../testkit/admin/log-dirs.ts';
 
 /** The copy of partition 0 has 42 characters more, and a file name at most 255. */
 const longest = 213;

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { expectUnchanged, writtenTopic } from '../support/log-contents.ts';
-import { namesIn } from '../support/partition-directory.ts';
-import { threeDirectories } from './directories.ts';
+import { threeDirectories } from '../../testkit/admin/log-dirs.ts';
+import { namesIn } from '../../testkit/files/partition-directory.ts';
+import { expectUnchanged, writtenTopic } from '../../testkit/records/log-contents.ts';
 
 export default defineCase({
   id: 'directories/metadata-apart',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { expectUnchanged, writtenTopic } from '../support/log-contents.ts';
-import { describe, directoryNumber, threeDirectories } from './directories.ts';
+import { describe, directoryNumber, threeDirectories } from '../../testkit/admin/log-dirs.ts';
+import { expectUnchanged, writtenTopic } from '../../testkit/records/log-contents.ts';
 
 export default defineCase({
   id: 'directories/metadata-disk-lost',

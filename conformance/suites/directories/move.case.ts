@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
-import { Producer } from '../idempotence/producer.ts';
-import { served } from '../support/log-contents.ts';
-import { endOfEpoch } from '../support/offsets.ts';
-import { createInSmallSegments } from '../support/partition-directory.ts';
-import { endOffset, expectAppended } from '../support/refusal.ts';
-import { anotherThan, expectMoved, move, placeOf, threeDirectories } from './directories.ts';
+import { anotherThan, expectMoved, move, placeOf, threeDirectories } from '../../testkit/admin/log-dirs.ts';
+import { createInSmallSegments } from '../../testkit/files/partition-directory.ts';
+import { Producer } from '../../testkit/producers/idempotent-producer.ts';
+import { endOffset, expectAppended } from '../../testkit/records/appends.ts';
+import { endOfEpoch } from '../../testkit/records/list-offsets.ts';
+import { served } from '../../testkit/records/log-contents.ts';
 
 export default defineCase({
   id: 'directories/move',

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { expectUnchanged, served } from '../support/log-contents.ts';
-import { expectAppended, wallClock } from '../support/refusal.ts';
-import { describe, spreadTopic, threeDirectories } from './directories.ts';
+import { describe, spreadTopic, threeDirectories } from '../../testkit/admin/log-dirs.ts';
+import { expectAppended, wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
+import { expectUnchanged, served } from '../../testkit/records/log-contents.ts';
 
 const lost = 2;
 

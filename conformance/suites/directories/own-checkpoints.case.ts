@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { expectUnchanged, served } from '../support/log-contents.ts';
+import { threeDirectories } from '../../testkit/admin/log-dirs.ts';
 import {
   checkpointRows,
   cleanShutdown,
@@ -8,9 +7,10 @@ import {
   namesIn,
   recoveryPoints,
   textOf,
-} from '../support/partition-directory.ts';
-import { wallClock } from '../support/refusal.ts';
-import { threeDirectories } from './directories.ts';
+} from '../../testkit/files/partition-directory.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
+import { expectUnchanged, served } from '../../testkit/records/log-contents.ts';
 
 export default defineCase({
   id: 'directories/own-checkpoints',

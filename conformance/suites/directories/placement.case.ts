@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { namesIn, textOf } from '../support/partition-directory.ts';
-import { describe, placesOf, threeDirectories } from './directories.ts';
+import { describe, placesOf, threeDirectories } from '../../testkit/admin/log-dirs.ts';
+import { namesIn, textOf } from '../../testkit/files/partition-directory.ts';
 
 const fieldOf = (text: string | undefined, key: RegExp): string | undefined => key.exec(text ?? '')?.[1];
 

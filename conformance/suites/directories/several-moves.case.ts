@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { anotherThan, describe, hasMoved, placeOf, threeDirectories } from '../../testkit/admin/log-dirs.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, type Content, contents, records } from '../../testkit/records/batches.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { batch, type Content, contents, records } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
-import { anotherThan, describe, hasMoved, placeOf, threeDirectories } from './directories.ts';
 
 interface Planned {
   readonly topic: string;

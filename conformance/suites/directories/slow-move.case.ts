@@ -1,8 +1,15 @@
 import { defineCase } from '../../case.ts';
-import { BROKER, DELETE, errorsOf, SET, untilValue } from '../config/configs.ts';
-import { fill } from '../support/logs.ts';
-import { eventually, readUpTo, untilInSync, valuesOf } from '../support/replicas.ts';
-import { anotherThan, describe, hasMoved, move, placeOf, threeDirectories } from './directories.ts';
+import { BROKER, DELETE, errorsOf, SET, untilValue } from '../../testkit/admin/configs.ts';
+import {
+  anotherThan,
+  describe,
+  hasMoved,
+  move,
+  placeOf,
+  threeDirectories,
+} from '../../testkit/admin/log-dirs.ts';
+import { eventually, readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { fill } from '../../testkit/records/fetches.ts';
 
 const rate = 'replica.alter.log.dirs.io.max.bytes.per.second';
 const batches = 15;

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { BROKER, errorsOf, SET, untilValue } from '../config/configs.ts';
-import { fill } from '../support/logs.ts';
-import { anotherThan, hasMoved, move, placeOf, threeDirectories } from './directories.ts';
+import { BROKER, errorsOf, SET, untilValue } from '../../testkit/admin/configs.ts';
+import { anotherThan, hasMoved, move, placeOf, threeDirectories } from '../../testkit/admin/log-dirs.ts';
+import { fill } from '../../testkit/records/fetches.ts';
 
 const bytesPerSecond = 10_000;
 const batches = 15;

@@ -1,8 +1,6 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
-import { expectUnchanged, writtenTopic } from '../support/log-contents.ts';
-import { namesIn, textOf } from '../support/partition-directory.ts';
 import {
   directoryNumber,
   placeOf,
@@ -10,7 +8,9 @@ import {
   rewriteIdentity,
   threeDirectories,
   type Undo,
-} from './directories.ts';
+} from '../../testkit/admin/log-dirs.ts';
+import { namesIn, textOf } from '../../testkit/files/partition-directory.ts';
+import { expectUnchanged, writtenTopic } from '../../testkit/records/log-contents.ts';
 
 /** Removes meta.properties from a directory with logs. */
 async function unname(disk: NodeDisk): Promise<Undo> {

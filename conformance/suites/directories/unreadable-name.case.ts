@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { expectUnchanged, served } from '../support/log-contents.ts';
-import { untilServed } from '../support/offsets.ts';
-import { expectAppended, wallClock } from '../support/refusal.ts';
-import { rewriteIdentity, spreadTopic, threeDirectories } from './directories.ts';
+import { rewriteIdentity, spreadTopic, threeDirectories } from '../../testkit/admin/log-dirs.ts';
+import { expectAppended, wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { expectUnchanged, served } from '../../testkit/records/log-contents.ts';
 
 const unreadable = 2;
 

@@ -1,6 +1,13 @@
 import { defineCase } from '../../case.ts';
-import { writtenTopic } from '../support/log-contents.ts';
-import { anotherThan, directoryNumber, move, placeOf, placesOf, threeDirectories } from './directories.ts';
+import {
+  anotherThan,
+  directoryNumber,
+  move,
+  placeOf,
+  placesOf,
+  threeDirectories,
+} from '../../testkit/admin/log-dirs.ts';
+import { writtenTopic } from '../../testkit/records/log-contents.ts';
 
 export default defineCase({
   id: 'directories/wished-directory',

@@ -1,23 +1,23 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
+import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { partitionState, untilInSync } from '../support/replicas.ts';
 
 export default defineCase({
   id: 'election/alter-partition',
   why: 'A leader that was replaced, or a replica that lost its records, must not get into the ISR by an old request.',
   checks: ['ELE-010', 'FEN-002', 'FEN-003', 'FEN-004'],
   controllers: 1,
-  config: puppetConfig,
+  config: fakeBrokerConfig,
   minEvidence: { refused: 7, accepted: 1 },
 
   async run(context) {
     const { client, cluster, expect, evidence, topicName } = context;
     const [follower] = cluster.nodes as [number];
     const [leader, fenced] = [unusedId(context), unusedId(context)];
-    const broker = await PuppetBroker.join(context, leader);
-    const absent = await PuppetBroker.open(context, fenced);
+    const broker = await FakeBroker.join(context, leader);
+    const absent = await FakeBroker.open(context, fenced);
     await absent.register('first');
     const topic = topicName();
     const before = await createOn(context, topic, [leader, follower, fenced], [leader, follower]);

@@ -1,21 +1,21 @@
 import { defineCase } from '../../case.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId, uuidOf } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId, uuidOf } from '../support/puppet-broker.ts';
-import { sorted, untilInSync } from '../support/replicas.ts';
 
 export default defineCase({
   id: 'election/altered-partitions',
   why: 'A leader takes the response for the state of its partition, and makes its next proposal with it.',
   checks: ['ELE-025', 'ELE-006'],
   controllers: 1,
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const { client, expect, topicName } = context;
     const [leader, follower] = [
-      await PuppetBroker.join(context, unusedId(context)),
-      await PuppetBroker.join(context, unusedId(context)),
+      await FakeBroker.join(context, unusedId(context)),
+      await FakeBroker.join(context, unusedId(context)),
     ];
     const [topic, other] = [topicName('a'), topicName('b')];
     const both = [leader.id, follower.id];

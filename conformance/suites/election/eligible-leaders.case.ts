@@ -1,6 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { createOn, PuppetBroker, unusedId } from '../support/puppet-broker.ts';
-import { eventually, type PartitionState, partitionState } from '../support/replicas.ts';
+import { eventually, type PartitionState, partitionState } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, unusedId } from '../../testkit/peers/fake-broker.ts';
 
 /** Enough for a controller to elect the wrong replica. */
 const looks = 10;
@@ -45,25 +45,25 @@ export default defineCase({
 });
 
 interface Leaderless {
-  readonly leader: PuppetBroker;
-  readonly follower: PuppetBroker;
+  readonly leader: FakeBroker;
+  readonly follower: FakeBroker;
   state(): Promise<PartitionState>;
   /** Waits for a leader. The session of this broker goes on meanwhile. */
-  untilLed(alive: PuppetBroker): Promise<PartitionState>;
+  untilLed(alive: FakeBroker): Promise<PartitionState>;
 }
 
 /** A partition of two brokers whose sessions have ended, first that of the follower. */
 async function withoutLeader(context: CaseContext): Promise<Leaderless> {
   const { client, topicName } = context;
   const [leader, follower] = [
-    await PuppetBroker.join(context, unusedId(context)),
-    await PuppetBroker.join(context, unusedId(context)),
+    await FakeBroker.join(context, unusedId(context)),
+    await FakeBroker.join(context, unusedId(context)),
   ];
   const topic = topicName(`of-${leader.id}`);
   await leader.heartbeat();
   await createOn(context, topic, [leader.id, follower.id], undefined, { 'min.insync.replicas': '2' });
   const state = async () => await partitionState(client, topic);
-  const stateBesides = async (alive: PuppetBroker) => {
+  const stateBesides = async (alive: FakeBroker) => {
     await alive.heartbeat();
     return await state();
   };
@@ -73,7 +73,7 @@ async function withoutLeader(context: CaseContext): Promise<Leaderless> {
     ({ isr }) => !isr.includes(follower.id),
   );
   await eventually(client, state, (one) => one.leader === -1);
-  const untilLed = async (alive: PuppetBroker) =>
+  const untilLed = async (alive: FakeBroker) =>
     await eventually(
       client,
       async () => await stateBesides(alive),
@@ -95,7 +95,7 @@ async function nextState({ client }: CaseContext, { follower, state }: Leaderles
 }
 
 /** Another process of the broker; `previousBrokerEpoch` says with which epoch the one before has stopped cleanly. */
-async function registered({ client }: CaseContext, broker: PuppetBroker, previousBrokerEpoch: bigint) {
+async function registered({ client }: CaseContext, broker: FakeBroker, previousBrokerEpoch: bigint) {
   await eventually(
     client,
     async () => await broker.register('second', { previousBrokerEpoch }),
@@ -103,7 +103,7 @@ async function registered({ client }: CaseContext, broker: PuppetBroker, previou
   );
 }
 
-async function unfenced({ client }: CaseContext, broker: PuppetBroker): Promise<void> {
+async function unfenced({ client }: CaseContext, broker: FakeBroker): Promise<void> {
   await eventually(
     client,
     async () => await broker.heartbeat(),
@@ -111,11 +111,7 @@ async function unfenced({ client }: CaseContext, broker: PuppetBroker): Promise<
   );
 }
 
-async function returns(
-  context: CaseContext,
-  broker: PuppetBroker,
-  previousBrokerEpoch: bigint,
-): Promise<void> {
+async function returns(context: CaseContext, broker: FakeBroker, previousBrokerEpoch: bigint): Promise<void> {
   await registered(context, broker, previousBrokerEpoch);
   await unfenced(context, broker);
 }

@@ -1,11 +1,11 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { BROKER, DELETE, described, errorsOf, SET, TOPIC } from '../config/configs.ts';
-import { onlyRow } from '../guarantees/brokers.ts';
-import { firstErrorIn } from '../support/no-effect.ts';
-import { createOn, PuppetBroker, puppetConfig } from '../support/puppet-broker.ts';
-import { eventually, sorted } from '../support/replicas.ts';
-import { errorOfElection } from './electing.ts';
+import { BROKER, DELETE, described, errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { errorOfElection } from '../../testkit/admin/elections.ts';
+import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
+import { eventually, sorted } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 
 /** The played brokers. 0 is an id like any other. */
 const [a, b, c] = [0, 71, 72];
@@ -22,29 +22,29 @@ export default defineCase({
   since: '4.1',
   apis: { DescribeTopicPartitions: 0, UpdateFeatures: 2 },
   controllers: 1,
-  config: puppetConfig,
+  config: fakeBrokerConfig,
   destructive: true,
 
   async run(context) {
-    const brokers = new Map<number, PuppetBroker>();
-    for (const id of [a, b, c]) brokers.set(id, await PuppetBroker.join(context, id));
-    const cluster = new PlayedBrokers(context, brokers);
+    const brokers = new Map<number, FakeBroker>();
+    for (const id of [a, b, c]) brokers.set(id, await FakeBroker.join(context, id));
+    const cluster = new FakeBrokers(context, brokers);
     await loseReplicas(context, cluster);
     await changeMinimum(context, cluster);
     await switchFeature(context, cluster);
   },
 });
 
-class PlayedBrokers {
+class FakeBrokers {
   readonly #context: CaseContext;
-  readonly #brokers: ReadonlyMap<number, PuppetBroker>;
+  readonly #brokers: ReadonlyMap<number, FakeBroker>;
 
-  constructor(context: CaseContext, brokers: ReadonlyMap<number, PuppetBroker>) {
+  constructor(context: CaseContext, brokers: ReadonlyMap<number, FakeBroker>) {
     this.#context = context;
     this.#brokers = brokers;
   }
 
-  broker(id: number): PuppetBroker {
+  broker(id: number): FakeBroker {
     return this.#brokers.get(id)!;
   }
 
@@ -82,7 +82,7 @@ class PlayedBrokers {
   }
 }
 
-async function loseReplicas({ client, expect }: CaseContext, cluster: PlayedBrokers): Promise<void> {
+async function loseReplicas({ client, expect }: CaseContext, cluster: FakeBrokers): Promise<void> {
   const topic = await cluster.create('three', [a, b, c]);
   const single = await cluster.create('single', [c], { [minimum]: '3' });
   const topicId = await client.topicId(topic);
@@ -124,7 +124,7 @@ async function loseReplicas({ client, expect }: CaseContext, cluster: PlayedBrok
   await cluster.unfence(b);
 }
 
-async function changeMinimum({ client, expect }: CaseContext, cluster: PlayedBrokers): Promise<void> {
+async function changeMinimum({ client, expect }: CaseContext, cluster: FakeBrokers): Promise<void> {
   const setMinimum = async (type: number, name: string, value: string): Promise<void> => {
     const codes = await errorsOf(client, [[type, name, [[minimum, SET, value]]]]);
     expect('ELE-030', codes, `error code of the minimum ${value} for ${name || 'all brokers'}`)
@@ -144,7 +144,7 @@ async function changeMinimum({ client, expect }: CaseContext, cluster: PlayedBro
   await cluster.unfence(b);
 }
 
-async function switchFeature(context: CaseContext, cluster: PlayedBrokers): Promise<void> {
+async function switchFeature(context: CaseContext, cluster: FakeBrokers): Promise<void> {
   const { client, expect } = context;
   const node = String(context.cluster.nodes[0]);
   const update = async (maxVersionLevel: number, upgradeType: number): Promise<number> => {
@@ -178,7 +178,7 @@ async function switchFeature(context: CaseContext, cluster: PlayedBrokers): Prom
   await cluster.fence(a);
   await cluster.expect('ELE-004', 'when the last replica is fenced', topic, [-1, [a], [], []]);
 
-  const old = await PuppetBroker.open(context, 73);
+  const old = await FakeBroker.open(context, 73);
   await old.register('first', { features: old.features.filter(({ name }) => name !== feature) });
   expect('FEA-001', await update(1, upgrade), 'error code while a broker lacks the feature').isError(
     'INVALID_UPDATE_VERSION',

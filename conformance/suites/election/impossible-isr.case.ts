@@ -1,16 +1,16 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
+import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
+import { partitionState, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { absentBroker } from '../support/leader-epochs.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { partitionState, sorted, untilInSync } from '../support/replicas.ts';
 
 export default defineCase({
   id: 'election/impossible-isr',
   why: 'The controller must not rely on brokers: any member of the ISR can be elected.',
   checks: ['ELE-012', 'ELE-013', 'ELE-014'],
   controllers: 1,
-  config: puppetConfig,
+  config: fakeBrokerConfig,
   minEvidence: { refused: 7, accepted: 1 },
 
   async run(context) {
@@ -18,15 +18,15 @@ export default defineCase({
     const [follower] = cluster.nodes as [number];
     const unassigned = await absentBroker(context);
     const [leader, other] = [unusedId(context), unusedId(context)].sort((a, b) => a - b) as [number, number];
-    const broker = await PuppetBroker.join(context, leader);
-    const notLeader = await PuppetBroker.join(context, other);
+    const broker = await FakeBroker.join(context, leader);
+    const notLeader = await FakeBroker.join(context, other);
     const topic = topicName();
     const before = await createOn(context, topic, [leader, other, follower]);
     const topicId = await client.topicId(topic);
     const isr = (...brokerIds: readonly number[]): Tree => ({
       newIsrWithEpochs: brokerIds.map((brokerId) => ({ brokerId, brokerEpoch: -1n })),
     });
-    const refusals: readonly [RequirementId, string, PuppetBroker, Tree][] = [
+    const refusals: readonly [RequirementId, string, FakeBroker, Tree][] = [
       ['ELE-012', 'a request of a follower', notLeader, isr(leader, other)],
       ['ELE-013', 'an empty ISR', broker, isr()],
       ['ELE-013', 'an ISR without the leader', broker, isr(other, follower)],

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { untilPartition } from '../support/replicas.ts';
+import { untilPartition } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'election/last-in-sync-replica',
@@ -8,7 +8,7 @@ export default defineCase({
   checks: ['ELE-004'],
   controllers: 1,
   apis: { UpdateFeatures: 1 },
-  config: puppetConfig,
+  config: fakeBrokerConfig,
   // The feature stays switched off.
   destructive: true,
 
@@ -23,8 +23,8 @@ export default defineCase({
       featureUpdates,
     });
     const [last, other] = [
-      await PuppetBroker.join(context, unusedId(context)),
-      await PuppetBroker.join(context, unusedId(context)),
+      await FakeBroker.join(context, unusedId(context)),
+      await FakeBroker.join(context, unusedId(context)),
     ];
     const topic = topicName();
     await createOn(context, topic, [other.id, last.id]);

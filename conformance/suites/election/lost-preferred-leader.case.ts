@@ -1,9 +1,9 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
-import { Brokers } from '../guarantees/brokers.ts';
-import { createDurableTopic, type PartitionView, topicApis } from '../guarantees/durable-topics.ts';
-import { Partition } from '../guarantees/partition-requests.ts';
-import { errorOfElection } from './electing.ts';
+import { errorOfElection } from '../../testkit/admin/elections.ts';
+import { Brokers } from '../../testkit/cluster/brokers.ts';
+import { createDurableTopic, type PartitionView, topicApis } from '../../testkit/cluster/durable-topics.ts';
+import { Partition } from '../../testkit/cluster/partition-requests.ts';
 
 export default defineCase({
   id: 'election/lost-preferred-leader',

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { errorsOf, SET, TOPIC } from '../config/configs.ts';
+import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import {
   eventually,
   listedBrokers,
@@ -8,7 +8,7 @@ import {
   untilInSync,
   untilPartition,
   valuesOf,
-} from '../support/replicas.ts';
+} from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'election/lower-minimum',

@@ -7,7 +7,7 @@ import {
   untilInSync,
   untilPartition,
   valuesOf,
-} from '../support/replicas.ts';
+} from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'election/no-replica-left',

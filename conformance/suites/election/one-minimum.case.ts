@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { BROKER, DELETE, errorsOf, SET } from '../config/configs.ts';
+import { BROKER, DELETE, errorsOf, SET } from '../../testkit/admin/configs.ts';
 
 const name = 'min.insync.replicas';
 

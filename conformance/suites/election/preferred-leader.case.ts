@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { eventually, SteadyProducer, untilInSync, untilPartition } from '../support/replicas.ts';
-import { errorOfElection, reorder } from './electing.ts';
+import { errorOfElection, reorder } from '../../testkit/admin/elections.ts';
+import { eventually, SteadyProducer, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'election/preferred-leader',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { untilInSync, untilPartition } from '../support/replicas.ts';
-import { reorder } from './electing.ts';
+import { reorder } from '../../testkit/admin/elections.ts';
+import { untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'election/regular-preferred',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { errorOfReassignment } from '../reassignment/reassigning.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { untilPartition } from '../support/replicas.ts';
+import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
+import { untilPartition } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'election/replaced-leader',
@@ -9,15 +9,15 @@ export default defineCase({
   checks: ['ELE-011'],
   controllers: 1,
   apis: { AlterPartitionReassignments: 0 },
-  config: puppetConfig,
+  config: fakeBrokerConfig,
   minEvidence: { replaced: 1 },
 
   async run(context) {
     const { client, cluster, expect, evidence, topicName } = context;
     const [follower] = cluster.nodes as [number];
-    const broker = await PuppetBroker.join(context, unusedId(context));
+    const broker = await FakeBroker.join(context, unusedId(context));
     const { id: leader } = broker;
-    const { id: added } = await PuppetBroker.join(context, unusedId(context));
+    const { id: added } = await FakeBroker.join(context, unusedId(context));
     const topic = topicName();
     const before = await createOn(context, topic, [leader, follower]);
     await errorOfReassignment(client, topic, [follower, added]);

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { reorder } from '../../testkit/admin/elections.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { partitionState, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { partitionState, untilInSync, untilPartition } from '../support/replicas.ts';
-import { reorder } from './electing.ts';
 
 export default defineCase({
   id: 'election/several-partitions',

@@ -1,18 +1,18 @@
 import { defineCase } from '../../case.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { partitionState, untilInSync } from '../support/replicas.ts';
+import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'election/stopping-replica',
   why: 'A broker that stops still fetches. Back in the ISR it could be elected just before it ends.',
   checks: ['ELE-010'],
   controllers: 1,
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const { client, expect, topicName, untestable } = context;
-    const leader = await PuppetBroker.join(context, unusedId(context));
-    const stopping = await PuppetBroker.join(context, unusedId(context));
+    const leader = await FakeBroker.join(context, unusedId(context));
+    const stopping = await FakeBroker.join(context, unusedId(context));
     const topic = topicName();
     const { leaderEpoch } = await createOn(context, topic, [leader.id, stopping.id]);
     // It leads another partition, and so may not end before all brokers know the next leader.

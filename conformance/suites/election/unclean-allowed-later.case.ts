@@ -1,12 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { errorsOf, SET, TOPIC } from '../config/configs.ts';
+import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import {
   eventually,
   listedBrokers,
   SteadyProducer,
   untilInSync,
   untilPartition,
-} from '../support/replicas.ts';
+} from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'election/unclean-allowed-later',

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { errorOfElection } from '../../testkit/admin/elections.ts';
+import { eventually, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { eventually, untilPartition } from '../support/replicas.ts';
-import { errorOfElection } from './electing.ts';
 
 export default defineCase({
   id: 'election/unclean-by-request',
@@ -10,20 +10,20 @@ export default defineCase({
   checks: ['ELE-026', 'ELE-014'],
   controllers: 1,
   apis: { ElectLeaders: 1 },
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const { client, expect, topicName } = context;
     const [leader, behind] = [
-      await PuppetBroker.join(context, unusedId(context)),
-      await PuppetBroker.join(context, unusedId(context)),
+      await FakeBroker.join(context, unusedId(context)),
+      await FakeBroker.join(context, unusedId(context)),
     ];
     const topic = topicName();
     await createOn(context, topic, [leader.id, behind.id], undefined, { 'min.insync.replicas': '1' });
     const topicId = await client.topicId(topic);
     for (const broker of [behind, leader]) await broker.heartbeat({ wantFence: true });
     const { leaderEpoch } = await untilPartition(client, topic, (state) => state.leader === -1);
-    const unfence = async (broker: PuppetBroker): Promise<unknown> =>
+    const unfence = async (broker: FakeBroker): Promise<unknown> =>
       await eventually(
         client,
         async () => await broker.heartbeat(),

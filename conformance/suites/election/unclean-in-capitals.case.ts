@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { untilInSync, untilPartition } from '../support/replicas.ts';
+import { untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'election/unclean-in-capitals',

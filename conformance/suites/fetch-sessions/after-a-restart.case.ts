@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { untilServed } from '../support/offsets.ts';
-import { type ClientSession, openSession } from './session.ts';
+import { type ClientSession, openSession } from '../../testkit/records/fetch-session.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'fetch-sessions/after-a-restart',

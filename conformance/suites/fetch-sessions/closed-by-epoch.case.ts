@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { fetchWith, openSession } from './session.ts';
+import { fetchWith, openSession } from '../../testkit/records/fetch-session.ts';
 
 export default defineCase({
   id: 'fetch-sessions/closed-by-epoch',

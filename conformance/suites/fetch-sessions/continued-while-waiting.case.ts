@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { longWaitMs, patienceMs } from '../purgatory/parked.ts';
-import { fill } from '../support/logs.ts';
-import { openSession, readResponse, sessionBody } from './session.ts';
+import { openSession, readResponse, sessionBody } from '../../testkit/records/fetch-session.ts';
+import { fill } from '../../testkit/records/fetches.ts';
+import { longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'fetch-sessions/continued-while-waiting',

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { openSession } from './session.ts';
+import { openSession } from '../../testkit/records/fetch-session.ts';
 
 export default defineCase({
   id: 'fetch-sessions/errors-repeat',

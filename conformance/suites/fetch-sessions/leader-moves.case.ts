@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { electingApis, moveLeader, steadyBrokers } from '../election/moving.ts';
-import { fill } from '../support/logs.ts';
-import { eventually, untilInSync } from '../support/replicas.ts';
-import { ClientSession, fetchWith, type ReadPartition } from './session.ts';
+import { electingApis, moveLeader, steadyBrokers } from '../../testkit/admin/move-leader.ts';
+import { eventually, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { ClientSession, fetchWith, type ReadPartition } from '../../testkit/records/fetch-session.ts';
+import { fill } from '../../testkit/records/fetches.ts';
 
 /** From version 11 on a follower serves consumers too. */
 const lastOnlyForLeaders = 10;

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { deleteRecords } from '../retention/deleting.ts';
-import { fill } from '../support/logs.ts';
-import { openSession } from './session.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { openSession } from '../../testkit/records/fetch-session.ts';
+import { fill } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch-sessions/offsets-move',

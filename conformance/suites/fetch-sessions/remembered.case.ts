@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { fill } from '../support/logs.ts';
-import { openSession } from './session.ts';
+import { openSession } from '../../testkit/records/fetch-session.ts';
+import { fill } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch-sessions/remembered',

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { fetchWith, openSession } from './session.ts';
+import { fetchWith, openSession } from '../../testkit/records/fetch-session.ts';
 
 /** Apache Kafka divides the slots over eight caches, so each of them has one. */
 const slots = 8;

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { fill } from '../support/logs.ts';
-import { fetchWith, openSession, type ReadPartition } from './session.ts';
+import { fetchWith, openSession, type ReadPartition } from '../../testkit/records/fetch-session.ts';
+import { fill } from '../../testkit/records/fetches.ts';
 
 const comparisons = 20;
 /** In the first steps a batch is written each time, later in about half of them. */

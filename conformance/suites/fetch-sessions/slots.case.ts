@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { ClientSession, fetchWith } from './session.ts';
+import { ClientSession, fetchWith } from '../../testkit/records/fetch-session.ts';
 
 const slots = 16;
 

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { fill } from '../support/logs.ts';
-import { eventually } from '../support/replicas.ts';
-import { openSession } from './session.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { openSession } from '../../testkit/records/fetch-session.ts';
+import { fill } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch-sessions/topic-deleted',

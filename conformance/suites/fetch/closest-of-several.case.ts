@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { fetchAsFollower } from '../support/follower-fetch.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually } from '../support/replicas.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 const rackId = 'far';
 
@@ -31,7 +31,7 @@ export default defineCase({
   controllers: 1,
   apis: { Fetch: 15 },
   config: {
-    ...puppetConfig,
+    ...fakeBrokerConfig,
     'replica.selector.class': 'org.apache.kafka.common.replica.RackAwareReplicaSelector',
   },
 
@@ -39,8 +39,8 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [node, topic] = [cluster.nodes[0]!, topicName()];
     const followers = [
-      await PuppetBroker.open(context, unusedId(context)),
-      await PuppetBroker.open(context, unusedId(context)),
+      await FakeBroker.open(context, unusedId(context)),
+      await FakeBroker.open(context, unusedId(context)),
     ];
     for (const follower of followers) {
       await follower.register('first', { rack: rackId });

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { brokersOf } from '../support/metadata.ts';
-import { eventually, SteadyProducer, untilInSync, untilPartition } from '../support/replicas.ts';
+import { brokersOf } from '../../testkit/cluster/metadata.ts';
+import { eventually, SteadyProducer, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 
 /** Two of the brokers are in the same rack. */
 const racks = ['a', 'b', 'a'];

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { nextOffset, offsetsOf } from '../support/logs.ts';
-import { wallClock } from '../support/refusal.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
+import { nextOffset, offsetsOf } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch/ends-agree',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { longWaitMs, patienceMs } from '../purgatory/parked.ts';
-import { fetchMany, fill, partitionsOf } from '../support/logs.ts';
-import { fewVersions, versionAt } from './versions.ts';
+import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
+import { fetchMany, fill, partitionsOf } from '../../testkit/records/fetches.ts';
+import { longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'fetch/error-is-immediate',

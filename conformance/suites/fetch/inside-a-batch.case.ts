@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
+import { fill } from '../../testkit/records/fetches.ts';
 import type { ParsedBatch } from '../../wire/parsed.ts';
-import { fill } from '../support/logs.ts';
-import { fewVersions, versionAt } from './versions.ts';
 
 /** The offset after the batch, or 0 without one. */
 const after = (batch: ParsedBatch | undefined): bigint =>

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { byName, metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { fill } from '../../testkit/records/fetches.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { fill } from '../support/logs.ts';
-import { byName, metadataUntil, topicNamed } from '../support/metadata.ts';
 
 export default defineCase({
   id: 'fetch/leader-epochs',

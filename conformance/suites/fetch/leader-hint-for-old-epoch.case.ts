@@ -1,8 +1,8 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
-import { errorOfReassignment } from '../reassignment/reassigning.ts';
-import { brokerThatKnows, expectLeaderHint } from '../support/leader-hints.ts';
-import { eventually, untilInSync, untilPartition } from '../support/replicas.ts';
+import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
+import { brokerThatKnows, expectLeaderHint } from '../../testkit/cluster/leader-hints.ts';
+import { eventually, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'fetch/leader-hint-for-old-epoch',

@@ -1,7 +1,7 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
-import { brokerThatKnows, expectLeaderHint } from '../support/leader-hints.ts';
-import { untilInSync } from '../support/replicas.ts';
+import { brokerThatKnows, expectLeaderHint } from '../../testkit/cluster/leader-hints.ts';
+import { untilInSync } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'fetch/leader-hint',

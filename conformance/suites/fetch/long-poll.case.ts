@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { readFetch } from '../../driver/data-requests.ts';
-import { aBatch, longWaitMs, patienceMs, sendFetch } from '../purgatory/parked.ts';
+import { aBatch, longWaitMs, patienceMs, sendFetch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'fetch/long-poll',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { fetchMany, fill, partitionsOf } from '../support/logs.ts';
-import { fewVersions, versionAt } from './versions.ts';
+import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
+import { fetchMany, fill, partitionsOf } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch/negative-limits',

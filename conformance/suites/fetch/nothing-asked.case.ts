@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody } from '../../driver/data-requests.ts';
-import { longWaitMs, patienceMs } from '../purgatory/parked.ts';
+import { longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'fetch/nothing-asked',

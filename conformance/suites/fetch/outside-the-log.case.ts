@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { fill } from '../support/logs.ts';
-import { fewVersions, versionAt } from './versions.ts';
+import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
+import { fill } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch/outside-the-log',

@@ -1,9 +1,15 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody } from '../../driver/data-requests.ts';
+import { eventually, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
+import {
+  entriesOf,
+  filledTopics,
+  hasRetriable,
+  type Layout,
+  resultsFor,
+} from '../../testkit/records/several-topics.ts';
 import { parseBatches } from '../../wire/batch.ts';
-import { entriesOf, filledTopics, hasRetriable, type Layout, resultsFor } from '../offsets/several-topics.ts';
-import { eventually, valuesOf } from '../support/replicas.ts';
-import { fewVersions, versionAt } from './versions.ts';
 
 export default defineCase({
   id: 'fetch/several-topics',

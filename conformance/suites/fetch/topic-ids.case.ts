@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
-import { fill } from '../support/logs.ts';
-import { byName, metadataUntil, topicNamed } from '../support/metadata.ts';
+import { byName, metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { fill } from '../../testkit/records/fetches.ts';
 
 export default defineCase({
   id: 'fetch/topic-ids',

@@ -1,19 +1,19 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { wallClock } from '../support/refusal.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'fetch/uncommitted-records',
   why: 'A new leader may know a lower high watermark than consumers have read up to. They must wait, and not begin anew.',
   checks: ['FET-001', 'FET-003', 'FET-036'],
   controllers: 1,
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;
     const topic = topicName();
-    const follower = await PuppetBroker.join(context, unusedId(context));
+    const follower = await FakeBroker.join(context, unusedId(context));
     // It never fetches, so that no record is committed.
     await createOn(context, topic, [cluster.nodes[0]!, follower.id]);
     await client.store(topic, 0, batch(records(3, await wallClock(client))), { acks: 1 });

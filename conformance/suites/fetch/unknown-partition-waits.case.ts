@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import { zeroTopicId } from '../../driver/topics.ts';
+import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
+import { fetchMany, partitionsOf } from '../../testkit/records/fetches.ts';
+import { aBatch, longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { aBatch, longWaitMs, patienceMs } from '../purgatory/parked.ts';
-import { fetchMany, partitionsOf } from '../support/logs.ts';
-import { fewVersions, versionAt } from './versions.ts';
 
 /** A topic id that no broker creates, because only one bit is set. */
 const noTopicId = `${zeroTopicId.slice(0, -2)}BA`;

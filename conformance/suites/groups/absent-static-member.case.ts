@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { bytes, findGroup, groupApis } from './members.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { bytes, findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 
 const rebalanceTimeoutMs = 4_000;
 

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { findGroup, groupApis, subscription, text } from '../../testkit/groups/classic-member.ts';
+import { fetchOffset, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { fetchOffset, storeOffsets } from '../committed-offsets/offsets.ts';
-import { findGroup, groupApis, subscription, text } from './members.ts';
 
 export default defineCase({
   id: 'groups/administration',

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, groupApis, subscription } from './members.ts';
+import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
 
 export default defineCase({
   id: 'groups/bad-joins',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { beyondSessionMs, heartbeatFor, shortSessionMs } from './heartbeating.ts';
-import { findGroup, groupApis } from './members.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { beyondSessionMs, heartbeatFor, shortSessionMs } from '../../testkit/groups/heartbeats.ts';
 
 const long = { sessionTimeoutMs: 300_000, rebalanceTimeoutMs: 300_000 };
 const impatient = { ...long, rebalanceTimeoutMs: 2_000 };

@@ -1,6 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { findGroup, groupApis, type Member, type MemberOptions, subscription } from './members.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import {
+  findGroup,
+  groupApis,
+  type Member,
+  type MemberOptions,
+  subscription,
+} from '../../testkit/groups/classic-member.ts';
 
 /** Each protocol has other metadata: a topic of its name. */
 const supporting = (...names: readonly string[]): MemberOptions => ({

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { firstErrorIn } from '../support/no-effect.ts';
-import { findGroup, groupApis } from './members.ts';
 
 export default defineCase({
   id: 'groups/empty-id',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { bytes, findGroup, groupApis, subscription, text } from '../../testkit/groups/classic-member.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { bytes, findGroup, groupApis, subscription, text } from './members.ts';
 
 export default defineCase({
   id: 'groups/generations',

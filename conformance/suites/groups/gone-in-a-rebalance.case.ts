@@ -1,8 +1,14 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { eventually } from '../support/replicas.ts';
-import { shortSessionMs } from './heartbeating.ts';
-import { findGroup, type Group, groupApis, type Member, type MemberOptions } from './members.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import {
+  findGroup,
+  type Group,
+  groupApis,
+  type Member,
+  type MemberOptions,
+} from '../../testkit/groups/classic-member.ts';
+import { shortSessionMs } from '../../testkit/groups/heartbeats.ts';
 
 const long = { sessionTimeoutMs: 300_000, rebalanceTimeoutMs: 300_000 };
 const short = { ...long, sessionTimeoutMs: shortSessionMs };

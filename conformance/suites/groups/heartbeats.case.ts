@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { unexpected } from '../../driver/endings.ts';
-import { findGroup, groupApis } from './members.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 
 export default defineCase({
   id: 'groups/heartbeats',

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, groupApis, subscription, text } from './members.ts';
+import { findGroup, groupApis, subscription, text } from '../../testkit/groups/classic-member.ts';
 
 export default defineCase({
   id: 'groups/join-again',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { findGroup, groupApis } from './members.ts';
 
 export default defineCase({
   id: 'groups/leaving',

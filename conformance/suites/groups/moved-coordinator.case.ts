@@ -1,13 +1,13 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { offsetApis } from '../committed-offsets/offsets.ts';
-import { onlyRow } from '../guarantees/brokers.ts';
-import { transactionApis } from '../guarantees/transactional-producer.ts';
-import { committedValues } from '../support/committed.ts';
-import { partitionOfKey, partitionsOf } from '../support/internal-topics.ts';
-import { eventually } from '../support/replicas.ts';
-import { stableOffset } from '../transactions/group-offsets.ts';
-import { newProducer, openProducer } from '../transactions/producers.ts';
-import { findGroup, groupApis } from './members.ts';
+import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { partitionOfKey, partitionsOf } from '../../testkit/cluster/internal-topics.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { offsetApis } from '../../testkit/groups/committed-offsets.ts';
+import { stableOffset } from '../../testkit/producers/transactional-offsets.ts';
+import { transactionApis } from '../../testkit/producers/transactional-producer.ts';
+import { newProducer, openProducer } from '../../testkit/producers/transactions.ts';
+import { committedValues } from '../../testkit/records/read-committed.ts';
 
 /** Makes another running broker the leader of the partition that stores this id, by a reassignment. */
 async function moveCoordinator(

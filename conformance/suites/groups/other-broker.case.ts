@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { expectNoEffect, firstErrorIn } from '../../testkit/cluster/no-effect.ts';
+import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
+import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { fetchOffset, offsetApis, storeOffsets } from '../committed-offsets/offsets.ts';
-import { expectNoEffect, firstErrorIn } from '../support/no-effect.ts';
-import { findGroup, groupApis, subscription } from './members.ts';
 
 /** Each API, the highest version that has this form, and a request about the group. */
 function requestsAbout(groupId: string, name: string): readonly (readonly [string, number, Tree])[] {

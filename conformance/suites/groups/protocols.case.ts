@@ -1,5 +1,10 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, groupApis, type MemberOptions, subscription } from './members.ts';
+import {
+  findGroup,
+  groupApis,
+  type MemberOptions,
+  subscription,
+} from '../../testkit/groups/classic-member.ts';
 
 const metadata = subscription('ktck');
 const supporting = (...names: readonly string[]): MemberOptions => ({

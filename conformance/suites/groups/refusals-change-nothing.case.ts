@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { expectNoEffect, type Refusal } from '../support/no-effect.ts';
-import { describeSorted } from './described.ts';
-import { bytes, findGroup, groupApis, type MemberOptions } from './members.ts';
+import { expectNoEffect, type Refusal } from '../../testkit/cluster/no-effect.ts';
+import { bytes, findGroup, groupApis, type MemberOptions } from '../../testkit/groups/classic-member.ts';
+import { describeSorted } from '../../testkit/groups/describe-groups.ts';
 
 const nobody = 'ktck-nobody';
 

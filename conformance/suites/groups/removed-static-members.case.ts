@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { expectNoEffect } from '../support/no-effect.ts';
-import { describeSorted } from './described.ts';
-import { findGroup, groupApis } from './members.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { describeSorted } from '../../testkit/groups/describe-groups.ts';
 
 export default defineCase({
   id: 'groups/removed-static-members',

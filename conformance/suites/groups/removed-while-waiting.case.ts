@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../support/replicas.ts';
-import { findGroup, groupApis } from './members.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 
 /** Long enough for a request to arrive before one on another connection. */
 const arrivalMs = 500;

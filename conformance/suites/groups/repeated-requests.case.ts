@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { bytes, findGroup, groupApis, type Member, text } from './members.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { bytes, findGroup, groupApis, type Member, text } from '../../testkit/groups/classic-member.ts';
 
 /** Long enough for a request to arrive before one on another connection. */
 const arrivalMs = 500;

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { findGroup, groupApis, subscription } from './members.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
 
 /** From this version on a leader can be told that there is nothing to assign. */
 const skipsSince = 9;

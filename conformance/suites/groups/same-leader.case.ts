@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, groupApis } from './members.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 
 export default defineCase({
   id: 'groups/same-leader',

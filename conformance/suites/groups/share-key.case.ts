@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { firstErrorIn } from '../support/no-effect.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 
 const share = 2;
 

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { partitionState, untilInSync } from '../support/replicas.ts';
-import { findGroup, groupApis } from './members.ts';
+import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 
 const topic = '__consumer_offsets';
 

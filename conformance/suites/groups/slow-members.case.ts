@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../support/replicas.ts';
-import { findGroup, groupApis } from './members.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 
 export default defineCase({
   id: 'groups/slow-members',

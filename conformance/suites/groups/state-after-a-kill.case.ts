@@ -1,9 +1,15 @@
 import { defineCase } from '../../case.ts';
-import { fetchOffset, offsetApis, storeOffsets } from '../committed-offsets/offsets.ts';
-import { onlyRow, rowsOf } from '../guarantees/brokers.ts';
-import { eventually } from '../support/replicas.ts';
-import { describeSorted } from './described.ts';
-import { findGroup, type Group, groupApis, type Member, subscription } from './members.ts';
+import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import {
+  findGroup,
+  type Group,
+  groupApis,
+  type Member,
+  subscription,
+} from '../../testkit/groups/classic-member.ts';
+import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
+import { describeSorted } from '../../testkit/groups/describe-groups.ts';
 
 /** Long enough for the steps before the kill. A coordinator that has loaded a group begins its sessions anew. */
 const silentMs = 15_000;

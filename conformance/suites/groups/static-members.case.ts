@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, groupApis, type MemberOptions, text } from './members.ts';
+import { findGroup, groupApis, type MemberOptions, text } from '../../testkit/groups/classic-member.ts';
 
 export default defineCase({
   id: 'groups/static-members',

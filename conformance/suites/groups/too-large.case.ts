@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { commit, fetchOffset, offsetApis } from '../committed-offsets/offsets.ts';
-import { bytes, findGroup, groupApis } from './members.ts';
-import { limitedRecords, tooManyBytes } from './record-limit.ts';
+import { bytes, findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { commit, fetchOffset, offsetApis } from '../../testkit/groups/committed-offsets.ts';
+import { limitedRecords, tooManyBytes } from '../../testkit/groups/record-limit.ts';
 
 const metadataBytes = 4_000;
 

@@ -1,6 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { beyondSessionMs, heartbeatFor, shortSessionMs } from './heartbeating.ts';
-import { findGroup, groupApis, type Member } from './members.ts';
+import { findGroup, groupApis, type Member } from '../../testkit/groups/classic-member.ts';
+import { beyondSessionMs, heartbeatFor, shortSessionMs } from '../../testkit/groups/heartbeats.ts';
 
 const short = { sessionTimeoutMs: shortSessionMs, rebalanceTimeoutMs: shortSessionMs };
 const staying = { rebalanceTimeoutMs: shortSessionMs };

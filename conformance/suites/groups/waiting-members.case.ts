@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { beyondSessionMs, heartbeatFor, shortSessionMs } from './heartbeating.ts';
-import { bytes, findGroup, groupApis, text } from './members.ts';
+import { bytes, findGroup, groupApis, text } from '../../testkit/groups/classic-member.ts';
+import { beyondSessionMs, heartbeatFor, shortSessionMs } from '../../testkit/groups/heartbeats.ts';
 
 export default defineCase({
   id: 'groups/waiting-members',

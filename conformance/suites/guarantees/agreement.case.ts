@@ -1,8 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
-import { Brokers } from './brokers.ts';
-import { createTopic, deleteTopic, topicApis, type View, viewOf } from './durable-topics.ts';
+import { Brokers } from '../../testkit/cluster/brokers.ts';
+import {
+  createTopic,
+  deleteTopic,
+  topicApis,
+  type View,
+  viewOf,
+} from '../../testkit/cluster/durable-topics.ts';
 
 const partitions = 4;
 

@@ -1,4 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { Brokers } from '../../testkit/cluster/brokers.ts';
+import { Coordinator } from '../../testkit/cluster/coordinator.ts';
+import { createDurableTopic, topicApis } from '../../testkit/cluster/durable-topics.ts';
+import { notReady } from '../../testkit/groups/classic-member.ts';
 import {
   type Consumer,
   consumerApis,
@@ -6,11 +10,7 @@ import {
   openConsumers,
   sharedBy,
   untilAssigned,
-} from '../consumer-groups/consumers.ts';
-import { notReady } from '../groups/members.ts';
-import { Brokers } from './brokers.ts';
-import { Coordinator } from './coordinator.ts';
-import { createDurableTopic, topicApis } from './durable-topics.ts';
+} from '../../testkit/groups/consumer-member.ts';
 
 const partitions = 4;
 /** Below the default of group.consumer.session.timeout.ms, which a client cannot choose. */

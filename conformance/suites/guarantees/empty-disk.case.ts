@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { Brokers } from './brokers.ts';
-import { createDurableTopic } from './durable-topics.ts';
-import { Partition, partitionApis } from './partition-requests.ts';
-import { missingIn, Traffic } from './traffic.ts';
+import { Brokers } from '../../testkit/cluster/brokers.ts';
+import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
+import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
+import { missingIn, Traffic } from '../../testkit/records/traffic.ts';
 
 export default defineCase({
   id: 'guarantees/empty-disk',

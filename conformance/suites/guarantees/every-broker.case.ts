@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { Brokers } from './brokers.ts';
+import { Brokers } from '../../testkit/cluster/brokers.ts';
 import {
   createDurableTopic,
   createTopic,
@@ -11,10 +11,10 @@ import {
   settingOf,
   type View,
   viewOf,
-} from './durable-topics.ts';
-import { Partition, partitionApis } from './partition-requests.ts';
-import { producerIdFrom } from './producer-ids.ts';
-import { missingIn, Traffic } from './traffic.ts';
+} from '../../testkit/cluster/durable-topics.ts';
+import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
+import { producerIdFrom } from '../../testkit/producers/producer-ids.ts';
+import { missingIn, Traffic } from '../../testkit/records/traffic.ts';
 
 const setting = 'retention.ms';
 const configs = { [setting]: '987654000' };

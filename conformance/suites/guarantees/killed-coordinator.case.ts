@@ -1,9 +1,16 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, groupApis, type Member, text } from '../groups/members.ts';
-import { Brokers } from './brokers.ts';
-import { Commits, commitApis, commitRequest, errorOfCommit, errorOfFetch, offsetsOf } from './commits.ts';
-import { Coordinator } from './coordinator.ts';
-import { createDurableTopic } from './durable-topics.ts';
+import { Brokers } from '../../testkit/cluster/brokers.ts';
+import { Coordinator } from '../../testkit/cluster/coordinator.ts';
+import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
+import { findGroup, groupApis, type Member, text } from '../../testkit/groups/classic-member.ts';
+import {
+  Commits,
+  commitApis,
+  commitRequest,
+  errorOfCommit,
+  errorOfFetch,
+  offsetsOf,
+} from '../../testkit/groups/commits.ts';
 
 const partitions = 3;
 /** Longer than a failover, and within what brokers usually allow. */

@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
-import { Brokers, mustSucceed } from './brokers.ts';
-import { createDurableTopic } from './durable-topics.ts';
+import { Brokers, mustSucceed } from '../../testkit/cluster/brokers.ts';
+import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
+import { Partition, partitionApis, succeeded } from '../../testkit/cluster/partition-requests.ts';
+import { producerIdFrom } from '../../testkit/producers/producer-ids.ts';
+import { missingIn, Traffic } from '../../testkit/records/traffic.ts';
 import { IdempotentProducer } from './idempotent-producer.ts';
-import { Partition, partitionApis, succeeded } from './partition-requests.ts';
-import { producerIdFrom } from './producer-ids.ts';
-import { missingIn, Traffic } from './traffic.ts';
 
 export default defineCase({
   id: 'guarantees/killed-leader',

@@ -1,10 +1,10 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
-import { isRetriable } from '../support/replicas.ts';
-import { Brokers } from './brokers.ts';
-import { createDurableTopic } from './durable-topics.ts';
-import { Partition, partitionApis } from './partition-requests.ts';
-import { Traffic } from './traffic.ts';
+import { Brokers } from '../../testkit/cluster/brokers.ts';
+import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
+import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
+import { isRetriable } from '../../testkit/cluster/replicas.ts';
+import { Traffic } from '../../testkit/records/traffic.ts';
 
 export default defineCase({
   id: 'guarantees/leader-epochs',

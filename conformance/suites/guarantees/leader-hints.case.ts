@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import { defineCase } from '../../case.ts';
 import { fetchBody } from '../../driver/data-requests.ts';
+import { Brokers, onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
+import { createDurableTopic, viewOf } from '../../testkit/cluster/durable-topics.ts';
+import { Partition, partitionApis, producedRow } from '../../testkit/cluster/partition-requests.ts';
+import { Traffic } from '../../testkit/records/traffic.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { Brokers, onlyRow, rowsOf } from './brokers.ts';
-import { createDurableTopic, viewOf } from './durable-topics.ts';
-import { Partition, partitionApis, producedRow } from './partition-requests.ts';
-import { Traffic } from './traffic.ts';
 
 const firstFetchWithEndpoints = 16;
 

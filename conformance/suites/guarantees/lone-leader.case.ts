@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { Brokers } from './brokers.ts';
-import { createDurableTopic } from './durable-topics.ts';
+import { Brokers } from '../../testkit/cluster/brokers.ts';
+import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
+import { Partition, partitionApis, succeeded } from '../../testkit/cluster/partition-requests.ts';
+import { missingIn, Traffic } from '../../testkit/records/traffic.ts';
 import { followerFetchMs, loseAll } from './minority.ts';
-import { Partition, partitionApis, succeeded } from './partition-requests.ts';
-import { missingIn, Traffic } from './traffic.ts';
 
 const writes = 3;
 /** Short, so that the cluster has not yet noticed that the others are lost when the leader is killed. */

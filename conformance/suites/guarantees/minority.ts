@@ -1,5 +1,5 @@
 /** Leaves one broker alone, so that what it acknowledges can be nowhere else but on shared storage. */
-import type { Brokers } from './brokers.ts';
+import type { Brokers } from '../../testkit/cluster/brokers.ts';
 
 /**
  * Bytes for a paused process wait in its socket. A follower that pulls has one request waiting, and after this time the leader has answered

@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
+import { Brokers, rowsOf } from '../../testkit/cluster/brokers.ts';
+import { Coordinator, elsewhere } from '../../testkit/cluster/coordinator.ts';
+import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
+import { findGroup, groupApis, Member } from '../../testkit/groups/classic-member.ts';
+import { Commits, commitApis, errorOfFetch } from '../../testkit/groups/commits.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { findGroup, groupApis, Member } from '../groups/members.ts';
-import { Brokers, rowsOf } from './brokers.ts';
-import { Commits, commitApis, errorOfFetch } from './commits.ts';
-import { Coordinator, elsewhere } from './coordinator.ts';
-import { createDurableTopic } from './durable-topics.ts';
 
 /** Longer than the first rebalance of a group waits by default. */
 const joinMs = 5_000;

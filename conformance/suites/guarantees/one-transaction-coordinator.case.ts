@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { Brokers } from './brokers.ts';
-import { Coordinator, elsewhere } from './coordinator.ts';
-import { createDurableTopic, topicApis } from './durable-topics.ts';
-import { Partition } from './partition-requests.ts';
-import { TransactionalProducer, transactionApis } from './transactional-producer.ts';
+import { Brokers } from '../../testkit/cluster/brokers.ts';
+import { Coordinator, elsewhere } from '../../testkit/cluster/coordinator.ts';
+import { createDurableTopic, topicApis } from '../../testkit/cluster/durable-topics.ts';
+import { Partition } from '../../testkit/cluster/partition-requests.ts';
+import { TransactionalProducer, transactionApis } from '../../testkit/producers/transactional-producer.ts';
 
 export default defineCase({
   id: 'guarantees/one-transaction-coordinator',

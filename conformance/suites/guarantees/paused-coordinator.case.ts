@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { Brokers } from './brokers.ts';
-import { Commits, commitApis } from './commits.ts';
-import { Coordinator } from './coordinator.ts';
-import { createDurableTopic } from './durable-topics.ts';
+import { Brokers } from '../../testkit/cluster/brokers.ts';
+import { Coordinator } from '../../testkit/cluster/coordinator.ts';
+import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
+import { Commits, commitApis } from '../../testkit/groups/commits.ts';
 import { followerFetchMs, loseAll } from './minority.ts';
 
 const partitions = 3;

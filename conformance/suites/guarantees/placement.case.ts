@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { Brokers } from './brokers.ts';
-import { createTopic, type PartitionView, topicApis, viewOf } from './durable-topics.ts';
+import { Brokers } from '../../testkit/cluster/brokers.ts';
+import { createTopic, type PartitionView, topicApis, viewOf } from '../../testkit/cluster/durable-topics.ts';
 
 /** So many that a placement by chance gives each broker half of them, except once in a thousand runs. */
 const perBroker = 32;

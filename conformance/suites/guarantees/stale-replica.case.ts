@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { Brokers } from './brokers.ts';
-import { createDurableTopic, viewOf } from './durable-topics.ts';
-import { Partition, partitionApis } from './partition-requests.ts';
-import { missingIn, Traffic } from './traffic.ts';
+import { Brokers } from '../../testkit/cluster/brokers.ts';
+import { createDurableTopic, viewOf } from '../../testkit/cluster/durable-topics.ts';
+import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
+import { missingIn, Traffic } from '../../testkit/records/traffic.ts';
 
 /** More batches than a leader that pushes sends to a follower that does not answer. */
 const missed = 20;

@@ -1,12 +1,12 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { committedIn } from '../support/committed.ts';
-import { Brokers, mustSucceed } from './brokers.ts';
-import { Commits, commitApis, errorOfFetch, offsetIn, offsetsOf } from './commits.ts';
-import { Coordinator } from './coordinator.ts';
-import { createDurableTopic, untilInSync } from './durable-topics.ts';
-import { Partition, partitionApis, succeeded } from './partition-requests.ts';
-import { Traffic } from './traffic.ts';
-import { TransactionalProducer, transactionApis } from './transactional-producer.ts';
+import { Brokers, mustSucceed } from '../../testkit/cluster/brokers.ts';
+import { Coordinator } from '../../testkit/cluster/coordinator.ts';
+import { createDurableTopic, untilInSync } from '../../testkit/cluster/durable-topics.ts';
+import { Partition, partitionApis, succeeded } from '../../testkit/cluster/partition-requests.ts';
+import { Commits, commitApis, errorOfFetch, offsetIn, offsetsOf } from '../../testkit/groups/commits.ts';
+import { TransactionalProducer, transactionApis } from '../../testkit/producers/transactional-producer.ts';
+import { committedIn } from '../../testkit/records/read-committed.ts';
+import { Traffic } from '../../testkit/records/traffic.ts';
 
 /** Each transaction writes its name into every partition, and commits this offset for the partition with its number. */
 const [committed, aborted, open] = [0, 1, 2];

@@ -1,10 +1,10 @@
 import { type CaseContext, defineCase } from '../../case.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { Producer } from '../../testkit/producers/idempotent-producer.ts';
+import { expectAppended } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { deleteRecords } from '../retention/deleting.ts';
-import { batch, records } from '../support/batches.ts';
-import { untilServed } from '../support/offsets.ts';
-import { expectAppended } from '../support/refusal.ts';
-import { Producer } from './producer.ts';
 
 const twoDaysMs = 172_800_000n;
 

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { expectAppended, expectRefused, wallClock } from '../support/refusal.ts';
-import { Producer } from './producer.ts';
+import { Producer } from '../../testkit/producers/idempotent-producer.ts';
+import { expectAppended, expectRefused, wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 const expirationMs = 6_000;
 /** Between the two batches of the producer. */

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { expectAppended, wallClock } from '../support/refusal.ts';
+import { expectAppended, wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'idempotence/no-producer-id',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { batch, flipBit, records } from '../support/batches.ts';
-import { expectAppended } from '../support/refusal.ts';
-import { Producer } from './producer.ts';
+import { Producer } from '../../testkit/producers/idempotent-producer.ts';
+import { expectAppended } from '../../testkit/records/appends.ts';
+import { batch, flipBit, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'idempotence/refused-leaves-no-trace',

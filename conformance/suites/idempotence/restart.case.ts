@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { untilServed } from '../support/offsets.ts';
-import { endOffset, expectAppended, expectRefused } from '../support/refusal.ts';
-import { Producer } from './producer.ts';
+import { Producer } from '../../testkit/producers/idempotent-producer.ts';
+import { endOffset, expectAppended, expectRefused } from '../../testkit/records/appends.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 interface Sent {
   readonly sequence: number;

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { endOffset } from '../support/refusal.ts';
-import { Producer } from './producer.ts';
+import { Producer } from '../../testkit/producers/idempotent-producer.ts';
+import { endOffset } from '../../testkit/records/appends.ts';
 
 /** The number of records and the base sequence of each batch. */
 const counts = [1, 3, 2, 1, 4, 1, 5, 1];

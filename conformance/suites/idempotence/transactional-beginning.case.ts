@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
-import { batch, records } from '../support/batches.ts';
-import { raiseTransactionVersion } from '../support/features.ts';
-import { endOffset, wallClock } from '../support/refusal.ts';
+import { raiseTransactionVersion } from '../../testkit/admin/features.ts';
+import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 /** Codes of a coordinator that is still being set up: 14, 15, 16 and 51. */
 const notYet = new Set([14, 15, 16, 51]);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { expectAppended, expectRefused } from '../support/refusal.ts';
-import { Producer } from './producer.ts';
+import { Producer } from '../../testkit/producers/idempotent-producer.ts';
+import { expectAppended, expectRefused } from '../../testkit/records/appends.ts';
 
 /** Each step: sequence and number of records. */
 const ways: Readonly<Record<string, readonly (readonly [number, number])[]>> = {

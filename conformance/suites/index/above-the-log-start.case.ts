@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { deleteRecords } from '../retention/deleting.ts';
-import { special } from '../support/offsets.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually } from '../support/replicas.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
 import { lookUp, type Stored, storeTimes } from './stored.ts';
 
 /** The age of each record in seconds, batch by batch. The last record is the newest, so every lookup has one to find. */

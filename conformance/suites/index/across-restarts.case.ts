@@ -1,8 +1,8 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { special, untilServed } from '../support/offsets.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually } from '../support/replicas.ts';
-import { createInSeveralSegments } from '../support/segments.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { special, untilServed } from '../../testkit/records/list-offsets.ts';
+import { createInSeveralSegments } from '../../testkit/records/segments.ts';
 import { expectFound, lookUp, type Place, type Stored, storeTimes } from './stored.ts';
 
 /** The time of each batch in seconds: before a clean restart, before a kill, and after it. Five batches fill a segment. */

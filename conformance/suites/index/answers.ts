@@ -1,8 +1,8 @@
 /** Everything a client can ask a partition that leads through an index. */
 import type { Client } from '../../driver/client.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch } from '../../testkit/records/batches.ts';
 import type { RecordSpec } from '../../wire/batch.ts';
-import { batch } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
 
 /** What is answered for each offset and for each of some times. */
 export interface Answers {

@@ -1,13 +1,13 @@
 import type { CaseContext } from '../../case.ts';
 import { defineCase } from '../../case.ts';
-import { lastOffset } from '../../wire/batch.ts';
 import {
   createInSmallSegments,
   indexEntries,
   indexedSegmentsOf,
   type SegmentFiles,
   timeEntries,
-} from '../support/partition-directory.ts';
+} from '../../testkit/files/partition-directory.ts';
+import { lastOffset } from '../../wire/batch.ts';
 import { fillUnevenly } from './answers.ts';
 
 const [segmentBytes, intervalBytes] = [5_000, 500];

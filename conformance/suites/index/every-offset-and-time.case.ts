@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { firstAtOrAfter } from '../support/offsets.ts';
-import { createInSmallSegments } from '../support/partition-directory.ts';
+import { createInSmallSegments } from '../../testkit/files/partition-directory.ts';
+import { firstAtOrAfter } from '../../testkit/records/list-offsets.ts';
 import { answersOf, fillUnevenly } from './answers.ts';
 
 export default defineCase({

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { untilServed } from '../support/offsets.ts';
-import { createInSmallSegments, indexedSegmentsOf } from '../support/partition-directory.ts';
+import { createInSmallSegments, indexedSegmentsOf } from '../../testkit/files/partition-directory.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { answersOf, fillUnevenly } from './answers.ts';
 
 /** The content of the last segment's indexes after the crash. */

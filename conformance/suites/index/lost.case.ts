@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { untilServed } from '../support/offsets.ts';
-import { createInSmallSegments, filesOf } from '../support/partition-directory.ts';
+import { createInSmallSegments, filesOf } from '../../testkit/files/partition-directory.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { answersOf, fillUnevenly } from './answers.ts';
 
 export default defineCase({

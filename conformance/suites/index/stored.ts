@@ -1,8 +1,8 @@
 /** Stores records with given timestamps, and compares lookups with them. */
 import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
-import { batch } from '../support/batches.ts';
-import { eventually } from '../support/replicas.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { batch } from '../../testkit/records/batches.ts';
 
 /** A record, with the base offset of its batch. */
 export interface Stored {

@@ -1,8 +1,8 @@
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
-import { readUpTo, SteadyProducer, untilInSync, valuesOf } from '../support/replicas.ts';
+import { readUpTo, SteadyProducer, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'isr/below-minimum',

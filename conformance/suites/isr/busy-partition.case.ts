@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { fetchAsFollower } from '../support/follower-fetch.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { wallClock } from '../support/refusal.ts';
-import { partitionState, sorted, untilInSync } from '../support/replicas.ts';
+import { partitionState, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 const lagMs = 4_000;
 const stepMs = 400;
@@ -14,12 +14,12 @@ export default defineCase({
   checks: ['ISR-002', 'ISR-001'],
   controllers: 1,
   apis: { Fetch: 15 },
-  config: { ...puppetConfig, 'replica.lag.time.max.ms': String(lagMs) },
+  config: { ...fakeBrokerConfig, 'replica.lag.time.max.ms': String(lagMs) },
 
   async run(context) {
     const { client, cluster, expect, topicName, untestable } = context;
     const [node] = cluster.nodes as [number];
-    const follower = await PuppetBroker.join(context, unusedId(context));
+    const follower = await FakeBroker.join(context, unusedId(context));
     const both = sorted([node, follower.id]);
     const [idle, stuck, busy] = [topicName('idle'), topicName('stuck'), topicName('busy')];
     const fetch = async (topic: string, offset: bigint): Promise<unknown> =>

@@ -7,7 +7,7 @@ import {
   SteadyProducer,
   untilInSync,
   valuesOf,
-} from '../support/replicas.ts';
+} from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'isr/deleted-records',

@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { fetchAsFollower } from '../support/follower-fetch.ts';
-import { absentBroker, nextLeaderEpoch } from '../support/leader-epochs.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually, partitionState } from '../support/replicas.ts';
+import { absentBroker, nextLeaderEpoch } from '../../testkit/admin/leader-epochs.ts';
+import { eventually, partitionState } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 /** Enough for a leader to ask, and for the controller to answer. */
 const looks = 5;
@@ -16,15 +16,15 @@ export default defineCase({
   checks: ['ISR-003', 'ISR-007'],
   controllers: 1,
   apis: { Fetch: 15 },
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
     // It never fetches, so that the high watermark stays 0.
-    const silent = await PuppetBroker.join(context, unusedId(context));
-    const follower = await PuppetBroker.open(context, unusedId(context));
+    const silent = await FakeBroker.join(context, unusedId(context));
+    const follower = await FakeBroker.open(context, unusedId(context));
     await follower.register('first');
     await createOn(context, topic, [node, silent.id, follower.id], [node, silent.id]);
     await client.store(topic, 0, batch(records(2, await wallClock(client))), { acks: 1 });

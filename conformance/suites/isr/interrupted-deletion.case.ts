@@ -1,12 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { errorOfElection, reorder } from '../election/electing.ts';
-import { onlyRow } from '../guarantees/brokers.ts';
-import { errorOfReassignment } from '../reassignment/reassigning.ts';
-import { batch, records } from '../support/batches.ts';
-import { fetchAsFollower } from '../support/follower-fetch.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually } from '../support/replicas.ts';
+import { errorOfElection, reorder } from '../../testkit/admin/elections.ts';
+import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
+import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'isr/interrupted-deletion',
@@ -14,13 +14,13 @@ export default defineCase({
   checks: ['DRC-010'],
   controllers: 1,
   apis: { Fetch: 15, DeleteRecords: 0, ElectLeaders: 1, AlterPartitionReassignments: 0 },
-  config: puppetConfig,
+  config: fakeBrokerConfig,
   axes: { event: ['elected', 'reassigned'] },
 
   async run(context) {
     const { client, cluster, expect, axis, topicName } = context;
     const [node, topic] = [cluster.nodes[0]!, topicName()];
-    const follower = await PuppetBroker.join(context, unusedId(context));
+    const follower = await FakeBroker.join(context, unusedId(context));
     await createOn(context, topic, [node, follower.id]);
     await client.store(topic, 0, batch(records(2, await wallClock(client))), { acks: 1 });
     const follow = async () =>

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
-import { batch, records } from '../support/batches.ts';
-import { untilStored } from '../support/partition-directory.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually, partitionState, untilInSync, untilPartition } from '../support/replicas.ts';
+import { eventually, partitionState, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { untilStored } from '../../testkit/files/partition-directory.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 /** The newest version in which the replica id has a field of its own, and topics have names. */
 const version = 12;

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { eventually, partitionState } from '../../testkit/cluster/replicas.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { batch, records } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually, partitionState } from '../support/replicas.ts';
 
 export default defineCase({
   id: 'isr/not-a-replica',

@@ -1,20 +1,20 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { batch, records } from '../support/batches.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { wallClock } from '../support/refusal.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'isr/one-of-two-partitions',
   why: 'A producer sends the batches of all partitions of a broker in one request, and repeats only those that have failed.',
   checks: ['ISR-025'],
   controllers: 1,
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
-    const silent = await PuppetBroker.join(context, unusedId(context));
+    const silent = await FakeBroker.join(context, unusedId(context));
     const [alone, replicated] = [topicName('alone'), topicName('replicated')];
     await createOn(context, alone, [node]);
     await createOn(context, replicated, [node, silent.id]);

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { fetchAsFollower } from '../support/follower-fetch.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually } from '../support/replicas.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 const rounds = 60;
 /** The follower confirms this many records less than the leader has. */
@@ -15,13 +15,13 @@ export default defineCase({
   checks: ['FET-003', 'ISR-004'],
   controllers: 1,
   // The follower that the case plays is never caught up, and must stay in the ISR.
-  config: { ...puppetConfig, 'replica.lag.time.max.ms': '600000' },
+  config: { ...fakeBrokerConfig, 'replica.lag.time.max.ms': '600000' },
   minEvidence: { readBelowTheEnd: rounds / 2 },
 
   async run(context) {
     const { client, cluster, expect, evidence, topicName } = context;
     const [node] = cluster.nodes as [number];
-    const follower = await PuppetBroker.join(context, unusedId(context));
+    const follower = await FakeBroker.join(context, unusedId(context));
     const topic = topicName();
     await createOn(context, topic, [node, follower.id]);
     const now = await wallClock(client);

@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
-import { onlyRow, rowsOf } from '../guarantees/brokers.ts';
-import { batch, records } from '../support/batches.ts';
-import { fetchAsFollower } from '../support/follower-fetch.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { wallClock } from '../support/refusal.ts';
-import { deleteAtLeader, eventually } from '../support/replicas.ts';
+import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
+import { deleteAtLeader, eventually } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'isr/waiting-deletion',
@@ -12,16 +12,16 @@ export default defineCase({
   checks: ['DRC-004', 'DRC-007', 'DRC-008'],
   controllers: 1,
   apis: { Fetch: 15, DeleteRecords: 0 },
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;
     const [node, topic] = [cluster.nodes[0]!, topicName()];
-    const quick = await PuppetBroker.join(context, unusedId(context));
-    const slow = await PuppetBroker.join(context, unusedId(context));
+    const quick = await FakeBroker.join(context, unusedId(context));
+    const slow = await FakeBroker.join(context, unusedId(context));
     await createOn(context, topic, [node, quick.id, slow.id]);
     await client.store(topic, 0, batch(records(5, await wallClock(client))), { acks: 1 });
-    const begins = async (follower: PuppetBroker, logStartOffset: bigint) =>
+    const begins = async (follower: FakeBroker, logStartOffset: bigint) =>
       await fetchAsFollower(context, follower, { node, topic, offset: 5n, logStartOffset });
     for (const follower of [quick, slow]) await begins(follower, 0n);
 

@@ -1,17 +1,17 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { produceBody, readProduce } from '../../driver/data-requests.ts';
-import { errorOfElection, reorder } from '../election/electing.ts';
-import { errorOfReassignment } from '../reassignment/reassigning.ts';
-import { batch, records } from '../support/batches.ts';
-import { fetchAsFollower } from '../support/follower-fetch.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually } from '../support/replicas.ts';
+import { errorOfElection, reorder } from '../../testkit/admin/elections.ts';
+import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 const waitMs = 60_000;
 const shortWaitMs = 3_000;
 
-type Event = (context: CaseContext, topic: string, follower: PuppetBroker) => Promise<unknown>;
+type Event = (context: CaseContext, topic: string, follower: FakeBroker) => Promise<unknown>;
 
 /** What happens while the request waits for the follower, and the errors that may follow. */
 const events: Readonly<Record<string, readonly [Event, readonly string[]]>> = {
@@ -42,14 +42,14 @@ export default defineCase({
   checks: ['ISR-024'],
   controllers: 1,
   apis: { Fetch: 15, ElectLeaders: 1, AlterPartitionReassignments: 0, DeleteTopics: 0 },
-  config: puppetConfig,
+  config: fakeBrokerConfig,
   axes: { event: Object.keys(events) },
 
   async run(context) {
     const { client, cluster, expect, axis, topicName } = context;
     const [node] = cluster.nodes as [number];
     const [happen, errors] = events[String(axis.event)]!;
-    const follower = await PuppetBroker.join(context, unusedId(context));
+    const follower = await FakeBroker.join(context, unusedId(context));
     const topic = topicName();
     await createOn(context, topic, [node, follower.id], undefined, { 'min.insync.replicas': '2' });
 

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { goodAnswer, ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned, untilStored } from '../support/zk-topics.ts';
+import { createAssigned, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker, goodAnswer } from '../../testkit/peers/fake-zk-broker.ts';
 
 const failing = 901;
 const storageError = 56;
@@ -16,13 +16,13 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
-    const puppet = await ZkPuppet.register(context, failing);
-    const { zookeeper } = puppet;
-    puppet.answerTo = (request) => goodAnswer(request, request.api === 'LeaderAndIsr' ? storageError : 0);
+    const fake = await FakeZkBroker.register(context, failing);
+    const { zookeeper } = fake;
+    fake.answerTo = (request) => goodAnswer(request, request.api === 'LeaderAndIsr' ? storageError : 0);
     await createAssigned({ client, zookeeper }, topic, [[failing, node]]);
     const first = await untilStored({ client, zookeeper }, topic, 0, () => true);
     expect('CTL-004', first?.leader, 'first leader').equals(failing);
-    await puppet.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
+    await fake.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
     const after = await untilStored({ client, zookeeper }, topic, 0, ({ leader }) => leader !== failing);
     expect('CTL-004', after?.leader, 'leader after KAFKA_STORAGE_ERROR').equals(node);
   },

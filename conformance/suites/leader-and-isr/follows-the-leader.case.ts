@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { ForgedController } from '../support/forged-controller.ts';
-import { wallClock } from '../support/refusal.ts';
-import { ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned } from '../support/zk-topics.ts';
+import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
+import { FakeZkController } from '../../testkit/peers/fake-zk-controller.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 const leader = 901;
 
@@ -18,23 +18,23 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
-    const puppet = await ZkPuppet.register(context, leader);
-    const { zookeeper } = puppet;
+    const fake = await FakeZkBroker.register(context, leader);
+    const { zookeeper } = fake;
     await createAssigned({ client, zookeeper }, topic, [[node, leader]]);
-    await puppet.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
+    await fake.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
     const bytes = batch(records(1, await wallClock(client)));
     const connection = await client.connect(node);
     const produce = async (): Promise<number> =>
       (await client.produce(topic, 0, bytes, { acks: 1, connection })).errorCode;
     expect('CTL-015', await produce(), 'error code of Produce at the leader').isError('NONE');
 
-    const controller = await ForgedController.open(context, node);
+    const controller = await FakeZkController.open(context, node);
     const { partitions } = await controller.leaderAndIsr(topic, { leader, leaderEpoch: 1, isr: [leader] });
     expect('CTL-015', partitions, 'results').equals([0]);
     expect('CTL-015', await produce(), 'error code of Produce at the follower').isError(
       'NOT_LEADER_OR_FOLLOWER',
     );
-    await puppet.until(() => puppet.fetches.length > 0);
-    expect('CTL-015', puppet.fetches.length, 'Fetch requests at the leader').atLeast(1);
+    await fake.until(() => fake.fetches.length > 0);
+    expect('CTL-015', fake.fetches.length, 'Fetch requests at the leader').atLeast(1);
   },
 });

@@ -1,7 +1,7 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
+import { FakeZkController } from '../../testkit/peers/fake-zk-controller.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { ForgedController } from '../support/forged-controller.ts';
 
 const anotherTopicId = 'AbcdefghijklmnopqrstuA';
 
@@ -16,7 +16,7 @@ export default defineCase({
     const [node] = cluster.nodes as [number];
     const topic = topicName();
     await client.createTopic(topic, { replicas: [node], partitions: 2 });
-    const controller = await ForgedController.open(context, node);
+    const controller = await FakeZkController.open(context, node);
     /** The error code of Fetch with this leader epoch. */
     const asLeader = async (currentLeaderEpoch: number): Promise<number> =>
       (await client.fetch(topic, 0, 0n, { maxWaitMs: 0, currentLeaderEpoch })).errorCode;

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { storedController } from '../../testkit/cluster/zk-controller.ts';
+import { createAssigned, storedPartition } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { storedController } from '../support/zk-controller.ts';
-import { partitionsOf, ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned, storedPartition } from '../support/zk-topics.ts';
 
 const leader = 901;
 
@@ -17,22 +17,22 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
-    const puppet = await ZkPuppet.register(context, leader);
-    const { zookeeper } = puppet;
-    await puppet.until((requests) => requests.length > 0);
-    const earlier = puppet.requests.length;
+    const fake = await FakeZkBroker.register(context, leader);
+    const { zookeeper } = fake;
+    await fake.until((requests) => requests.length > 0);
+    const earlier = fake.requests.length;
     await createAssigned({ client, zookeeper }, topic, [[999, leader, node], [node]]);
 
     const partitions = (index: number): readonly Tree[] => {
-      const request = puppet.requests[earlier + index];
+      const request = fake.requests[earlier + index];
       return request ? partitionsOf(request) : [];
     };
     const indexes = (index: number): unknown[] =>
       partitions(index)
         .map(({ partitionIndex }) => partitionIndex)
         .sort();
-    await puppet.until(({ length }) => length >= earlier + 2);
-    const apis = puppet.requests.slice(earlier, earlier + 2).map(({ api }) => api);
+    await fake.until(({ length }) => length >= earlier + 2);
+    const apis = fake.requests.slice(earlier, earlier + 2).map(({ api }) => api);
     expect('CTL-002', apis, 'requests').equals(['LeaderAndIsr', 'UpdateMetadata']).orStop();
     expect('CTL-002', indexes(0), 'partitions in LeaderAndIsr').equals([0]);
     expect('CTL-002', indexes(1), 'partitions in UpdateMetadata').equals([0, 1]);
@@ -48,12 +48,12 @@ export default defineCase({
     expect('STM-005', partition?.partitionEpoch, 'partition epoch').equals(stored?.partitionEpoch);
     expect('STM-005', partition?.leader, 'leader in LeaderAndIsr').equals(stored?.leader);
 
-    const before = puppet.requests.length;
-    await puppet.register(context);
-    const isRepeated = (request: (typeof puppet.requests)[number]): boolean =>
-      request.api === 'LeaderAndIsr' && request.body.brokerEpoch === puppet.epoch;
-    await puppet.until((requests) => requests.slice(before).some(isRepeated));
-    const repeated = puppet.requests.slice(before).find(isRepeated);
+    const before = fake.requests.length;
+    await fake.register(context);
+    const isRepeated = (request: (typeof fake.requests)[number]): boolean =>
+      request.api === 'LeaderAndIsr' && request.body.brokerEpoch === fake.epoch;
+    await fake.until((requests) => requests.slice(before).some(isRepeated));
+    const repeated = fake.requests.slice(before).find(isRepeated);
     expect(
       'CTL-003',
       repeated && partitionsOf(repeated)[0]?.isNew,

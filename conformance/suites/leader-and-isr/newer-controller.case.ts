@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { ForgedController } from '../support/forged-controller.ts';
+import { FakeZkController } from '../../testkit/peers/fake-zk-controller.ts';
 
 export default defineCase({
   id: 'leader-and-isr/newer-controller',
@@ -12,7 +12,7 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { replicas: cluster.nodes });
-    const controller = await ForgedController.open(context);
+    const controller = await FakeZkController.open(context);
     const send = {
       LeaderAndIsr: controller.leaderAndIsr.bind(controller, topic, {}),
       UpdateMetadata: controller.updateMetadata.bind(controller, topic, []),

@@ -1,12 +1,12 @@
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client.ts';
+import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
+import { eventually, sorted } from '../../testkit/cluster/replicas.ts';
+import { withoutController } from '../../testkit/cluster/zk-controller.ts';
+import { FakeZkBroker, goodAnswer, silence } from '../../testkit/peers/fake-zk-broker.ts';
+import { FakeZkController } from '../../testkit/peers/fake-zk-controller.ts';
+import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { onlyRow, rowsOf } from '../guarantees/brokers.ts';
-import { fetchAsFollower } from '../support/follower-fetch.ts';
-import { ForgedController } from '../support/forged-controller.ts';
-import { eventually, sorted } from '../support/replicas.ts';
-import { withoutController } from '../support/zk-controller.ts';
-import { goodAnswer, silence, ZkPuppet } from '../support/zk-puppet.ts';
 
 const [first, second] = [901, 902];
 const ineligible = 107;
@@ -31,8 +31,8 @@ export default defineCase({
     const topic = topicName();
     const { topicId } = await client.createTopic(topic, { replicas: [node] });
     const [controller, other] = [
-      await ZkPuppet.register(context, first),
-      await ZkPuppet.register(context, second),
+      await FakeZkBroker.register(context, first),
+      await FakeZkBroker.register(context, second),
     ];
     const { zookeeper } = controller;
     await withoutController(
@@ -40,7 +40,7 @@ export default defineCase({
       [node],
       JSON.stringify({ version: 2, brokerid: first, timestamp: '0', kraftControllerEpoch: -1 }),
     );
-    const forged = await ForgedController.open(context, node);
+    const forged = await FakeZkController.open(context, node);
     const state = { leaderEpoch: 5, replicas: [node, first, second], isr: [node] };
     await forged.updateMetadata(topic, state, { controllerId: first });
     await forged.leaderAndIsr(topic, { ...state, partitionEpoch: 7 }, { controllerId: first });
@@ -50,10 +50,10 @@ export default defineCase({
       if (request.api === 'ApiVersions') return { errorCode: 0, apiKeys: apiKeys! };
       return request.api === 'AlterPartition' ? silence : goodAnswer(request);
     };
-    const catchUp = async ({ id }: ZkPuppet): Promise<unknown> =>
+    const catchUp = async ({ id }: FakeZkBroker): Promise<unknown> =>
       await fetchAsFollower(context, { id, epoch: -1n }, { node, topic });
     /** The next proposal, while this follower shows that it is in sync. */
-    const proposalFor = async (follower: ZkPuppet): Promise<NodeRequest | undefined> =>
+    const proposalFor = async (follower: FakeZkBroker): Promise<NodeRequest | undefined> =>
       await eventually(
         client,
         async () => {

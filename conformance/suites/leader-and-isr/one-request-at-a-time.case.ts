@@ -1,7 +1,13 @@
 import { defineCase } from '../../case.ts';
-import { untilPartition } from '../support/replicas.ts';
-import { goodAnswer, hangUp, partitionsOf, silence, ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned } from '../support/zk-topics.ts';
+import { untilPartition } from '../../testkit/cluster/replicas.ts';
+import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
+import {
+  FakeZkBroker,
+  goodAnswer,
+  hangUp,
+  partitionsOf,
+  silence,
+} from '../../testkit/peers/fake-zk-broker.ts';
 
 const slow = 901;
 
@@ -16,34 +22,34 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const [first, second] = [topicName('first'), topicName('second')];
-    const puppet = await ZkPuppet.register(context, slow);
-    const { zookeeper } = puppet;
-    await puppet.until((requests) => requests.length > 0);
+    const fake = await FakeZkBroker.register(context, slow);
+    const { zookeeper } = fake;
+    await fake.until((requests) => requests.length > 0);
 
-    puppet.answerTo = () => silence;
+    fake.answerTo = () => silence;
     await createAssigned({ client, zookeeper }, first, [[node, slow]]);
-    await puppet.until(() => puppet.waiting !== undefined);
-    const sent = puppet.requests.length;
+    await fake.until(() => fake.waiting !== undefined);
+    const sent = fake.requests.length;
     await createAssigned({ client, zookeeper }, second, [[node, slow]]);
     await untilPartition(client, second, ({ leader }) => leader === node);
-    for (let looks = 0; looks < 20; looks++) await puppet.look();
-    expect('CTL-001', puppet.requests.length, 'requests while the first has no answer').equals(sent);
+    for (let looks = 0; looks < 20; looks++) await fake.look();
+    expect('CTL-001', fake.requests.length, 'requests while the first has no answer').equals(sent);
 
-    const open = puppet.waiting!;
-    await puppet.answer(open, hangUp);
-    await puppet.until(({ length }) => length > sent);
-    const repeated = puppet.requests[sent];
+    const open = fake.waiting!;
+    await fake.answer(open, hangUp);
+    await fake.until(({ length }) => length > sent);
+    const repeated = fake.requests[sent];
     expect('CTL-001', repeated?.api, 'request after the connection has ended').equals(open.api);
     expect('CTL-001', repeated?.body, 'its content').equals(open.body);
 
-    puppet.answerTo = goodAnswer;
-    if (puppet.waiting) await puppet.answer(puppet.waiting);
+    fake.answerTo = goodAnswer;
+    if (fake.waiting) await fake.answer(fake.waiting);
     const topics = (): string[] =>
-      puppet.requests
+      fake.requests
         .slice(sent)
         .filter(({ api }) => api === 'LeaderAndIsr')
         .flatMap((request) => partitionsOf(request).map(({ topic }) => String(topic)));
-    await puppet.until(() => topics().includes(second));
+    await fake.until(() => topics().includes(second));
     expect('CTL-001', topics(), 'topics in LeaderAndIsr').equals([first, second]);
   },
 });

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { eventually, partitionState, SteadyProducer, untilInSync } from '../support/replicas.ts';
-import { storedController } from '../support/zk-controller.ts';
-import { errorOfCreation, storedPartition } from '../support/zk-topics.ts';
+import { eventually, partitionState, SteadyProducer, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { storedController } from '../../testkit/cluster/zk-controller.ts';
+import { errorOfCreation, storedPartition } from '../../testkit/cluster/zk-topics.ts';
 
 export default defineCase({
   id: 'leader-and-isr/silent-broker',

@@ -1,10 +1,10 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
+import { partitionState } from '../../testkit/cluster/replicas.ts';
+import { FakeZkController } from '../../testkit/peers/fake-zk-controller.ts';
+import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { batch, records } from '../support/batches.ts';
-import { ForgedController } from '../support/forged-controller.ts';
-import { endOffset, wallClock } from '../support/refusal.ts';
-import { partitionState } from '../support/replicas.ts';
 
 export default defineCase({
   id: 'leader-and-isr/stale-epochs',
@@ -19,7 +19,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic, { replicas: [node] });
     await client.store(topic, 0, batch(records(2, await wallClock(client))));
-    const controller = await ForgedController.open(context, node);
+    const controller = await FakeZkController.open(context, node);
     const { epoch, brokerEpoch } = controller;
     const { leaderEpoch } = await partitionState(client, topic);
     const elsewhere = { leader: 999, leaderEpoch: leaderEpoch + 5 };

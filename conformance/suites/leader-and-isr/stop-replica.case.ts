@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { ForgedController } from '../support/forged-controller.ts';
-import { endOffset, wallClock } from '../support/refusal.ts';
+import { FakeZkController } from '../../testkit/peers/fake-zk-controller.ts';
+import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'leader-and-isr/stop-replica',
@@ -15,7 +15,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic, { replicas: [node] });
     await client.store(topic, 0, batch(records(2, await wallClock(client))));
-    const controller = await ForgedController.open(context, node);
+    const controller = await FakeZkController.open(context, node);
     await controller.leaderAndIsr(topic, { leaderEpoch: 5 });
 
     const old = await controller.stopReplica(topic, { leaderEpoch: 4, deletePartition: true });

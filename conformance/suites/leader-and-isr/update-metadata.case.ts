@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { ForgedController } from '../support/forged-controller.ts';
-import { listedBrokers, partitionState } from '../support/replicas.ts';
+import { listedBrokers, partitionState } from '../../testkit/cluster/replicas.ts';
+import { FakeZkController } from '../../testkit/peers/fake-zk-controller.ts';
 
 export default defineCase({
   id: 'leader-and-isr/update-metadata',
@@ -14,7 +14,7 @@ export default defineCase({
     const [node] = cluster.nodes as [number];
     const [kept, changed] = [topicName('kept'), topicName('changed')];
     for (const topic of [kept, changed]) await client.createTopic(topic, { replicas: [node], partitions: 2 });
-    const controller = await ForgedController.open(context, node);
+    const controller = await FakeZkController.open(context, node);
     const [self] = await controller.liveBrokers();
     const liveBrokers = [self!, { ...self!, id: 77 }];
 

@@ -1,7 +1,14 @@
 import { defineCase } from '../../case.ts';
+import { expectRefused, wallClock } from '../../testkit/records/appends.ts';
+import {
+  type Format,
+  message,
+  messageSet,
+  three,
+  wrapped,
+  wrapper,
+} from '../../testkit/records/legacy-messages.ts';
 import { joinBytes } from '../../wire/bytes.ts';
-import { expectRefused, wallClock } from '../support/refusal.ts';
-import { type Format, message, messageSet, three, wrapped, wrapper } from './messages.ts';
 
 export default defineCase({
   id: 'legacy/checksums',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import type { FetchResult } from '../../driver/client.ts';
-import { batch, records } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 /** The bytes after the last complete message, and whether they begin a message that did not fit. */
 function rest({ records: bytes, batches }: FetchResult): { length: number; tooLarge: boolean } {

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { batch, contents } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
-import { fetchOld, timeless } from './messages.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, contents } from '../../testkit/records/batches.ts';
+import { fetchOld, timeless } from '../../testkit/records/legacy-messages.ts';
 
 export default defineCase({
   id: 'legacy/fetch-messages',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
-import { fetchOld } from './messages.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
+import { fetchOld } from '../../testkit/records/legacy-messages.ts';
 
 export default defineCase({
   id: 'legacy/fetch-refused',

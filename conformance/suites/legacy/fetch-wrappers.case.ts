@@ -1,10 +1,17 @@
 import { defineCase } from '../../case.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, contents } from '../../testkit/records/batches.ts';
+import {
+  fetchOld,
+  lastOffsetOf,
+  lz4Checksum,
+  lz4ChecksumAt,
+  oldCodecs,
+  timeless,
+} from '../../testkit/records/legacy-messages.ts';
 import { codecNames, decompressPartly } from '../../wire/compression.ts';
 import { parseLegacyBatch } from '../../wire/legacy.ts';
 import type { ParsedBatch } from '../../wire/parsed.ts';
-import { batch, contents } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
-import { fetchOld, lastOffsetOf, lz4Checksum, lz4ChecksumAt, oldCodecs, timeless } from './messages.ts';
 
 const records = (count: number, now: bigint) =>
   Array.from({ length: count }, (_, at) => ({

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { endOffset, expectAppended, expectRefused, wallClock } from '../../testkit/records/appends.ts';
+import { batch, contents, records } from '../../testkit/records/batches.ts';
+import { message, messageSet, three } from '../../testkit/records/legacy-messages.ts';
 import { joinBytes } from '../../wire/bytes.ts';
-import { batch, contents, records } from '../support/batches.ts';
-import { endOffset, expectAppended, expectRefused, wallClock } from '../support/refusal.ts';
-import { message, messageSet, three } from './messages.ts';
 
 export default defineCase({
   id: 'legacy/lenient',

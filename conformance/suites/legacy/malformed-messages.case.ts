@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { crc32 } from '../../wire/crc32c.ts';
-import { concat, contents } from '../support/batches.ts';
-import { expectAppended, expectRefused, wallClock } from '../support/refusal.ts';
+import { expectAppended, expectRefused, wallClock } from '../../testkit/records/appends.ts';
+import { concat, contents } from '../../testkit/records/batches.ts';
 import {
   type Format,
   type Message,
@@ -11,7 +10,8 @@ import {
   three,
   wrapped,
   wrapper,
-} from './messages.ts';
+} from '../../testkit/records/legacy-messages.ts';
+import { crc32 } from '../../wire/crc32c.ts';
 
 /** The first `length` bytes of the message, with a size and a checksum that fit them. */
 function shortened(bytes: Uint8Array, length: number): Uint8Array {

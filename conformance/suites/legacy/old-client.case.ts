@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import { assignedTo } from '../../driver/leaders.ts';
+import { contents } from '../../testkit/records/batches.ts';
+import { messageSet, seenOf, three } from '../../testkit/records/legacy-messages.ts';
 import { parseBatches } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { contents } from '../support/batches.ts';
-import { messageSet, seenOf, three } from './messages.ts';
 
 const anywhere = { numPartitions: 1, replicationFactor: 1, assignments: [] };
 

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { createInSmallSegments } from '../../testkit/files/partition-directory.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { batch, records } from '../support/batches.ts';
-import { createInSmallSegments } from '../support/partition-directory.ts';
-import { wallClock } from '../support/refusal.ts';
 
 export default defineCase({
   id: 'legacy/old-offsets',

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
+import { bytesOf, everyShape, type Piece, plant, seenIn } from '../../testkit/files/legacy-segments.ts';
+import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { batch, contents, flipBit, records } from '../../testkit/records/batches.ts';
+import { expectEnd } from '../../testkit/records/log-contents.ts';
 import { joinBytes } from '../../wire/bytes.ts';
-import { batch, contents, flipBit, records } from '../support/batches.ts';
-import { expectEnd } from '../support/log-contents.ts';
-import { endOffset, wallClock } from '../support/refusal.ts';
-import { bytesOf, everyShape, type Piece, plant, seenIn } from './planted.ts';
 
 /** A log in which the part with this index is damaged: in a value, in the checksum or in the timestamp. */
 const damages: readonly { readonly piece: number; readonly at: (piece: Piece) => number }[] = [

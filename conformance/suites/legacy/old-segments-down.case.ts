@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
+import { bytesOf, everyShape, type Piece, plant, seenIn } from '../../testkit/files/legacy-segments.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch } from '../../testkit/records/batches.ts';
+import { fetchOld, timeless } from '../../testkit/records/legacy-messages.ts';
 import { joinBytes } from '../../wire/bytes.ts';
-import { batch } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
-import { fetchOld, timeless } from './messages.ts';
-import { bytesOf, everyShape, type Piece, plant, seenIn } from './planted.ts';
 
 const producer = { producerId: 4_000n, producerEpoch: 0 };
 

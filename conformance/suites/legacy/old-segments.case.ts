@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
+import { bytesOf, everyShape, plant, seenIn } from '../../testkit/files/legacy-segments.ts';
+import { endOffset, expectAppended, wallClock } from '../../testkit/records/appends.ts';
+import { batch, contents, records } from '../../testkit/records/batches.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { joinBytes } from '../../wire/bytes.ts';
-import { batch, contents, records } from '../support/batches.ts';
-import { untilServed } from '../support/offsets.ts';
-import { endOffset, expectAppended, wallClock } from '../support/refusal.ts';
-import { bytesOf, everyShape, plant, seenIn } from './planted.ts';
 
 export default defineCase({
   id: 'legacy/old-segments',

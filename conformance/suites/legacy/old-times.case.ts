@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { wallClock } from '../support/refusal.ts';
-import { bytesOf, packed, plain, plant } from './planted.ts';
+import { bytesOf, packed, plain, plant } from '../../testkit/files/legacy-segments.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
 
 export default defineCase({
   id: 'legacy/old-times',

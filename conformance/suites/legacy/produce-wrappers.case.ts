@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { contents } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
-import { type Format, oldCodecs, seenOf, three, wrapper } from './messages.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { contents } from '../../testkit/records/batches.ts';
+import { type Format, oldCodecs, seenOf, three, wrapper } from '../../testkit/records/legacy-messages.ts';
 
 export default defineCase({
   id: 'legacy/produce-wrappers',

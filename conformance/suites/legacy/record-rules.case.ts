@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { expectAppended, expectRefused, wallClock } from '../support/refusal.ts';
-import { type Format, message, messageSet, wrapper } from './messages.ts';
+import { expectAppended, expectRefused, wallClock } from '../../testkit/records/appends.ts';
+import { type Format, message, messageSet, wrapper } from '../../testkit/records/legacy-messages.ts';
 
 const day = 86_400_000n;
 

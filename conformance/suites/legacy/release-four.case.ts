@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { plainPayload, sendAlone } from '../../testkit/cluster/raw-requests.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { plainPayload, sendAlone } from '../protocol/raw.ts';
 
 /** First versions of release 4. */
 const firstVersions = {

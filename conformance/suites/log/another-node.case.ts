@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { refusesToStart } from '../directories/directories.ts';
-import { expectUnchanged, writtenTopic } from '../support/log-contents.ts';
-import { textOf } from '../support/partition-directory.ts';
+import { refusesToStart } from '../../testkit/admin/log-dirs.ts';
+import { textOf } from '../../testkit/files/partition-directory.ts';
+import { expectUnchanged, writtenTopic } from '../../testkit/records/log-contents.ts';
 
 export default defineCase({
   id: 'log/another-node',

@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
-import { Producer } from '../idempotence/producer.ts';
-import { batch, codecs, records } from '../support/batches.ts';
-import { expectInspected, inspected } from '../support/inspected.ts';
-import { untilServed } from '../support/offsets.ts';
-import { createInSmallSegments } from '../support/partition-directory.ts';
-import { wallClock } from '../support/refusal.ts';
+import { expectInspected, inspected } from '../../testkit/files/inspected.ts';
+import { createInSmallSegments } from '../../testkit/files/partition-directory.ts';
+import { Producer } from '../../testkit/producers/idempotent-producer.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, codecs, records } from '../../testkit/records/batches.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'log/at-rest',

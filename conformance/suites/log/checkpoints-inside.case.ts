@@ -1,17 +1,17 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
-import { lastOffset } from '../../wire/batch.ts';
-import { batch, records } from '../support/batches.ts';
-import { untilServed } from '../support/offsets.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
 import {
   checkpointRows,
   highWatermarks,
   recoveryPoints,
   segmentsOf,
   textOf,
-} from '../support/partition-directory.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually } from '../support/replicas.ts';
+} from '../../testkit/files/partition-directory.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { lastOffset } from '../../wire/batch.ts';
 
 /** Where the batches in the files of a stopped node end. */
 async function endInFiles(disk: NodeDisk, topic: string): Promise<number> {

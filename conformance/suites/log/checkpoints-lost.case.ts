@@ -1,7 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { expectUnchanged, served } from '../support/log-contents.ts';
-import { fill } from '../support/logs.ts';
-import { endOfEpoch, leaderEpochOf, untilServed } from '../support/offsets.ts';
 import {
   cleanShutdown,
   createInSmallSegments,
@@ -11,7 +8,10 @@ import {
   logStarts,
   namesIn,
   recoveryPoints,
-} from '../support/partition-directory.ts';
+} from '../../testkit/files/partition-directory.ts';
+import { fill } from '../../testkit/records/fetches.ts';
+import { endOfEpoch, leaderEpochOf, untilServed } from '../../testkit/records/list-offsets.ts';
+import { expectUnchanged, served } from '../../testkit/records/log-contents.ts';
 
 export default defineCase({
   id: 'log/checkpoints-lost',

@@ -1,8 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
-import { deleteRecords } from '../retention/deleting.ts';
-import { batch, codecs, records } from '../support/batches.ts';
-import { untilServed } from '../support/offsets.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import {
   checkpointRows,
   cleanShutdown,
@@ -14,8 +12,10 @@ import {
   leaderEpochs,
   recoveryPoints,
   textOf,
-} from '../support/partition-directory.ts';
-import { wallClock } from '../support/refusal.ts';
+} from '../../testkit/files/partition-directory.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, codecs, records } from '../../testkit/records/batches.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 /** The files that must exist after a clean stop. */
 async function expectStopped(

@@ -1,9 +1,9 @@
 /** What a crash leaves of a log with transactions, on both sides of its recovery point. */
-import type { PartitionFiles } from '../../corruption/partition-files.ts';
+import type { PartitionFiles } from '../../testkit/corruption/partition-files.ts';
+import { leaderEpochs } from '../../testkit/files/partition-directory.ts';
+import { flipBit } from '../../testkit/records/batches.ts';
+import { endOf, type Log } from '../../testkit/records/log-scripts.ts';
 import { parseBatches } from '../../wire/batch.ts';
-import { flipBit } from '../support/batches.ts';
-import { endOf, type Log } from '../support/log-scripts.ts';
-import { leaderEpochs } from '../support/partition-directory.ts';
 
 export interface Crash {
   recoveryPoint(files: PartitionFiles, log: Log): bigint;

@@ -1,13 +1,13 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
 import { unexpected } from '../../driver/endings.ts';
+import { createInSmallSegments, type Segment, segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { flipBit } from '../../testkit/records/batches.ts';
+import { fill } from '../../testkit/records/fetches.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { expectEnd, expectUnchanged, served } from '../../testkit/records/log-contents.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { joinBytes } from '../../wire/bytes.ts';
-import { flipBit } from '../support/batches.ts';
-import { expectEnd, expectUnchanged, served } from '../support/log-contents.ts';
-import { fill } from '../support/logs.ts';
-import { untilServed } from '../support/offsets.ts';
-import { createInSmallSegments, type Segment, segmentsOf } from '../support/partition-directory.ts';
 
 const [batches, recordsEach] = [12, 2];
 

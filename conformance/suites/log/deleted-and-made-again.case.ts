@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { expectEnd, served } from '../support/log-contents.ts';
-import { fill } from '../support/logs.ts';
-import { untilServed } from '../support/offsets.ts';
-import { namesIn } from '../support/partition-directory.ts';
+import { namesIn } from '../../testkit/files/partition-directory.ts';
+import { fill } from '../../testkit/records/fetches.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { expectEnd, served } from '../../testkit/records/log-contents.ts';
 
 export default defineCase({
   id: 'log/deleted-and-made-again',

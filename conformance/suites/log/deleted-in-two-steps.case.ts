@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { afterRetention, createSegmented, dayMs, produceAged } from '../retention/looks.ts';
-import { filesOf } from '../support/partition-directory.ts';
+import { filesOf } from '../../testkit/files/partition-directory.ts';
+import { afterRetention, createSegmented, dayMs, produceAged } from '../../testkit/records/retention.ts';
 
 const [soonMs, lateMs] = ['1000', '3600000'];
 

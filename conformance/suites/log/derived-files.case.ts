@@ -1,10 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
-import { Producer } from '../idempotence/producer.ts';
-import { flipBit } from '../support/batches.ts';
-import { expectEnd, expectUnchanged, served } from '../support/log-contents.ts';
-import { fill } from '../support/logs.ts';
-import { untilServed } from '../support/offsets.ts';
 import {
   checkpointBytes,
   checkpointRows,
@@ -12,8 +7,13 @@ import {
   filesOf,
   highWatermarks,
   textOf,
-} from '../support/partition-directory.ts';
-import { expectRefused } from '../support/refusal.ts';
+} from '../../testkit/files/partition-directory.ts';
+import { Producer } from '../../testkit/producers/idempotent-producer.ts';
+import { expectRefused } from '../../testkit/records/appends.ts';
+import { flipBit } from '../../testkit/records/batches.ts';
+import { fill } from '../../testkit/records/fetches.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { expectEnd, expectUnchanged, served } from '../../testkit/records/log-contents.ts';
 
 interface Topics {
   readonly emptied: string;

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { expectUnchanged, served } from '../support/log-contents.ts';
-import { fill } from '../support/logs.ts';
-import { untilServed } from '../support/offsets.ts';
+import { fill } from '../../testkit/records/fetches.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { expectUnchanged, served } from '../../testkit/records/log-contents.ts';
 
 /**
  * Ends of names: dashes and digits where a partition number would stand, dots, underscores, and what looks

@@ -1,13 +1,13 @@
 import { defineCase } from '../../case.ts';
-import { lastOffset } from '../../wire/batch.ts';
-import { batch, codecs, records } from '../support/batches.ts';
 import {
   createInSmallSegments,
   indexedSegmentsOf,
   isTrimmed,
   textOf,
-} from '../support/partition-directory.ts';
-import { wallClock } from '../support/refusal.ts';
+} from '../../testkit/files/partition-directory.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, codecs, records } from '../../testkit/records/batches.ts';
+import { lastOffset } from '../../wire/batch.ts';
 
 const segmentBytes = 4_096;
 

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { checkpointRows, recoveryPoints, textOf } from '../support/partition-directory.ts';
-import { wallClock } from '../support/refusal.ts';
+import { checkpointRows, recoveryPoints, textOf } from '../../testkit/files/partition-directory.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 /** Topic configurations, and the expected recovery point after five records in one batch and two more. */
 const logs: readonly (readonly [string, Readonly<Record<string, string>>, number])[] = [

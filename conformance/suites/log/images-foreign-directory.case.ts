@@ -1,5 +1,5 @@
-import { imageGroups } from '../../corruption/catalogue.ts';
-import { imageCase } from '../../corruption/run-image.ts';
+import { imageGroups } from '../../testkit/corruption/catalogue.ts';
+import { imageCase } from '../../testkit/corruption/run-image.ts';
 
 const { slug, why, images } = imageGroups.foreign;
 

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { batch } from '../support/batches.ts';
-import { indexedSegmentsOf } from '../support/partition-directory.ts';
-import { wallClock } from '../support/refusal.ts';
+import { indexedSegmentsOf } from '../../testkit/files/partition-directory.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch } from '../../testkit/records/batches.ts';
 
 /** The maximum index size: six entries of the offset index, or four of the time index, one of which stays free. */
 const segmentIndexBytes = 48;

@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
 import { produceBody, readProduce } from '../../driver/data-requests.ts';
-import { batch, records } from '../support/batches.ts';
-import { expectEnd, served } from '../support/log-contents.ts';
-import { untilServed } from '../support/offsets.ts';
-import { wallClock } from '../support/refusal.ts';
-import { createInSeveralSegments } from '../support/segments.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { expectEnd, served } from '../../testkit/records/log-contents.ts';
+import { createInSeveralSegments } from '../../testkit/records/segments.ts';
 
 /** The number of batches that are acknowledged one by one, and of those that are in flight when the broker is killed. */
 const [acknowledgedBatches, inFlight] = [30, 5];

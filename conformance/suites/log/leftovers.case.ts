@@ -1,7 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { expectUnchanged, served } from '../support/log-contents.ts';
-import { fill } from '../support/logs.ts';
-import { untilServed } from '../support/offsets.ts';
 import {
   checkpointBytes,
   createInSmallSegments,
@@ -9,7 +6,10 @@ import {
   highWatermarks,
   logStarts,
   recoveryPoints,
-} from '../support/partition-directory.ts';
+} from '../../testkit/files/partition-directory.ts';
+import { fill } from '../../testkit/records/fetches.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { expectUnchanged, served } from '../../testkit/records/log-contents.ts';
 
 const text = (content: string): Uint8Array => new TextEncoder().encode(content);
 

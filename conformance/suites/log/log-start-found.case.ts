@@ -1,15 +1,15 @@
 import { defineCase } from '../../case.ts';
-import { batch, contents, records } from '../support/batches.ts';
-import { expectEnd } from '../support/log-contents.ts';
-import { untilServed } from '../support/offsets.ts';
 import {
   checkpointBytes,
   checkpointRows,
   createInSmallSegments,
   logStarts,
   textOf,
-} from '../support/partition-directory.ts';
-import { wallClock } from '../support/refusal.ts';
+} from '../../testkit/files/partition-directory.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, contents, records } from '../../testkit/records/batches.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { expectEnd } from '../../testkit/records/log-contents.ts';
 
 const ends = 12n;
 /** The offset in log-start-offset-checkpoint, and the expected log start and log end offsets. */

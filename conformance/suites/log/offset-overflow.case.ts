@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { batch, concat, contents, records } from '../support/batches.ts';
-import { expectEnd } from '../support/log-contents.ts';
-import { untilServed } from '../support/offsets.ts';
-import { cleanShutdown, replaceSegments, segmentsOf } from '../support/partition-directory.ts';
-import { wallClock } from '../support/refusal.ts';
+import { cleanShutdown, replaceSegments, segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, concat, contents, records } from '../../testkit/records/batches.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { expectEnd } from '../../testkit/records/log-contents.ts';
 
 const span = 2n ** 31n;
 /** The base offsets of the batches in the only segment; each batch has two records. */

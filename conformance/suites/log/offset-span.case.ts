@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { batch, contents, records } from '../support/batches.ts';
-import { untilServed } from '../support/offsets.ts';
-import { replaceSegments, segmentsOf } from '../support/partition-directory.ts';
-import { endOffset, wallClock } from '../support/refusal.ts';
+import { replaceSegments, segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { batch, contents, records } from '../../testkit/records/batches.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 /** The largest offset a segment that begins at 0 can hold. */
 const last = 2n ** 31n - 1n;

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { batch, records, sizedBatch } from '../support/batches.ts';
-import { expectEnd, served } from '../support/log-contents.ts';
-import { untilServed } from '../support/offsets.ts';
-import { segmentsOf } from '../support/partition-directory.ts';
-import { wallClock } from '../support/refusal.ts';
+import { segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records, sizedBatch } from '../../testkit/records/batches.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { expectEnd, served } from '../../testkit/records/log-contents.ts';
 
 const segmentBytes = 1_048_576;
 

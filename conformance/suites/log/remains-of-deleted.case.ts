@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
-import { deleteRecords } from '../retention/deleting.ts';
-import { expectUnchanged, served } from '../support/log-contents.ts';
-import { fill } from '../support/logs.ts';
-import { timed, untilServed } from '../support/offsets.ts';
-import { namesIn, segmentsOf } from '../support/partition-directory.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually } from '../support/replicas.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { namesIn, segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { fill } from '../../testkit/records/fetches.ts';
+import { timed, untilServed } from '../../testkit/records/list-offsets.ts';
+import { expectUnchanged, served } from '../../testkit/records/log-contents.ts';
 
 const hourMs = 3_600_000n;
 const leftover = `earlier-0.${'0123456789abcdef'.repeat(2)}-delete`;

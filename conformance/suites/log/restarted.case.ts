@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { batch, codecs, records } from '../support/batches.ts';
-import { expectUnchanged, served } from '../support/log-contents.ts';
-import { wallClock } from '../support/refusal.ts';
-import { createInSeveralSegments } from '../support/segments.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, codecs, records } from '../../testkit/records/batches.ts';
+import { expectUnchanged, served } from '../../testkit/records/log-contents.ts';
+import { createInSeveralSegments } from '../../testkit/records/segments.ts';
 
 const partitions = [0, 1] as const;
 

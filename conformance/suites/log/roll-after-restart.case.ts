@@ -1,8 +1,8 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { sizedBatch } from '../support/batches.ts';
-import { untilServed } from '../support/offsets.ts';
-import { createInSmallSegments, segmentsOf } from '../support/partition-directory.ts';
-import { wallClock } from '../support/refusal.ts';
+import { createInSmallSegments, segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { sizedBatch } from '../../testkit/records/batches.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 const [segmentBytes, segmentMs] = [1_024, 3_600_000];
 

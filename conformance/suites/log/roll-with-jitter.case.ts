@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { timed } from '../support/offsets.ts';
-import { segmentsOf } from '../support/partition-directory.ts';
-import { wallClock } from '../support/refusal.ts';
+import { segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { timed } from '../../testkit/records/list-offsets.ts';
 
 const [segmentMs, jitterMs] = [3_600_000n, 600_000n];
 const partitions = 8;

@@ -1,11 +1,13 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { PartitionFiles } from '../../corruption/partition-files.ts';
-import { errorsOf, SET, TOPIC, untilValue } from '../config/configs.ts';
-import { markersApi, verificationOff } from '../markers/transactions.ts';
-import { expectLeader, expectReplica } from '../support/derived-state.ts';
-import { expectInspected, inspected } from '../support/inspected.ts';
-import { endOf, type Log, markerBytes, writeScript } from '../support/log-scripts.ts';
-import { untilServed } from '../support/offsets.ts';
+import { errorsOf, SET, TOPIC, untilValue } from '../../testkit/admin/configs.ts';
+import { PartitionFiles } from '../../testkit/corruption/partition-files.ts';
+import {
+  basesOf,
+  expectExactIndexes,
+  expectShortLists,
+  snapshotsOf,
+} from '../../testkit/files/exact-files.ts';
+import { expectInspected, inspected } from '../../testkit/files/inspected.ts';
 import {
   checkpointBytes,
   createInSmallSegments,
@@ -13,9 +15,12 @@ import {
   indexedSegmentsOf,
   recoveryPoints,
   timeEntries,
-} from '../support/partition-directory.ts';
+} from '../../testkit/files/partition-directory.ts';
+import { markersApi, verificationOff } from '../../testkit/producers/markers.ts';
+import { expectLeader, expectReplica } from '../../testkit/records/derived-state.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { endOf, type Log, markerBytes, writeScript } from '../../testkit/records/log-scripts.ts';
 import { type Crash, crashes, damageBelowRecoveryPoint, misplaceMarker } from './crashes.ts';
-import { basesOf, expectExactIndexes, expectShortLists, snapshotsOf } from './exact-files.ts';
 
 const segmentBytes = 14 * markerBytes;
 const interval = 'index.interval.bytes';

@@ -1,10 +1,10 @@
 import { type CaseContext, defineCase } from '../../case.ts';
+import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
+import { readCommitted } from '../../testkit/producers/markers.ts';
+import { transactionApis } from '../../testkit/producers/transactions.ts';
+import { endsOnceStable, TxnWriter } from '../../testkit/producers/writers.ts';
+import { createInSeveralSegments } from '../../testkit/records/segments.ts';
 import { lastOffset } from '../../wire/batch.ts';
-import { fewVersions, versionAt } from '../fetch/versions.ts';
-import { createInSeveralSegments } from '../support/segments.ts';
-import { transactionApis } from '../transactions/producers.ts';
-import { readCommitted } from './transactions.ts';
-import { endsOnceStable, TxnWriter } from './writers.ts';
 
 /** A transaction that the case has written. */
 interface Written {

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { deleteRecords } from '../retention/deleting.ts';
-import { transactionApis } from '../transactions/producers.ts';
-import { endsOf, readCommitted } from './transactions.ts';
-import { endsOnceStable, storePlain, TxnWriter } from './writers.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { endsOf, readCommitted } from '../../testkit/producers/markers.ts';
+import { transactionApis } from '../../testkit/producers/transactions.ts';
+import { endsOnceStable, storePlain, TxnWriter } from '../../testkit/producers/writers.ts';
 
 export default defineCase({
   id: 'markers/beginning-deleted',

@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
 import { coordinatorEpochOf } from '../../inspect/stored-records.ts';
+import { SteadyProducer } from '../../testkit/cluster/replicas.ts';
+import { transactionApis } from '../../testkit/producers/transactions.ts';
+import { TxnWriter } from '../../testkit/producers/writers.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { SteadyProducer } from '../support/replicas.ts';
-import { transactionApis } from '../transactions/producers.ts';
-import { TxnWriter } from './writers.ts';
 
 /** The results of DescribeProducers for these partitions. */
 async function describe(leader: Connection, topics: readonly (readonly [string, readonly number[]])[]) {

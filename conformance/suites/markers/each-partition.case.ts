@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { endOffset } from '../support/refusal.ts';
-import { markersApi, Txn, verificationOff, writeMarkers } from './transactions.ts';
+import { markersApi, Txn, verificationOff, writeMarkers } from '../../testkit/producers/markers.ts';
+import { endOffset } from '../../testkit/records/appends.ts';
 
 export default defineCase({
   id: 'markers/each-partition',

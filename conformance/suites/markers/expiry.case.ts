@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { transactionApis } from '../transactions/producers.ts';
-import { endsOf } from './transactions.ts';
-import { endsOnceStable, TxnWriter } from './writers.ts';
+import { endsOf } from '../../testkit/producers/markers.ts';
+import { transactionApis } from '../../testkit/producers/transactions.ts';
+import { endsOnceStable, TxnWriter } from '../../testkit/producers/writers.ts';
 
 export default defineCase({
   id: 'markers/expiry',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { endOffset } from '../support/refusal.ts';
-import { transactionApis } from '../transactions/producers.ts';
-import { TxnWriter } from './writers.ts';
+import { transactionApis } from '../../testkit/producers/transactions.ts';
+import { TxnWriter } from '../../testkit/producers/writers.ts';
+import { endOffset } from '../../testkit/records/appends.ts';
 
 export default defineCase({
   id: 'markers/fenced-producer',

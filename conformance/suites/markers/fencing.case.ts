@@ -1,6 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { endOffset } from '../support/refusal.ts';
-import { type Ended, endsOf, markersApi, Txn, verificationOff } from './transactions.ts';
+import { type Ended, endsOf, markersApi, Txn, verificationOff } from '../../testkit/producers/markers.ts';
+import { endOffset } from '../../testkit/records/appends.ts';
 
 export default defineCase({
   id: 'markers/fencing',

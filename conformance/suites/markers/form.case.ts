@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { transactionApis } from '../../testkit/producers/transactions.ts';
+import { TxnWriter } from '../../testkit/producers/writers.ts';
+import { endOffset } from '../../testkit/records/appends.ts';
 import { controlTypeOf } from '../../wire/batch.ts';
-import { endOffset } from '../support/refusal.ts';
-import { eventually } from '../support/replicas.ts';
-import { transactionApis } from '../transactions/producers.ts';
-import { TxnWriter } from './writers.ts';
 
 const hex = (bytes: Uint8Array | null | undefined): string => Buffer.from(bytes ?? []).toString('hex');
 

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { abortedEntry, abortedEntryBytes } from '../../inspect/index-entries.ts';
-import { untilServed } from '../support/offsets.ts';
-import { markersApi, readCommitted, Txn, verificationOff } from './transactions.ts';
+import { markersApi, readCommitted, Txn, verificationOff } from '../../testkit/producers/markers.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 const name = '00000000000000000000.txnindex';
 

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { endsOf, markersApi, Txn, verificationOff } from './transactions.ts';
+import { endsOf, markersApi, Txn, verificationOff } from '../../testkit/producers/markers.ts';
 
 const lastEpoch = 32_767;
 

@@ -1,9 +1,9 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { fewVersions, versionAt } from '../fetch/versions.ts';
-import { transactionApis } from '../transactions/producers.ts';
-import { readCommitted } from './transactions.ts';
-import { endsOnceStable, storePlain, TxnWriter } from './writers.ts';
+import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
+import { readCommitted } from '../../testkit/producers/markers.ts';
+import { transactionApis } from '../../testkit/producers/transactions.ts';
+import { endsOnceStable, storePlain, TxnWriter } from '../../testkit/producers/writers.ts';
 
 /** Expects this last stable offset from every API that returns it, and this log end offset for read_uncommitted. */
 async function expectStable(

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { special, timed } from '../support/offsets.ts';
-import { wallClock } from '../support/refusal.ts';
-import { transactionApis } from '../transactions/producers.ts';
-import { endsOnceStable, TxnWriter } from './writers.ts';
+import { transactionApis } from '../../testkit/producers/transactions.ts';
+import { endsOnceStable, TxnWriter } from '../../testkit/producers/writers.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { special, timed } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'markers/lookups',

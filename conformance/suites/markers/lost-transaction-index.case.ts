@@ -1,8 +1,8 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
-import { untilServed } from '../support/offsets.ts';
-import { createInSmallSegments, filesOf } from '../support/partition-directory.ts';
-import { endsOf, markersApi, readCommitted, Txn, verificationOff } from './transactions.ts';
+import { createInSmallSegments, filesOf } from '../../testkit/files/partition-directory.ts';
+import { endsOf, markersApi, readCommitted, Txn, verificationOff } from '../../testkit/producers/markers.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { abortedIn, views } from './views.ts';
 
 /** Removes the transaction indexes, or writes wrong entries to them. */

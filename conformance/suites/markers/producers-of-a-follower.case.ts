@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
+import { eventually, SteadyProducer, untilInSync } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually, SteadyProducer, untilInSync } from '../support/replicas.ts';
 
 export default defineCase({
   id: 'markers/producers-of-a-follower',

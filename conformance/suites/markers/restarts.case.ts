@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
-import { untilServed } from '../support/offsets.ts';
-import { createInSeveralSegments } from '../support/segments.ts';
-import { transactionApis } from '../transactions/producers.ts';
-import { readCommitted } from './transactions.ts';
+import { readCommitted } from '../../testkit/producers/markers.ts';
+import { transactionApis } from '../../testkit/producers/transactions.ts';
+import { endsOnceStable, TxnWriter } from '../../testkit/producers/writers.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { createInSeveralSegments } from '../../testkit/records/segments.ts';
 import { abortedIn, views } from './views.ts';
-import { endsOnceStable, TxnWriter } from './writers.ts';
 
 export default defineCase({
   id: 'markers/restarts',

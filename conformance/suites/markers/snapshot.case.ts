@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { readSnapshot } from '../../inspect/check-snapshots.ts';
-import { filesOf } from '../support/partition-directory.ts';
-import { markersApi, Txn, verificationOff } from './transactions.ts';
+import { filesOf } from '../../testkit/files/partition-directory.ts';
+import { markersApi, Txn, verificationOff } from '../../testkit/producers/markers.ts';
 
 export default defineCase({
   id: 'markers/snapshot',

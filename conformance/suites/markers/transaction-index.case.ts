@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
 import { type AbortedEntry, abortedEntry, abortedEntryBytes } from '../../inspect/index-entries.ts';
-import { createInSmallSegments, filesOf } from '../support/partition-directory.ts';
-import { endOffset } from '../support/refusal.ts';
-import { markersApi, Txn, verificationOff } from './transactions.ts';
+import { createInSmallSegments, filesOf } from '../../testkit/files/partition-directory.ts';
+import { markersApi, Txn, verificationOff } from '../../testkit/producers/markers.ts';
+import { endOffset } from '../../testkit/records/appends.ts';
 
 /** Base offset and entries of each .txnindex that is not empty. */
 async function indexes(

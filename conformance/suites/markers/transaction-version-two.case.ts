@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { endsOf, markersApi, Txn, verificationOff } from './transactions.ts';
+import { endsOf, markersApi, Txn, verificationOff } from '../../testkit/producers/markers.ts';
 
 export default defineCase({
   id: 'markers/transaction-version-two',

@@ -1,6 +1,6 @@
 /** What READ_COMMITTED consumers get from a partition, for comparisons before and after a restart. */
 import type { CaseContext } from '../../case.ts';
-import { readCommitted } from './transactions.ts';
+import { readCommitted } from '../../testkit/producers/markers.ts';
 
 /** One line for each offset below `end`: the offsets that a Fetch from there returns, and the aborted transactions that it lists. */
 export async function views(context: CaseContext, topic: string, end: bigint): Promise<string[]> {

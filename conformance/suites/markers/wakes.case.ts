@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
-import { longWaitMs, patienceMs } from '../purgatory/parked.ts';
-import { transactionApis } from '../transactions/producers.ts';
-import { TxnWriter } from './writers.ts';
+import { transactionApis } from '../../testkit/producers/transactions.ts';
+import { TxnWriter } from '../../testkit/producers/writers.ts';
+import { longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'markers/wakes',

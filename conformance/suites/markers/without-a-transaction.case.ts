@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { endsOf, markersApi, readCommitted, Txn, verificationOff } from './transactions.ts';
+import { endsOf, markersApi, readCommitted, Txn, verificationOff } from '../../testkit/producers/markers.ts';
 
 export default defineCase({
   id: 'markers/without-a-transaction',

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { coordinatorEpochOf } from '../../inspect/stored-records.ts';
+import { markersApi, Txn, verificationOff } from '../../testkit/producers/markers.ts';
+import { endOffset } from '../../testkit/records/appends.ts';
 import { controlTypeOf } from '../../wire/batch.ts';
-import { endOffset } from '../support/refusal.ts';
-import { markersApi, Txn, verificationOff } from './transactions.ts';
 
 export default defineCase({
   id: 'markers/written-form',

@@ -1,5 +1,11 @@
 import { defineCase } from '../../case.ts';
-import { readUpTo, SteadyProducer, untilInSync, untilPartition, valuesOf } from '../support/replicas.ts';
+import {
+  readUpTo,
+  SteadyProducer,
+  untilInSync,
+  untilPartition,
+  valuesOf,
+} from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'membership/controlled-stop',

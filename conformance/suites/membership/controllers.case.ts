@@ -1,8 +1,8 @@
 import { type CaseContext, defineCase } from '../../case.ts';
+import { ControllerConnection, untilLed } from '../../testkit/cluster/controllers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { uuidOf } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { ControllerConnection, untilLed } from '../support/controllers.ts';
-import { uuidOf } from '../support/puppet-broker.ts';
-import { eventually } from '../support/replicas.ts';
 
 const feature = 'metadata.version';
 /** The id of a controller that the case plays. It is no voter. */

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { grown } from '../../testkit/admin/create-partitions.ts';
+import { FakeBroker } from '../../testkit/peers/fake-broker.ts';
 import { decodeResponse, encodeRequest } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { grown } from '../controller/growing.ts';
-import { PuppetBroker } from '../support/puppet-broker.ts';
 
 /** The user ANONYMOUS as Kafka's default principal builder writes it: version 0, type, name, without a token. */
 const anonymous = new Uint8Array([0, 0, 5, ...Buffer.from('User'), 10, ...Buffer.from('ANONYMOUS'), 0, 0]);
@@ -19,7 +19,7 @@ export default defineCase({
   async run(context) {
     const { client, expect, evidence, topicName } = context;
     const topic = topicName();
-    const broker = await PuppetBroker.open(context, 71);
+    const broker = await FakeBroker.open(context, 71);
     const created = { name: topic, numPartitions: 2, replicationFactor: 1, assignments: [], configs: [] };
     const body = { topics: [created], timeoutMs: 15_000, validateOnly: false };
     const header = { correlationId, clientId: 'a client' };

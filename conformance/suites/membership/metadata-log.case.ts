@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { untilLed } from '../../testkit/cluster/controllers.ts';
+import { FakeBroker, uuidOf } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { untilLed } from '../support/controllers.ts';
-import { PuppetBroker, uuidOf } from '../support/puppet-broker.ts';
 
 export default defineCase({
   id: 'membership/metadata-log',
@@ -15,7 +15,7 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, evidence, topicName } = context;
-    const broker = await PuppetBroker.open(context, 71);
+    const broker = await FakeBroker.open(context, 71);
     const old = await broker.fetchMetadata({ offset: 0n, leaderEpoch: 0 });
     expect('REG-010', old.errorCode, 'error code for an old leader epoch').isError('FENCED_LEADER_EPOCH');
     const { leaderId, leaderEpoch } = old.partition.currentLeader as Tree;

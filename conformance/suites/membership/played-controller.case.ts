@@ -1,17 +1,17 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { Reply } from '../../driver/client.ts';
+import { SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { aTopic } from '../../testkit/admin/topics.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
+import { listedBrokers } from '../../testkit/cluster/replicas.ts';
+import { uuidOf } from '../../testkit/peers/fake-broker.ts';
+import { metadataRecord } from '../../testkit/peers/fake-metadata-log.ts';
+import { FakeQuorum, withFakeQuorum } from '../../testkit/peers/fake-quorum.ts';
+import type { Answer, Received } from '../../testkit/peers/fake-quorum-member.ts';
+import { hangUp } from '../../testkit/peers/fake-zk-broker.ts';
 import { decodeRequest, encodeResponse } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { SET, TOPIC } from '../config/configs.ts';
-import { aTopic } from '../controller/topics.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { metadataRecord } from '../quorum/played-log.ts';
-import { PlayedQuorum, withPlayedQuorum } from '../quorum/played-quorum.ts';
-import type { Answer, Received } from '../quorum/played-voter.ts';
-import { firstErrorIn } from '../support/no-effect.ts';
-import { uuidOf } from '../support/puppet-broker.ts';
-import { listedBrokers } from '../support/replicas.ts';
-import { hangUp } from '../support/zk-puppet.ts';
 
 /** The broker finds no such error in the requests of the case. */
 const invalidConfig = 40;
@@ -20,12 +20,12 @@ export default defineCase({
   id: 'membership/played-controller',
   why: 'A real controller answers well, so it never shows what a broker sends and what it does with an error.',
   checks: ['REG-016', 'REG-019', 'REG-020', 'REG-021', 'REG-022'],
-  ...withPlayedQuorum,
-  config: { ...withPlayedQuorum.config, 'broker.heartbeat.interval.ms': '1000' },
+  ...withFakeQuorum,
+  config: { ...withFakeQuorum.config, 'broker.heartbeat.interval.ms': '1000' },
   needs: ['listen'],
 
   async run(context) {
-    const quorum = await PlayedQuorum.join(context);
+    const quorum = await FakeQuorum.join(context);
     await quorum.lead(quorum.voters[0]);
     quorum.log.append(quorum.epoch);
     quorum.highWatermark = quorum.log.end.endOffset;
@@ -37,10 +37,10 @@ export default defineCase({
   },
 });
 
-const brokerEpochIn = ({ log }: PlayedQuorum): unknown =>
+const brokerEpochIn = ({ log }: FakeQuorum): unknown =>
   log.records.findLast(({ name }) => name === 'RegisterBrokerRecord')?.fields.brokerEpoch;
 
-async function sendHeartbeats({ client, cluster, expect }: CaseContext, quorum: PlayedQuorum): Promise<void> {
+async function sendHeartbeats({ client, cluster, expect }: CaseContext, quorum: FakeQuorum): Promise<void> {
   const [controller] = quorum.voters;
   const applied = quorum.highWatermark - 1n;
   quorum.log.append(quorum.epoch);
@@ -112,7 +112,7 @@ const outcomeOf = (reply: Reply): unknown =>
 
 async function forwardRequests(
   { client, cluster, expect, topicName }: CaseContext,
-  quorum: PlayedQuorum,
+  quorum: FakeQuorum,
 ): Promise<void> {
   const [controller] = quorum.voters;
   const name = topicName();
@@ -154,7 +154,7 @@ async function forwardRequests(
 
 async function createTopics(
   { client, cluster, expect, topicName }: CaseContext,
-  quorum: PlayedQuorum,
+  quorum: FakeQuorum,
 ): Promise<void> {
   const [controller] = quorum.voters;
   const name = topicName('automatic');
@@ -188,7 +188,7 @@ async function createTopics(
 
 async function askForProducerIds(
   { client, cluster, expect }: CaseContext,
-  quorum: PlayedQuorum,
+  quorum: FakeQuorum,
 ): Promise<void> {
   const [controller] = quorum.voters;
   const [node] = cluster.nodes as [number];
@@ -226,7 +226,7 @@ async function askForProducerIds(
   ).equals([node, brokerEpochIn(quorum)]);
 }
 
-async function applyEarlierRecords({ client, expect }: CaseContext, quorum: PlayedQuorum): Promise<void> {
+async function applyEarlierRecords({ client, expect }: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { log } = quorum;
   const [id, epoch] = [80, log.end.endOffset];
   const { endPoints = [] } = log.records.find(({ name }) => name === 'RegisterBrokerRecord')?.fields ?? {};

@@ -1,12 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { createOn, PuppetBroker, unusedId } from '../support/puppet-broker.ts';
 import {
   eventually,
   listedBrokers,
   partitionState,
   untilInSync,
   untilPartition,
-} from '../support/replicas.ts';
+} from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, unusedId } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'membership/previous-epoch',
@@ -22,7 +22,7 @@ export default defineCase({
     const [node] = cluster.nodes as [number];
     const topic = topicName();
     // The other replica stays an eligible leader, so that this one is elected only if it is one, too.
-    const other = await PuppetBroker.join(context, unusedId(context));
+    const other = await FakeBroker.join(context, unusedId(context));
     const { isr } = await createOn(context, topic, [node, other.id], undefined, {
       'min.insync.replicas': '2',
     });

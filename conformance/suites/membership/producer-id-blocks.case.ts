@@ -1,19 +1,19 @@
 import { defineCase } from '../../case.ts';
+import { FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
 
 export default defineCase({
   id: 'membership/producer-id-blocks',
   why: 'Brokers give out the ids of their blocks without asking again.',
   checks: ['REG-042'],
   controllers: 1,
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const { expect } = context;
     const [one, other] = [
-      await PuppetBroker.join(context, unusedId(context)),
-      await PuppetBroker.join(context, unusedId(context)),
+      await FakeBroker.join(context, unusedId(context)),
+      await FakeBroker.join(context, unusedId(context)),
     ];
     const allocate = async (brokerId: number, brokerEpoch: bigint): Promise<Tree> =>
       await one.request('AllocateProducerIds', { brokerId, brokerEpoch });

@@ -1,7 +1,7 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
+import { FakeBroker, uuidOf } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { PuppetBroker, uuidOf } from '../support/puppet-broker.ts';
 
 /** A UUID that no directory can have: Kafka writes it for a lost directory. */
 const reservedId = 'AAAAAAAAAAAAAAAAAAAAAg';
@@ -18,9 +18,9 @@ export default defineCase({
   async run(context) {
     const { cluster, expect, evidence } = context;
     const [running] = cluster.nodes as [number];
-    const broker = await PuppetBroker.open(context, id);
-    const twin = await PuppetBroker.open(context, running);
-    const other = await PuppetBroker.open(context, otherId);
+    const broker = await FakeBroker.open(context, id);
+    const twin = await FakeBroker.open(context, running);
+    const other = await FakeBroker.open(context, otherId);
     await other.register('first');
 
     const features = (range: (feature: Tree) => Tree): Tree => ({
@@ -33,7 +33,7 @@ export default defineCase({
     const foreign = { clusterId: uuidOf('another cluster') };
     const [directory] = broker.logDirs as [string];
 
-    const refusals: readonly [RequirementId, string, string, PuppetBroker, Tree][] = [
+    const refusals: readonly [RequirementId, string, string, FakeBroker, Tree][] = [
       ['REG-001', 'a reserved directory id', 'INVALID_REGISTRATION', broker, { logDirs: [reservedId] }],
       [
         'REG-001',

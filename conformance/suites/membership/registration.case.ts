@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { PuppetBroker, uuidOf } from '../support/puppet-broker.ts';
-import { eventually, listedBrokers, sorted } from '../support/replicas.ts';
+import { eventually, listedBrokers, sorted } from '../../testkit/cluster/replicas.ts';
+import { FakeBroker, uuidOf } from '../../testkit/peers/fake-broker.ts';
 
 const sessionMs = 5_000;
 
@@ -15,7 +15,7 @@ export default defineCase({
 
   async run(context) {
     const { client, cluster, expect, evidence } = context;
-    const broker = await PuppetBroker.open(context, 71);
+    const broker = await FakeBroker.open(context, 71);
     const foreign = await broker.register('first', { clusterId: uuidOf('another cluster') });
     expect('REG-001', foreign.errorCode, 'error code for another cluster id').isError(
       'INCONSISTENT_CLUSTER_ID',

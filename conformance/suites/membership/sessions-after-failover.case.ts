@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { untilLed } from '../support/controllers.ts';
-import { eventually, listedBrokers, sorted } from '../support/replicas.ts';
+import { untilLed } from '../../testkit/cluster/controllers.ts';
+import { eventually, listedBrokers, sorted } from '../../testkit/cluster/replicas.ts';
 
 const sessionMs = 9_000;
 /** When the active controller is killed, so much of the silent broker's session is over. */

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { describedState } from '../support/fenced-brokers.ts';
-import { eventually, partitionState, untilInSync } from '../support/replicas.ts';
+import { describedState } from '../../testkit/cluster/fenced-brokers.ts';
+import { eventually, partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'membership/unregistration',

@@ -1,7 +1,7 @@
 import { type CaseContext, defineCase } from '../../case.ts';
+import { eventually, listedBrokers, sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { createOn, PuppetBroker } from '../support/puppet-broker.ts';
-import { eventually, listedBrokers, sorted, untilPartition } from '../support/replicas.ts';
 
 const [id, otherId] = [71, 72];
 const farAhead = { currentMetadataOffset: 1_000_000_000n };
@@ -19,14 +19,14 @@ export default defineCase({
   why: 'By heartbeats a broker says what it wants, and learns whether it may serve or stop.',
   checks: ['REG-031', 'REG-032', 'REG-033', 'REG-034', 'REG-035'],
   nodes: 3,
-  // The puppets send heartbeats only where the case needs them.
+  // The fakes send heartbeats only where the case needs them.
   config: { 'broker.session.timeout.ms': '600000' },
   destructive: true,
   minEvidence: { unfenced: 2, fenced: 1, stopped: 3 },
 
   async run(context) {
     const { client, cluster, expect, evidence, topicName } = context;
-    const broker = await PuppetBroker.open(context, id);
+    const broker = await FakeBroker.open(context, id);
     await broker.register('first');
     const ahead = answerOf(await broker.heartbeat(farAhead));
     expect('REG-035', ahead, `${fields} beyond the end of the log`).equals([0, false, false]).orStop();
@@ -39,7 +39,7 @@ export default defineCase({
     expect('REG-031', leader, 'leader of a topic that was created after the second request').equals(id);
     evidence('unfenced');
 
-    const other = await PuppetBroker.join(context, otherId);
+    const other = await FakeBroker.join(context, otherId);
     await stopLeader(context, { broker, other, topic });
     const again = answerOf(await broker.heartbeat(stops));
     expect('REG-033', again, `${fields} of a fenced broker that wants to stop`).equals([0, true, true]);
@@ -73,7 +73,7 @@ async function stopLeader(
     broker,
     other,
     topic,
-  }: { readonly broker: PuppetBroker; readonly other: PuppetBroker; readonly topic: string },
+  }: { readonly broker: FakeBroker; readonly other: FakeBroker; readonly topic: string },
 ): Promise<void> {
   const behind = { currentMetadataOffset: other.epoch };
   await other.heartbeat(behind);

@@ -3,10 +3,10 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
 import { inspectDirectory } from '../../inspect/check-directory.ts';
 import { treeOfNode } from '../../inspect/disk-tree.ts';
-import { alter, upsertion } from '../authentication/credentials.ts';
-import { BROKER, errorsOf, SET } from '../config/configs.ts';
-import { alterQuotas, ofClient, set } from '../quotas/quotas.ts';
-import { eventually } from '../support/replicas.ts';
+import { BROKER, errorsOf, SET } from '../../testkit/admin/configs.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { alterQuotas, ofClient, set } from '../../testkit/security/quotas.ts';
+import { alter, upsertion } from '../../testkit/security/scram-credentials.ts';
 
 const home = '__cluster_metadata-0';
 const looksAt: readonly RequirementId[] = ['BAT-013', 'SNP-001', 'SNP-002'];

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { errorsOf, SET, TOPIC } from '../config/configs.ts';
+import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 
 const intervalMs = 4_000;
 const retentionMs = 30_000;

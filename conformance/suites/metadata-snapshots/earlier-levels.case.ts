@@ -1,12 +1,12 @@
 import { type CaseContext, defineCase } from '../../case.ts';
+import { assigned } from '../../testkit/admin/topics.ts';
+import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { ControllerConnection, metadataFetch, untilLed } from '../../testkit/cluster/controllers.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { fakeBrokerConfig, uuidOf } from '../../testkit/peers/fake-broker.ts';
+import { FakeMetadataLog, metadataRecord } from '../../testkit/peers/fake-metadata-log.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { assigned } from '../controller/topics.ts';
-import { onlyRow } from '../guarantees/brokers.ts';
-import { metadataRecord, PlayedLog } from '../quorum/played-log.ts';
-import { ControllerConnection, metadataFetch, untilLed } from '../support/controllers.ts';
-import { firstErrorIn } from '../support/no-effect.ts';
-import { puppetConfig, uuidOf } from '../support/puppet-broker.ts';
-import { eventually } from '../support/replicas.ts';
 
 const feature = 'metadata.version';
 const features = [{ name: feature, minSupportedVersion: 1, maxSupportedVersion: 32_000 }];
@@ -32,7 +32,7 @@ export default defineCase({
   checks: ['FEA-004', 'FEA-006', 'FEA-007', 'REG-039'],
   since: '4.0',
   controllers: 1,
-  config: puppetConfig,
+  config: fakeBrokerConfig,
   needs: ['disk', 'crash'],
   destructive: true,
 
@@ -61,7 +61,7 @@ export default defineCase({
         }),
       );
 
-    const log = new PlayedLog();
+    const log = new FakeMetadataLog();
     await update(levels[0].level, upgrade, true); // It is answered when the first records are committed.
     await copyLog(context, controller, log);
     const first = log.records.find(({ name }) => name === 'FeatureLevelRecord')?.fields;
@@ -130,7 +130,7 @@ export default defineCase({
 /** Starts the controller without a metadata log, on a directory that was formatted with this level. */
 async function formatWith(context: CaseContext, featureLevel: number): Promise<ControllerConnection> {
   const { cluster } = context;
-  const bootstrap = new PlayedLog();
+  const bootstrap = new FakeMetadataLog();
   const record = metadataRecord('FeatureLevelRecord', { name: feature, featureLevel });
   bootstrap.replaceBySnapshot({ epoch: 0, endOffset: 0n }, () => false, [record]);
   await cluster.stop(cluster.nodes[0]!, 'kill');
@@ -145,7 +145,7 @@ async function formatWith(context: CaseContext, featureLevel: number): Promise<C
 async function copyLog(
   context: CaseContext,
   controller: ControllerConnection,
-  log: PlayedLog,
+  log: FakeMetadataLog,
 ): Promise<void> {
   const { epoch, highWatermark } = await untilLed(context);
   const copy = async (): Promise<bigint> => {

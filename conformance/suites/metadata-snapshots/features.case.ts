@@ -1,6 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually } from '../support/replicas.ts';
 
 const [upgrade, safeDowngrade, unsafeDowngrade] = [1, 2, 3];
 const metadataVersion = 'metadata.version';

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { existing } from '../controller/topics.ts';
-import { eventually } from '../support/replicas.ts';
+import { existing } from '../../testkit/admin/topics.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
 
 const mostTopics = 40;
 

@@ -1,15 +1,15 @@
 import { type CaseContext, defineCase } from '../../case.ts';
+import { described, errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { errorOfElection } from '../../testkit/admin/elections.ts';
+import { absentBroker, nextLeaderEpoch } from '../../testkit/admin/leader-epochs.ts';
+import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
+import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
+import { untilLed } from '../../testkit/cluster/controllers.ts';
+import { brokersOf } from '../../testkit/cluster/metadata.ts';
+import { untilPartition } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { described, errorsOf, SET, TOPIC } from '../config/configs.ts';
-import { errorOfElection } from '../election/electing.ts';
-import { onlyRow, rowsOf } from '../guarantees/brokers.ts';
-import { errorOfReassignment } from '../reassignment/reassigning.ts';
-import { untilLed } from '../support/controllers.ts';
-import { absentBroker, nextLeaderEpoch } from '../support/leader-epochs.ts';
-import { brokersOf } from '../support/metadata.ts';
-import { createOn, PuppetBroker, unusedId } from '../support/puppet-broker.ts';
-import { PuppetVoter } from '../support/puppet-voter.ts';
-import { untilPartition } from '../support/replicas.ts';
 
 const mostChanges = 100;
 
@@ -17,7 +17,7 @@ const mostChanges = 100;
 async function untilInSnapshot(context: CaseContext, filler: string): Promise<void> {
   const { client, untestable } = context;
   const { leader, epoch, highWatermark } = await untilLed(context);
-  const observer = await PuppetVoter.open(context, { id: 99, node: leader });
+  const observer = await FakeVoter.open(context, { id: 99, node: leader });
   for (let change = 0; change < mostChanges; change++) {
     const { snapshotId } = (await observer.fetch({ currentLeaderEpoch: epoch })).partition;
     if ((((snapshotId as Tree | undefined)?.endOffset ?? -1n) as bigint) >= highWatermark) return;
@@ -33,8 +33,8 @@ async function untilInSnapshot(context: CaseContext, filler: string): Promise<vo
 async function loseBroker(context: CaseContext, other: number): Promise<() => Promise<number[]>> {
   const { client, topicName } = context;
   const [lost, elected] = [
-    await PuppetBroker.join(context, unusedId(context)),
-    await PuppetBroker.join(context, unusedId(context)),
+    await FakeBroker.join(context, unusedId(context)),
+    await FakeBroker.join(context, unusedId(context)),
   ];
   const topic = topicName('recovering');
   await createOn(context, topic, [lost.id, elected.id], undefined, { 'min.insync.replicas': '1' });
@@ -45,7 +45,7 @@ async function loseBroker(context: CaseContext, other: number): Promise<() => Pr
   const { leaderEpoch } = await untilPartition(client, topic, ({ leader }) => leader === elected.id);
   const topicId = await client.topicId(topic);
   return async () => {
-    const broker = await PuppetBroker.open(context, elected.id);
+    const broker = await FakeBroker.open(context, elected.id);
     broker.epoch = elected.epoch;
     const codes: number[] = [];
     for (const partitionEpoch of [2, 3])
@@ -80,8 +80,8 @@ export default defineCase({
     const [node] = cluster.nodes as [number];
     const [topic, filler] = [topicName(), topicName('filler')];
     const [leader, follower] = [
-      await PuppetBroker.join(context, unusedId(context)),
-      await PuppetBroker.join(context, unusedId(context)),
+      await FakeBroker.join(context, unusedId(context)),
+      await FakeBroker.join(context, unusedId(context)),
     ];
     await leader.register('first', { rack: 'west' });
     const absent = await absentBroker(context);
@@ -93,7 +93,7 @@ export default defineCase({
     const partitionEpoch = 3; // Two changes for the leader epoch, and the reassignment.
     await leader.alterPartition(topicId, { leaderEpoch, partitionEpoch });
     await untilPartition(client, topic, ({ isr }) => isr.length === 1);
-    const allocate = async (broker: PuppetBroker): Promise<Tree> =>
+    const allocate = async (broker: FakeBroker): Promise<Tree> =>
       await broker.request('AllocateProducerIds', { brokerId: broker.id, brokerEpoch: broker.epoch });
     const block = await allocate(leader);
     const stayRecovering = await loseBroker(context, leader.id);
@@ -136,7 +136,7 @@ export default defineCase({
       recovering,
     );
 
-    const again = await PuppetBroker.open(context, leader.id);
+    const again = await FakeBroker.open(context, leader.id);
     again.epoch = leader.epoch;
     const { errorCode, isFenced } = await again.heartbeat();
     expect(

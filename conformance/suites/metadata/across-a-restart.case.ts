@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { byName, metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { byName, metadataUntil, topicNamed } from '../support/metadata.ts';
-import { untilServed } from '../support/offsets.ts';
 
 export default defineCase({
   id: 'metadata/across-a-restart',

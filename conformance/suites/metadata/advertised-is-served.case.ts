@@ -1,9 +1,9 @@
 import { apiKeys } from '../../../spec/protocol/api-keys.ts';
 import { defineCase } from '../../case.ts';
+import { isRefusal, plainPayload, type RawReply, sendAlone } from '../../testkit/cluster/raw-requests.ts';
 import { decodeResponse } from '../../wire/request.ts';
 import { messageOf, versionsOf } from '../../wire/schema.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { isRefusal, plainPayload, type RawReply, sendAlone } from '../protocol/raw.ts';
 
 const apis = [
   'ApiVersions',

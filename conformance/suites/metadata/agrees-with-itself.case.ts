@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { byName, metadataUntil, topicsOf } from '../../testkit/cluster/metadata.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { byName, metadataUntil, topicsOf } from '../support/metadata.ts';
 
 /** The in-sync replicas of a partition that are not among its replicas. */
 function straysOf(row: Tree): number[] {

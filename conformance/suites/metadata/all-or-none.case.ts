@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { brokersOf, topicNamed, topicsOf } from '../support/metadata.ts';
+import { brokersOf, topicNamed, topicsOf } from '../../testkit/cluster/metadata.ts';
 
 export default defineCase({
   id: 'metadata/all-or-none',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
-import { byName, topicNamed } from '../support/metadata.ts';
+import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
 
 const notAsked = -2_147_483_648;
 /** Bits 3 to 14, which stand for the existing operations. */

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { topicsOf } from '../support/metadata.ts';
+import { topicsOf } from '../../testkit/cluster/metadata.ts';
 
 const unusedId = 'AAAAAAAAAAAAAAAAAAAnEA';
 

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { topicNamed, topicsOf } from '../../testkit/cluster/metadata.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { topicNamed, topicsOf } from '../support/metadata.ts';
 import { describeTopics, partitionNames } from './topic-partitions.ts';
 
 export default defineCase({

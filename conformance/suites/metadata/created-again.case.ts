@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
+import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
+import { deleteByName, existing } from '../../testkit/admin/topics.ts';
+import { topicNamed } from '../../testkit/cluster/metadata.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { deleteByName, existing } from '../controller/topics.ts';
-import { brokerSetting } from '../support/broker-settings.ts';
-import { topicNamed } from '../support/metadata.ts';
-import { eventually } from '../support/replicas.ts';
 
 export default defineCase({
   id: 'metadata/created-again',

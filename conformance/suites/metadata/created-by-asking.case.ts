@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
+import { metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { brokerSetting } from '../support/broker-settings.ts';
-import { metadataUntil, topicNamed } from '../support/metadata.ts';
 
 export default defineCase({
   id: 'metadata/created-by-asking',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { topicNamed } from '../../testkit/cluster/metadata.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { topicNamed } from '../support/metadata.ts';
-import { eventually } from '../support/replicas.ts';
 
 export default defineCase({
   id: 'metadata/created-with-own-defaults',

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { topicNamed } from '../support/metadata.ts';
+import { topicNamed } from '../../testkit/cluster/metadata.ts';
 
 export default defineCase({
   id: 'metadata/creation-switched-off',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { brokersOf } from '../../testkit/cluster/metadata.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { brokersOf } from '../support/metadata.ts';
 
 export default defineCase({
   id: 'metadata/describe-cluster',

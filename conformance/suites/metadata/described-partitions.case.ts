@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { byName, topicNamed, topicsOf } from '../../testkit/cluster/metadata.ts';
+import { sorted } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { byName, topicNamed, topicsOf } from '../support/metadata.ts';
-import { sorted } from '../support/replicas.ts';
 import { allPages, describeTopics, partitionsOf } from './topic-partitions.ts';
 
 const statesOf = (topics: readonly (Tree | undefined)[]) =>

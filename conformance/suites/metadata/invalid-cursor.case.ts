@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { topicNamed } from '../support/metadata.ts';
+import { topicNamed } from '../../testkit/cluster/metadata.ts';
 import { describeTopics } from './topic-partitions.ts';
 
 export default defineCase({

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { byName, metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { byName, metadataUntil, topicNamed } from '../support/metadata.ts';
 
 export default defineCase({
   id: 'metadata/leader-epoch',

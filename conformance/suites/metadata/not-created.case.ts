@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { byName, topicNamed } from '../support/metadata.ts';
+import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
 
 export default defineCase({
   id: 'metadata/not-created',

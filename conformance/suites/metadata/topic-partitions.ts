@@ -1,7 +1,7 @@
 /** Sends DescribeTopicPartitions and reads its response. */
 import type { Client } from '../../driver/client.ts';
+import { topicsOf } from '../../testkit/cluster/metadata.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { topicsOf } from '../support/metadata.ts';
 
 export const describeTopics = async (
   client: Client,

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
+import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
+import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
+import { eventually, sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { absentBroker } from '../support/leader-epochs.ts';
-import { byName, topicNamed } from '../support/metadata.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { eventually, sorted, untilPartition } from '../support/replicas.ts';
 import { describeTopics, partitionsOf } from './topic-partitions.ts';
 
 export default defineCase({
@@ -12,16 +12,16 @@ export default defineCase({
   checks: ['META-029', 'META-030'],
   controllers: 1,
   apis: { Metadata: 5 },
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const { client, expect, topicName } = context;
     const [serving, lost] = [
-      await PuppetBroker.join(context, unusedId(context)),
-      await PuppetBroker.join(context, unusedId(context)),
+      await FakeBroker.join(context, unusedId(context)),
+      await FakeBroker.join(context, unusedId(context)),
     ];
     const fenced = await absentBroker(context);
-    const hidden = await PuppetBroker.open(context, unusedId(context));
+    const hidden = await FakeBroker.open(context, unusedId(context));
     await hidden.register('first', { listeners: [] });
     await eventually(
       client,

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
 
 /** The newest versions that clients of Apache Kafka 2.1 send, by API key. */
 const ofOldestClients: readonly (readonly [api: string, key: number, version: number])[] = [

@@ -1,19 +1,19 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
+import { TOPIC } from '../../testkit/admin/configs.ts';
+import { expectCopied, migrates, migrationIn, restartWith } from '../../testkit/admin/migration.ts';
+import { assigned } from '../../testkit/admin/topics.ts';
+import { ControllerConnection, untilLed } from '../../testkit/cluster/controllers.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { absentController, withoutController } from '../../testkit/cluster/zk-controller.ts';
+import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
+import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { TOPIC } from '../config/configs.ts';
-import { assigned } from '../controller/topics.ts';
-import { ControllerConnection, untilLed } from '../support/controllers.ts';
-import { expectCopied, migrates, migrationIn, restartWith } from '../support/migration.ts';
-import { firstErrorIn } from '../support/no-effect.ts';
-import { puppetConfig } from '../support/puppet-broker.ts';
-import { PuppetVoter } from '../support/puppet-voter.ts';
-import { eventually } from '../support/replicas.ts';
-import { absentController, withoutController } from '../support/zk-controller.ts';
-import { partitionsOf, ZkPuppet } from '../support/zk-puppet.ts';
 import { BothStores } from './both-stores.ts';
 import { a, awaited, b, entityChanges, firstEntities, settingOf, states } from './entities.ts';
-import { full, MigratingPuppet } from './migrating-puppet.ts';
+import { FakeMigratingBroker, full } from './fake-migrating-broker.ts';
 import {
   credential,
   deletionsPath,
@@ -41,7 +41,7 @@ const authorizer = {
 interface Migrating {
   readonly context: CaseContext;
   readonly stores: BothStores;
-  readonly puppets: readonly [MigratingPuppet, MigratingPuppet];
+  readonly fakes: readonly [FakeMigratingBroker, FakeMigratingBroker];
   /** Sends the controller a request that must succeed. */
   change(api: string, body: Tree): Promise<Tree>;
 }
@@ -89,8 +89,8 @@ async function copyCluster(context: CaseContext): Promise<Migrating> {
   const zookeeper = await ZooKeeper.open(context);
   const stores = new BothStores(context, zookeeper);
   for (const topic of ['kept', 'deleted']) await client.createTopic(topic, { subjectDefaults: true });
-  await cluster.start(cluster.controller!, { ...migrates, ...puppetConfig, ...authorizer });
-  const gate = await ZkPuppet.register(context, awaited);
+  await cluster.start(cluster.controller!, { ...migrates, ...fakeBrokerConfig, ...authorizer });
+  const gate = await FakeZkBroker.register(context, awaited);
   await restartWith(context, node, migrates);
   await withoutController({ client, zookeeper }, cluster.nodes);
 
@@ -113,7 +113,7 @@ async function copyCluster(context: CaseContext): Promise<Migrating> {
   const { 'deleted/0': _, 'kept/0': kept, ...before } = await storedPartitions(zookeeper);
 
   // Apache Kafka looks at the brokers again at once after a registration.
-  const first = await MigratingPuppet.join(context, a);
+  const first = await FakeMigratingBroker.join(context, a);
   await zookeeper.change({ delete: gate.path });
   await first.register();
   await client.sleep(settledAfterMs);
@@ -122,11 +122,11 @@ async function copyCluster(context: CaseContext): Promise<Migrating> {
     -1,
   );
   await gate.register(context);
-  const second = await MigratingPuppet.join(context, b);
+  const second = await FakeMigratingBroker.join(context, b);
   await gate.leave();
   await first.register();
 
-  stores.puppets.push(first, second);
+  stores.fakes.push(first, second);
   stores.liveBrokers = [node, a, b];
   await expectCopied(context, zookeeper);
   await stores.expectPartitions('MIG-007', 'after the copy', {
@@ -161,7 +161,7 @@ async function copyCluster(context: CaseContext): Promise<Migrating> {
     expect('MIG-007', firstErrorIn(answer), `error code of ${api} on the copied metadata`).equals(0).orStop();
     return answer;
   };
-  return { context, stores, puppets: [first, second], change };
+  return { context, stores, fakes: [first, second], change };
 }
 
 const block = (lastId: number): Tree => ({
@@ -174,7 +174,7 @@ const block = (lastId: number): Tree => ({
 async function changePartitions({
   context,
   stores,
-  puppets: [first, second],
+  fakes: [first, second],
   change,
 }: Migrating): Promise<void> {
   const [node] = context.cluster.nodes as [number];
@@ -246,7 +246,7 @@ async function changePartitions({
   }
 }
 
-async function changeEntities({ context, stores, puppets: [{ broker }], change }: Migrating): Promise<void> {
+async function changeEntities({ context, stores, fakes: [{ broker }], change }: Migrating): Promise<void> {
   const { expect } = context;
   for (const { id, api, body, znodes } of entityChanges) {
     await change(api, typeof body === 'function' ? body() : body);
@@ -278,7 +278,7 @@ async function expectTaken(stores: BothStores, id: 'MIG-010' | 'MIG-013', produc
 /** Makes the only controller lose its leadership and win it again, and returns its quorum epoch. */
 async function reelect(context: CaseContext): Promise<number> {
   const { leader, epoch } = await untilLed(context);
-  await (await PuppetVoter.open(context, { id: 99, node: leader })).vote({ replicaEpoch: epoch + 1 });
+  await (await FakeVoter.open(context, { id: 99, node: leader })).vote({ replicaEpoch: epoch + 1 });
   const look = async (): Promise<number> => (await untilLed(context)).epoch;
   return await eventually(context.client, look, (found) => found > epoch);
 }
@@ -392,6 +392,6 @@ async function yieldToLaterController(migrating: Migrating): Promise<void> {
     [progress.kraft_controller_id, progress.kraft_controller_epoch],
     'writer of /migration',
   ).equals([cluster.controller, quorumEpoch]);
-  const lastEpoch = async (): Promise<unknown> => migrating.puppets[0].requests.at(-1)?.body.controllerEpoch;
+  const lastEpoch = async (): Promise<unknown> => migrating.fakes[0].requests.at(-1)?.body.controllerEpoch;
   await stores.expect('MIG-015', 'controller epoch of the last request', lastEpoch, epoch + 1);
 }

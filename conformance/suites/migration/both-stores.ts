@@ -8,7 +8,7 @@ import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { ZooKeeper } from '../../driver/zookeeper.ts';
 import type { Tree } from '../../wire/tree.ts';
-import type { MigratingPuppet } from './migrating-puppet.ts';
+import type { FakeMigratingBroker } from './fake-migrating-broker.ts';
 import {
   comparableEntities,
   Notifications,
@@ -35,7 +35,7 @@ function partOf(partitions: Partitions, wanted: Wanted): Wanted {
 
 export class BothStores {
   readonly zookeeper: ZooKeeper;
-  readonly puppets: MigratingPuppet[] = [];
+  readonly fakes: FakeMigratingBroker[] = [];
   /** The znodes of settings, quotas, credentials, ACLs and tokens, by path. */
   readonly entities: Record<string, Tree> = {};
   liveBrokers: readonly number[] = [];
@@ -63,17 +63,13 @@ export class BothStores {
   async expectPartitions(id: RequirementId, when: string, wanted: Wanted): Promise<void> {
     const look = async (): Promise<Wanted> => partOf(await storedPartitions(this.zookeeper), wanted);
     await this.expect(id, `partitions in ZooKeeper ${when}`, look, wanted);
-    for (const puppet of this.puppets.filter(({ broker }) => this.liveBrokers.includes(broker.id))) {
+    for (const fake of this.fakes.filter(({ broker }) => this.liveBrokers.includes(broker.id))) {
       const stored = await this.#until(
-        async () => puppet.knowledgeOf(await storedPartitions(this.zookeeper), this.liveBrokers),
-        (knowledge) => isDeepStrictEqual(knowledge, puppet.knowledge(this.liveBrokers)),
+        async () => fake.knowledgeOf(await storedPartitions(this.zookeeper), this.liveBrokers),
+        (knowledge) => isDeepStrictEqual(knowledge, fake.knowledge(this.liveBrokers)),
       );
       this.#context
-        .expect(
-          'MIG-015',
-          puppet.knowledge(this.liveBrokers),
-          `what broker ${puppet.broker.id} was told ${when}`,
-        )
+        .expect('MIG-015', fake.knowledge(this.liveBrokers), `what broker ${fake.broker.id} was told ${when}`)
         .equals(stored)
         .orStop();
     }
@@ -94,7 +90,7 @@ export class BothStores {
 
   async #until<Value>(look: () => Promise<Value>, isWanted: (value: Value) => boolean): Promise<Value> {
     for (let pauseMs = firstPauseMs; ; pauseMs *= 1.1) {
-      for (const puppet of this.puppets) await puppet.look();
+      for (const fake of this.fakes) await fake.look();
       const value = await look();
       if (isWanted(value) || pauseMs > lastPauseMs) return value;
       await this.#context.client.sleep(Math.round(pauseMs));

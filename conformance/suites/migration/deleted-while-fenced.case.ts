@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
+import { expectCopied, migrates, restartWith } from '../../testkit/admin/migration.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
+import { eventually, partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { expectCopied, migrates, restartWith } from '../support/migration.ts';
-import { firstErrorIn } from '../support/no-effect.ts';
-import { eventually, partitionState, untilInSync } from '../support/replicas.ts';
 
 export default defineCase({
   id: 'migration/deleted-while-fenced',

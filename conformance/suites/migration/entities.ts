@@ -1,8 +1,9 @@
 /** What ZooKeeper has before the copy, and the requests that change it afterwards, each with the znodes that it must lead to. */
+
+import { BROKER, DELETE, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { ofClient, set } from '../../testkit/security/quotas.ts';
+import { deletion, upsertion } from '../../testkit/security/scram-credentials.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { deletion, upsertion } from '../authentication/credentials.ts';
-import { BROKER, DELETE, SET, TOPIC } from '../config/configs.ts';
-import { ofClient, set } from '../quotas/quotas.ts';
 import { credential, readers, settings, token } from './stored-cluster.ts';
 
 /** The played brokers. The migration waits for the third as long as it is registered in ZooKeeper. */

@@ -1,12 +1,25 @@
 import type { CaseContext } from '../../case.ts';
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
+import { refusesToStart } from '../../testkit/admin/log-dirs.ts';
+import {
+  expectCopied,
+  inKraftMode,
+  migrates,
+  migratesNoMore,
+  restartWith,
+} from '../../testkit/admin/migration.ts';
+import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
+import {
+  eventually,
+  readUpTo,
+  SteadyProducer,
+  sorted,
+  untilInSync,
+  valuesOf,
+} from '../../testkit/cluster/replicas.ts';
+import { errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { refusesToStart } from '../directories/directories.ts';
-import { byName, topicNamed } from '../support/metadata.ts';
-import { expectCopied, inKraftMode, migrates, migratesNoMore, restartWith } from '../support/migration.ts';
-import { eventually, readUpTo, SteadyProducer, sorted, untilInSync, valuesOf } from '../support/replicas.ts';
-import { errorOfCreation } from '../support/zk-topics.ts';
 import { askForProducerId } from './producer-id.ts';
 
 const settledAfterMs = 3_000;

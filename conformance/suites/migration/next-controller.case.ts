@@ -1,7 +1,12 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { expectCopied, migrates, migrationIn, restartWith } from '../support/migration.ts';
-import { type StoredPartition, statePath, storedPartition, untilStored } from '../support/zk-topics.ts';
+import { expectCopied, migrates, migrationIn, restartWith } from '../../testkit/admin/migration.ts';
+import {
+  type StoredPartition,
+  statePath,
+  storedPartition,
+  untilStored,
+} from '../../testkit/cluster/zk-topics.ts';
 
 /** Longer than a take-over takes. */
 const settledAfterMs = 3_000;

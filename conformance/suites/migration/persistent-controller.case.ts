@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { eventually } from '../support/replicas.ts';
-import { storedController, untilElected } from '../support/zk-controller.ts';
-import { errorOfCreation } from '../support/zk-topics.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { storedController, untilElected } from '../../testkit/cluster/zk-controller.ts';
+import { errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
 
 /** Longer than an election takes. */
 const settledAfterMs = 3_000;

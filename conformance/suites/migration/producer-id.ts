@@ -1,7 +1,7 @@
 /** Asks for a producer id, in cases for which getting none is the violation. */
 import type { Client } from '../../driver/client.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually } from '../support/replicas.ts';
 
 /** The first response to InitProducerId without an error, or else the last one. */
 export async function askForProducerId(client: Client): Promise<Tree> {

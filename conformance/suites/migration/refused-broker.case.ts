@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { PuppetBroker, unusedId } from '../support/puppet-broker.ts';
+import { FakeBroker, unusedId } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'migration/refused-broker',
@@ -9,7 +9,7 @@ export default defineCase({
 
   async run(context) {
     const { expect } = context;
-    const broker = await PuppetBroker.open(context, unusedId(context));
+    const broker = await FakeBroker.open(context, unusedId(context));
     const migrating = await broker.register('first', { isMigratingZkBroker: true });
     expect('MIG-017', migrating.errorCode, 'error code of a broker in ZooKeeper mode').isError(
       'BROKER_ID_NOT_REGISTERED',

@@ -4,11 +4,11 @@
  * Shape   partitions by `topic/number`; other entities by the path of their znode. An entity without settings is the same as none.
  */
 import { jsonOf, type ZooKeeper } from '../../driver/zookeeper.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { sorted } from '../../testkit/cluster/replicas.ts';
+import { statePath } from '../../testkit/cluster/zk-topics.ts';
+import { uuidOf } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { uuidOf } from '../support/puppet-broker.ts';
-import { sorted } from '../support/replicas.ts';
-import { statePath } from '../support/zk-topics.ts';
 
 /** Lists of brokers are sorted, except `replicas`. */
 export interface Partition {

@@ -1,13 +1,13 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
+import { expectCopied, migrates, migrationIn, restartWith } from '../../testkit/admin/migration.ts';
+import { ControllerConnection } from '../../testkit/cluster/controllers.ts';
+import { eventually, isRetriable, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { errorOfCreation, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { FakeBroker } from '../../testkit/peers/fake-broker.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { batch, records } from '../support/batches.ts';
-import { ControllerConnection } from '../support/controllers.ts';
-import { expectCopied, migrates, migrationIn, restartWith } from '../support/migration.ts';
-import { PuppetBroker } from '../support/puppet-broker.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually, isRetriable, untilInSync } from '../support/replicas.ts';
-import { errorOfCreation, untilStored } from '../support/zk-topics.ts';
 import { askForProducerId } from './producer-id.ts';
 
 /** Longer than a take-over takes. */
@@ -34,7 +34,7 @@ export default defineCase({
     await client.createTopic(topic, { replicas: cluster.nodes });
 
     await cluster.start(kraft, migrates);
-    const broker = await PuppetBroker.open(context, 71);
+    const broker = await FakeBroker.open(context, 71);
     const registered = await eventually(
       client,
       async () => await broker.register('first'),

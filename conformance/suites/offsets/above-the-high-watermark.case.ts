@@ -1,12 +1,12 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
 import { listOffsetsBody, readListOffset } from '../../driver/data-requests.ts';
-import { fetchAsFollower } from '../support/follower-fetch.ts';
-import { absentBroker, nextLeaderEpoch } from '../support/leader-epochs.ts';
-import { special, timed } from '../support/offsets.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually } from '../support/replicas.ts';
+import { absentBroker, nextLeaderEpoch } from '../../testkit/admin/leader-epochs.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { special, timed } from '../../testkit/records/list-offsets.ts';
 
 const consumer = -1;
 const notAvailable = [errorCodes.OFFSET_NOT_AVAILABLE, -1n];
@@ -18,12 +18,12 @@ export default defineCase({
   since: '3.9',
   controllers: 1,
   apis: { Fetch: 15, ListOffsets: 7 },
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;
     const [node, topic] = [cluster.nodes[0]!, topicName()];
-    const follower = await PuppetBroker.join(context, unusedId(context));
+    const follower = await FakeBroker.join(context, unusedId(context));
     await createOn(context, topic, [node, follower.id]);
     const now = await wallClock(client);
     for (const timestamp of [now - 2n, now - 1n, now])

@@ -1,7 +1,13 @@
 import type { CaseContext } from '../../case.ts';
 import { defineCase } from '../../case.ts';
-import { endOfEpoch, leaderEpochOf, special, timed, untilServed } from '../support/offsets.ts';
-import { wallClock } from '../support/refusal.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import {
+  endOfEpoch,
+  leaderEpochOf,
+  special,
+  timed,
+  untilServed,
+} from '../../testkit/records/list-offsets.ts';
 
 /** The first offset of each leader epoch, from the batches. */
 async function epochsOf({ client }: CaseContext, topic: string): Promise<Map<number, bigint>> {

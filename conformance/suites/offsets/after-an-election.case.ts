@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { special } from '../support/offsets.ts';
-import { untilStored } from '../support/partition-directory.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually, SteadyProducer, untilInSync, untilPartition } from '../support/replicas.ts';
+import { eventually, SteadyProducer, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { untilStored } from '../../testkit/files/partition-directory.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'offsets/after-an-election',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { fill } from '../support/logs.ts';
-import { special } from '../support/offsets.ts';
+import { fill } from '../../testkit/records/fetches.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'offsets/both-ends',

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { versionAt } from '../fetch/versions.ts';
-import { type Codec, codecs } from '../support/batches.ts';
-import { firstAtOrAfter, timed } from '../support/offsets.ts';
-import { wallClock } from '../support/refusal.ts';
+import { versionAt } from '../../testkit/cluster/versions.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { type Codec, codecs } from '../../testkit/records/batches.ts';
+import { firstAtOrAfter, timed } from '../../testkit/records/list-offsets.ts';
 
 /** The age of each record in seconds, in the order of offsets. Neither batches nor records are in the order of time. */
 const agesS = [

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { absentBroker, nextLeaderEpoch } from '../support/leader-epochs.ts';
-import { fill } from '../support/logs.ts';
-import { endOfEpoch } from '../support/offsets.ts';
-import { puppetConfig } from '../support/puppet-broker.ts';
-import { eventually } from '../support/replicas.ts';
+import { absentBroker, nextLeaderEpoch } from '../../testkit/admin/leader-epochs.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { fill } from '../../testkit/records/fetches.ts';
+import { endOfEpoch } from '../../testkit/records/list-offsets.ts';
 
 const version = 3;
 
@@ -13,7 +13,7 @@ export default defineCase({
   checks: ['OLE-001', 'OLE-002', 'OLE-003'],
   controllers: 1,
   apis: { OffsetForLeaderEpoch: version },
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { special, timed, untilServed } from '../support/offsets.ts';
-import { wallClock } from '../support/refusal.ts';
-import { deleteAtLeader } from '../support/replicas.ts';
+import { deleteAtLeader } from '../../testkit/cluster/replicas.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { special, timed, untilServed } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'offsets/epochs-of-records',

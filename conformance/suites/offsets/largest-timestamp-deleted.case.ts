@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { versionAt } from '../fetch/versions.ts';
-import { deleteRecords } from '../retention/deleting.ts';
-import { special, timed } from '../support/offsets.ts';
-import { wallClock } from '../support/refusal.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { versionAt } from '../../testkit/cluster/versions.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { special, timed } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'offsets/largest-timestamp-deleted',

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { versionAt } from '../fetch/versions.ts';
-import { type Codec, codecs } from '../support/batches.ts';
-import { special, timed } from '../support/offsets.ts';
-import { wallClock } from '../support/refusal.ts';
+import { versionAt } from '../../testkit/cluster/versions.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { type Codec, codecs } from '../../testkit/records/batches.ts';
+import { special, timed } from '../../testkit/records/list-offsets.ts';
 
 /**
  * Batches of seconds before now, and the offset of the first record that carries the largest timestamp so

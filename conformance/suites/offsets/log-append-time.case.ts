@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { fewVersions, versionAt } from '../fetch/versions.ts';
-import { firstAtOrAfter, timed } from '../support/offsets.ts';
-import { wallClock } from '../support/refusal.ts';
+import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { firstAtOrAfter, timed } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'offsets/log-append-time',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { listMany, timed } from '../support/offsets.ts';
-import { wallClock } from '../support/refusal.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { listMany, timed } from '../../testkit/records/list-offsets.ts';
 
 /** The first version that supports each special timestamp. Other negative timestamps are never valid. */
 const since: readonly (readonly [bigint, number])[] = [

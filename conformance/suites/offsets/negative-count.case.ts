@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { fill } from '../../testkit/records/fetches.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { fill } from '../support/logs.ts';
 
 export default defineCase({
   id: 'offsets/negative-count',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { fill } from '../support/logs.ts';
-import { endOfEpoch, leaderEpochOf, special } from '../support/offsets.ts';
+import { fill } from '../../testkit/records/fetches.ts';
+import { endOfEpoch, leaderEpochOf, special } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'offsets/negative-leader-epochs',

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { listMany } from '../support/offsets.ts';
+import { listMany } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'offsets/not-there',

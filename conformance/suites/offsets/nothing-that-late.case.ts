@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { timed } from '../support/offsets.ts';
-import { wallClock } from '../support/refusal.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { timed } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'offsets/nothing-that-late',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { fewVersions, versionAt } from '../fetch/versions.ts';
 
 export default defineCase({
   id: 'offsets/partition-twice',

@@ -1,7 +1,7 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
-import { special } from '../support/offsets.ts';
-import { eventually } from '../support/replicas.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
 import {
   entriesOf,
   filledTopics,
@@ -9,7 +9,7 @@ import {
   type Layout,
   type Place,
   resultsFor,
-} from './several-topics.ts';
+} from '../../testkit/records/several-topics.ts';
 
 const layout: Layout = { topic: 'name', list: 'partitions', number: 'partitionIndex' };
 const isRefused = ({ count }: Place): boolean => count === 3;

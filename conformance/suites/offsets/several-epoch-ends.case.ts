@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { eventually, partitionState } from '../support/replicas.ts';
+import { eventually, partitionState } from '../../testkit/cluster/replicas.ts';
 import {
   entriesOf,
   filledTopics,
@@ -7,7 +7,7 @@ import {
   type Layout,
   type Place,
   resultsFor,
-} from './several-topics.ts';
+} from '../../testkit/records/several-topics.ts';
 
 const layout: Layout = { topic: 'topic', list: 'partitions', number: 'partition' };
 

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { listOffsetsBody } from '../../driver/data-requests.ts';
-import { fewVersions, versionAt } from '../fetch/versions.ts';
-import { special } from '../support/offsets.ts';
-import { eventually } from '../support/replicas.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
 import {
   entriesOf,
   filledTopics,
@@ -10,7 +10,7 @@ import {
   type Layout,
   type Place,
   resultsFor,
-} from './several-topics.ts';
+} from '../../testkit/records/several-topics.ts';
 
 const layout: Layout = { topic: 'name', list: 'partitions', number: 'partitionIndex' };
 const asksForStart = ({ count }: Place): boolean => count === 3;

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { deleteRecords } from '../retention/deleting.ts';
-import { batch, records } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'produce/answer-fields',

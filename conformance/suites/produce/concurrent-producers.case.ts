@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
-import { batch, contents, records } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, contents, records } from '../../testkit/records/batches.ts';
 
 const producers = 4;
 const rounds = 10;

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { batch, flipBit, records } from '../../testkit/records/batches.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { batch, flipBit, records } from '../support/batches.ts';
-import { endOffset, wallClock } from '../support/refusal.ts';
 
 export default defineCase({
   id: 'produce/independent-partitions',

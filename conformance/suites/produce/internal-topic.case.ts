@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { batch } from '../support/batches.ts';
-import { endOffset, wallClock } from '../support/refusal.ts';
-import { ensureInternalTopic, internal } from './internal.ts';
+import { ensureInternalTopic, internal } from '../../testkit/cluster/offsets-topic.ts';
+import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { batch } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'produce/internal-topic',

@@ -1,11 +1,11 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
 import { produceBody } from '../../driver/data-requests.ts';
+import { brokerThatKnows, expectLeaderHint } from '../../testkit/cluster/leader-hints.ts';
+import { eventually, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { batch, records } from '../support/batches.ts';
-import { brokerThatKnows, expectLeaderHint } from '../support/leader-hints.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually, untilInSync } from '../support/replicas.ts';
 
 export default defineCase({
   id: 'produce/leader-hint',

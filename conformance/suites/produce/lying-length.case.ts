@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { expectRefused, wallClock } from '../support/refusal.ts';
+import { expectRefused, wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 const lies = [-2_147_483_648, -1, 0, 13, 14, 20, 38, 39, 48, 2_147_483_647];
 

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { expectRefused } from '../support/refusal.ts';
+import { expectRefused } from '../../testkit/records/appends.ts';
 
 export default defineCase({
   id: 'produce/no-batch',

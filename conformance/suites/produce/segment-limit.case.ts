@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { sizedBatch } from '../support/batches.ts';
-import { expectAppended, expectRefused, wallClock } from '../support/refusal.ts';
+import { expectAppended, expectRefused, wallClock } from '../../testkit/records/appends.ts';
+import { sizedBatch } from '../../testkit/records/batches.ts';
 
 const segmentBytes = 1_048_576;
 

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { valuesOf } from '../../testkit/cluster/replicas.ts';
+import { entriesOf, filledTopics, type Layout, resultsFor } from '../../testkit/records/several-topics.ts';
 import { parseBatches } from '../../wire/batch.ts';
-import { entriesOf, filledTopics, type Layout, resultsFor } from '../offsets/several-topics.ts';
-import { valuesOf } from '../support/replicas.ts';
 
 export default defineCase({
   id: 'produce/several-topics',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { batch, records } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
 
 /** A well-formed topic id that no topic has. */
 const nobodysId = 'S6fzKX5hQ0eYdGkzcnV0dw';

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { legacyMessage } from '../../testkit/records/batches.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { legacyMessage } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
 
 export default defineCase({
   id: 'produce/versions-below-three',

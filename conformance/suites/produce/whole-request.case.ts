@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { batch, concat, records } from '../../testkit/records/batches.ts';
 import type { BatchSpec } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { batch, concat, records } from '../support/batches.ts';
-import { endOffset, wallClock } from '../support/refusal.ts';
 
 interface Row {
   readonly first?: Uint8Array;

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { expectRefused, wallClock } from '../support/refusal.ts';
+import { expectRefused, wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'produce/zstd-before-seven',

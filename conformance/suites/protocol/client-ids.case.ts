@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { bytesOf, plainPayload, sendAlone } from './raw.ts';
+import { bytesOf, plainPayload, sendAlone } from '../../testkit/cluster/raw-requests.ts';
 
 const ids: Readonly<Record<string, readonly number[]>> = {
   null: [0xff, 0xff],

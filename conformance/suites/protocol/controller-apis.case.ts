@@ -1,8 +1,8 @@
 import { apiKeys } from '../../../spec/protocol/api-keys.ts';
 import { defineCase } from '../../case.ts';
+import { bytesOf, clientId, sendAlone } from '../../testkit/cluster/raw-requests.ts';
 import { encodeRequest } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { bytesOf, clientId, sendAlone } from './raw.ts';
 
 const names = [
   'LeaderAndIsr',

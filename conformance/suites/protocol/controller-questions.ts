@@ -1,8 +1,8 @@
 /** Questions to one controller, in the newest version that it serves. */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
+import { type ControllerConnection, metadataTopic } from '../../testkit/cluster/controllers.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
-import { type ControllerConnection, metadataTopic } from '../support/controllers.ts';
 import { inVersion, type Question, valuesAt } from './response-fields.ts';
 
 export const metadataLog = { topics: [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }] };

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { plainPayload, sendAlone } from '../../testkit/cluster/raw-requests.ts';
 import { decodeResponse } from '../../wire/request.ts';
-import { plainPayload, sendAlone } from './raw.ts';
 
 export default defineCase({
   id: 'protocol/correlation-ids',

@@ -1,5 +1,11 @@
 import { defineCase } from '../../case.ts';
-import { bodyStart, bytesOf, expectMalformed, plainPayload, sendAlone } from './raw.ts';
+import {
+  bodyStart,
+  bytesOf,
+  expectMalformed,
+  plainPayload,
+  sendAlone,
+} from '../../testkit/cluster/raw-requests.ts';
 
 const counts: Readonly<Record<string, { classic: readonly number[]; compact: readonly number[] }>> = {
   'one more than fits': { classic: [0, 0, 0, 200], compact: [0xc9, 0x01] },

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { isRefusal, plainPayload, sendAlone } from './raw.ts';
+import { isRefusal, plainPayload, sendAlone } from '../../testkit/cluster/raw-requests.ts';
 
 export default defineCase({
   id: 'protocol/cut-bodies',

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { bytes, findGroup, groupApis, subscription } from '../groups/members.ts';
+import { bytes, findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
 import { expectFields, inEachVersion, inVersion, only } from './response-fields.ts';
 
 const instanceId = 'instance-1';

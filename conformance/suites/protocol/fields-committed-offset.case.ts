@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { offsetApis, storeOffsets } from '../committed-offsets/offsets.ts';
-import { findGroup } from '../groups/members.ts';
+import { findGroup } from '../../testkit/groups/classic-member.ts';
+import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { type Expected, inEachVersion, inVersion } from './response-fields.ts';
 
 /** From version 8 on the same fields are inside `groups`. */

@@ -1,6 +1,11 @@
 import { defineCase } from '../../case.ts';
+import {
+  consumerApis,
+  consumersSince,
+  openOnTopic,
+  untilAssigned,
+} from '../../testkit/groups/consumer-member.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { consumerApis, consumersSince, openOnTopic, untilAssigned } from '../consumer-groups/consumers.ts';
 import { expectFields, inEachVersion, only } from './response-fields.ts';
 
 export default defineCase({

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { ForgedController } from '../support/forged-controller.ts';
+import { FakeZkController } from '../../testkit/peers/fake-zk-controller.ts';
 import { inEachVersion } from './response-fields.ts';
 
 export default defineCase({
@@ -13,7 +13,7 @@ export default defineCase({
     const { client, topicName } = context;
     const topic = topicName();
     const { topicId } = await client.createTopic(topic, { partitions: 2 });
-    const forged = await ForgedController.open(context);
+    const forged = await FakeZkController.open(context);
     const { node, epoch: controllerEpoch, brokerEpoch } = forged;
     const via = await client.connect(node);
     const header = { controllerId: node, controllerEpoch, brokerEpoch };

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned, untilStored } from '../support/zk-topics.ts';
+import { createAssigned, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 import { inVersion } from './response-fields.ts';
 
 const brokerId = 901;
@@ -15,15 +15,15 @@ export default defineCase({
   async run(context) {
     const { client, topicName } = context;
     const topic = topicName();
-    const puppet = await ZkPuppet.register(context, brokerId);
-    const { zookeeper } = puppet;
-    await puppet.until((requests) => requests.length > 0);
+    const fake = await FakeZkBroker.register(context, brokerId);
+    const { zookeeper } = fake;
+    await fake.until((requests) => requests.length > 0);
     // The other replica is on no broker, so that nobody can take over.
     await createAssigned({ client, zookeeper }, topic, [[brokerId, 999]]);
     await untilStored({ client, zookeeper }, topic, 0, () => true);
     await inVersion(context, 'RSP-010', ['ControlledShutdown', client.version('ControlledShutdown')], {
       isOnce: true,
-      body: { brokerId, brokerEpoch: puppet.epoch },
+      body: { brokerId, brokerEpoch: fake.epoch },
       expected: { 'remainingPartitions.topicName': [topic], 'remainingPartitions.partitionIndex': [0] },
     });
   },

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually } from '../support/replicas.ts';
 
 export default defineCase({
   id: 'protocol/fields-coordinator',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually } from '../support/replicas.ts';
 import { expectFields, valuesAt } from './response-fields.ts';
 
 export default defineCase({

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { saslApis } from '../authentication/logins.ts';
+import { saslApis } from '../../testkit/security/logins.ts';
 
 const known = ['GSSAPI', 'PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'];
 

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { ControllerConnection } from '../support/controllers.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
+import { ControllerConnection } from '../../testkit/cluster/controllers.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import { askController, metadataLog } from './controller-questions.ts';
 import { expectFields } from './response-fields.ts';
 
@@ -9,11 +9,11 @@ export default defineCase({
   why: 'A broker begins to serve, and takes the new state of its partitions, by the responses of the controller.',
   checks: ['RSP-010', 'RSP-013', 'RSP-014'],
   controllers: 1,
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const { client, cluster, topicName } = context;
-    const leader = await PuppetBroker.join(context, unusedId(context));
+    const leader = await FakeBroker.join(context, unusedId(context));
     const topic = topicName();
     const { leaderEpoch } = await createOn(context, topic, [leader.id, cluster.nodes[0]!]);
     const topicId = await client.topicId(topic);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { wallClock } from '../support/refusal.ts';
-import { openProducer, transactionApis } from '../transactions/producers.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
 import { inEachVersion, near } from './response-fields.ts';
 
 export default defineCase({

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { aclApis, allow, everyAcl } from '../authorization/acls.ts';
+import { aclApis, allow, everyAcl } from '../../testkit/security/acls.ts';
 import { inEachVersion, inVersion, only, valuesAt } from './response-fields.ts';
 
 export default defineCase({

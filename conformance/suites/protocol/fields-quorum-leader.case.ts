@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { ControllerConnection, metadataTopic, untilLed } from '../../testkit/cluster/controllers.ts';
+import { followersOf, patient } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { followersOf, patient } from '../quorum/voters.ts';
-import { ControllerConnection, metadataTopic, untilLed } from '../support/controllers.ts';
 import { addressOf, askController } from './controller-questions.ts';
 import { type Expected, expectFields } from './response-fields.ts';
 

@@ -1,10 +1,15 @@
 import { defineCase } from '../../case.ts';
+import {
+  ControllerConnection,
+  metadataFetch,
+  metadataTopic,
+  untilLed,
+} from '../../testkit/cluster/controllers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { unusedId, uuidOf } from '../../testkit/peers/fake-broker.ts';
+import { patient } from '../../testkit/peers/voters.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { patient } from '../quorum/voters.ts';
-import { ControllerConnection, metadataFetch, metadataTopic, untilLed } from '../support/controllers.ts';
-import { unusedId, uuidOf } from '../support/puppet-broker.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually } from '../support/replicas.ts';
 import { askController, metadataLog } from './controller-questions.ts';
 import { expectFields, near, valuesAt } from './response-fields.ts';
 

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { ControllerConnection, metadataTopic, untilLed } from '../../testkit/cluster/controllers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { ControllerConnection, metadataTopic, untilLed } from '../support/controllers.ts';
-import { PuppetVoter } from '../support/puppet-voter.ts';
-import { eventually } from '../support/replicas.ts';
 import { addressOf, askController } from './controller-questions.ts';
 import { expectFields } from './response-fields.ts';
 
@@ -22,7 +22,7 @@ export default defineCase({
     const { client, topicName, untestable } = context;
     for (let count = 0; count < topics; count++) await client.createTopic(topicName(String(count)));
     const { leader, epoch: currentLeaderEpoch } = await untilLed(context);
-    const voter = await PuppetVoter.open(context, { id: observer, node: leader });
+    const voter = await FakeVoter.open(context, { id: observer, node: leader });
     const snapshotId = await eventually(
       client,
       async () => (await voter.fetch({ currentLeaderEpoch, fetchOffset: 0n })).partition.snapshotId as Tree,

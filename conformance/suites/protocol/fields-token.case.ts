@@ -1,6 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { askForToken, expire, principalOf, tokenApis, whenKnown } from '../authentication/tokens.ts';
-import { wallClock } from '../support/refusal.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import {
+  askForToken,
+  expire,
+  principalOf,
+  tokenApis,
+  whenKnown,
+} from '../../testkit/security/delegation-tokens.ts';
 import { expectFields, inEachVersion, near } from './response-fields.ts';
 
 export default defineCase({

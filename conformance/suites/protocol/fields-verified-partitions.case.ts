@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { openProducer, transactionApis } from '../transactions/producers.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { inEachVersion } from './response-fields.ts';
 
 export default defineCase({

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { bytesOf, plainPayload, type RawReply } from './raw.ts';
+import { bytesOf, plainPayload, type RawReply } from '../../testkit/cluster/raw-requests.ts';
 
 export default defineCase({
   id: 'protocol/joined-frames',

@@ -1,6 +1,12 @@
 import { defineCase } from '../../case.ts';
+import {
+  bodyStart,
+  bytesOf,
+  clientId,
+  expectMalformed,
+  sendAlone,
+} from '../../testkit/cluster/raw-requests.ts';
 import { encodeRequest } from '../../wire/request.ts';
-import { bodyStart, bytesOf, clientId, expectMalformed, sendAlone } from './raw.ts';
 
 export default defineCase({
   id: 'protocol/missing-tag-count',

@@ -1,6 +1,12 @@
 import { defineCase } from '../../case.ts';
+import {
+  bodyStart,
+  bytesOf,
+  expectMalformed,
+  plainPayload,
+  sendAlone,
+} from '../../testkit/cluster/raw-requests.ts';
 import { headerVersion } from '../../wire/request.ts';
-import { bodyStart, bytesOf, expectMalformed, plainPayload, sendAlone } from './raw.ts';
 
 /** The position of the topics array in the body, and the last version in which it must not be null. */
 const arrays: Readonly<Record<string, { at: (version: number) => number; until: number }>> = {

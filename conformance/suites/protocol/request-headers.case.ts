@@ -1,5 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { bodyStart, bytesOf, clientId, expectMalformed, plainPayload, sendAlone } from './raw.ts';
+import {
+  bodyStart,
+  bytesOf,
+  clientId,
+  expectMalformed,
+  plainPayload,
+  sendAlone,
+} from '../../testkit/cluster/raw-requests.ts';
 
 export default defineCase({
   id: 'protocol/request-headers',

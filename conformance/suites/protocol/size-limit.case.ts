@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { clientId, sendAlone } from '../../testkit/cluster/raw-requests.ts';
 import { encodeRequest } from '../../wire/request.ts';
-import { clientId, sendAlone } from './raw.ts';
 
 const limit = 100_000;
 

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { bytesOf, plainPayload } from './raw.ts';
+import { bytesOf, plainPayload } from '../../testkit/cluster/raw-requests.ts';
 
 const idleMs = 4_000;
 

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { offsetApis, storeOffsets } from '../committed-offsets/offsets.ts';
-import { findGroup } from '../groups/members.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { findGroup } from '../../testkit/groups/classic-member.ts';
+import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 
 /** The first and the last character of each length in UTF-8, and those beside the surrogates. */
 const borders = [0x7f, 0x80, 0x7ff, 0x800, 0xd7ff, 0xe000, 0xfffc, 0x1_0000, 0x10_fffd].map((code) =>

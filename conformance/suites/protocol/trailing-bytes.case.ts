@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { settled } from '../../testkit/cluster/metadata.ts';
+import { bytesOf, clientId, type RawReply, sendAlone } from '../../testkit/cluster/raw-requests.ts';
 import { decodeResponse, encodeRequest } from '../../wire/request.ts';
-import { settled } from '../support/metadata.ts';
-import { bytesOf, clientId, type RawReply, sendAlone } from './raw.ts';
 
 export default defineCase({
   id: 'protocol/trailing-bytes',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { clientId, isRefusal, sendAlone } from '../../testkit/cluster/raw-requests.ts';
 import { encodeRequest } from '../../wire/request.ts';
-import { clientId, isRefusal, sendAlone } from './raw.ts';
 
 const lies: Readonly<Record<string, { apiKey?: number; apiVersion?: number }>> = {
   'key 9999': { apiKey: 9_999 },

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { Reply } from '../../driver/client.ts';
-import { settled } from '../support/metadata.ts';
+import { settled } from '../../testkit/cluster/metadata.ts';
 
 const tags = [
   { tag: 9_999, data: Uint8Array.of(0xaa, 0xbb, 0xcc) },

@@ -1,5 +1,11 @@
 import { defineCase } from '../../case.ts';
-import { bodyStart, bytesOf, expectMalformed, plainPayload, sendAlone } from './raw.ts';
+import {
+  bodyStart,
+  bytesOf,
+  expectMalformed,
+  plainPayload,
+  sendAlone,
+} from '../../testkit/cluster/raw-requests.ts';
 
 type Damage = (whole: Uint8Array, body: number) => Uint8Array;
 

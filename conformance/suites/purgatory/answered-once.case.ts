@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { readFetch } from '../../driver/data-requests.ts';
+import { aBatch, sendFetch } from '../../testkit/records/waiting-fetch.ts';
 import { decodeResponse } from '../../wire/request.ts';
-import { aBatch, sendFetch } from './parked.ts';
 
 const rounds = 25;
 const waitMs = 40;

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody } from '../../driver/data-requests.ts';
+import { aBatch, longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { aBatch, longWaitMs, patienceMs } from './parked.ts';
 
 export default defineCase({
   id: 'purgatory/any-of-several-partitions',

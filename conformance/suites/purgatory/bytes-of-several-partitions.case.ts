@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody } from '../../driver/data-requests.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { aBatch, longWaitMs, patienceMs } from './parked.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { aBatch, longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 
 const partitions = [0, 1, 2];
 const valueBytes = 1_000;

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { readFetch } from '../../driver/data-requests.ts';
-import { longWaitMs, patienceMs, sendFetch } from './parked.ts';
+import { longWaitMs, patienceMs, sendFetch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'purgatory/deleted-partition',

@@ -2,11 +2,11 @@ import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
-import { errorOfElection, reorder } from '../election/electing.ts';
-import { errorOfReassignment } from '../reassignment/reassigning.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { untilPartition } from '../support/replicas.ts';
-import { longWaitMs, patienceMs } from './parked.ts';
+import { errorOfElection, reorder } from '../../testkit/admin/elections.ts';
+import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
+import { untilPartition } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'purgatory/lost-leadership',
@@ -14,12 +14,12 @@ export default defineCase({
   checks: ['PURG-009'],
   controllers: 1,
   apis: { Fetch: 12, ElectLeaders: 1, AlterPartitionReassignments: 0 },
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const { client, cluster, expect, topicName, untestable } = context;
     const [node, topic] = [cluster.nodes[0]!, topicName()];
-    const next = await PuppetBroker.join(context, unusedId(context));
+    const next = await FakeBroker.join(context, unusedId(context));
     await createOn(context, topic, [node, next.id]);
     const waiting = async (version: number, currentLeaderEpoch: number): Promise<Connection> => {
       const connection = await client.connect(node);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { produceBody, readFetch } from '../../driver/data-requests.ts';
-import { aBatch, longWaitMs, patienceMs, sendFetch } from './parked.ts';
+import { aBatch, longWaitMs, patienceMs, sendFetch } from '../../testkit/records/waiting-fetch.ts';
 
 const rounds = 150;
 

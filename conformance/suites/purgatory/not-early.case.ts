@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { readFetch } from '../../driver/data-requests.ts';
-import { sendFetch } from './parked.ts';
+import { sendFetch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'purgatory/not-early',

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { sendFetch } from './parked.ts';
+import { sendFetch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'purgatory/not-late',

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody, produceBody, readFetch, readProduce } from '../../driver/data-requests.ts';
-import { fetchAsFollower } from '../support/follower-fetch.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { aBatch, longWaitMs, patienceMs, sendFetch } from './parked.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
+import { aBatch, longWaitMs, patienceMs, sendFetch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'purgatory/replicated-records',
@@ -11,13 +11,13 @@ export default defineCase({
   since: '3.9',
   controllers: 1,
   apis: { Fetch: 15 },
-  config: puppetConfig,
+  config: fakeBrokerConfig,
   axes: { follower: ['confirms', 'is fenced'] },
 
   async run(context) {
     const { client, cluster, expect, axis, topicName } = context;
     const [node, topic] = [cluster.nodes[0]!, topicName()];
-    const follower = await PuppetBroker.join(context, unusedId(context));
+    const follower = await FakeBroker.join(context, unusedId(context));
     await createOn(context, topic, [node, follower.id], undefined, { 'min.insync.replicas': '1' });
     const id = await client.topicId(topic);
     const [consumer, replica, producer] = [

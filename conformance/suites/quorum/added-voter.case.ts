@@ -1,13 +1,13 @@
 import { defineCase } from '../../case.ts';
+import { aTopic } from '../../testkit/admin/topics.ts';
+import { removalOf, VoterAdministrator } from '../../testkit/admin/voter-administrator.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { ControllerConnection, metadataTopic, untilLed } from '../../testkit/cluster/controllers.ts';
+import { expectNoEffect, type Refusal } from '../../testkit/cluster/no-effect.ts';
+import { eventually, sorted } from '../../testkit/cluster/replicas.ts';
+import { uuidOf } from '../../testkit/peers/fake-broker.ts';
+import { followersOf, patient } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { aTopic } from '../controller/topics.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { ControllerConnection, metadataTopic, untilLed } from '../support/controllers.ts';
-import { expectNoEffect, type Refusal } from '../support/no-effect.ts';
-import { uuidOf } from '../support/puppet-broker.ts';
-import { eventually, sorted } from '../support/replicas.ts';
-import { removalOf, VoterAdministrator } from './voter-administrator.ts';
-import { followersOf, patient } from './voters.ts';
 
 const noDirectory = 'AAAAAAAAAAAAAAAAAAAAAA';
 

@@ -1,29 +1,33 @@
 /** The steps of `quorum/played-followers` in which the real controller stands for election, loses its leadership, and votes. */
 import type { CaseContext } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
+import { removalOf } from '../../testkit/admin/voter-administrator.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { ControllerConnection, metadataFetch } from '../../testkit/cluster/controllers.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
+import { sorted } from '../../testkit/cluster/replicas.ts';
+import { uuidOf } from '../../testkit/peers/fake-broker.ts';
+import { type FakeQuorum, idsOf } from '../../testkit/peers/fake-quorum.ts';
+import {
+  electionAnswer,
+  type FakeQuorumMember,
+  type Received,
+} from '../../testkit/peers/fake-quorum-member.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { ControllerConnection, metadataFetch } from '../support/controllers.ts';
-import { firstErrorIn } from '../support/no-effect.ts';
-import { uuidOf } from '../support/puppet-broker.ts';
-import { sorted } from '../support/replicas.ts';
-import { idsOf, type PlayedQuorum } from './played-quorum.ts';
-import { electionAnswer, type PlayedVoter, type Received } from './played-voter.ts';
 import { expectStored } from './stored-election.ts';
 import { append, creation, deletion, errorsOn, growth, leaderEnd, sendAll } from './uncommitted-changes.ts';
-import { removalOf } from './voter-administrator.ts';
 
 const isPreVote = ({ partition }: Received): boolean => partition.preVote === true;
 const isVote = (request: Received): boolean => !isPreVote(request);
 
 /** The voter answers pre-votes and votes with these fields. */
-function votes(voter: PlayedVoter, preVote: Tree, vote: Tree): void {
+function votes(voter: FakeQuorumMember, preVote: Tree, vote: Tree): void {
   voter.answers = { Vote: (request) => electionAnswer(request, isPreVote(request) ? preVote : vote) };
 }
 
 const [granted, refused] = [{ voteGranted: true }, { voteGranted: false }];
 
-export async function loseElections(context: CaseContext, quorum: PlayedQuorum): Promise<void> {
+export async function loseElections(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { expect } = context;
   const { node, log } = quorum;
   const [first, second] = quorum.voters;
@@ -92,7 +96,7 @@ export async function loseElections(context: CaseContext, quorum: PlayedQuorum):
 }
 
 /** Lets the real controller be elected with the vote of the first played voter. */
-async function elect({ expect }: CaseContext, quorum: PlayedQuorum): Promise<void> {
+async function elect({ expect }: CaseContext, quorum: FakeQuorum): Promise<void> {
   const [first, second] = quorum.voters;
   votes(first, granted, granted);
   votes(second, refused, refused);
@@ -104,7 +108,7 @@ async function elect({ expect }: CaseContext, quorum: PlayedQuorum): Promise<voi
   quorum.epoch = Number(begun?.partition.leaderEpoch);
 }
 
-export async function winElection(context: CaseContext, quorum: PlayedQuorum): Promise<void> {
+export async function winElection(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { expect } = context;
   const { node, log } = quorum;
   const [first, second] = quorum.voters;
@@ -139,7 +143,7 @@ export async function winElection(context: CaseContext, quorum: PlayedQuorum): P
 }
 
 /** Another voter takes over while changes of topics, the removal of a voter and a Fetch wait at the leader. */
-export async function loseChanges(context: CaseContext, quorum: PlayedQuorum): Promise<void> {
+export async function loseChanges(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { client, expect } = context;
   const { node, log } = quorum;
   const [first, second] = quorum.voters;
@@ -205,7 +209,7 @@ export async function loseChanges(context: CaseContext, quorum: PlayedQuorum): P
   first.follows = false;
 }
 
-export async function restartLeader({ expect }: CaseContext, quorum: PlayedQuorum): Promise<void> {
+export async function restartLeader({ expect }: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { node, epoch } = quorum;
   // It stays in its first role until the played voters answer.
   await quorum.restart({ 'controller.quorum.election.timeout.ms': '600000' });
@@ -220,7 +224,7 @@ export async function restartLeader({ expect }: CaseContext, quorum: PlayedQuoru
 /** A voter that has reached a later epoch meanwhile says so, and is not judged. */
 async function expectPreVotes(
   { expect }: CaseContext,
-  quorum: PlayedQuorum,
+  quorum: FakeQuorum,
   replicaEpoch: number,
   role: string,
 ): Promise<void> {
@@ -241,7 +245,7 @@ async function expectPreVotes(
 }
 
 /** The restarted controller begins no election. */
-export async function voteWithoutLeader(context: CaseContext, quorum: PlayedQuorum): Promise<void> {
+export async function voteWithoutLeader(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { expect } = context;
   const { epoch } = quorum;
   const [first, second] = quorum.voters;

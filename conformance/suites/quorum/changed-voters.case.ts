@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
+import { removalOf, VoterAdministrator } from '../../testkit/admin/voter-administrator.ts';
+import { untilLed } from '../../testkit/cluster/controllers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { followersOf } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { untilLed } from '../support/controllers.ts';
-import { eventually } from '../support/replicas.ts';
-import { removalOf, VoterAdministrator } from './voter-administrator.ts';
-import { followersOf } from './voters.ts';
 
 /** The leader must not give up while the case holds its followers. */
 const veryPatient = {

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { metadataTopic } from '../../testkit/cluster/controllers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { metadataTopic } from '../support/controllers.ts';
-import { eventually } from '../support/replicas.ts';
 
 export default defineCase({
   id: 'quorum/described-by-brokers',

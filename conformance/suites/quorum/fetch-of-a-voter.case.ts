@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
+import { followersOf, leaderOfLaterEpoch, patient } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { PuppetVoter } from '../support/puppet-voter.ts';
-import { followersOf, leaderOfLaterEpoch, patient } from './voters.ts';
 
 /** The id of a node that is no voter: what it claims to have is not counted. */
 const observer = 99;
@@ -18,7 +18,7 @@ export default defineCase({
   async run(context) {
     const { client, expect, evidence } = context;
     const { leader, epoch, highWatermark } = await leaderOfLaterEpoch(context);
-    const atLeader = await PuppetVoter.open(context, { id: observer, node: leader });
+    const atLeader = await FakeVoter.open(context, { id: observer, node: leader });
     const current = { currentLeaderEpoch: epoch, lastFetchedEpoch: epoch };
 
     const beyond = await atLeader.fetch({ ...current, fetchOffset: highWatermark + 1_000_000n });
@@ -40,7 +40,7 @@ export default defineCase({
     evidence('diverging', 2);
 
     const [follower] = followersOf(context, { leader });
-    const atFollower = await PuppetVoter.open(context, { id: observer, node: follower });
+    const atFollower = await FakeVoter.open(context, { id: observer, node: follower });
     const { errorCode, partition } = await atFollower.fetch({ ...current, fetchOffset: highWatermark });
     expect('QUO-058', errorCode, 'error code of Fetch at a follower').isError('NOT_LEADER_OR_FOLLOWER');
     const found = partition.currentLeader;

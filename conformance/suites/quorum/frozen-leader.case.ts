@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
+import { aTopic } from '../../testkit/admin/topics.ts';
+import { ControllerConnection, describeQuorum, untilLed } from '../../testkit/cluster/controllers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { followersOf } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { aTopic } from '../controller/topics.ts';
-import { ControllerConnection, describeQuorum, untilLed } from '../support/controllers.ts';
-import { eventually } from '../support/replicas.ts';
 import { listedTopics } from './listed-topics.ts';
-import { followersOf } from './voters.ts';
 
 export default defineCase({
   id: 'quorum/frozen-leader',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { leaderAmong, untilLed } from '../support/controllers.ts';
-import { eventually } from '../support/replicas.ts';
+import { leaderAmong, untilLed } from '../../testkit/cluster/controllers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
 import { listedTopics } from './listed-topics.ts';
 
 const rounds = 3;

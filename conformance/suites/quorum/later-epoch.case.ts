@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { untilLed } from '../support/controllers.ts';
-import { eventually } from '../support/replicas.ts';
-import { voterAt } from './voters.ts';
+import { untilLed } from '../../testkit/cluster/controllers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { voterAt } from '../../testkit/peers/voters.ts';
 
 export default defineCase({
   id: 'quorum/later-epoch',

@@ -1,18 +1,18 @@
 /** The steps of `quorum/played-followers` in which the real controller leads: it adds voters, commits, and loses its majority. */
 import type { CaseContext } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
+import { aTopic } from '../../testkit/admin/topics.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { metadataFetch } from '../../testkit/cluster/controllers.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
+import { uuidOf } from '../../testkit/peers/fake-broker.ts';
+import { type FakeQuorum, fetchTimeoutMs, idsOf } from '../../testkit/peers/fake-quorum.ts';
+import type { Received } from '../../testkit/peers/fake-quorum-member.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { aTopic } from '../controller/topics.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { metadataFetch } from '../support/controllers.ts';
-import { firstErrorIn } from '../support/no-effect.ts';
-import { uuidOf } from '../support/puppet-broker.ts';
-import { fetchTimeoutMs, idsOf, type PlayedQuorum } from './played-quorum.ts';
-import type { Received } from './played-voter.ts';
 
 import { append, creation, deletion, errorsOn, growth, sendAll, timeoutMs } from './uncommitted-changes.ts';
 
-export async function addVoters({ expect }: CaseContext, quorum: PlayedQuorum): Promise<void> {
+export async function addVoters({ expect }: CaseContext, quorum: FakeQuorum): Promise<void> {
   const [first, second] = quorum.voters;
   const range = (name: string, minVersion: number, maxVersion: number): Tree[] => [
     { name, minVersion, maxVersion },
@@ -50,7 +50,7 @@ export async function addVoters({ expect }: CaseContext, quorum: PlayedQuorum): 
 }
 
 /** An observer asks at the end of the log. */
-export async function holdFetches({ client, expect }: CaseContext, quorum: PlayedQuorum): Promise<void> {
+export async function holdFetches({ client, expect }: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { epoch, endOffset } = quorum.log.end;
   const waitedMs = async (highWatermark: bigint, maxWaitMs: number): Promise<number> => {
     const { monotonicMs } = await client.now();
@@ -73,7 +73,7 @@ export async function holdFetches({ client, expect }: CaseContext, quorum: Playe
   );
 }
 
-export async function decideBeforeCommit(context: CaseContext, quorum: PlayedQuorum): Promise<void> {
+export async function decideBeforeCommit(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   await errorsOn(quorum, await sendAll(context, quorum, ['old', 'again', 'grown', 'a.b'].map(creation)));
   await quorum.untilCopied();
   for (const voter of quorum.voters) voter.follows = false;
@@ -106,7 +106,7 @@ export async function decideBeforeCommit(context: CaseContext, quorum: PlayedQuo
 }
 
 /** Leaves the first played voter with all of the log, and the second one behind. */
-export async function countReplicas(context: CaseContext, quorum: PlayedQuorum): Promise<void> {
+export async function countReplicas(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { client, expect, topicName } = context;
   const [first, second] = quorum.voters;
   for (const voter of quorum.voters) voter.follows = false;
@@ -158,7 +158,7 @@ export async function countReplicas(context: CaseContext, quorum: PlayedQuorum):
   expect('QUO-081', await quorum.replyOn(connections[1]!), 'reply when a majority has that one').isAnswer();
 }
 
-export async function loseMajority(context: CaseContext, quorum: PlayedQuorum): Promise<void> {
+export async function loseMajority(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { client, expect } = context;
   const { node, epoch } = quorum;
   const [first, second] = quorum.voters;

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { ControllerConnection, untilLed } from '../../testkit/cluster/controllers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { patient } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { ControllerConnection, untilLed } from '../support/controllers.ts';
-import { eventually } from '../support/replicas.ts';
-import { patient } from './voters.ts';
 
 const [brokers, controllers] = [1, 2];
 

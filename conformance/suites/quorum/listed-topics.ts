@@ -1,6 +1,6 @@
 /** The topics that exist, as Metadata lists them. */
 import type { Client } from '../../driver/client.ts';
-import { byName, topicsOf } from '../support/metadata.ts';
+import { byName, topicsOf } from '../../testkit/cluster/metadata.ts';
 
 /** Those of the names that exist, in their order. */
 export async function listedTopics(client: Client, names: readonly string[]): Promise<readonly string[]> {

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { FakeListeningVoter } from '../../testkit/peers/fake-listening-voter.ts';
+import { patient } from '../../testkit/peers/voters.ts';
 import { parseBatches } from '../../wire/batch.ts';
-import { eventually } from '../support/replicas.ts';
-import { ListeningVoter } from './listening-voter.ts';
-import { patient } from './voters.ts';
 
 export default defineCase({
   id: 'quorum/new-leader',
@@ -16,7 +16,7 @@ export default defineCase({
 
   async run(context) {
     const { client, cluster, expect } = context;
-    const voter = await ListeningVoter.open(context);
+    const voter = await FakeListeningVoter.open(context);
     const begun = await voter.until('BeginQuorumEpoch');
     expect('QUO-079', begun?.leaderId, 'leader in BeginQuorumEpoch after the vote was granted')
       .equals(voter.node)

@@ -1,24 +1,24 @@
 import { defineCase } from '../../case.ts';
+import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
+import { ControllerConnection, metadataTopic, untilLed } from '../../testkit/cluster/controllers.ts';
+import { expectNoEffect, type Refusal } from '../../testkit/cluster/no-effect.ts';
+import { fakeBrokerConfig, unusedId, uuidOf } from '../../testkit/peers/fake-broker.ts';
+import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
 import { parseBatches } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { onlyRow, rowsOf } from '../guarantees/brokers.ts';
-import { ControllerConnection, metadataTopic, untilLed } from '../support/controllers.ts';
-import { expectNoEffect, type Refusal } from '../support/no-effect.ts';
-import { puppetConfig, unusedId, uuidOf } from '../support/puppet-broker.ts';
-import { PuppetVoter } from '../support/puppet-voter.ts';
-import { wallClock } from '../support/refusal.ts';
 
 export default defineCase({
   id: 'quorum/observers',
   why: 'An operator adds a controller as a voter when DescribeQuorum shows that it has caught up.',
   checks: ['QUO-075', 'QUO-076'],
   controllers: 1,
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const { client, expect } = context;
     const { leader, epoch, highWatermark } = await untilLed(context);
-    const observer = await PuppetVoter.open(context, { id: unusedId(context), node: leader });
+    const observer = await FakeVoter.open(context, { id: unusedId(context), node: leader });
     const controller = await ControllerConnection.open(context, leader);
     const describe = async (): Promise<Tree> => {
       const topics = [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }];

@@ -1,7 +1,7 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
-import { PuppetVoter } from '../support/puppet-voter.ts';
-import { followersOf, quorumAtRest } from './voters.ts';
+import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
+import { followersOf, quorumAtRest } from '../../testkit/peers/voters.ts';
 
 export default defineCase({
   id: 'quorum/one-vote',
@@ -18,19 +18,19 @@ export default defineCase({
     const { cluster, expect, evidence } = context;
     const quorum = await quorumAtRest(context);
     const [receiver, second] = followersOf(context, quorum);
-    // The puppets take their places, and the receiver cannot be elected alone.
+    // The fakes take their places, and the receiver cannot be elected alone.
     await cluster.pause(quorum.leader);
     await cluster.pause(second);
-    const candidates = async (): Promise<[PuppetVoter, PuppetVoter]> => [
-      await PuppetVoter.open(context, { id: second, node: receiver }),
-      await PuppetVoter.open(context, { id: quorum.leader, node: receiver }),
+    const candidates = async (): Promise<[FakeVoter, FakeVoter]> => [
+      await FakeVoter.open(context, { id: second, node: receiver }),
+      await FakeVoter.open(context, { id: quorum.leader, node: receiver }),
     ];
     const { epoch } = quorum;
     const lastOffset = quorum.voters.get(receiver)!;
     const next = { replicaEpoch: epoch + 1, lastOffsetEpoch: epoch, lastOffset };
     const asks = async (
       requirement: RequirementId,
-      [what, candidate, vote]: readonly [string, PuppetVoter, typeof next],
+      [what, candidate, vote]: readonly [string, FakeVoter, typeof next],
       isGranted: boolean,
     ): Promise<void> => {
       const { errorCode, partition } = await candidate.vote(vote);

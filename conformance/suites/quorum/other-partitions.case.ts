@@ -1,9 +1,14 @@
 import { defineCase } from '../../case.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import {
+  ControllerConnection,
+  metadataFetch,
+  metadataTopic,
+  untilLed,
+} from '../../testkit/cluster/controllers.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
+import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { ControllerConnection, metadataFetch, metadataTopic, untilLed } from '../support/controllers.ts';
-import { firstErrorIn } from '../support/no-effect.ts';
-import { puppetConfig } from '../support/puppet-broker.ts';
 
 /** Each request is one of epoch 0, which could not disturb the quorum. */
 const ofLog = (partition: Tree): Tree => ({
@@ -24,7 +29,7 @@ export default defineCase({
   checks: ['QUO-050', 'QUO-070', 'QUO-076'],
   since: '4.0',
   controllers: 1,
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const controller = await ControllerConnection.open(context, (await untilLed(context)).leader);

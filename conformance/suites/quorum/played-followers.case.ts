@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { FakeQuorum, withFakeQuorum } from '../../testkit/peers/fake-quorum.ts';
 import {
   loseChanges,
   loseElections,
@@ -13,7 +14,6 @@ import {
   holdFetches,
   loseMajority,
 } from './leader-of-played.ts';
-import { PlayedQuorum, withPlayedQuorum } from './played-quorum.ts';
 import { expectStored } from './stored-election.ts';
 
 export default defineCase({
@@ -38,11 +38,11 @@ export default defineCase({
     'QUO-089',
     'QUO-091',
   ],
-  ...withPlayedQuorum,
+  ...withFakeQuorum,
   needs: ['listen', 'disk', 'crash'],
 
   async run(context) {
-    const quorum = await PlayedQuorum.open(context);
+    const quorum = await FakeQuorum.open(context);
     await expectStored(context, 'of the only voter', {
       epoch: quorum.epoch,
       field: 'leaderId',

@@ -1,16 +1,26 @@
 import { type CaseContext, defineCase } from '../../case.ts';
+import { BROKER, described, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
+import { sorted } from '../../testkit/cluster/replicas.ts';
+import {
+  configRecord,
+  FakeMetadataLog,
+  type LoggedRecord,
+  metadataRecord,
+} from '../../testkit/peers/fake-metadata-log.ts';
+import { FakeQuorum, fetchTimeoutMs, withFakeQuorum } from '../../testkit/peers/fake-quorum.ts';
+import {
+  type Answer,
+  electionAnswer,
+  type FakeQuorumMember,
+  type Received,
+} from '../../testkit/peers/fake-quorum-member.ts';
+import { silence } from '../../testkit/peers/fake-zk-broker.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { concat, flipBit, sizedBatch } from '../../testkit/records/batches.ts';
 import { parseBatches } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { BROKER, described, SET, TOPIC } from '../config/configs.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { concat, flipBit, sizedBatch } from '../support/batches.ts';
-import { firstErrorIn } from '../support/no-effect.ts';
-import { wallClock } from '../support/refusal.ts';
-import { sorted } from '../support/replicas.ts';
-import { silence } from '../support/zk-puppet.ts';
-import { configRecord, type LoggedRecord, metadataRecord, PlayedLog } from './played-log.ts';
-import { fetchTimeoutMs, PlayedQuorum, withPlayedQuorum } from './played-quorum.ts';
-import { type Answer, electionAnswer, type PlayedVoter, type Received } from './played-voter.ts';
 import { expectStored } from './stored-election.ts';
 
 /** Settings of a topic that the played leaders change, each once. */
@@ -35,14 +45,14 @@ export default defineCase({
     'SNP-006',
     'SNP-009',
   ],
-  ...withPlayedQuorum,
+  ...withFakeQuorum,
   needs: ['listen', 'disk', 'crash'],
 
   async run(context) {
     const { client, topicName } = context;
     for (const suffix of ['kept', 'plain', 'deleted'])
       await client.createTopic(topicName(suffix), { subjectDefaults: true });
-    const quorum = await PlayedQuorum.join(context);
+    const quorum = await FakeQuorum.join(context);
     await follow(context, quorum);
     await takeDamagedResponses(context, quorum);
     await diverge(context, quorum);
@@ -64,7 +74,7 @@ const positionOf = (fetch: Received | undefined): unknown[] => [
 /** The real controller asks the played leader for what follows its log. */
 async function expectCopied(
   { expect }: Pick<CaseContext, 'expect'>,
-  quorum: PlayedQuorum,
+  quorum: FakeQuorum,
   id: 'QUO-086' | 'QUO-073' | 'SNP-009',
 ): Promise<void> {
   const { epoch, endOffset } = quorum.log.end;
@@ -79,10 +89,7 @@ async function expectCopied(
 }
 
 /** Those of the three settings that have the value, at the controller and at the broker. */
-async function appliedSettings(
-  { client, topicName }: CaseContext,
-  quorum: PlayedQuorum,
-): Promise<string[][]> {
+async function appliedSettings({ client, topicName }: CaseContext, quorum: FakeQuorum): Promise<string[][]> {
   const keys = [committedKey, removedKey, snapshotKey];
   const resources = [{ resourceType: TOPIC, resourceName: topicName('kept'), configurationKeys: keys }];
   const [atController] = rowsOf((await quorum.controller.request('DescribeConfigs', { resources })).results);
@@ -92,14 +99,14 @@ async function appliedSettings(
   );
 }
 
-async function untilApplied(context: CaseContext, quorum: PlayedQuorum, key: string): Promise<string[][]> {
+async function untilApplied(context: CaseContext, quorum: FakeQuorum, key: string): Promise<string[][]> {
   return await quorum.until(
     async () => await appliedSettings(context, quorum),
     (nodes) => nodes.every((keys) => keys.includes(key)),
   );
 }
 
-async function follow(context: CaseContext, quorum: PlayedQuorum): Promise<void> {
+async function follow(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { client, expect, topicName } = context;
   const { log, node } = quorum;
   const [leader, other] = quorum.voters;
@@ -151,11 +158,11 @@ async function follow(context: CaseContext, quorum: PlayedQuorum): Promise<void>
 
 /** The next request of the real controller that `change` has an answer for gets it. Returns the Fetch that follows. */
 async function answerOnce(
-  quorum: PlayedQuorum,
+  quorum: FakeQuorum,
   api: string,
   change: (request: Received) => Answer | undefined,
 ): Promise<Received | undefined> {
-  const leader = quorum.leader as PlayedVoter;
+  const leader = quorum.leader as FakeQuorumMember;
   let from: number | undefined;
   const once = (request: Received): Answer | undefined => {
     const answer = request.replicaId === quorum.node && from === undefined ? change(request) : undefined;
@@ -170,7 +177,7 @@ async function answerOnce(
   );
 }
 
-async function takeDamagedResponses(context: CaseContext, quorum: PlayedQuorum): Promise<void> {
+async function takeDamagedResponses(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { log, highWatermark } = quorum;
   const responses: readonly (readonly [string, (one: Uint8Array, two: Uint8Array) => Tree, bigint])[] = [
     ['a batch and a part of the next', (one, two) => ({ records: concat(one, two.subarray(0, -1)) }), 1n],
@@ -194,7 +201,7 @@ async function takeDamagedResponses(context: CaseContext, quorum: PlayedQuorum):
 }
 
 /** The follower has an epoch that the next leader lacks, and that one has an epoch that the follower lacks. */
-async function diverge(context: CaseContext, quorum: PlayedQuorum): Promise<void> {
+async function diverge(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { cluster, expect } = context;
   const { log, node, epoch, highWatermark: shared } = quorum;
   const [first, second] = quorum.voters;
@@ -235,7 +242,7 @@ async function diverge(context: CaseContext, quorum: PlayedQuorum): Promise<void
 }
 
 /** The snapshot lacks a topic, and has other settings and a later leader epoch. Controller and broker load it while they run. */
-async function loadSnapshot(context: CaseContext, quorum: PlayedQuorum): Promise<void> {
+async function loadSnapshot(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { client, cluster, expect, topicName } = context;
   const { log } = quorum;
   const [broker] = cluster.nodes as [number];
@@ -294,7 +301,7 @@ async function loadSnapshot(context: CaseContext, quorum: PlayedQuorum): Promise
   ).equals([all, all]);
 }
 
-async function missLeader({ client, expect }: CaseContext, quorum: PlayedQuorum): Promise<void> {
+async function missLeader({ client, expect }: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { node, epoch, log } = quorum;
   const [other, leader] = quorum.voters;
   const nowMs = async (): Promise<number> => (await client.now()).monotonicMs;
@@ -345,7 +352,7 @@ async function missLeader({ client, expect }: CaseContext, quorum: PlayedQuorum)
 /** The played leader completes one metadata transaction, and the real controller is elected in the middle of the next. */
 async function leaveTransactionOpen(
   { client, expect, topicName }: CaseContext,
-  quorum: PlayedQuorum,
+  quorum: FakeQuorum,
 ): Promise<void> {
   const { log, node } = quorum;
   const [other, leader] = quorum.voters;
@@ -417,7 +424,7 @@ async function leaveTransactionOpen(
   ).equals([committedKey, laterKey]);
 }
 
-async function expectOwnSnapshots({ cluster, expect }: CaseContext, quorum: PlayedQuorum): Promise<void> {
+async function expectOwnSnapshots({ cluster, expect }: CaseContext, quorum: FakeQuorum): Promise<void> {
   const { node, log, voters } = quorum;
   const disk = cluster.disk(node);
   const endOf = (name: string | undefined): number => Number.parseInt(name ?? '', 10);
@@ -440,7 +447,7 @@ async function expectOwnSnapshots({ cluster, expect }: CaseContext, quorum: Play
   const own = names.filter((name) => endOf(name) > Number(log.snapshot?.id.endOffset));
   expect('SNP-006', own.filter(isInTransaction), 'snapshots that end within a transaction').equals([]);
 
-  const stored = new PlayedLog();
+  const stored = new FakeMetadataLog();
   stored.copy(await disk.read(`__cluster_metadata-0/${names.at(-1)}`));
   const fieldsOf = (type: string): Tree => stored.records.find(({ name }) => name === type)?.fields ?? {};
   expect(

@@ -1,7 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { ControllerConnection, describeQuorum, leaderAmong, untilLed } from '../support/controllers.ts';
+import {
+  ControllerConnection,
+  describeQuorum,
+  leaderAmong,
+  untilLed,
+} from '../../testkit/cluster/controllers.ts';
+import { epochAt, followersOf } from '../../testkit/peers/voters.ts';
 import { listedTopics } from './listed-topics.ts';
-import { epochAt, followersOf } from './voters.ts';
 
 const quick = { 'controller.quorum.fetch.timeout.ms': '2000' };
 /** A voter with these timeouts never asks for votes. */

@@ -1,14 +1,14 @@
 import { defineCase } from '../../case.ts';
+import { untilLed } from '../../testkit/cluster/controllers.ts';
+import { uuidOf } from '../../testkit/peers/fake-broker.ts';
+import type { FakeVoter, VoterAnswer } from '../../testkit/peers/fake-voter.ts';
+import { leaderOfLaterEpoch, patient, voterAt } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { untilLed } from '../support/controllers.ts';
-import { uuidOf } from '../support/puppet-broker.ts';
-import type { PuppetVoter, VoterAnswer } from '../support/puppet-voter.ts';
-import { leaderOfLaterEpoch, patient, voterAt } from './voters.ts';
 
 type Ask = (partition: Tree, request?: Tree) => Promise<VoterAnswer>;
 
 /** Each request with the epoch and the leader of the quorum, as far as it has such fields. */
-const requests: Readonly<Record<string, (voter: PuppetVoter, epoch: number, leader: number) => Ask>> = {
+const requests: Readonly<Record<string, (voter: FakeVoter, epoch: number, leader: number) => Ask>> = {
   Vote: (voter, replicaEpoch) => async (partition, request) =>
     await voter.vote({ replicaEpoch, ...partition }, request),
   BeginQuorumEpoch: (voter, leaderEpoch, leaderId) => async (partition, request) =>

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { untilLed } from '../../testkit/cluster/controllers.ts';
+import { patient, voterAt } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { untilLed } from '../support/controllers.ts';
-import { patient, voterAt } from './voters.ts';
 
 export default defineCase({
   id: 'quorum/refused-votes',

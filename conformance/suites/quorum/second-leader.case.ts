@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { untilLed } from '../support/controllers.ts';
-import { PuppetVoter } from '../support/puppet-voter.ts';
-import { followersOf, patient } from './voters.ts';
+import { untilLed } from '../../testkit/cluster/controllers.ts';
+import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
+import { followersOf, patient } from '../../testkit/peers/voters.ts';
 
 export default defineCase({
   id: 'quorum/second-leader',
@@ -17,7 +17,7 @@ export default defineCase({
     const { client, expect, evidence, axis } = context;
     const before = await untilLed(context);
     const [receiver, pretender] = followersOf(context, before);
-    const voter = await PuppetVoter.open(context, { id: pretender, node: receiver });
+    const voter = await FakeVoter.open(context, { id: pretender, node: receiver });
     const claim = { leaderEpoch: before.epoch, leaderId: pretender };
     const { partition } = await (axis.api === 'BeginQuorumEpoch'
       ? voter.beginEpoch(claim)

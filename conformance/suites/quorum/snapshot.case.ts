@@ -1,10 +1,10 @@
 import { type CaseContext, defineCase } from '../../case.ts';
+import { untilLed } from '../../testkit/cluster/controllers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { uuidOf } from '../../testkit/peers/fake-broker.ts';
+import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
+import { patient } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { untilLed } from '../support/controllers.ts';
-import { uuidOf } from '../support/puppet-broker.ts';
-import { PuppetVoter } from '../support/puppet-voter.ts';
-import { eventually } from '../support/replicas.ts';
-import { patient } from './voters.ts';
 
 /** The id of a node that is no voter: what it claims to have is not counted. */
 const observer = 99;
@@ -24,7 +24,7 @@ export default defineCase({
   async run(context) {
     const { client, expect, evidence, topicName, untestable } = context;
     const { leader, epoch } = await untilLed(context);
-    const voter = await PuppetVoter.open(context, { id: observer, node: leader });
+    const voter = await FakeVoter.open(context, { id: observer, node: leader });
     for (let topics = 0; (await snapshotsOf(context, leader)).length === 0; topics++) {
       if (topics === mostTopics) untestable('the controller wrote no snapshot');
       await client.createTopic(topicName(String(topics)));

@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
+import { aTopic } from '../../testkit/admin/topics.ts';
+import { ControllerConnection, untilLed } from '../../testkit/cluster/controllers.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
+import { followersOf, patient } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { aTopic } from '../controller/topics.ts';
-import { ControllerConnection, untilLed } from '../support/controllers.ts';
-import { firstErrorIn } from '../support/no-effect.ts';
 import { listedTopics } from './listed-topics.ts';
-import { followersOf, patient } from './voters.ts';
 
 export default defineCase({
   id: 'quorum/standby-controllers',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { untilLed } from '../support/controllers.ts';
-import { VoterAdministrator } from './voter-administrator.ts';
-import { patient } from './voters.ts';
+import { VoterAdministrator } from '../../testkit/admin/voter-administrator.ts';
+import { untilLed } from '../../testkit/cluster/controllers.ts';
+import { patient } from '../../testkit/peers/voters.ts';
 
 export default defineCase({
   id: 'quorum/static-voters',

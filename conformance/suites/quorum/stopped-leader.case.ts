@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { leaderAmong } from '../support/controllers.ts';
-import { PuppetVoter } from '../support/puppet-voter.ts';
-import { followersOf, quorumAtRest } from './voters.ts';
+import { leaderAmong } from '../../testkit/cluster/controllers.ts';
+import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
+import { followersOf, quorumAtRest } from '../../testkit/peers/voters.ts';
 
 const noDirectory = 'AAAAAAAAAAAAAAAAAAAAAA';
 /** For the last responses of the leader. One that comes after EndQuorumEpoch makes a follower wait for its whole timeout again. */
@@ -29,7 +29,7 @@ export default defineCase({
       candidateDirectoryId: noDirectory,
     }));
     for (const node of followers.toReversed()) {
-      const leader = await PuppetVoter.open(context, { id: first.leader, node });
+      const leader = await FakeVoter.open(context, { id: first.leader, node });
       await leader.endEpoch({ leaderEpoch: first.epoch, preferredCandidates });
     }
     expect('QUO-074', (await leaderAmong(context, followers))?.leader, 'leader after EndQuorumEpoch')

@@ -1,11 +1,11 @@
 /** Changes of topics that wait at the real leader of a played quorum until its followers have copied them. */
 import type { CaseContext } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
+import { aTopic } from '../../testkit/admin/topics.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
+import type { FakeQuorum } from '../../testkit/peers/fake-quorum.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { aTopic } from '../controller/topics.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { firstErrorIn } from '../support/no-effect.ts';
-import type { PlayedQuorum } from './played-quorum.ts';
 
 type Request = readonly [api: string, version: number, body: Tree];
 export const timeoutMs = 60_000;
@@ -18,7 +18,7 @@ export const growth = (name: string, count: number): Request => [
   { topics: [{ name, count, assignments: null }], timeoutMs },
 ];
 
-export async function leaderEnd(quorum: PlayedQuorum): Promise<bigint> {
+export async function leaderEnd(quorum: FakeQuorum): Promise<bigint> {
   const own = rowsOf((await quorum.describe()).currentVoters).find(
     ({ replicaId }) => replicaId === quorum.node,
   );
@@ -28,7 +28,7 @@ export async function leaderEnd(quorum: PlayedQuorum): Promise<bigint> {
 /** Sends a request on a connection of its own, and waits until the leader has appended records for it. */
 export async function append(
   { client }: CaseContext,
-  quorum: PlayedQuorum,
+  quorum: FakeQuorum,
   request: Request,
 ): Promise<Connection> {
   const before = await leaderEnd(quorum);
@@ -38,7 +38,7 @@ export async function append(
   return connection;
 }
 
-export async function errorsOn(quorum: PlayedQuorum, connections: readonly Connection[]): Promise<unknown[]> {
+export async function errorsOn(quorum: FakeQuorum, connections: readonly Connection[]): Promise<unknown[]> {
   const codes: unknown[] = [];
   for (const connection of connections) {
     const reply = await quorum.replyOn(connection);
@@ -49,7 +49,7 @@ export async function errorsOn(quorum: PlayedQuorum, connections: readonly Conne
 
 export async function sendAll(
   { client }: CaseContext,
-  quorum: PlayedQuorum,
+  quorum: FakeQuorum,
   requests: readonly Request[],
 ): Promise<Connection[]> {
   const connections: Connection[] = [];

@@ -1,10 +1,15 @@
 import { defineCase } from '../../case.ts';
-import { assigned, aTopic } from '../controller/topics.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { ControllerConnection, describeQuorum, type Quorum, untilLed } from '../support/controllers.ts';
-import { eventually } from '../support/replicas.ts';
+import { assigned, aTopic } from '../../testkit/admin/topics.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import {
+  ControllerConnection,
+  describeQuorum,
+  type Quorum,
+  untilLed,
+} from '../../testkit/cluster/controllers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { followersOf, patient } from '../../testkit/peers/voters.ts';
 import { listedTopics } from './listed-topics.ts';
-import { followersOf, patient } from './voters.ts';
 
 const quick = { 'controller.quorum.fetch.timeout.ms': '3000' };
 

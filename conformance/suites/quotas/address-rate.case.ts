@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import type { Reply } from '../../driver/client.ts';
-import { eventually } from '../support/replicas.ts';
-import { alterQuotas, quotaApis, set, setQuotas } from './quotas.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { alterQuotas, quotaApis, set, setQuotas } from '../../testkit/security/quotas.ts';
 
 export default defineCase({
   id: 'quotas/address-rate',

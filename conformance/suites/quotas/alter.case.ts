@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { alterQuotas, ofClient, quotaApis, set, untilDescribed } from './quotas.ts';
+import { alterQuotas, ofClient, quotaApis, set, untilDescribed } from '../../testkit/security/quotas.ts';
 
 export default defineCase({
   id: 'quotas/alter',

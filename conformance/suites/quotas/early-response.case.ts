@@ -1,5 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { applyQuotas, produceQuota, rate, Traffic, throttleOf, trafficApis } from './traffic.ts';
+import {
+  applyQuotas,
+  produceQuota,
+  rate,
+  Traffic,
+  throttleOf,
+  trafficApis,
+} from '../../testkit/security/quota-traffic.ts';
 
 /** A busy machine alone may delay a response for less. */
 const longMs = 5_000;

@@ -1,8 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../driver/destinations.ts';
-import type { Tree } from '../../wire/tree.ts';
-import { eventually } from '../support/replicas.ts';
-import { ofClient, set } from './quotas.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
 import {
   applyQuotas,
   firstPartition,
@@ -11,7 +9,9 @@ import {
   Traffic,
   throttleOf,
   trafficApis,
-} from './traffic.ts';
+} from '../../testkit/security/quota-traffic.ts';
+import { ofClient, set } from '../../testkit/security/quotas.ts';
+import type { Tree } from '../../wire/tree.ts';
 
 const mostFetches = 6;
 

@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import type { Tree } from '../../wire/tree.ts';
 import {
   byAnyName,
   byDefault,
@@ -14,7 +13,8 @@ import {
   set,
   setQuotas,
   untilDescribed,
-} from './quotas.ts';
+} from '../../testkit/security/quotas.ts';
+import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'quotas/filters',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { untilInSync } from '../support/replicas.ts';
-import { ofClient, set } from './quotas.ts';
-import { applyQuotas, burstBytes, Traffic, trafficApis } from './traffic.ts';
+import { untilInSync } from '../../testkit/cluster/replicas.ts';
+import { applyQuotas, burstBytes, Traffic, trafficApis } from '../../testkit/security/quota-traffic.ts';
+import { ofClient, set } from '../../testkit/security/quotas.ts';
 
 export default defineCase({
   id: 'quotas/followers',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { byAnyName, component, describeQuotas, quotaApis } from '../../testkit/security/quotas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { byAnyName, component, describeQuotas, quotaApis } from './quotas.ts';
 
 export default defineCase({
   id: 'quotas/invalid-filters',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../driver/destinations.ts';
+import { alterQuotas, ofClient, quotaApis, set } from '../../testkit/security/quotas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { alterQuotas, ofClient, quotaApis, set } from './quotas.ts';
 
 const invalidRequest = 42;
 

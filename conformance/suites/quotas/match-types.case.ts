@@ -1,5 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { byAnyName, byDefault, byName, component, describeQuotas, quotaApis } from './quotas.ts';
+import {
+  byAnyName,
+  byDefault,
+  byName,
+  component,
+  describeQuotas,
+  quotaApis,
+} from '../../testkit/security/quotas.ts';
 
 const invalid = {
   'an empty type': component('', byAnyName),

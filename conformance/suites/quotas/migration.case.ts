@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
+import { expectCopied, migrates, restartWith } from '../../testkit/admin/migration.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { trafficApis } from '../../testkit/security/quota-traffic.ts';
+import { alterQuotas, ofClient, set, setQuotas } from '../../testkit/security/quotas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { expectCopied, migrates, restartWith } from '../support/migration.ts';
-import { eventually } from '../support/replicas.ts';
-import { alterQuotas, ofClient, set, setQuotas } from './quotas.ts';
-import { trafficApis } from './traffic.ts';
 
 export default defineCase({
   id: 'quotas/migration',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { brokerSetting } from '../support/broker-settings.ts';
+import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
+import { ofClient, set, setQuotas } from '../../testkit/security/quotas.ts';
 import { type Mutated, Mutations, mutationApis } from './mutations.ts';
-import { ofClient, set, setQuotas } from './quotas.ts';
 
 const roundingMs = 20;
 

@@ -1,9 +1,9 @@
 /** Creates, grows and deletes topics under client ids of the case, each time on a new connection to the controller that Metadata names. */
 import type { CaseContext } from '../../case.ts';
 import { rowsOf } from '../../driver/destinations.ts';
+import { throttleOf } from '../../testkit/security/quota-traffic.ts';
+import { quotaApis } from '../../testkit/security/quotas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { quotaApis } from './quotas.ts';
-import { throttleOf } from './traffic.ts';
 
 export const mutationApis = { ...quotaApis, CreateTopics: 6, CreatePartitions: 3, DeleteTopics: 5 };
 /** THROTTLING_QUOTA_EXCEEDED */

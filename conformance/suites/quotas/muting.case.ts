@@ -1,5 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { applyQuotas, produceQuota, rate, Traffic, throttleOf, trafficApis } from './traffic.ts';
+import {
+  applyQuotas,
+  produceQuota,
+  rate,
+  Traffic,
+  throttleOf,
+  trafficApis,
+} from '../../testkit/security/quota-traffic.ts';
 
 const minuteBytes = 70 * rate;
 const silenceMs = 300;

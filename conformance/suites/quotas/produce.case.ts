@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { ofClient, set, setQuotas, untilDescribed } from './quotas.ts';
 import {
   burstBytes,
   firstPartition,
@@ -10,7 +9,8 @@ import {
   Traffic,
   throttleOf,
   trafficApis,
-} from './traffic.ts';
+} from '../../testkit/security/quota-traffic.ts';
+import { ofClient, set, setQuotas, untilDescribed } from '../../testkit/security/quotas.ts';
 
 export default defineCase({
   id: 'quotas/produce',

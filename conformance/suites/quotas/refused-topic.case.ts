@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { ofClient, set, setQuotas, untilDescribed } from '../../testkit/security/quotas.ts';
 import { Mutations, mutationApis } from './mutations.ts';
-import { ofClient, set, setQuotas, untilDescribed } from './quotas.ts';
 
 const partitions = 3;
 const roundingMs = 100;

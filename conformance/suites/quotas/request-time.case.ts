@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../driver/destinations.ts';
+import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { isThrottled, throttleOf } from '../../testkit/security/quota-traffic.ts';
+import { ofClient, quotaApis, set, setQuotas } from '../../testkit/security/quotas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { brokerSetting } from '../support/broker-settings.ts';
-import { eventually } from '../support/replicas.ts';
-import { ofClient, quotaApis, set, setQuotas } from './quotas.ts';
-import { isThrottled, throttleOf } from './traffic.ts';
 
 export default defineCase({
   id: 'quotas/request-time',

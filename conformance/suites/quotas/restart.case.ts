@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { ofClient, set, setQuotas, untilDescribed } from './quotas.ts';
 import {
   applyQuotas,
   burstBytes,
@@ -9,7 +8,8 @@ import {
   Traffic,
   throttleOf,
   trafficApis,
-} from './traffic.ts';
+} from '../../testkit/security/quota-traffic.ts';
+import { ofClient, set, setQuotas, untilDescribed } from '../../testkit/security/quotas.ts';
 
 export default defineCase({
   id: 'quotas/restart',

@@ -1,7 +1,14 @@
 import { defineCase } from '../../case.ts';
+import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
+import {
+  applyQuotas,
+  produceQuota,
+  rate,
+  Traffic,
+  throttleOf,
+  trafficApis,
+} from '../../testkit/security/quota-traffic.ts';
 import { encodeRequest } from '../../wire/request.ts';
-import { brokerSetting } from '../support/broker-settings.ts';
-import { applyQuotas, produceQuota, rate, Traffic, throttleOf, trafficApis } from './traffic.ts';
 
 export default defineCase({
   id: 'quotas/throttle-time',

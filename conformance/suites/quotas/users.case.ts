@@ -1,7 +1,15 @@
 import { defineCase } from '../../case.ts';
+import {
+  burstBytes,
+  isThrottled,
+  rate,
+  smallBytes,
+  Traffic,
+  throttleOf,
+  trafficApis,
+} from '../../testkit/security/quota-traffic.ts';
+import { type Entity, entityText, ofClient, set, setQuotas } from '../../testkit/security/quotas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { type Entity, entityText, ofClient, set, setQuotas } from './quotas.ts';
-import { burstBytes, isThrottled, rate, smallBytes, Traffic, throttleOf, trafficApis } from './traffic.ts';
 
 export default defineCase({
   id: 'quotas/users',

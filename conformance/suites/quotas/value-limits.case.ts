@@ -1,5 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { alterQuotas, type Entity, entityText, ofClient, quotaApis, set } from './quotas.ts';
+import {
+  alterQuotas,
+  type Entity,
+  entityText,
+  ofClient,
+  quotaApis,
+  set,
+} from '../../testkit/security/quotas.ts';
 
 export default defineCase({
   id: 'quotas/value-limits',

@@ -1,5 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { applyQuotas, produceQuota, smallBytes, Traffic, throttleOf, trafficApis } from './traffic.ts';
+import {
+  applyQuotas,
+  produceQuota,
+  smallBytes,
+  Traffic,
+  throttleOf,
+  trafficApis,
+} from '../../testkit/security/quota-traffic.ts';
 
 const leastMs = 1_000;
 const mostPercent = 75;

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
+import { rate, Traffic, throttleOf, trafficApis } from '../../testkit/security/quota-traffic.ts';
+import { ofClient, set, setQuotas } from '../../testkit/security/quotas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { ofClient, set, setQuotas } from './quotas.ts';
-import { rate, Traffic, throttleOf, trafficApis } from './traffic.ts';
 
 export default defineCase({
   id: 'quotas/znodes',

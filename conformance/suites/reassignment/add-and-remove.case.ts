@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
 import {
   eventually,
   readUpTo,
@@ -7,8 +8,7 @@ import {
   untilInSync,
   untilPartition,
   valuesOf,
-} from '../support/replicas.ts';
-import { errorOfReassignment, inProgress } from './reassigning.ts';
+} from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'reassignment/add-and-remove',

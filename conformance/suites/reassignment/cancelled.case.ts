@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
+import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
+import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { absentBroker } from '../support/leader-epochs.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { sorted, untilPartition } from '../support/replicas.ts';
-import { errorOfReassignment, inProgress } from './reassigning.ts';
 
 export default defineCase({
   id: 'reassignment/cancelled',
@@ -12,11 +12,11 @@ export default defineCase({
   checks: ['RAS-016', 'RAS-017', 'RAS-018'],
   controllers: 1,
   apis: { AlterPartitionReassignments: 0, ListPartitionReassignments: 0 },
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const { client, expect, topicName } = context;
-    const join = async (): Promise<PuppetBroker> => await PuppetBroker.join(context, unusedId(context));
+    const join = async (): Promise<FakeBroker> => await FakeBroker.join(context, unusedId(context));
     const [first, second, added] = [await join(), await join(), await join()];
     const absent = await absentBroker(context);
     const former = [first.id, second.id];

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { eventually, partitionState } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { eventually, partitionState } from '../support/replicas.ts';
 
 export default defineCase({
   id: 'reassignment/each-partition',

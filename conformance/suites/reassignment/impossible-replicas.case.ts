@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { partitionState } from '../support/replicas.ts';
-import { errorOfReassignment } from './reassigning.ts';
+import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
+import { partitionState } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'reassignment/impossible-replicas',

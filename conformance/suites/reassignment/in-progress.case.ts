@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
+import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
+import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
+import { sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { absentBroker } from '../support/leader-epochs.ts';
-import { expectNoEffect } from '../support/no-effect.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { sorted, untilPartition } from '../support/replicas.ts';
-import { errorOfReassignment } from './reassigning.ts';
 
 export default defineCase({
   id: 'reassignment/in-progress',
@@ -13,11 +13,11 @@ export default defineCase({
   checks: ['RAS-014', 'RAS-015'],
   controllers: 1,
   apis: { AlterPartitionReassignments: 0, ListPartitionReassignments: 0 },
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const { client, expect, topicName } = context;
-    const join = async (): Promise<PuppetBroker> => await PuppetBroker.join(context, unusedId(context));
+    const join = async (): Promise<FakeBroker> => await FakeBroker.join(context, unusedId(context));
     const [old, added, absent] = [await join(), await join(), await absentBroker(context)];
     const [topic, other] = [topicName('a'), topicName('b')];
     const list = async (topics: readonly Tree[]): Promise<unknown> => {

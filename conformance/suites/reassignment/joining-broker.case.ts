@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { eventually, listedBrokers, partitionState, untilInSync } from '../support/replicas.ts';
+import { eventually, listedBrokers, partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 
 /** How long the cluster gets to move a replica by itself. */
 const watchMs = 3000;

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { SteadyProducer, sorted, untilPartition } from '../support/replicas.ts';
-import { errorOfReassignment, inProgress } from './reassigning.ts';
+import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
+import { SteadyProducer, sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'reassignment/repeated',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { untilInSync, untilPartition } from '../support/replicas.ts';
-import { errorOfReassignment } from './reassigning.ts';
+import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
+import { untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'reassignment/replica-that-is-down',

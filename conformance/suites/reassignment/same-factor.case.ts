@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { absentBroker } from '../support/leader-epochs.ts';
-import { firstErrorIn } from '../support/no-effect.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { sorted } from '../support/replicas.ts';
-import { inProgress } from './reassigning.ts';
+import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
+import { inProgress } from '../../testkit/admin/reassignments.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
+import { sorted } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'reassignment/same-factor',
@@ -11,11 +11,11 @@ export default defineCase({
   checks: ['RAS-019'],
   controllers: 1,
   apis: { AlterPartitionReassignments: 1, ListPartitionReassignments: 0 },
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const { client, expect, topicName } = context;
-    const { id: old } = await PuppetBroker.join(context, unusedId(context));
+    const { id: old } = await FakeBroker.join(context, unusedId(context));
     const [added, other] = [await absentBroker(context), await absentBroker(context)];
     const name = topicName();
     await createOn(context, name, [old]);

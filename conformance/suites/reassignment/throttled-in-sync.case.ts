@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { BROKER, errorsOf, SET } from '../config/configs.ts';
-import { partitionState, SteadyProducer, sorted, untilInSync } from '../support/replicas.ts';
+import { BROKER, errorsOf, SET } from '../../testkit/admin/configs.ts';
+import { partitionState, SteadyProducer, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
 
 const mostMs = 8_000;
 

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { BROKER, errorsOf, SET } from '../config/configs.ts';
-import { fill } from '../support/logs.ts';
-import { sorted, untilInSync, untilPartition } from '../support/replicas.ts';
-import { errorOfReassignment } from './reassigning.ts';
+import { BROKER, errorsOf, SET } from '../../testkit/admin/configs.ts';
+import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
+import { sorted, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { fill } from '../../testkit/records/fetches.ts';
 
 const bytesPerSecond = 10_000;
 const batches = 15;

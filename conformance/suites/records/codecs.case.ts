@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, type Codec, codecs, contents } from '../../testkit/records/batches.ts';
 import type { RecordSpec } from '../../wire/batch.ts';
-import { batch, type Codec, codecs, contents } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
 
 const sizes = [1, 100, 1_000];
 

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, type Codec, concat, contents, records } from '../../testkit/records/batches.ts';
 import { encodeRecords } from '../../wire/build-batch.ts';
 import { compress } from '../../wire/compression.ts';
-import { batch, type Codec, concat, contents, records } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
 
 const count = 40;
 

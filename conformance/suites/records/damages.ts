@@ -3,7 +3,7 @@
  *
  * Shape   `damagedBatch(name, codec, now)` has a valid header and a valid checksum.
  */
-import { batch, type Codec } from '../support/batches.ts';
+import { batch, type Codec } from '../../testkit/records/batches.ts';
 
 /** attributes, timestamp delta, offset delta, key "k", value "v"; the number of headers is missing. */
 const head = [0, 0, 0, 2, 0x6b, 2, 0x76];

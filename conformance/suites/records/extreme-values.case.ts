@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, contents } from '../../testkit/records/batches.ts';
+import { firstAtOrAfter } from '../../testkit/records/list-offsets.ts';
 import { parseBatches } from '../../wire/batch.ts';
-import { batch, contents } from '../support/batches.ts';
-import { firstAtOrAfter } from '../support/offsets.ts';
-import { wallClock } from '../support/refusal.ts';
 import { anyTime, extremes } from './extremes.ts';
 
 export default defineCase({

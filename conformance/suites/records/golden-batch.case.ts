@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { contents } from '../../testkit/records/batches.ts';
 import { fromHex } from '../../wire/bytes.ts';
-import { contents } from '../support/batches.ts';
 
 /** Batches of November 2023, byte for byte. The topic accepts and keeps them whatever their age. */
 const golden = {

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import type { Codec } from '../support/batches.ts';
-import { expectRefused, wallClock } from '../support/refusal.ts';
+import { expectRefused, wallClock } from '../../testkit/records/appends.ts';
+import type { Codec } from '../../testkit/records/batches.ts';
 import { damagedBatch, lengthDamages } from './damages.ts';
 
 export default defineCase({

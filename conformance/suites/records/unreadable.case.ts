@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { batch, type Codec, records } from '../support/batches.ts';
-import { expectRefused, wallClock } from '../support/refusal.ts';
+import { expectRefused, wallClock } from '../../testkit/records/appends.ts';
+import { batch, type Codec, records } from '../../testkit/records/batches.ts';
 import { damagedBatch, damages, lengthDamages } from './damages.ts';
 
 /** Without wrong record lengths in compressed batches, which `records/record-length-compressed` tests. */

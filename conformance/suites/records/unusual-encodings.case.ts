@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { batch, contents } from '../support/batches.ts';
-import { expectAppended, wallClock } from '../support/refusal.ts';
+import { expectAppended, wallClock } from '../../testkit/records/appends.ts';
+import { batch, contents } from '../../testkit/records/batches.ts';
 
 /** A small number as a zig-zag varint of this many bytes. */
 const padded = (value: number, bytes: number): number[] =>

@@ -1,17 +1,17 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { batch, records } from '../support/batches.ts';
+import { eventually, SteadyProducer, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { storedController } from '../../testkit/cluster/zk-controller.ts';
 import {
   checkpointRows,
   highWatermarks,
   leaderEpochs,
   recoveryPoints,
   textOf,
-} from '../support/partition-directory.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually, SteadyProducer, untilInSync, untilPartition } from '../support/replicas.ts';
-import { storedController } from '../support/zk-controller.ts';
+} from '../../testkit/files/partition-directory.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'replication/after-truncation',

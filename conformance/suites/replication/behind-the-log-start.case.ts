@@ -6,7 +6,7 @@ import {
   SteadyProducer,
   untilInSync,
   valuesOf,
-} from '../support/replicas.ts';
+} from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'replication/behind-the-log-start',

@@ -1,12 +1,12 @@
 import { defineCase } from '../../case.ts';
+import { readUpTo } from '../../testkit/cluster/replicas.ts';
+import { bytesOf, everyShape } from '../../testkit/files/legacy-segments.ts';
+import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, concat, records } from '../../testkit/records/batches.ts';
+import { endOf } from '../../testkit/records/log-scripts.ts';
 import { parseBatches } from '../../wire/batch.ts';
-import { bytesOf, everyShape } from '../legacy/planted.ts';
-import { batch, concat, records } from '../support/batches.ts';
-import { endOf } from '../support/log-scripts.ts';
-import { puppetConfig } from '../support/puppet-broker.ts';
-import { PuppetLeader } from '../support/puppet-leader.ts';
-import { wallClock } from '../support/refusal.ts';
-import { readUpTo } from '../support/replicas.ts';
 
 /** What compaction leaves: gaps between and inside batches, a batch without records, and more offsets than one segment can hold. */
 function cleaned(now: bigint, partitionLeaderEpoch: number): Uint8Array {
@@ -31,11 +31,11 @@ export default defineCase({
   controllers: 1,
   needs: ['listen'],
   apis: { Fetch: 11 },
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const { client, expect, topicName } = context;
-    const leader = await PuppetLeader.of(context, topicName());
+    const leader = await FakeLeader.of(context, topicName());
     const now = await wallClock(client);
     const old = bytesOf(everyShape(now));
     leader.batches = parseBatches(old);

@@ -1,8 +1,14 @@
 import { defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
-import { errorOfReassignment } from '../reassignment/reassigning.ts';
-import { segmentsOf } from '../support/partition-directory.ts';
-import { eventually, readUpTo, SteadyProducer, untilInSync, valuesOf } from '../support/replicas.ts';
+import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
+import {
+  eventually,
+  readUpTo,
+  SteadyProducer,
+  untilInSync,
+  valuesOf,
+} from '../../testkit/cluster/replicas.ts';
+import { segmentsOf } from '../../testkit/files/partition-directory.ts';
 
 export default defineCase({
   id: 'replication/damaged-batch',

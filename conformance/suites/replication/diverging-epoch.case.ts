@@ -1,9 +1,9 @@
 import type { CaseContext } from '../../case.ts';
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
+import { fill } from '../../testkit/records/fetches.ts';
+import { leaderEpochOf, untilServed } from '../../testkit/records/list-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { fill } from '../support/logs.ts';
-import { leaderEpochOf, untilServed } from '../support/offsets.ts';
 
 /** A Fetch that says of which leader epoch the last record before `offset` is. */
 async function fetchAfter(

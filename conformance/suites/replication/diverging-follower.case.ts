@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
-import { batch, records } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
-import { SteadyProducer, untilInSync, untilPartition, valuesOf } from '../support/replicas.ts';
+import { SteadyProducer, untilInSync, untilPartition, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 /** The newest version in which the replica id has a field of its own, and topics have names. */
 const version = 12;

@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { fetchAsFollower } from '../support/follower-fetch.ts';
-import { absentBroker, nextLeaderEpoch } from '../support/leader-epochs.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { wallClock } from '../support/refusal.ts';
-import { deleteAtLeader } from '../support/replicas.ts';
+import { absentBroker, nextLeaderEpoch } from '../../testkit/admin/leader-epochs.ts';
+import { deleteAtLeader } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'replication/diverging-position',
@@ -12,14 +12,14 @@ export default defineCase({
   checks: ['REP-010', 'FET-001'],
   controllers: 1,
   apis: { Fetch: 15, DeleteRecords: 0 },
-  config: puppetConfig,
+  config: fakeBrokerConfig,
   minEvidence: { deleted: 1 },
 
   async run(context) {
     const { client, cluster, expect, evidence, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
-    const follower = await PuppetBroker.join(context, unusedId(context));
+    const follower = await FakeBroker.join(context, unusedId(context));
     await createOn(context, topic, [node, follower.id]);
     await client.store(topic, 0, batch(records(3, await wallClock(client))), { acks: 1 });
     const highWatermark = async (): Promise<bigint> =>

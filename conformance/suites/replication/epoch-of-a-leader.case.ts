@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { fill } from '../support/logs.ts';
-import { leaderEpochOf, untilServed } from '../support/offsets.ts';
-import { epochRows } from '../support/partition-directory.ts';
+import { epochRows } from '../../testkit/files/partition-directory.ts';
+import { fill } from '../../testkit/records/fetches.ts';
+import { leaderEpochOf, untilServed } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'replication/epoch-of-a-leader',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { puppetConfig } from '../support/puppet-broker.ts';
-import { PuppetLeader } from '../support/puppet-leader.ts';
+import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
 
 export default defineCase({
   id: 'replication/late-answer',
@@ -8,10 +8,10 @@ export default defineCase({
   checks: ['REP-013'],
   controllers: 1,
   needs: ['listen'],
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
-    const leader = await PuppetLeader.of(context, context.topicName());
+    const leader = await FakeLeader.of(context, context.topicName());
     leader.epochs = [0];
     await leader.until(({ fetchOffset }) => fetchOffset === 1n);
     leader.epochs = [0, 0];

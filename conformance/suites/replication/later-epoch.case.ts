@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { puppetConfig } from '../support/puppet-broker.ts';
-import { PuppetLeader } from '../support/puppet-leader.ts';
+import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
 
 export default defineCase({
   id: 'replication/later-epoch',
@@ -8,10 +8,10 @@ export default defineCase({
   checks: ['REP-005'],
   controllers: 1,
   needs: ['listen'],
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
-    const leader = await PuppetLeader.of(context, context.topicName());
+    const leader = await FakeLeader.of(context, context.topicName());
     leader.epochs = [0, 0, 1, 1];
     const next = await leader.until(({ fetchOffset }) => fetchOffset > 0n);
     context.expect('REP-005', next?.fetchOffset, 'next fetch offset').equals(2n);

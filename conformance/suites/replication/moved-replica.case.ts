@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { errorOfReassignment } from '../reassignment/reassigning.ts';
-import { namesIn, segmentsOf } from '../support/partition-directory.ts';
+import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import {
   deleteAtLeader,
   eventually,
@@ -8,7 +7,8 @@ import {
   SteadyProducer,
   untilPartition,
   valuesOf,
-} from '../support/replicas.ts';
+} from '../../testkit/cluster/replicas.ts';
+import { namesIn, segmentsOf } from '../../testkit/files/partition-directory.ts';
 
 export default defineCase({
   id: 'replication/moved-replica',

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { deleteAtLeader, eventually, SteadyProducer, untilInSync } from '../support/replicas.ts';
+import { deleteAtLeader, eventually, SteadyProducer, untilInSync } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'replication/offsets-of-followers',

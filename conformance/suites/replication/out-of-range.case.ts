@@ -1,7 +1,7 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
-import { puppetConfig } from '../support/puppet-broker.ts';
-import { PuppetLeader } from '../support/puppet-leader.ts';
+import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
 
 /** Log start offset and log end offset of the leader, and the next fetch offset of a follower that has four records. */
 const logs = [
@@ -17,10 +17,10 @@ export default defineCase({
   checks: ['REP-026'],
   controllers: 1,
   needs: ['listen'],
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
-    const leader = await PuppetLeader.of(context, context.topicName());
+    const leader = await FakeLeader.of(context, context.topicName());
     leader.epochs = [0, 0, 0, 0];
     await leader.until(({ fetchOffset }) => fetchOffset === 4n);
     for (const [start, end, wanted] of logs) {

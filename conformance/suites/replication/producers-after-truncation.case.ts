@@ -1,7 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { errorOfElection } from '../election/electing.ts';
-import { batch, records } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
+import { errorOfElection } from '../../testkit/admin/elections.ts';
 import {
   eventually,
   isRetriable,
@@ -9,7 +7,9 @@ import {
   untilInSync,
   untilPartition,
   valuesOf,
-} from '../support/replicas.ts';
+} from '../../testkit/cluster/replicas.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'replication/producers-after-truncation',

@@ -1,7 +1,13 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
-import { readUpTo, SteadyProducer, untilInSync, untilPartition, valuesOf } from '../support/replicas.ts';
+import {
+  readUpTo,
+  SteadyProducer,
+  untilInSync,
+  untilPartition,
+  valuesOf,
+} from '../../testkit/cluster/replicas.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'replication/records-of-a-lost-leader',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { puppetConfig } from '../support/puppet-broker.ts';
-import { PuppetLeader } from '../support/puppet-leader.ts';
+import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
 
 export default defineCase({
   id: 'replication/requests-of-a-follower',
@@ -8,11 +8,11 @@ export default defineCase({
   checks: ['REP-011'],
   controllers: 1,
   needs: ['listen'],
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const { expect, topicName } = context;
-    const leader = await PuppetLeader.of(context, topicName());
+    const leader = await FakeLeader.of(context, topicName());
     const first = await leader.until(() => true);
     expect('REP-011', first, 'Fetch without records').equals({
       fetchOffset: 0n,

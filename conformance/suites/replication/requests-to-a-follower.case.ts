@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody, listOffsetsBody, readFetch, readListOffset } from '../../driver/data-requests.ts';
-import { onlyRow } from '../guarantees/brokers.ts';
-import { longWaitMs, patienceMs, sendFetch } from '../purgatory/parked.ts';
-import { special } from '../support/offsets.ts';
-import { puppetConfig } from '../support/puppet-broker.ts';
-import { PuppetLeader } from '../support/puppet-leader.ts';
-import { partitionState } from '../support/replicas.ts';
+import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { partitionState } from '../../testkit/cluster/replicas.ts';
+import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
+import { longWaitMs, patienceMs, sendFetch } from '../../testkit/records/waiting-fetch.ts';
 
 const [consumerId, debuggerId] = [-1, -2];
 
@@ -17,12 +17,12 @@ export default defineCase({
   controllers: 1,
   needs: ['listen'],
   apis: { Fetch: 12, ListOffsets: 7, OffsetForLeaderEpoch: 3, DeleteRecords: 0 },
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;
     const topic = topicName();
-    const leader = await PuppetLeader.of(context, topic);
+    const leader = await FakeLeader.of(context, topic);
     leader.epochs = [0, 0, 0];
     await leader.until(({ fetchOffset }) => fetchOffset === 3n);
     const connection = await client.connect(cluster.nodes[0]!);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { puppetConfig } from '../support/puppet-broker.ts';
-import { PuppetLeader } from '../support/puppet-leader.ts';
+import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
 
 export default defineCase({
   id: 'replication/restarted-log',
@@ -10,12 +10,12 @@ export default defineCase({
   needs: ['listen'],
   // From this version on followers answer consumers.
   apis: { Fetch: 11 },
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const { client, expect, topicName } = context;
     const topic = topicName();
-    const leader = await PuppetLeader.of(context, topic);
+    const leader = await FakeLeader.of(context, topic);
     leader.epochs = [0, 0];
     await leader.until(({ fetchOffset }) => fetchOffset === 2n);
     leader.epochs = [0, 0, 0, 0, 0, 0, 0];

@@ -7,11 +7,11 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Listener, NodeRequest } from '../../driver/client.ts';
+import { untilInSync } from '../../testkit/cluster/replicas.ts';
+import { FakeBroker, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { takeOwn } from '../../testkit/peers/own-requests.ts';
+import { batch } from '../../testkit/records/batches.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { batch } from '../support/batches.ts';
-import { takeOwn } from '../support/own-requests.ts';
-import { PuppetBroker, unusedId } from '../support/puppet-broker.ts';
-import { untilInSync } from '../support/replicas.ts';
 
 interface Partition {
   logStartOffset: bigint;
@@ -52,7 +52,7 @@ export class SessionLeader {
     return new SessionLeader(
       context,
       listener,
-      (await PuppetBroker.join(context, unusedId(context), listener)).id,
+      (await FakeBroker.join(context, unusedId(context), listener)).id,
     );
   }
 

@@ -1,9 +1,9 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { takeOwn } from '../../testkit/peers/own-requests.ts';
+import { batch } from '../../testkit/records/batches.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { batch } from '../support/batches.ts';
-import { takeOwn } from '../support/own-requests.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
 
 /** About a minute, because a look without news takes a moment. */
 const mostLooks = 3_000;
@@ -15,12 +15,12 @@ export default defineCase({
   checks: ['REP-016', 'REP-017'],
   controllers: 1,
   needs: ['listen'],
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;
     const listener = await client.listen();
-    const { id } = await PuppetBroker.join(context, unusedId(context), listener);
+    const { id } = await FakeBroker.join(context, unusedId(context), listener);
     const topic = topicName();
     await createOn(context, topic, [id, cluster.nodes[0]!]);
     const own = [topic, await client.topicId(topic)];

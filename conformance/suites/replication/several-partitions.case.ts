@@ -1,8 +1,8 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
+import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
+import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { brokerSetting } from '../support/broker-settings.ts';
-import { puppetConfig } from '../support/puppet-broker.ts';
 import { SessionLeader } from './session-leader.ts';
 
 async function expectSettings(context: CaseContext, leader: SessionLeader): Promise<void> {
@@ -27,7 +27,7 @@ export default defineCase({
   controllers: 1,
   needs: ['listen'],
   apis: { Fetch: 13, DescribeConfigs: 1, DeleteTopics: 0 },
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const { client, expect, topicName } = context;

@@ -1,15 +1,15 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { snapshotsOf } from '../log/exact-files.ts';
-import { concat } from '../support/batches.ts';
-import { expectReplica } from '../support/derived-state.ts';
-import { expectInspected, inspected } from '../support/inspected.ts';
-import { endOf, type Log, markerBytes, scripted } from '../support/log-scripts.ts';
-import { checkpointRows, leaderEpochs, segmentsOf, textOf } from '../support/partition-directory.ts';
-import { puppetConfig } from '../support/puppet-broker.ts';
-import { PuppetLeader } from '../support/puppet-leader.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually } from '../support/replicas.ts';
-import { segmentSetting } from '../support/segments.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { snapshotsOf } from '../../testkit/files/exact-files.ts';
+import { expectInspected, inspected } from '../../testkit/files/inspected.ts';
+import { checkpointRows, leaderEpochs, segmentsOf, textOf } from '../../testkit/files/partition-directory.ts';
+import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { concat } from '../../testkit/records/batches.ts';
+import { expectReplica } from '../../testkit/records/derived-state.ts';
+import { endOf, type Log, markerBytes, scripted } from '../../testkit/records/log-scripts.ts';
+import { segmentSetting } from '../../testkit/records/segments.ts';
 
 /** The first segment has the first six batches, the second the next six. */
 const first = 'a2 i2 b1 b- i3 a- c1 b2 p1 c+ a1 d! b- i1 c2 a+ b1 c-';
@@ -24,7 +24,7 @@ const steps: readonly (readonly [kept: number, script: string, where: string])[]
 ];
 
 /** Lets the follower copy this log and learn that it is committed, and compares its state and its segments with it. */
-async function follow(context: CaseContext, leader: PuppetLeader, log: Log, what: string): Promise<void> {
+async function follow(context: CaseContext, leader: FakeLeader, log: Log, what: string): Promise<void> {
   const { client, cluster, expect } = context;
   const [topic, end] = [leader.topic, endOf(log)];
   leader.batches = log;
@@ -65,7 +65,7 @@ export default defineCase({
   controllers: 1,
   needs: ['listen', 'disk', 'lifecycle'],
   apis: { Fetch: 11, DescribeProducers: 0 },
-  config: puppetConfig,
+  config: fakeBrokerConfig,
   destructive: true,
 
   async run(context) {
@@ -75,7 +75,7 @@ export default defineCase({
       (await segmentSetting(client, topic, 10 * markerBytes)) ??
       untestable('the subject rejects small segments');
     const configs = { ...size, 'index.interval.bytes': '100', 'segment.index.bytes': '1024' };
-    const leader = await PuppetLeader.of(context, topic, configs);
+    const leader = await FakeLeader.of(context, topic, configs);
     leader.batchesInAnswer = 1;
     const now = await wallClock(client);
     let log = scripted([], first, { now, leaderEpoch: 0 });

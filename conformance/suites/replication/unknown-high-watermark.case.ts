@@ -1,7 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { untilStored } from '../support/partition-directory.ts';
-import { wallClock } from '../support/refusal.ts';
 import {
   eventually,
   partitionState,
@@ -9,7 +6,10 @@ import {
   untilInSync,
   untilPartition,
   valuesOf,
-} from '../support/replicas.ts';
+} from '../../testkit/cluster/replicas.ts';
+import { untilStored } from '../../testkit/files/partition-directory.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'replication/unknown-high-watermark',

@@ -1,11 +1,11 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
+import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
+import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
+import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
+import { batch, concat } from '../../testkit/records/batches.ts';
+import { message } from '../../testkit/records/legacy-messages.ts';
 import type { BatchSpec } from '../../wire/batch.ts';
-import { message } from '../legacy/messages.ts';
-import { batch, concat } from '../support/batches.ts';
-import { brokerSetting } from '../support/broker-settings.ts';
-import { puppetConfig } from '../support/puppet-broker.ts';
-import { PuppetLeader } from '../support/puppet-leader.ts';
 
 const next = (spec: BatchSpec = {}, count = 1): Uint8Array =>
   batch(new Array(count).fill({ value: 'next' }), { baseOffset: 2n, partitionLeaderEpoch: 0, ...spec });
@@ -33,11 +33,11 @@ export default defineCase({
   controllers: 1,
   needs: ['listen'],
   apis: { Fetch: 11 },
-  config: puppetConfig,
+  config: fakeBrokerConfig,
 
   async run(context) {
     const { client, expect, topicName } = context;
-    const leader = await PuppetLeader.of(context, topicName());
+    const leader = await FakeLeader.of(context, topicName());
     leader.epochs = [0, 0];
     await leader.until(({ fetchOffset }) => fetchOffset === 2n);
     const known = async (): Promise<bigint[]> => {

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
-import { patienceMs } from '../purgatory/parked.ts';
+import { patienceMs } from '../../testkit/records/waiting-fetch.ts';
 
 const limit = 10;
 

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { longWaitMs, sendFetch } from '../purgatory/parked.ts';
+import { longWaitMs, sendFetch } from '../../testkit/records/waiting-fetch.ts';
 
 const idleMs = 4_000;
 

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
+import { longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 import { buildBatch } from '../../wire/batch.ts';
-import { longWaitMs, patienceMs } from '../purgatory/parked.ts';
 
 const waiting = 50;
 

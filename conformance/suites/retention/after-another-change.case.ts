@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { BROKER, errorsOf, SET, TOPIC, untilValue } from '../config/configs.ts';
-import { afterRetention, dayMs, earliest, produceAged } from './looks.ts';
+import { BROKER, errorsOf, SET, TOPIC, untilValue } from '../../testkit/admin/configs.ts';
+import { afterRetention, dayMs, earliest, produceAged } from '../../testkit/records/retention.ts';
 
 const limit = '2000000';
 

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { segmentsOf } from '../support/partition-directory.ts';
-import { deleteRecords } from './deleting.ts';
-import { afterRetention, createSegmented, produceAged } from './looks.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { afterRetention, createSegmented, produceAged } from '../../testkit/records/retention.ts';
 
 export default defineCase({
   id: 'retention/below-log-start',

@@ -1,7 +1,14 @@
 import { defineCase } from '../../case.ts';
-import { batch, contents } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
-import { afterRetention, batchBytesOf, createSegmented, dayMs, earliest, produceAged } from './looks.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, contents } from '../../testkit/records/batches.ts';
+import {
+  afterRetention,
+  batchBytesOf,
+  createSegmented,
+  dayMs,
+  earliest,
+  produceAged,
+} from '../../testkit/records/retention.ts';
 
 export default defineCase({
   id: 'retention/by-age',

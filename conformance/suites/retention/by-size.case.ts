@@ -1,5 +1,11 @@
 import { defineCase } from '../../case.ts';
-import { afterRetention, batchBytesOf, createSegmented, earliest, produceAged } from './looks.ts';
+import {
+  afterRetention,
+  batchBytesOf,
+  createSegmented,
+  earliest,
+  produceAged,
+} from '../../testkit/records/retention.ts';
 
 /** retention.bytes relative to the size of three segments, and the number of deleted segments out of six. */
 const limitsOf = (batchBytes: number): readonly (readonly [number, bigint])[] => [

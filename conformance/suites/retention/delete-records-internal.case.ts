@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { ensureInternalTopic, internal } from '../produce/internal.ts';
-import { deleteRecords } from './deleting.ts';
-import { earliest } from './looks.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { ensureInternalTopic, internal } from '../../testkit/cluster/offsets-topic.ts';
+import { earliest } from '../../testkit/records/retention.ts';
 
 export default defineCase({
   id: 'retention/delete-records-internal',

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
-import { deleteRecords } from './deleting.ts';
-import { earliest } from './looks.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
+import { earliest } from '../../testkit/records/retention.ts';
 
 const maxInt64 = 2n ** 63n - 1n;
 

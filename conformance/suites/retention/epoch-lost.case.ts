@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { endOfEpoch, leaderEpochOf, untilServed } from '../support/offsets.ts';
-import { wallClock } from '../support/refusal.ts';
-import { deleteRecords } from './deleting.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
+import { endOfEpoch, leaderEpochOf, untilServed } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'retention/epoch-lost',

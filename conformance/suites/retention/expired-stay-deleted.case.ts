@@ -1,6 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { untilServed } from '../support/offsets.ts';
-import { afterRetention, createSegmented, dayMs, earliest, produceAged } from './looks.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+import {
+  afterRetention,
+  createSegmented,
+  dayMs,
+  earliest,
+  produceAged,
+} from '../../testkit/records/retention.ts';
 
 export default defineCase({
   id: 'retention/expired-stay-deleted',

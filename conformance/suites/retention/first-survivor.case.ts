@@ -1,5 +1,11 @@
 import { defineCase } from '../../case.ts';
-import { afterRetention, createSegmented, dayMs, earliest, produceAged } from './looks.ts';
+import {
+  afterRetention,
+  createSegmented,
+  dayMs,
+  earliest,
+  produceAged,
+} from '../../testkit/records/retention.ts';
 
 export default defineCase({
   id: 'retention/first-survivor',

@@ -1,7 +1,13 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
-import { afterRetention, createSegmented, dayMs, earliest, produceAged } from './looks.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
+import {
+  afterRetention,
+  createSegmented,
+  dayMs,
+  earliest,
+  produceAged,
+} from '../../testkit/records/retention.ts';
 
 export default defineCase({
   id: 'retention/idle',

@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
-import { sizedBatch } from '../support/batches.ts';
-import { createInSmallSegments } from '../support/partition-directory.ts';
-import { wallClock } from '../support/refusal.ts';
-import { deleteRecords } from './deleting.ts';
-import { afterRetention, earliest } from './looks.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { createInSmallSegments } from '../../testkit/files/partition-directory.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { sizedBatch } from '../../testkit/records/batches.ts';
+import { afterRetention, earliest } from '../../testkit/records/retention.ts';
 
 const [segmentBytes, batchBytes, batches, fetches] = [1_100_000, 500_000, 16, 6];
 

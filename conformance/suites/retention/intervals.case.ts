@@ -1,7 +1,7 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { namesIn } from '../support/partition-directory.ts';
-import { eventually } from '../support/replicas.ts';
-import { createSegmented, dayMs, earliest, produceAged } from './looks.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { namesIn } from '../../testkit/files/partition-directory.ts';
+import { createSegmented, dayMs, earliest, produceAged } from '../../testkit/records/retention.ts';
 
 const [intervalMs, delayMs] = [4_000, 3_000];
 

@@ -1,5 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { afterRetention, batchBytesOf, createSegmented, dayMs, earliest, produceAged } from './looks.ts';
+import {
+  afterRetention,
+  batchBytesOf,
+  createSegmented,
+  dayMs,
+  earliest,
+  produceAged,
+} from '../../testkit/records/retention.ts';
 
 /** Name, limits, and the expected earliest offset of a log with five segments, three of which are two days old. */
 const topicsOf = (batchBytes: number): readonly (readonly [string, string, string, bigint])[] => [

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { longWaitMs, patienceMs } from '../purgatory/parked.ts';
-import { batchBytesOf, createSegmented, produceAged } from './looks.ts';
+import { batchBytesOf, createSegmented, produceAged } from '../../testkit/records/retention.ts';
+import { longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'retention/older-segment',

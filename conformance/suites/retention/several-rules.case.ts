@@ -1,7 +1,14 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../support/replicas.ts';
-import { deleteRecords } from './deleting.ts';
-import { afterRetention, batchBytesOf, createSegmented, dayMs, earliest, produceAged } from './looks.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import {
+  afterRetention,
+  batchBytesOf,
+  createSegmented,
+  dayMs,
+  earliest,
+  produceAged,
+} from '../../testkit/records/retention.ts';
 
 const old = 2n * dayMs;
 

@@ -1,10 +1,10 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { batch, contents, records } from '../support/batches.ts';
-import { untilServed } from '../support/offsets.ts';
-import { checkpointRows, logStarts, textOf } from '../support/partition-directory.ts';
-import { wallClock } from '../support/refusal.ts';
-import { deleteRecords } from './deleting.ts';
-import { earliest } from './looks.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { checkpointRows, logStarts, textOf } from '../../testkit/files/partition-directory.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, contents, records } from '../../testkit/records/batches.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { earliest } from '../../testkit/records/retention.ts';
 
 /** Waits until the checkpoint has this log start offset, at most a minute, since other brokers may store it elsewhere. */
 async function untilWritten({ client, cluster }: CaseContext, topic: string, start: bigint): Promise<void> {

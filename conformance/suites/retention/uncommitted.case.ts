@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
-import { errorOfReassignment } from '../reassignment/reassigning.ts';
-import { sizedBatch } from '../support/batches.ts';
-import { segmentsOf } from '../support/partition-directory.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually, untilInSync } from '../support/replicas.ts';
-import { afterRetention, batchBytesOf, createSegmented } from './looks.ts';
+import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
+import { eventually, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { sizedBatch } from '../../testkit/records/batches.ts';
+import { afterRetention, batchBytesOf, createSegmented } from '../../testkit/records/retention.ts';
 
 export default defineCase({
   id: 'retention/uncommitted',

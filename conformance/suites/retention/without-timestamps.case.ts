@@ -1,6 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { sizedBatch } from '../support/batches.ts';
-import { afterRetention, batchBytesOf, createSegmented, dayMs, earliest } from './looks.ts';
+import { sizedBatch } from '../../testkit/records/batches.ts';
+import {
+  afterRetention,
+  batchBytesOf,
+  createSegmented,
+  dayMs,
+  earliest,
+} from '../../testkit/records/retention.ts';
 
 const shortMs = 500;
 

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { firstErrorIn } from '../support/no-effect.ts';
-import { sorted } from '../support/replicas.ts';
-import { createAssigned } from '../support/zk-topics.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
+import { sorted } from '../../testkit/cluster/replicas.ts';
+import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
+import { joined, storedReplicas } from '../../testkit/peers/fake-zk-brokers.ts';
 import { errorOfGrowth } from './placing.ts';
-import { joined, storedReplicas } from './played-brokers.ts';
 
 const count = 10;
 

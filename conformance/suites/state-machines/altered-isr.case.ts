@@ -1,9 +1,9 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client.ts';
+import { createAssigned, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { partitionsOf, ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned, storedPartition, untilStored } from '../support/zk-topics.ts';
 
 const leader = 901;
 
@@ -19,13 +19,13 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
-    const puppet = await ZkPuppet.register(context, leader);
-    const { zookeeper } = puppet;
+    const fake = await FakeZkBroker.register(context, leader);
+    const { zookeeper } = fake;
     await createAssigned({ client, zookeeper }, topic, [[leader, node]]);
-    await puppet.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
+    await fake.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
     const before = (await untilStored({ client, zookeeper }, topic, 0, () => true))!;
     const topicId = await client.topicId(topic);
-    const alter = async (changed: Tree, brokerEpoch = puppet.epoch): Promise<unknown> => {
+    const alter = async (changed: Tree, brokerEpoch = fake.epoch): Promise<unknown> => {
       const partition = {
         partitionIndex: 0,
         leaderEpoch: before.leaderEpoch,
@@ -42,8 +42,8 @@ export default defineCase({
     };
 
     const refusals: readonly [RequirementId, string, string, Tree, bigint?][] = [
-      ['FEN-002', 'an old broker epoch', 'STALE_BROKER_EPOCH', {}, puppet.epoch - 1n],
-      ['FEN-002', 'a later broker epoch', 'STALE_BROKER_EPOCH', {}, puppet.epoch + 1n],
+      ['FEN-002', 'an old broker epoch', 'STALE_BROKER_EPOCH', {}, fake.epoch - 1n],
+      ['FEN-002', 'a later broker epoch', 'STALE_BROKER_EPOCH', {}, fake.epoch + 1n],
       ['FEN-003', 'an old leader epoch', 'FENCED_LEADER_EPOCH', { leaderEpoch: -1 }],
       ['FEN-003', 'a later leader epoch', 'NOT_CONTROLLER', { leaderEpoch: before.leaderEpoch + 1 }],
       ['FEN-003', 'an old partition epoch', 'INVALID_UPDATE_VERSION', { partitionEpoch: -1 }],
@@ -66,6 +66,6 @@ export default defineCase({
         (request) =>
           request.api === 'UpdateMetadata' && String(partitionsOf(request)[0]?.isr) === String(leader),
       );
-    expect('STM-006', isTold(await puppet.until(isTold)), 'UpdateMetadata has the new ISR').equals(true);
+    expect('STM-006', isTold(await fake.until(isTold)), 'UpdateMetadata has the new ISR').equals(true);
   },
 });

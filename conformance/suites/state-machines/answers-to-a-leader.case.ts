@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
+import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { expectNoEffect, type Refusal } from '../../testkit/cluster/no-effect.ts';
+import { createAssigned, storedPartition } from '../../testkit/cluster/zk-topics.ts';
+import { uuidOf } from '../../testkit/peers/fake-broker.ts';
+import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { onlyRow } from '../guarantees/brokers.ts';
-import { expectNoEffect, type Refusal } from '../support/no-effect.ts';
-import { uuidOf } from '../support/puppet-broker.ts';
-import { ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned, storedPartition } from '../support/zk-topics.ts';
 
 const [leader, absent] = [901, 902];
 
@@ -21,12 +21,12 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
-    const puppet = await ZkPuppet.register(context, leader);
-    const { zookeeper } = puppet;
-    await puppet.until((requests) => requests.length > 0);
+    const fake = await FakeZkBroker.register(context, leader);
+    const { zookeeper } = fake;
+    await fake.until((requests) => requests.length > 0);
     await createAssigned({ client, zookeeper }, topic, [[leader, node, absent]]);
     const topicId = await client.topicId(topic);
-    const sender = { brokerId: leader, brokerEpoch: puppet.epoch };
+    const sender = { brokerId: leader, brokerEpoch: fake.epoch };
     const alter = async (isr: readonly number[], changed: Tree = {}, id = topicId): Promise<Tree> => {
       const newIsrWithEpochs = isr.map((brokerId) => ({ brokerId, brokerEpoch: -1n }));
       const partitions = [
@@ -80,7 +80,7 @@ export default defineCase({
         id: 'STM-019',
         what: 'an earlier broker epoch',
         error: 'STALE_BROKER_EPOCH',
-        send: async () => (await allocate({ brokerEpoch: puppet.epoch - 1n })).errorCode,
+        send: async () => (await allocate({ brokerEpoch: fake.epoch - 1n })).errorCode,
       },
       {
         id: 'STM-019',

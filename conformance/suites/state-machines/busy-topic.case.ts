@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
-import { existing } from '../controller/topics.ts';
-import { errorOfElection } from '../election/electing.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { errorOfReassignment } from '../reassignment/reassigning.ts';
-import { expectNoEffect } from '../support/no-effect.ts';
-import { ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned, errorOfCreation } from '../support/zk-topics.ts';
+import { errorOfElection } from '../../testkit/admin/elections.ts';
+import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
+import { existing } from '../../testkit/admin/topics.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
+import { createAssigned, errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 
 const silent = 901;
 
@@ -28,9 +28,9 @@ export default defineCase({
     const [node] = cluster.nodes as [number];
     const [moved, deleted] = [topicName('moved'), topicName('deleted')];
     // This broker neither copies nor deletes a replica.
-    const puppet = await ZkPuppet.register(context, silent);
-    const { zookeeper } = puppet;
-    await puppet.until((requests) => requests.length > 0);
+    const fake = await FakeZkBroker.register(context, silent);
+    const { zookeeper } = fake;
+    await fake.until((requests) => requests.length > 0);
     await createAssigned({ client, zookeeper }, moved, [[node], [node]]);
     await createAssigned({ client, zookeeper }, deleted, [[node, silent]]);
     const znodeOf = async (topic: string): Promise<unknown> =>

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually, isRetriable } from '../support/replicas.ts';
+import { eventually, isRetriable } from '../../testkit/cluster/replicas.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 /** Less than a batch of ten records. */
 const smallLimit = { 'max.message.bytes': '100' };

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../support/replicas.ts';
-import { goodAnswer, partitionsOf, silence, ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned } from '../support/zk-topics.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker, goodAnswer, partitionsOf, silence } from '../../testkit/peers/fake-zk-broker.ts';
 
 const follower = 901;
 
@@ -16,22 +16,22 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
-    const puppet = await ZkPuppet.register(context, follower);
-    const { zookeeper } = puppet;
+    const fake = await FakeZkBroker.register(context, follower);
+    const { zookeeper } = fake;
     await createAssigned({ client, zookeeper }, topic, [[node, follower]]);
-    await puppet.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
+    await fake.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
     const settings = `/config/topics/${topic}`;
     await zookeeper.change({ create: settings, data: JSON.stringify({ version: 1, config: {} }) });
-    const earlier = puppet.requests.length;
+    const earlier = fake.requests.length;
 
-    type Request = (typeof puppet.requests)[number];
+    type Request = (typeof fake.requests)[number];
     const deletes = (request: Request): boolean =>
       request.api === 'StopReplica' && partitionsOf(request)[0]?.deletePartition === true;
-    puppet.answerTo = (request) => (deletes(request) ? silence : goodAnswer(request));
+    fake.answerTo = (request) => (deletes(request) ? silence : goodAnswer(request));
     await zookeeper.change({ create: `/admin/delete_topics/${topic}` });
-    await puppet.until((requests) => requests.slice(earlier).some(deletes));
+    await fake.until((requests) => requests.slice(earlier).some(deletes));
 
-    const shown = puppet.requests
+    const shown = fake.requests
       .slice(earlier)
       .map((request) => ({ request, partition: partitionsOf(request)[0] }))
       .filter(({ request, partition }) => request.api === 'StopReplica' || partition?.leader === -2)
@@ -43,7 +43,7 @@ export default defineCase({
     ]);
     const path = `/brokers/topics/${topic}`;
     expect('STM-012', (await zookeeper.get(path)) !== undefined, 'the topic has its znode').equals(true);
-    await puppet.answer(puppet.waiting!);
+    await fake.answer(fake.waiting!);
     const left = await eventually(
       client,
       async () => [await zookeeper.get(path), await zookeeper.get(`/admin/delete_topics/${topic}`)],

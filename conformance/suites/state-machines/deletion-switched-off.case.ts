@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { eventually, readUpTo, SteadyProducer, valuesOf } from '../support/replicas.ts';
-import { withoutController } from '../support/zk-controller.ts';
+import { eventually, readUpTo, SteadyProducer, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { withoutController } from '../../testkit/cluster/zk-controller.ts';
 
 const orders = '/admin/delete_topics';
 

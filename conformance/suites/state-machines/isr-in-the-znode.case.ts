@@ -2,13 +2,12 @@ import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client.ts';
 import { fetchBody } from '../../driver/data-requests.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
+import { eventually, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { createAssigned, statePath, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker, goodAnswer } from '../../testkit/peers/fake-zk-broker.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { batch, records } from '../support/batches.ts';
-
-import { wallClock } from '../support/refusal.ts';
-import { eventually, sorted, untilInSync } from '../support/replicas.ts';
-import { goodAnswer, ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned, statePath, storedPartition, untilStored } from '../support/zk-topics.ts';
 
 const follower = 901;
 const lagMs = 3_000;
@@ -43,10 +42,10 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
-    const puppet = await ZkPuppet.register(context, follower);
-    puppet.answerTo = oldAnswer;
-    const { zookeeper } = puppet;
-    await puppet.until((requests) => requests.length > 0);
+    const fake = await FakeZkBroker.register(context, follower);
+    fake.answerTo = oldAnswer;
+    const { zookeeper } = fake;
+    await fake.until((requests) => requests.length > 0);
     await createAssigned({ client, zookeeper }, topic, [[node, follower]]);
     const write = async (timeoutMs: number): Promise<number> =>
       (await client.produce(topic, 0, batch(records(1, await wallClock(client))), { timeoutMs })).errorCode;
@@ -95,7 +94,7 @@ export default defineCase({
       requests
         .filter((request) => request.api === 'StopReplica' && listed(request)[0]?.topicName === topic)
         .map(({ body }) => body.deletePartitions);
-    const seen = stops(await puppet.until((requests) => stops(requests).includes(true)));
+    const seen = stops(await fake.until((requests) => stops(requests).includes(true)));
     expect('STM-012', seen, 'delete_partitions of StopReplica').equals([false, true]);
   },
 });

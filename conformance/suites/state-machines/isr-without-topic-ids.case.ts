@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { sorted, untilInSync } from '../support/replicas.ts';
+import { sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'state-machines/isr-without-topic-ids',

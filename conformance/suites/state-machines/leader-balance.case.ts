@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { reorder } from '../election/electing.ts';
-import { createAssigned, storedPartition, untilStored } from '../support/zk-topics.ts';
-import { errorOfProposal, joined } from './played-brokers.ts';
+import { reorder } from '../../testkit/admin/elections.ts';
+import { createAssigned, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { errorOfProposal, joined } from '../../testkit/peers/fake-zk-brokers.ts';
 
 const [leader, atTheLimit, aboveIt, behind] = [901, 902, 903, 904];
 
@@ -20,15 +20,15 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName } = context;
-    const puppet = await joined(context, leader);
+    const fake = await joined(context, leader);
     for (const id of [atTheLimit, aboveIt, behind]) await joined(context, id);
-    const both = { client, zookeeper: puppet.zookeeper };
+    const both = { client, zookeeper: fake.zookeeper };
     await createAssigned(both, topicName('balanced'), [[atTheLimit], [atTheLimit], [atTheLimit], [aboveIt]]);
     /** A topic whose first replica is this broker, and whose leader is another. */
     const unbalanced = async (name: string, first: number): Promise<string> => {
       const topic = topicName(name);
       await createAssigned(both, topic, [[leader, first]]);
-      if (first === behind) await errorOfProposal(client, puppet, topic, [leader]);
+      if (first === behind) await errorOfProposal(client, fake, topic, [leader]);
       await reorder(client, topic, [first, leader]);
       return topic;
     };

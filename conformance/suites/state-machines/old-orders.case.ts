@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
-import { fetchAsFollower } from '../support/follower-fetch.ts';
-import { eventually } from '../support/replicas.ts';
-import { ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned, storedPartition, untilStored } from '../support/zk-topics.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { createAssigned, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
+import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 
 const added = 901;
 const [reassignments, elections] = ['/admin/reassign_partitions', '/admin/preferred_replica_election'];
@@ -21,9 +21,9 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
-    const puppet = await ZkPuppet.register(context, added);
-    const { zookeeper } = puppet;
-    await puppet.until((requests) => requests.length > 0);
+    const fake = await FakeZkBroker.register(context, added);
+    const { zookeeper } = fake;
+    await fake.until((requests) => requests.length > 0);
     await createAssigned({ client, zookeeper }, topic, [[node]]);
     const order = async (path: string, partition: object): Promise<void> => {
       const data = JSON.stringify({ version: 1, partitions: [{ topic, partition: 0, ...partition }] });
@@ -34,8 +34,8 @@ export default defineCase({
     const left = await eventually(
       client,
       async () => {
-        await fetchAsFollower(context, puppet, { node, topic });
-        await puppet.look();
+        await fetchAsFollower(context, fake, { node, topic });
+        await fake.look();
         return await zookeeper.get(reassignments);
       },
       (znode) => znode === undefined,

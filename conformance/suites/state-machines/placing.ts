@@ -1,6 +1,6 @@
 /** Topics and partitions whose replicas the broker chooses. */
 import type { Client } from '../../driver/client.ts';
-import { firstErrorIn } from '../support/no-effect.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 
 export async function errorOfPlacement(
   client: Client,

@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
+import { errorOfElection } from '../../testkit/admin/elections.ts';
+import { mustSucceed, onlyRow } from '../../testkit/cluster/brokers.ts';
+import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
+import { createAssigned, statePath, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { joined } from '../../testkit/peers/fake-zk-brokers.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { errorOfElection } from '../election/electing.ts';
-import { mustSucceed, onlyRow } from '../guarantees/brokers.ts';
-import { expectNoEffect } from '../support/no-effect.ts';
-import { createAssigned, statePath, storedPartition, untilStored } from '../support/zk-topics.ts';
-import { joined } from './played-brokers.ts';
 
 const [leader, follower, lost] = [901, 902, 903];
 
@@ -22,10 +22,10 @@ export default defineCase({
     const leaving = await joined(context, lost);
     const unclean = topicName('unclean');
     await createAssigned({ client, zookeeper: leaving.zookeeper }, unclean, [[lost, leader, follower]]);
-    const puppet = await joined(context, leader);
+    const fake = await joined(context, leader);
     await joined(context, follower);
     await leaving.leave();
-    const { zookeeper } = puppet;
+    const { zookeeper } = fake;
     const both = { client, zookeeper };
     await untilStored(both, unclean, 0, (state) => state.leader === -1);
     const alter = async (
@@ -47,7 +47,7 @@ export default defineCase({
       const named: Tree = version < 2 ? { topicName: topic } : { topicId: await client.topicId(topic) };
       const body = {
         brokerId: leader,
-        brokerEpoch: puppet.epoch,
+        brokerEpoch: fake.epoch,
         topics: [{ ...named, partitions: [partition] }],
       };
       return onlyRow((await client.request('AlterPartition', version, body)).topics) ?? {};

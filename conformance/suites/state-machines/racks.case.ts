@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import { joined, storedReplicas } from '../../testkit/peers/fake-zk-brokers.ts';
 import { errorOfPlacement } from './placing.ts';
-import { joined, storedReplicas } from './played-brokers.ts';
 
 const played: readonly (readonly [id: number, rack: string])[] = [
   [904, 'a'],

@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
+import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { eventually, sorted } from '../../testkit/cluster/replicas.ts';
+import { createAssigned, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { errorOfProposal, isDeleted, isStopped, joined } from '../../testkit/peers/fake-zk-brokers.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { errorOfReassignment, inProgress } from '../reassignment/reassigning.ts';
-import { eventually, sorted } from '../support/replicas.ts';
-import { createAssigned, storedPartition, untilStored } from '../support/zk-topics.ts';
-import { errorOfProposal, isDeleted, isStopped, joined } from './played-brokers.ts';
 
 const [a, b, c] = [901, 902, 903];
 const orders = '/admin/reassign_partitions';

@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
+import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
+import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { errorOfReassignment } from '../reassignment/reassigning.ts';
-import { fetchAsFollower } from '../support/follower-fetch.ts';
-import { eventually } from '../support/replicas.ts';
-import { partitionsOf, ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned } from '../support/zk-topics.ts';
 
 const added = 901;
 
@@ -21,13 +21,13 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
-    const puppet = await ZkPuppet.register(context, added);
-    const { zookeeper } = puppet;
+    const fake = await FakeZkBroker.register(context, added);
+    const { zookeeper } = fake;
     await createAssigned({ client, zookeeper }, topic, [[node]]);
     const stored = async (): Promise<Tree> => jsonOf(await zookeeper.get(`/brokers/topics/${topic}`));
 
     expect('STM-013', await errorOfReassignment(client, topic, [node, added]), 'error code').isError('NONE');
-    const seen = await puppet.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
+    const seen = await fake.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
     const leaderAndIsr = seen.find(({ api }) => api === 'LeaderAndIsr');
     expect('STM-013', leaderAndIsr?.api, 'request to the new replica').equals('LeaderAndIsr').orStop();
     const [partition] = partitionsOf(leaderAndIsr!);
@@ -39,7 +39,7 @@ export default defineCase({
     const after = await eventually(
       client,
       async () => {
-        await fetchAsFollower(context, puppet, { node, topic });
+        await fetchAsFollower(context, fake, { node, topic });
         return await stored();
       },
       ({ adding_replicas: adding }) => Object.keys(adding as Tree).length === 0,

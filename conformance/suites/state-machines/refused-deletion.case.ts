@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
-import { eventually } from '../support/replicas.ts';
-import { goodAnswer, partitionsOf, ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned } from '../support/zk-topics.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker, goodAnswer, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 
 const follower = 901;
 const [storageError, staleBrokerEpoch] = [56, 77];
@@ -23,21 +23,21 @@ export default defineCase({
     const [node] = cluster.nodes as [number];
     const topic = topicName();
     const path = `/brokers/topics/${topic}`;
-    const puppet = await ZkPuppet.register(context, follower);
-    const { zookeeper } = puppet;
+    const fake = await FakeZkBroker.register(context, follower);
+    const { zookeeper } = fake;
     await createAssigned({ client, zookeeper }, topic, [[node, follower]]);
-    await puppet.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
+    await fake.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
     const stored = jsonOf(await zookeeper.get(path));
 
-    puppet.answerTo = (request) => goodAnswer(request, deletes(request) ? storageError : 0);
+    fake.answerTo = (request) => goodAnswer(request, deletes(request) ? storageError : 0);
     await zookeeper.change({ create: `/admin/delete_topics/${topic}` });
-    await puppet.until((requests) => requests.some(deletes));
+    await fake.until((requests) => requests.some(deletes));
     const whole = topicName('whole');
-    puppet.answerTo = (request) =>
+    fake.answerTo = (request) =>
       deletes(request) ? { errorCode: staleBrokerEpoch, partitionErrors: [] } : goodAnswer(request);
     await createAssigned({ client, zookeeper }, whole, [[follower]]);
     await zookeeper.change({ create: `/admin/delete_topics/${whole}` });
-    await puppet.until((requests) =>
+    await fake.until((requests) =>
       requests
         .filter(deletes)
         .flatMap(partitionsOf)
@@ -46,7 +46,7 @@ export default defineCase({
     // The controller reads a response before it sends this broker the next request.
     const later = topicName('later');
     await createAssigned({ client, zookeeper }, later, [[node, follower]]);
-    await puppet.until((requests) => requests.flatMap(partitionsOf).some((one) => one.topic === later));
+    await fake.until((requests) => requests.flatMap(partitionsOf).some((one) => one.topic === later));
     expect('STM-012', (await zookeeper.get(path)) !== undefined, 'the topic has its znode after the refusal')
       .equals(true)
       .orStop();
@@ -62,12 +62,12 @@ export default defineCase({
     );
     expect('STM-022', kept, 'partitions in the znode after one was added').equals(['0']);
 
-    puppet.answerTo = (request) => goodAnswer(request);
-    await puppet.register(context);
+    fake.answerTo = (request) => goodAnswer(request);
+    await fake.register(context);
     const left = await eventually(
       client,
       async () => {
-        await puppet.look();
+        await fake.look();
         return await zookeeper.get(path);
       },
       (znode) => znode === undefined,

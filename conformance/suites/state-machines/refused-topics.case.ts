@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
+import { aTopic } from '../../testkit/admin/topics.ts';
+import { expectNoEffect, firstErrorIn } from '../../testkit/cluster/no-effect.ts';
+import { errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { aTopic } from '../controller/topics.ts';
-import { expectNoEffect, firstErrorIn } from '../support/no-effect.ts';
-import { errorOfCreation } from '../support/zk-topics.ts';
 
 export default defineCase({
   id: 'state-machines/refused-topics',

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { mustSucceed } from '../guarantees/brokers.ts';
-import { errorOfReassignment } from '../reassignment/reassigning.ts';
-import { eventually } from '../support/replicas.ts';
-import { createAssigned, storedPartition } from '../support/zk-topics.ts';
-import { errorOfProposal, isStopped, joined } from './played-brokers.ts';
+import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
+import { mustSucceed } from '../../testkit/cluster/brokers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { createAssigned, storedPartition } from '../../testkit/cluster/zk-topics.ts';
+import { errorOfProposal, isStopped, joined } from '../../testkit/peers/fake-zk-brokers.ts';
 
 const [leader, stopping, behind] = [901, 902, 903];
 
@@ -17,7 +17,7 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName } = context;
-    const [staying, puppet] = [await joined(context, leader), await joined(context, stopping)];
+    const [staying, fake] = [await joined(context, leader), await joined(context, stopping)];
     const { zookeeper } = staying;
     const created = async (name: string, replicas: readonly number[]): Promise<string> => {
       const topic = topicName(name);
@@ -33,7 +33,7 @@ export default defineCase({
     const other = await created('other', [leader]);
     await joined(context, behind);
 
-    const body = { brokerId: stopping, brokerEpoch: puppet.epoch };
+    const body = { brokerId: stopping, brokerEpoch: fake.epoch };
     const answer = await client.request('ControlledShutdown', client.version('ControlledShutdown'), body);
     mustSucceed('ControlledShutdown', answer.errorCode);
     expect('SHD-002', await stored(led), 'leader and ISR where the next replica is not in sync').equals([
@@ -42,7 +42,7 @@ export default defineCase({
     ]);
     expect(
       'STM-032',
-      await isStopped(puppet, followed, false),
+      await isStopped(fake, followed, false),
       'StopReplica for a partition that it follows',
     ).equals(true);
     const propose = async (): Promise<unknown> =>
@@ -53,7 +53,7 @@ export default defineCase({
     const later = await created('later', [stopping, leader]);
     expect('STM-032', await stored(later), 'leader and ISR of a new partition').equals([leader, [leader]]);
 
-    await puppet.register(context);
+    await fake.register(context);
     const errorCode = await eventually(client, propose, (code) => code === 0);
     expect('STM-032', errorCode, 'error code of AlterPartition after its next registration').isError('NONE');
   },

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
-import { eventually, untilPartition } from '../support/replicas.ts';
-import { storedController } from '../support/zk-controller.ts';
+import { eventually, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { storedController } from '../../testkit/cluster/zk-controller.ts';
 
 export default defineCase({
   id: 'state-machines/topic-znodes',

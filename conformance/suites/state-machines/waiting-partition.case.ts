@@ -1,8 +1,13 @@
 import { defineCase } from '../../case.ts';
-import { ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned, errorOfCreation, storedPartition, untilStored } from '../support/zk-topics.ts';
+import {
+  createAssigned,
+  errorOfCreation,
+  storedPartition,
+  untilStored,
+} from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
+import { storedReplicas } from '../../testkit/peers/fake-zk-brokers.ts';
 import { errorOfGrowth } from './placing.ts';
-import { storedReplicas } from './played-brokers.ts';
 
 const absent = 901;
 
@@ -18,8 +23,8 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
-    const puppet = await ZkPuppet.open(context, absent);
-    const { zookeeper } = puppet;
+    const fake = await FakeZkBroker.open(context, absent);
+    const { zookeeper } = fake;
     await createAssigned({ client, zookeeper }, topic, [[absent], [node]]);
     await untilStored({ client, zookeeper }, topic, 1, ({ leader }) => leader === node);
     const before = await storedPartition(zookeeper, topic);
@@ -40,7 +45,7 @@ export default defineCase({
     );
     expect('STM-033', await storedReplicas(zookeeper, other), 'replicas after it').equals(replicas);
 
-    await puppet.register(context);
+    await fake.register(context);
     const after = await untilStored({ client, zookeeper }, topic, 0, ({ leader }) => leader === absent);
     expect('STM-004', after?.leader, 'leader after its broker has registered').equals(absent);
   },

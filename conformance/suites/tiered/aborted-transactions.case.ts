@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
+import { TxnWriter } from '../../testkit/producers/writers.ts';
+import { endOffset } from '../../testkit/records/appends.ts';
+import { isCommitted } from '../../testkit/records/read-committed.ts';
+import { rowsOf } from '../../testkit/tiered/rows.ts';
+import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { TxnWriter } from '../markers/writers.ts';
-import { isCommitted } from '../support/committed.ts';
-import { endOffset } from '../support/refusal.ts';
-import { rowsOf } from './rows.ts';
-import { TieredTopic } from './tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/aborted-transactions',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { deleteRecords } from '../retention/deleting.ts';
-import { leaderEpochOf, special } from '../support/offsets.ts';
-import { afterTiering, TieredTopic } from './tiered-topic.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { leaderEpochOf, special } from '../../testkit/records/list-offsets.ts';
+import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/boundaries',

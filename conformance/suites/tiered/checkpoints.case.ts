@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { deleteRecords } from '../retention/deleting.ts';
-import { leaderEpochOf, special } from '../support/offsets.ts';
-import { checkpointRows, leaderEpochs, logStarts, textOf } from '../support/partition-directory.ts';
-import { afterTiering, mostlyRemote, TieredTopic } from './tiered-topic.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { checkpointRows, leaderEpochs, logStarts, textOf } from '../../testkit/files/partition-directory.ts';
+import { leaderEpochOf, special } from '../../testkit/records/list-offsets.ts';
+import { afterTiering, mostlyRemote, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/checkpoints',

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { patienceFor } from '../support/patience.ts';
-import { expectRows, rowsOf } from './rows.ts';
-import { hasLocalRetention, localBytes, tieredConfigs, untilTiered } from './tier.ts';
-import { TieredTopic } from './tiered-topic.ts';
+import { patienceFor } from '../../testkit/cluster/patience.ts';
+import { expectRows, rowsOf } from '../../testkit/tiered/rows.ts';
+import { hasLocalRetention, localBytes, tieredConfigs, untilTiered } from '../../testkit/tiered/tier.ts';
+import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 /** Later records replace them: inside a segment, at the start of one, and at the ends of all that become remote. */
 const replaced = [4, 6, 9, 10, 14, 19];

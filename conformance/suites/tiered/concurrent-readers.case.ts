@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { expectRows } from './rows.ts';
-import { mostlyRemote, TieredTopic } from './tiered-topic.ts';
+import { expectRows } from '../../testkit/tiered/rows.ts';
+import { mostlyRemote, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { expectCommitted, writeTransactions } from './transactions.ts';
 
 export default defineCase({

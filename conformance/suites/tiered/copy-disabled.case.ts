@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { special } from '../support/offsets.ts';
-import { localBytes } from './tier.ts';
-import { afterTiering, mostlyRemote } from './tiered-topic.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
+import { localBytes } from '../../testkit/tiered/tier.ts';
+import { afterTiering, mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/copy-disabled',

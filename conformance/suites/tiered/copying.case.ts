@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { special } from '../support/offsets.ts';
-import { afterTiering, TieredTopic } from './tiered-topic.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
+import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/copying',

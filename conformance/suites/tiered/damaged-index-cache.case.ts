@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { untilServed } from '../support/offsets.ts';
-import { namesIn } from '../support/partition-directory.ts';
-import { mostlyRemote } from './tiered-topic.ts';
+import { namesIn } from '../../testkit/files/partition-directory.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 
 const cache = 'remote-log-index-cache';
 /** By the base offset of the segment. */

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { deleteRecords } from '../retention/deleting.ts';
-import { special } from '../support/offsets.ts';
-import { afterTiering, mostlyRemote } from './tiered-topic.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
+import { afterTiering, mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/delete-records',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { DELETE, errorsOf, SET, TOPIC } from '../config/configs.ts';
+import { DELETE, errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { expectTrials, type Trial } from './settings-table.ts';
-import { TieredTopic } from './tiered-topic.ts';
 
 const enable = 'remote.storage.enable';
 const withoutCopies = {

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
+import { fetchMany, partitionsOf } from '../../testkit/records/fetches.ts';
+import { untilTiered } from '../../testkit/tiered/tier.ts';
+import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { parseBatches } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { fetchMany, partitionsOf } from '../support/logs.ts';
-import { untilTiered } from './tier.ts';
-import { TieredTopic } from './tiered-topic.ts';
 
 /** Partitions 0 and 1 are remote at offset 0, partition 2 is local. */
 const orders = [[0], [0, 2], [2, 0], [0, 1, 2]] as const;

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
-import { steadyBrokers } from '../election/moving.ts';
-import { special } from '../support/offsets.ts';
-import { mostlyRemote } from './tiered-topic.ts';
+import { steadyBrokers } from '../../testkit/admin/move-leader.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
+import { mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/follower-fetch',

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { produceBody, readProduce } from '../../driver/data-requests.ts';
-import { expectRows } from './rows.ts';
-import { boundaryOf, outageMs } from './tier.ts';
-import { TieredTopic } from './tiered-topic.ts';
+import { expectRows } from '../../testkit/tiered/rows.ts';
+import { boundaryOf, outageMs } from '../../testkit/tiered/tier.ts';
+import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/kept-in-an-outage',

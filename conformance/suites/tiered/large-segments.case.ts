@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { TieredTopic } from './tiered-topic.ts';
+import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/large-segments',

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { steadyBrokers } from '../election/moving.ts';
-import { special } from '../support/offsets.ts';
+import { steadyBrokers } from '../../testkit/admin/move-leader.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
+import { localBytes } from '../../testkit/tiered/tier.ts';
+import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { moveToNewReplica, movingApis } from './leaders.ts';
-import { localBytes } from './tier.ts';
-import { TieredTopic } from './tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/last-tiered-offset',

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { moveLeader, steadyBrokers } from '../election/moving.ts';
+import { moveLeader, steadyBrokers } from '../../testkit/admin/move-leader.ts';
+import { hasLocalRetention } from '../../testkit/tiered/tier.ts';
+import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { epochsOf, movingApis } from './leaders.ts';
-import { hasLocalRetention } from './tier.ts';
-import { TieredTopic } from './tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/leader-epochs',

@@ -1,10 +1,10 @@
 /** Moves the replicas of a tiered partition, and reads its leader epochs. */
 import type { CaseContext } from '../../case.ts';
-import { electingApis } from '../election/moving.ts';
-import { errorOfReassignment } from '../reassignment/reassigning.ts';
-import { endOfEpoch, special } from '../support/offsets.ts';
-import { eventually, isRetriable, untilPartition } from '../support/replicas.ts';
-import type { TieredTopic } from './tiered-topic.ts';
+import { electingApis } from '../../testkit/admin/move-leader.ts';
+import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
+import { eventually, isRetriable, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { endOfEpoch, special } from '../../testkit/records/list-offsets.ts';
+import type { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 /** The APIs for these steps. */
 export const movingApis = { ...electingApis, OffsetForLeaderEpoch: 2 };

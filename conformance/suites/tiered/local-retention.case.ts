@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { atLeaderOf, describe } from '../directories/directories.ts';
-import { special } from '../support/offsets.ts';
-import { wallClock } from '../support/refusal.ts';
-import { localBytes } from './tier.ts';
-import { afterTiering, minuteMs, TieredTopic } from './tiered-topic.ts';
+import { atLeaderOf, describe } from '../../testkit/admin/log-dirs.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
+import { localBytes } from '../../testkit/tiered/tier.ts';
+import { afterTiering, minuteMs, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 const hourMs = 60n * minuteMs;
 

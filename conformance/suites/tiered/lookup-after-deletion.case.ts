@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { deleteRecords } from '../retention/deleting.ts';
-import { boundaryOf } from './tier.ts';
-import { TieredTopic } from './tiered-topic.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { boundaryOf } from '../../testkit/tiered/tier.ts';
+import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/lookup-after-deletion',

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { deleteRecords } from '../retention/deleting.ts';
-import { firstAtOrAfter } from '../support/offsets.ts';
-import { untilTiered } from './tier.ts';
-import { TieredTopic } from './tiered-topic.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { firstAtOrAfter } from '../../testkit/records/list-offsets.ts';
+import { untilTiered } from '../../testkit/tiered/tier.ts';
+import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 /** Seconds after the first record: they rise, apart from some that are early and some that are late, also across batches and segments. */
 const secondsOf = (index: number): bigint => BigInt(10 * index + [0, 25, -12, 3, -7, 0, 70][index % 7]!);

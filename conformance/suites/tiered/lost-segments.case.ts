@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { special } from '../support/offsets.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
+import { untilTiered } from '../../testkit/tiered/tier.ts';
+import { afterTiering } from '../../testkit/tiered/tiered-topic.ts';
 import { namedObjects, segmentObjects } from './objects.ts';
-import { untilTiered } from './tier.ts';
-import { afterTiering } from './tiered-topic.ts';
 import { afterUncleanElection, quickUncleanElection } from './unclean.ts';
 
 export default defineCase({

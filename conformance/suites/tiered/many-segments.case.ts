@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { deleteRecords } from '../retention/deleting.ts';
-import { firstAtOrAfter } from '../support/offsets.ts';
-import { afterTiering, TieredTopic } from './tiered-topic.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { firstAtOrAfter } from '../../testkit/records/list-offsets.ts';
+import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 /** The order of the segments in time. The latest ones are the first to be deleted. */
 const ranks = [3, 15, 1, 9, 2, 5, 12, 4, 7, 0, 10, 6, 8, 13, 11, 14];

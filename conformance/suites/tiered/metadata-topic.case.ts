@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
-import { valuesOf } from '../config/configs.ts';
-import { deleteRecords } from '../retention/deleting.ts';
-import { leaderEpochOf } from '../support/offsets.ts';
+import { valuesOf } from '../../testkit/admin/configs.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { leaderEpochOf } from '../../testkit/records/list-offsets.ts';
+import { untilTiered } from '../../testkit/tiered/tier.ts';
+import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { metadataTopic, segmentsInMetadata } from './segment-metadata.ts';
-import { untilTiered } from './tier.ts';
-import { TieredTopic } from './tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/metadata-topic',

@@ -1,11 +1,11 @@
 import { type CaseContext, defineCase } from '../../case.ts';
+import { fetchMany, partitionsOf } from '../../testkit/records/fetches.ts';
+import { rowsOf } from '../../testkit/tiered/rows.ts';
+import { boundaryOf, untilTiered } from '../../testkit/tiered/tier.ts';
+import { mostlyRemote, type TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { parseBatches } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { fetchMany, partitionsOf } from '../support/logs.ts';
 import { allKeys, objectsWith, segmentObjects } from './objects.ts';
-import { rowsOf } from './rows.ts';
-import { boundaryOf, untilTiered } from './tier.ts';
-import { mostlyRemote, type TieredTopic } from './tiered-topic.ts';
 
 /** The Fetch may fail, wait, or be served from a cache. */
 async function expectNoSkip(

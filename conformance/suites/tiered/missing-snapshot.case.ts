@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { steadyBrokers } from '../election/moving.ts';
-import { errorOfReassignment } from '../reassignment/reassigning.ts';
-import { partitionState, sorted, untilInSync } from '../support/replicas.ts';
+import { steadyBrokers } from '../../testkit/admin/move-leader.ts';
+import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
+import { partitionState, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { mostlyRemote, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { namedObjects } from './objects.ts';
-import { mostlyRemote, TieredTopic } from './tiered-topic.ts';
 
 interface Harm {
   readonly id: 'TIR-054' | 'TIR-056';

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { moveLeader, steadyBrokers } from '../election/moving.ts';
-import { special } from '../support/offsets.ts';
+import { moveLeader, steadyBrokers } from '../../testkit/admin/move-leader.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
+import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { movingApis } from './leaders.ts';
 import { segmentObjects } from './objects.ts';
-import { TieredTopic } from './tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/new-leader',

@@ -1,12 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { steadyBrokers } from '../election/moving.ts';
-import { TxnWriter } from '../markers/writers.ts';
-import { special } from '../support/offsets.ts';
-import { fetchCommitted } from './committed-rows.ts';
+import { steadyBrokers } from '../../testkit/admin/move-leader.ts';
+import { TxnWriter } from '../../testkit/producers/writers.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
+import { fetchCommitted } from '../../testkit/tiered/committed-rows.ts';
+import type { Row } from '../../testkit/tiered/rows.ts';
+import { isRetriableError, untilTiered } from '../../testkit/tiered/tier.ts';
+import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { moveToNewReplica } from './leaders.ts';
-import type { Row } from './rows.ts';
-import { isRetriableError, untilTiered } from './tier.ts';
-import { TieredTopic } from './tiered-topic.ts';
 
 /** A batch has about this many bytes besides the value of its record. */
 const overheadBytes = 80;

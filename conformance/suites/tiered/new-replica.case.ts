@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
-import { moveLeader, steadyBrokers } from '../election/moving.ts';
-import { deleteRecords } from '../retention/deleting.ts';
-import { special } from '../support/offsets.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { moveLeader, steadyBrokers } from '../../testkit/admin/move-leader.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
+import { boundaryOf, hasLocalRetention, localBytes } from '../../testkit/tiered/tier.ts';
+import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { epochsOf, moveToNewReplica, movingApis } from './leaders.ts';
-import { boundaryOf, hasLocalRetention, localBytes } from './tier.ts';
-import { TieredTopic } from './tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/new-replica',

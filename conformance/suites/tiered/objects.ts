@@ -2,8 +2,8 @@
 
 import type { CaseContext } from '../../case.ts';
 import { OperationFailed } from '../../driver/endings.ts';
-import { untilTiered } from './tier.ts';
-import type { TieredTopic } from './tiered-topic.ts';
+import { untilTiered } from '../../testkit/tiered/tier.ts';
+import type { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export interface StoredObject {
   readonly key: string;

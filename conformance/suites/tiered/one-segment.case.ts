@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { offsetsOf } from '../support/logs.ts';
-import { mostlyRemote } from './tiered-topic.ts';
+import { offsetsOf } from '../../testkit/records/fetches.ts';
+import { mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 
 const longWaitMs = 20_000;
 

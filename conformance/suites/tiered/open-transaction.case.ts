@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { TxnWriter } from '../markers/writers.ts';
-import { special } from '../support/offsets.ts';
-import { expectRows } from './rows.ts';
-import { boundaryOf } from './tier.ts';
-import { afterTiering, TieredTopic } from './tiered-topic.ts';
+import { TxnWriter } from '../../testkit/producers/writers.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
+import { expectRows } from '../../testkit/tiered/rows.ts';
+import { boundaryOf } from '../../testkit/tiered/tier.ts';
+import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/open-transaction',

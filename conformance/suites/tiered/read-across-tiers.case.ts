@@ -1,8 +1,8 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { special } from '../support/offsets.ts';
-import { rowsOf } from './rows.ts';
-import { boundaryOf, hasLocalRetention } from './tier.ts';
-import { minuteMs, TieredTopic } from './tiered-topic.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
+import { rowsOf } from '../../testkit/tiered/rows.ts';
+import { boundaryOf, hasLocalRetention } from '../../testkit/tiered/tier.ts';
+import { minuteMs, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 /** Those that changed what a Fetch has: transactions, the log start offset, sessions, flexible fields and topic ids. */
 const versions = [4, 5, 7, 12, 13];

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { describe } from '../directories/directories.ts';
-import { steadyBrokers } from '../election/moving.ts';
-import { untilTiered } from './tier.ts';
-import { afterTiering, mostlyRemote } from './tiered-topic.ts';
+import { describe } from '../../testkit/admin/log-dirs.ts';
+import { steadyBrokers } from '../../testkit/admin/move-leader.ts';
+import { untilTiered } from '../../testkit/tiered/tier.ts';
+import { afterTiering, mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/read-from-follower',

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
-import { TxnWriter } from '../markers/writers.ts';
-import { leaderEpochOf } from '../support/offsets.ts';
-import { checkpointRows } from '../support/partition-directory.ts';
+import { checkpointRows } from '../../testkit/files/partition-directory.ts';
+import { TxnWriter } from '../../testkit/producers/writers.ts';
+import { leaderEpochOf } from '../../testkit/records/list-offsets.ts';
+import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { namedObjects } from './objects.ts';
-import { TieredTopic } from './tiered-topic.ts';
 
 const fileName = (baseOffset: bigint, suffix: string): string =>
   `${String(baseOffset).padStart(20, '0')}.${suffix}`;

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { deleteRecords } from '../retention/deleting.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { afterTiering, mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 import { namedObjects, untilRemovedBelow } from './objects.ts';
-import { afterTiering, mostlyRemote } from './tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/removed-objects',

@@ -1,10 +1,10 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { deleteRecords } from '../retention/deleting.ts';
-import { special } from '../support/offsets.ts';
-import { partitionState, untilInSync } from '../support/replicas.ts';
-import { rowsOf } from './rows.ts';
-import { untilTiered } from './tier.ts';
-import { afterTiering, mostlyRemote, type TieredTopic } from './tiered-topic.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
+import { rowsOf } from '../../testkit/tiered/rows.ts';
+import { untilTiered } from '../../testkit/tiered/tier.ts';
+import { afterTiering, mostlyRemote, type TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 /** Asks at once and without a pause of its own, until the remote record is served. No answer before that may move a consumer. */
 async function expectNoPartialAnswer(context: CaseContext, topic: TieredTopic, index: number): Promise<void> {

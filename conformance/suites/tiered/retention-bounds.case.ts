@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { special } from '../support/offsets.ts';
-import { wallClock } from '../support/refusal.ts';
-import type { Configs } from './tier.ts';
-import { afterTiering, minuteMs, TieredTopic } from './tiered-topic.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
+import type { Configs } from '../../testkit/tiered/tier.ts';
+import { afterTiering, minuteMs, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 interface Limit {
   readonly id: 'TIR-012' | 'TIR-013';

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { special } from '../support/offsets.ts';
-import { afterTiering, TieredTopic } from './tiered-topic.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
+import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 /** Bytes above those of 13 batches, and the range of the log start offset of 23: less than a segment more may stay. */
 const limits = [

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { special } from '../support/offsets.ts';
-import { wallClock } from '../support/refusal.ts';
-import { afterTiering, minuteMs, TieredTopic } from './tiered-topic.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
+import { afterTiering, minuteMs, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/retention-by-time',

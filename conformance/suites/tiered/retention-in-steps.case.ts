@@ -1,7 +1,7 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { deleteRecords } from '../retention/deleting.ts';
-import { special } from '../support/offsets.ts';
-import { afterTiering, TieredTopic } from './tiered-topic.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
+import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 /** Lowers retention.bytes to each number of batches in turn. Less than a segment more than the last may stay. */
 async function expectKept(

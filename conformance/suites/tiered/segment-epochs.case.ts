@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
-import { moveLeader, steadyBrokers } from '../election/moving.ts';
-import { deleteRecords } from '../retention/deleting.ts';
-import { checkpointRows } from '../support/partition-directory.ts';
+import { deleteRecords } from '../../testkit/admin/delete-records.ts';
+import { moveLeader, steadyBrokers } from '../../testkit/admin/move-leader.ts';
+import { checkpointRows } from '../../testkit/files/partition-directory.ts';
+import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { movingApis } from './leaders.ts';
 import { namedObjects, untilRemovedBelow } from './objects.ts';
 import { segmentsInMetadata } from './segment-metadata.ts';
-import { afterTiering, TieredTopic } from './tiered-topic.ts';
 
 /** Where each leader begins to write: inside a segment, at the start of one, and at the last offset of one. */
 const starts = [0n, 7n, 10n, 14n];

@@ -4,9 +4,9 @@
  * Source  spec/text/45-tiered.md (TIR-048); MurmurHash2 by Austin Appleby, with Kafka's seed.
  */
 import type { Client } from '../../driver/client.ts';
+import { partitionsOf } from '../../testkit/cluster/internal-topics.ts';
 import { decodeMessage } from '../../wire/codec.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { partitionsOf } from '../support/internal-topics.ts';
 
 export const metadataTopic = '__remote_log_metadata';
 

@@ -1,9 +1,9 @@
 /** Tries topic settings, at the creation of a topic and as a change of one. */
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
+import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import type { Configs } from '../../testkit/tiered/tier.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { errorsOf, SET, TOPIC } from '../config/configs.ts';
-import type { Configs } from './tier.ts';
 
 export type Trial = readonly [configs: Configs, error: 'NONE' | 'INVALID_CONFIG'];
 

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { errorsOf, SET, TOPIC } from '../config/configs.ts';
+import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { localBytes } from '../../testkit/tiered/tier.ts';
+import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { expectTrials, type Trial } from './settings-table.ts';
-import { localBytes } from './tier.ts';
-import { TieredTopic } from './tiered-topic.ts';
 
 const tiered = { 'remote.storage.enable': 'true' };
 

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
+import { fetchMany, partitionsOf } from '../../testkit/records/fetches.ts';
+import { rowsOf } from '../../testkit/tiered/rows.ts';
+import { untilTiered } from '../../testkit/tiered/tier.ts';
+import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { parseBatches } from '../../wire/batch.ts';
-import { fetchMany, partitionsOf } from '../support/logs.ts';
-import { rowsOf } from './rows.ts';
-import { untilTiered } from './tier.ts';
-import { TieredTopic } from './tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/several-partitions',

@@ -1,8 +1,8 @@
 import { type CaseContext, defineCase } from '../../case.ts';
+import { rowsOf } from '../../testkit/tiered/rows.ts';
+import { untilTiered } from '../../testkit/tiered/tier.ts';
+import { mostlyRemote, type TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { allKeys, objectsWith } from './objects.ts';
-import { rowsOf } from './rows.ts';
-import { untilTiered } from './tier.ts';
-import { mostlyRemote, type TieredTopic } from './tiered-topic.ts';
 
 /** A correct broker may answer without records for ever, so a slow one gets only this long. */
 const patienceMs = 3_000;

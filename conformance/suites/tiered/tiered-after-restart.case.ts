@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { untilServed } from '../support/offsets.ts';
-import { TieredTopic } from './tiered-topic.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { expectCommitted, writeTransactions } from './transactions.ts';
 
 export default defineCase({

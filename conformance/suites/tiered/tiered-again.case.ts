@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { special } from '../support/offsets.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
+import { hasLocalRetention, untilTiered } from '../../testkit/tiered/tier.ts';
+import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { untilRemovedBelow } from './objects.ts';
-import { hasLocalRetention, untilTiered } from './tier.ts';
-import { afterTiering, TieredTopic } from './tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/tiered-again',

@@ -1,8 +1,8 @@
 /** A tiered log with aborted transactions, and what a consumer with read_committed delivers from it. */
 import type { CaseContext } from '../../case.ts';
-import { endsOnceStable, TxnWriter } from '../markers/writers.ts';
-import { fetchCommitted } from './committed-rows.ts';
-import type { TieredTopic } from './tiered-topic.ts';
+import { endsOnceStable, TxnWriter } from '../../testkit/producers/writers.ts';
+import { fetchCommitted } from '../../testkit/tiered/committed-rows.ts';
+import type { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export interface Transactions {
   /** Offsets of the records that a consumer delivers. */

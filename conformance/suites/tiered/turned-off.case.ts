@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { special } from '../support/offsets.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
+import { afterTiering, mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 import { segmentObjects, untilRemovedBelow } from './objects.ts';
-import { afterTiering, mostlyRemote } from './tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/turned-off',

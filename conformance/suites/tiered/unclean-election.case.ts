@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { special } from '../support/offsets.ts';
-import { untilInSync, untilPartition } from '../support/replicas.ts';
+import { untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
 import { afterUncleanElection, quickUncleanElection } from './unclean.ts';
 
 export default defineCase({

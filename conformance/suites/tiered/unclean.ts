@@ -1,7 +1,7 @@
 /** An unclean election that loses records which are in the remote tier. */
 import type { CaseContext } from '../../case.ts';
-import { untilInSync, untilPartition } from '../support/replicas.ts';
-import { TieredTopic } from './tiered-topic.ts';
+import { untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export const quickUncleanElection = { 'unclean.leader.election.interval.ms': '1000' };
 

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { special } from '../support/offsets.ts';
-import { boundaryOf, outageMs, untilTiered } from './tier.ts';
-import { TieredTopic } from './tiered-topic.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
+import { boundaryOf, outageMs, untilTiered } from '../../testkit/tiered/tier.ts';
+import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
   id: 'tiered/unwritable-tier',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { remoteTierSetting } from '../../driver/operations.ts';
-import { brokerSetting } from '../support/broker-settings.ts';
+import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { expectTrials } from './settings-table.ts';
 
 export default defineCase({

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { endsOf } from '../markers/transactions.ts';
-import { committedValues } from '../support/committed.ts';
-import { newProducer, openProducer, settled, transactionApis } from './producers.ts';
+import { endsOf } from '../../testkit/producers/markers.ts';
+import { newProducer, openProducer, settled, transactionApis } from '../../testkit/producers/transactions.ts';
+import { committedValues } from '../../testkit/records/read-committed.ts';
 
 export default defineCase({
   id: 'transactions/abandoned',

@@ -1,14 +1,10 @@
 import { errorName, errorRow } from '../../../spec/protocol/errors.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { produceBody } from '../../driver/data-requests.ts';
-import type { Tree } from '../../wire/tree.ts';
-import { findGroup } from '../groups/members.ts';
-import { batch, records } from '../support/batches.ts';
-import { committedValues } from '../support/committed.ts';
-import { firstErrorIn } from '../support/no-effect.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually, listedBrokers, untilInSync, untilPartition } from '../support/replicas.ts';
-import { groupOffsetApis, stableOffset } from './group-offsets.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
+import { eventually, listedBrokers, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { findGroup } from '../../testkit/groups/classic-member.ts';
+import { groupOffsetApis, stableOffset } from '../../testkit/producers/transactional-offsets.ts';
 import {
   classic,
   findCoordinator,
@@ -18,7 +14,11 @@ import {
   type Producer,
   transactionApis,
   untilDone,
-} from './producers.ts';
+} from '../../testkit/producers/transactions.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
+import { committedValues } from '../../testkit/records/read-committed.ts';
+import type { Tree } from '../../wire/tree.ts';
 
 /** Longer than any restart. */
 const timeoutMs = 600_000;

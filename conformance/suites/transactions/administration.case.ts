@@ -1,6 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
+import { newProducer, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { newProducer, openProducer, transactionApis } from './producers.ts';
 
 async function described({ client }: CaseContext, transactionalId: string): Promise<Tree> {
   const body = { transactionalIds: [transactionalId] };

@@ -1,6 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { committedValues } from '../support/committed.ts';
-import { untilServed } from '../support/offsets.ts';
 import {
   findCoordinator,
   fixedCoordinator,
@@ -8,7 +6,9 @@ import {
   openProducer,
   transactionApis,
   untilDone,
-} from './producers.ts';
+} from '../../testkit/producers/transactions.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { committedValues } from '../../testkit/records/read-committed.ts';
 
 const partitions = [0, 1, 2, 3] as const;
 /** Longer than any restart. */

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { newProducer, openProducer, transactionApis } from './producers.ts';
+import { newProducer, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 
 export default defineCase({
   id: 'transactions/all-or-none',

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { committedValues } from '../support/committed.ts';
-import { eventually } from '../support/replicas.ts';
-import { openProducer, transactionApis, untilDone } from './producers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { openProducer, transactionApis, untilDone } from '../../testkit/producers/transactions.ts';
+import { committedValues } from '../../testkit/records/read-committed.ts';
 
 const partitions = [0, 1, 2] as const;
 

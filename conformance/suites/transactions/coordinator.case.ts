@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { partitionOfKey, partitionsOf } from '../support/internal-topics.ts';
-import { findCoordinator, Producer, transactionApis } from './producers.ts';
+import { partitionOfKey, partitionsOf } from '../../testkit/cluster/internal-topics.ts';
+import { findCoordinator, Producer, transactionApis } from '../../testkit/producers/transactions.ts';
 
 export default defineCase({
   id: 'transactions/coordinator',

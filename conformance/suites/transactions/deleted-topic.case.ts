@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { existing } from '../controller/topics.ts';
-import { committedValues } from '../support/committed.ts';
-import { openProducer, transactionApis } from './producers.ts';
+import { existing } from '../../testkit/admin/topics.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
+import { committedValues } from '../../testkit/records/read-committed.ts';
 
 export default defineCase({
   id: 'transactions/deleted-topic',

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { eventually } from '../support/replicas.ts';
-import { describeTransaction } from './described.ts';
-import { openProducer, Producer, transactionApis, untilDone } from './producers.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
+import { openProducer, Producer, transactionApis, untilDone } from '../../testkit/producers/transactions.ts';
 
 /** Lets the clock of the coordinator go on between two steps. */
 const pauseMs = 50;

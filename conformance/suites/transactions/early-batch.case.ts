@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { openProducer, transactionApis } from './producers.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 
 export default defineCase({
   id: 'transactions/early-batch',

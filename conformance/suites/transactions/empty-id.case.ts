@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
+import { openProducer, Producer, transactionApis } from '../../testkit/producers/transactions.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { firstErrorIn } from '../support/no-effect.ts';
-import { openProducer, Producer, transactionApis } from './producers.ts';
 
 export default defineCase({
   id: 'transactions/empty-id',

@@ -1,7 +1,14 @@
 import { defineCase } from '../../case.ts';
+import {
+  classic,
+  type Initialized,
+  newProducer,
+  Producer,
+  settled,
+  transactionApis,
+} from '../../testkit/producers/transactions.ts';
+import { endOffset } from '../../testkit/records/appends.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { endOffset } from '../support/refusal.ts';
-import { classic, type Initialized, newProducer, Producer, settled, transactionApis } from './producers.ts';
 
 export default defineCase({
   id: 'transactions/epochs',

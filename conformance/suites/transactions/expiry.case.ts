@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../support/replicas.ts';
-import { openProducer, transactionApis, untilDone } from './producers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { openProducer, transactionApis, untilDone } from '../../testkit/producers/transactions.ts';
 
 const expirationMs = 2_000;
 /** The clocks of broker and case do not run at exactly the same rate. */

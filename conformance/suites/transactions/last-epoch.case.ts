@@ -1,10 +1,7 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { produceBody, readProduce } from '../../driver/data-requests.ts';
-import { batch } from '../support/batches.ts';
-import { committedValues } from '../support/committed.ts';
-import { partitionOfKey, partitionsOf } from '../support/internal-topics.ts';
-import { wallClock } from '../support/refusal.ts';
-import { markersIn } from './described.ts';
+import { partitionOfKey, partitionsOf } from '../../testkit/cluster/internal-topics.ts';
+import { markersIn } from '../../testkit/producers/describe-transactions.ts';
 import {
   type Identity,
   type Initialized,
@@ -13,7 +10,10 @@ import {
   type Producer,
   settled,
   transactionApis,
-} from './producers.ts';
+} from '../../testkit/producers/transactions.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch } from '../../testkit/records/batches.ts';
+import { committedValues } from '../../testkit/records/read-committed.ts';
 
 const internal = '__transaction_state';
 const lastEpoch = 32_766;

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { describeTransaction } from './described.ts';
-import { openProducer, transactionApis } from './producers.ts';
 
 const hourMs = 3_600_000n;
 

@@ -1,8 +1,14 @@
 import { defineCase } from '../../case.ts';
+import { eventually, untilPartition } from '../../testkit/cluster/replicas.ts';
+import {
+  findCoordinator,
+  fixedCoordinator,
+  openProducer,
+  transactionApis,
+  untilDone,
+} from '../../testkit/producers/transactions.ts';
+import { committedIn } from '../../testkit/records/read-committed.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { committedIn } from '../support/committed.ts';
-import { eventually, untilPartition } from '../support/replicas.ts';
-import { findCoordinator, fixedCoordinator, openProducer, transactionApis, untilDone } from './producers.ts';
 
 export default defineCase({
   id: 'transactions/lost-leader',

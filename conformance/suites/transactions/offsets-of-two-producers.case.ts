@@ -1,11 +1,17 @@
 import { defineCase } from '../../case.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { findGroup } from '../../testkit/groups/classic-member.ts';
+import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
+import { groupOffsetApis } from '../../testkit/producers/transactional-offsets.ts';
+import {
+  classic,
+  openProducer,
+  type Producer,
+  transactionApis,
+  untilDone,
+} from '../../testkit/producers/transactions.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { offsetApis, storeOffsets } from '../committed-offsets/offsets.ts';
-import { findGroup } from '../groups/members.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { eventually } from '../support/replicas.ts';
-import { groupOffsetApis } from './group-offsets.ts';
-import { classic, openProducer, type Producer, transactionApis, untilDone } from './producers.ts';
 
 const unstable = 'error 88';
 

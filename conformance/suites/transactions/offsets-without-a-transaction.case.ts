@@ -1,10 +1,19 @@
 import { defineCase } from '../../case.ts';
+import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import {
+  commitOffset,
+  groupOffsetApis,
+  stableOffset,
+} from '../../testkit/producers/transactional-offsets.ts';
+import {
+  classic,
+  openProducer,
+  type Producer,
+  transactionApis,
+} from '../../testkit/producers/transactions.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { findGroup, groupApis } from '../groups/members.ts';
-import { onlyRow } from '../guarantees/brokers.ts';
-import { expectNoEffect } from '../support/no-effect.ts';
-import { commitOffset, groupOffsetApis, stableOffset } from './group-offsets.ts';
-import { classic, openProducer, type Producer, transactionApis } from './producers.ts';
 
 export default defineCase({
   id: 'transactions/offsets-without-a-transaction',

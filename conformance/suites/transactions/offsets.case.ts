@@ -1,10 +1,14 @@
 import { defineCase } from '../../case.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
+import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
+import {
+  groupOffsetApis,
+  stableOffset,
+  tryCommitOffset,
+} from '../../testkit/producers/transactional-offsets.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { fetchOffset, offsetApis, storeOffsets } from '../committed-offsets/offsets.ts';
-import { findGroup, groupApis } from '../groups/members.ts';
-import { eventually } from '../support/replicas.ts';
-import { groupOffsetApis, stableOffset, tryCommitOffset } from './group-offsets.ts';
-import { openProducer, transactionApis } from './producers.ts';
 
 export default defineCase({
   id: 'transactions/offsets',

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
+import { openProducer, type Producer, transactionApis } from '../../testkit/producers/transactions.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { describeTransaction } from './described.ts';
-import { openProducer, type Producer, transactionApis } from './producers.ts';
 
 export default defineCase({
   id: 'transactions/questions-of-brokers',

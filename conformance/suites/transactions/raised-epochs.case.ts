@@ -1,8 +1,14 @@
 import { defineCase } from '../../case.ts';
-import { committedValues } from '../support/committed.ts';
-import { raiseTransactionVersion } from '../support/features.ts';
-import { eventually } from '../support/replicas.ts';
-import { type Initialized, openProducer, type Producer, transactionApis, untilDone } from './producers.ts';
+import { raiseTransactionVersion } from '../../testkit/admin/features.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import {
+  type Initialized,
+  openProducer,
+  type Producer,
+  transactionApis,
+  untilDone,
+} from '../../testkit/producers/transactions.ts';
+import { committedValues } from '../../testkit/records/read-committed.ts';
 
 const endVersion = 5;
 const produceVersion = 12;

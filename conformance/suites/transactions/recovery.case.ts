@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../support/replicas.ts';
-import { newProducer, openProducer, settled, transactionApis } from './producers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { newProducer, openProducer, settled, transactionApis } from '../../testkit/producers/transactions.ts';
 
 export default defineCase({
   id: 'transactions/recovery',

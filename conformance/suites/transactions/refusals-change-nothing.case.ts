@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { committedValues } from '../support/committed.ts';
-import { expectNoEffect, type Refusal } from '../support/no-effect.ts';
-import { describeTransaction, markersIn } from './described.ts';
-import { openProducer, type Producer, transactionApis } from './producers.ts';
+import { expectNoEffect, type Refusal } from '../../testkit/cluster/no-effect.ts';
+import { describeTransaction, markersIn } from '../../testkit/producers/describe-transactions.ts';
+import { openProducer, type Producer, transactionApis } from '../../testkit/producers/transactions.ts';
+import { committedValues } from '../../testkit/records/read-committed.ts';
 
 const fenced = ['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH'];
 

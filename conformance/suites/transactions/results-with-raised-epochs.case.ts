@@ -1,13 +1,19 @@
 import { defineCase } from '../../case.ts';
-import { findGroup } from '../groups/members.ts';
-import { onlyRow } from '../guarantees/brokers.ts';
-import { committedValues } from '../support/committed.ts';
-import { requireRaisedEpochs } from '../support/features.ts';
-import { expectNoEffect } from '../support/no-effect.ts';
-import { eventually } from '../support/replicas.ts';
-import { describeTransaction } from './described.ts';
-import { stableOffset } from './group-offsets.ts';
-import { type Initialized, openProducer, type Producer, transactionApis, untilDone } from './producers.ts';
+import { requireRaisedEpochs } from '../../testkit/admin/features.ts';
+import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { findGroup } from '../../testkit/groups/classic-member.ts';
+import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
+import { stableOffset } from '../../testkit/producers/transactional-offsets.ts';
+import {
+  type Initialized,
+  openProducer,
+  type Producer,
+  transactionApis,
+  untilDone,
+} from '../../testkit/producers/transactions.ts';
+import { committedValues } from '../../testkit/records/read-committed.ts';
 
 const endVersion = 5;
 

@@ -1,9 +1,14 @@
 import { defineCase } from '../../case.ts';
+import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { markersIn } from '../../testkit/producers/describe-transactions.ts';
+import {
+  classic,
+  openProducer,
+  type Producer,
+  transactionApis,
+} from '../../testkit/producers/transactions.ts';
+import { committedValues } from '../../testkit/records/read-committed.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { onlyRow } from '../guarantees/brokers.ts';
-import { committedValues } from '../support/committed.ts';
-import { markersIn } from './described.ts';
-import { classic, openProducer, type Producer, transactionApis } from './producers.ts';
 
 const rounds = 4;
 

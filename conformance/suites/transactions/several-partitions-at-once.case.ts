@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { batch, records } from '../support/batches.ts';
-import { endOffset, wallClock } from '../support/refusal.ts';
-import { classic, openProducer, transactionApis } from './producers.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { classic, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
+import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'transactions/several-partitions-at-once',

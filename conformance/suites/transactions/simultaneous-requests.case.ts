@@ -2,11 +2,17 @@ import { errorRow } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
 import { unexpected } from '../../driver/endings.ts';
+import { onlyRow } from '../../testkit/cluster/brokers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { markersIn } from '../../testkit/producers/describe-transactions.ts';
+import {
+  classic,
+  findCoordinator,
+  newProducer,
+  openProducer,
+  transactionApis,
+} from '../../testkit/producers/transactions.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { onlyRow } from '../guarantees/brokers.ts';
-import { eventually } from '../support/replicas.ts';
-import { markersIn } from './described.ts';
-import { classic, findCoordinator, newProducer, openProducer, transactionApis } from './producers.ts';
 
 const partitions = [0, 1, 2, 3] as const;
 

@@ -1,12 +1,21 @@
 import { defineCase } from '../../case.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { fetchOffset } from '../../testkit/groups/committed-offsets.ts';
+import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
+import {
+  commitOffset,
+  groupOffsetApis,
+  stableOffset,
+} from '../../testkit/producers/transactional-offsets.ts';
+import {
+  newProducer,
+  openProducer,
+  type Producer,
+  transactionApis,
+} from '../../testkit/producers/transactions.ts';
+import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { committedValues } from '../../testkit/records/read-committed.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { fetchOffset } from '../committed-offsets/offsets.ts';
-import { committedValues } from '../support/committed.ts';
-import { untilServed } from '../support/offsets.ts';
-import { eventually } from '../support/replicas.ts';
-import { describeTransaction } from './described.ts';
-import { commitOffset, groupOffsetApis, stableOffset } from './group-offsets.ts';
-import { newProducer, openProducer, type Producer, transactionApis } from './producers.ts';
 
 const timeoutMs = 590_000;
 const names = ['fenced', 'open', 'committed', 'aborted'] as const;

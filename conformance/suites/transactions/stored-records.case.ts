@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { partitionOfKey, partitionsOf, versionOf } from '../support/internal-topics.ts';
-import { eventually } from '../support/replicas.ts';
-import { openProducer, transactionApis } from './producers.ts';
+import { partitionOfKey, partitionsOf, versionOf } from '../../testkit/cluster/internal-topics.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 
 const internal = '__transaction_state';
 /** Behind version, producer id, epoch and timeout. */

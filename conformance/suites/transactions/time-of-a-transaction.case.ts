@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { openProducer, type Producer, transactionApis } from './producers.ts';
+import { openProducer, type Producer, transactionApis } from '../../testkit/producers/transactions.ts';
 
 const timeoutMs = 6_000;
 /** Several checks for late transactions, where the broker takes the setting. */

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { brokerSetting } from '../support/broker-settings.ts';
-import { committedValues } from '../support/committed.ts';
-import { openProducer, transactionApis } from './producers.ts';
+import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
+import { committedValues } from '../../testkit/records/read-committed.ts';
 
 export default defineCase({
   id: 'transactions/timeout-limits',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { committedValues } from '../support/committed.ts';
-import { openProducer, transactionApis } from './producers.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
+import { committedValues } from '../../testkit/records/read-committed.ts';
 
 export default defineCase({
   id: 'transactions/timeout',

@@ -1,8 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { committedValues } from '../support/committed.ts';
-import { expectNoEffect } from '../support/no-effect.ts';
-import { eventually, partitionState, untilInSync, untilPartition } from '../support/replicas.ts';
-import { describeTransaction, markersIn } from './described.ts';
+import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
+import { eventually, partitionState, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { describeTransaction, markersIn } from '../../testkit/producers/describe-transactions.ts';
 import {
   newProducer,
   openProducer,
@@ -10,7 +9,8 @@ import {
   settled,
   transactionApis,
   untilDone,
-} from './producers.ts';
+} from '../../testkit/producers/transactions.ts';
+import { committedValues } from '../../testkit/records/read-committed.ts';
 
 const internal = '__transaction_state';
 /** A leader applies a change of the ISR a moment after its Metadata shows it. */

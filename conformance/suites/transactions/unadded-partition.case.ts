@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { endOffset } from '../support/refusal.ts';
-import { classic, openProducer, transactionApis } from './producers.ts';
+import { classic, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
+import { endOffset } from '../../testkit/records/appends.ts';
 
 export default defineCase({
   id: 'transactions/unadded-partition',

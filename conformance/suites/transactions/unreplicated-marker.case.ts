@@ -1,12 +1,12 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { fetchAsFollower } from '../support/follower-fetch.ts';
-import { expectNoEffect } from '../support/no-effect.ts';
-import { createOn, PuppetBroker, puppetConfig, unusedId } from '../support/puppet-broker.ts';
-import { endOffset, wallClock } from '../support/refusal.ts';
-import { eventually } from '../support/replicas.ts';
-import { describeTransaction } from './described.ts';
-import { classic, openProducer, transactionApis, untilDone } from './producers.ts';
+import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
+import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
+import { classic, openProducer, transactionApis, untilDone } from '../../testkit/producers/transactions.ts';
+import { endOffset, wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'transactions/unreplicated-marker',
@@ -14,7 +14,7 @@ export default defineCase({
   checks: ['TXN-033', 'TXN-023', 'TXN-006', 'TXN-044'],
   controllers: 1,
   apis: { ...transactionApis, Fetch: 15, AddOffsetsToTxn: 0, DescribeTransactions: 0 },
-  config: { ...puppetConfig, 'replica.lag.time.max.ms': '600000' },
+  config: { ...fakeBrokerConfig, 'replica.lag.time.max.ms': '600000' },
   // The topic of the coordinator must exist before a broker that the case plays could get its partitions.
   destructive: true,
 
@@ -22,7 +22,7 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const producer = await openProducer(context, { timeoutMs: 600_000 });
-    const follower = await PuppetBroker.join(context, unusedId(context));
+    const follower = await FakeBroker.join(context, unusedId(context));
     const topic = topicName();
     await createOn(context, topic, [node, follower.id]);
     const confirm = async (offset: bigint): Promise<number> =>

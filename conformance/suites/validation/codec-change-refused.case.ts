@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { expectRefused, wallClock } from '../../testkit/records/appends.ts';
+import { batch, type Codec, records } from '../../testkit/records/batches.ts';
 import type { BatchSpec } from '../../wire/batch.ts';
-import { batch, type Codec, records } from '../support/batches.ts';
-import { expectRefused, wallClock } from '../support/refusal.ts';
 
 export default defineCase({
   id: 'validation/codec-change-refused',

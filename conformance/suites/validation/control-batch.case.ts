@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { batch } from '../support/batches.ts';
-import { expectRefused, wallClock } from '../support/refusal.ts';
+import { expectRefused, wallClock } from '../../testkit/records/appends.ts';
+import { batch } from '../../testkit/records/batches.ts';
 
 /** A COMMIT marker: key version 0, type 1; value version 0, coordinator epoch 0. */
 const marker = { key: Uint8Array.of(0, 0, 0, 1), value: Uint8Array.of(0, 0, 0, 0, 0, 0) };

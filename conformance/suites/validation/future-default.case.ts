@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { described, TOPIC } from '../config/configs.ts';
-import { batch, records } from '../support/batches.ts';
-import { expectAppended, expectRefused, wallClock } from '../support/refusal.ts';
+import { described, TOPIC } from '../../testkit/admin/configs.ts';
+import { expectAppended, expectRefused, wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 const hourMs = 3_600_000n;
 const setting = 'message.timestamp.after.max.ms';

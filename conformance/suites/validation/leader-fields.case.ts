@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, type Codec, records } from '../../testkit/records/batches.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { batch, type Codec, records } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
 
 export default defineCase({
   id: 'validation/leader-fields',

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { batch, type Codec, codecs, records } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, type Codec, codecs, records } from '../../testkit/records/batches.ts';
 
 const clockSlackMs = 1_000n;
 

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { batch, records } from '../support/batches.ts';
-import { expectAppended, expectRefused, wallClock } from '../support/refusal.ts';
+import { expectAppended, expectRefused, wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'validation/size-when-stored',

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { batch, contents } from '../support/batches.ts';
+import { batch, contents } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'validation/timestamp-zero',

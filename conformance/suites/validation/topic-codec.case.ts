@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { batch, type Codec, codecs, contents, records } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, type Codec, codecs, contents, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'validation/topic-codec',

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { expectRefused, wallClock } from '../../testkit/records/appends.ts';
+import { batch, type Codec, records } from '../../testkit/records/batches.ts';
 import { encodeRecords } from '../../wire/build-batch.ts';
 import { compress } from '../../wire/compression.ts';
-import { batch, type Codec, records } from '../support/batches.ts';
-import { expectRefused, wallClock } from '../support/refusal.ts';
 
 export default defineCase({
   id: 'validation/undecompressable',

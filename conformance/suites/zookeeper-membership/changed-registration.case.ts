@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { rowsOf } from '../guarantees/brokers.ts';
-import { eventually } from '../support/replicas.ts';
-import { ZkPuppet } from '../support/zk-puppet.ts';
 
 const id = 901;
 
@@ -15,11 +15,11 @@ export default defineCase({
 
   async run(context) {
     const { client, cluster, expect } = context;
-    const puppet = await ZkPuppet.register(context, id);
-    await puppet.until((requests) => requests.length > 0);
-    const registration = await puppet.registration(cluster.nodes[0]!);
+    const fake = await FakeZkBroker.register(context, id);
+    await fake.until((requests) => requests.length > 0);
+    const registration = await fake.registration(cluster.nodes[0]!);
     const listed = async (): Promise<Tree | undefined> => {
-      await puppet.look();
+      await fake.look();
       const { brokers } = await client.request('Metadata', client.version('Metadata', 12), { topics: [] });
       return rowsOf(brokers).find(({ nodeId }) => nodeId === id);
     };
@@ -32,7 +32,7 @@ export default defineCase({
       const data = JSON.stringify({ ...registration, port, endpoints });
       // The controller begins to watch the znode a moment after its first request.
       const writeAndLook = async (): Promise<Tree | undefined> => {
-        await puppet.zookeeper.change({ set: puppet.path, data });
+        await fake.zookeeper.change({ set: fake.path, data });
         return await listed();
       };
       const found = await eventually(client, writeAndLook, (broker) => broker?.port === port);

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { batch, records, sizedBatch } from '../support/batches.ts';
-import { wallClock } from '../support/refusal.ts';
-import { eventually } from '../support/replicas.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records, sizedBatch } from '../../testkit/records/batches.ts';
 
 const messageTooLarge = 10;
 

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { eventually, listedBrokers } from '../../testkit/cluster/replicas.ts';
+import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually, listedBrokers } from '../support/replicas.ts';
-import { partitionsOf, ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned } from '../support/zk-topics.ts';
 
 const joining = 901;
 
@@ -17,12 +17,12 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
-    const puppet = await ZkPuppet.open(context, joining);
-    const { zookeeper } = puppet;
+    const fake = await FakeZkBroker.open(context, joining);
+    const { zookeeper } = fake;
     await createAssigned({ client, zookeeper }, topic, [[node], [node, joining]]);
-    await puppet.register(context);
+    await fake.register(context);
 
-    const seen = await puppet.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
+    const seen = await fake.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
     const [first] = seen;
     const leaderAndIsr = seen.find(({ api }) => api === 'LeaderAndIsr');
     expect('MEM-008', first?.api, 'first request').equals('UpdateMetadata').orStop();
@@ -44,10 +44,10 @@ export default defineCase({
         (found) => found.join() === ids.join(),
       );
     expect('MEM-007', await listed([node, joining]), 'brokers in Metadata').equals([node, joining]);
-    await puppet.leave();
+    await fake.leave();
     expect('MEM-007', await listed([node]), 'brokers in Metadata after one has left').equals([node]);
 
-    const idle = await ZkPuppet.register(context, joining + 1);
+    const idle = await FakeZkBroker.register(context, joining + 1);
     expect('MEM-007', await listed([node, idle.id]), 'brokers with one that has no replica').equals([
       node,
       idle.id,

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
-import { eventually, listedBrokers } from '../support/replicas.ts';
-import { storedController } from '../support/zk-controller.ts';
-import { ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned, untilStored } from '../support/zk-topics.ts';
+import { eventually, listedBrokers } from '../../testkit/cluster/replicas.ts';
+import { storedController } from '../../testkit/cluster/zk-controller.ts';
+import { createAssigned, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 
 const joining = 901;
 
@@ -16,8 +16,8 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
-    const puppet = await ZkPuppet.open(context, joining);
-    const { zookeeper } = puppet;
+    const fake = await FakeZkBroker.open(context, joining);
+    const { zookeeper } = fake;
     const before = await storedController(zookeeper);
     for (const [at, data] of ['', 'x', '[]', '{}', '{"version":5}', '{"version":99}'].entries()) {
       const path = `/brokers/ids/${910 + at}`;
@@ -28,7 +28,7 @@ export default defineCase({
       expect('MEM-011', state?.leader, `leader of a new topic after the registration "${data}"`).equals(node);
       await zookeeper.change({ delete: path });
     }
-    await puppet.register(context);
+    await fake.register(context);
     const listed = await eventually(
       client,
       async () => await listedBrokers(client),

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { eventually } from '../../testkit/cluster/replicas.ts';
+import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually } from '../support/replicas.ts';
-import { ZkPuppet } from '../support/zk-puppet.ts';
 
 /** The fields that each version has added; the last one belongs to no version. */
 const added = [
@@ -22,18 +22,18 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect } = context;
     for (const version of added.keys()) {
-      const puppet = await ZkPuppet.open(context, 901 + version);
-      const registration = await puppet.registration(cluster.nodes[0]!);
+      const fake = await FakeZkBroker.open(context, 901 + version);
+      const registration = await fake.registration(cluster.nodes[0]!);
       const whole: Tree = { ...registration, rack: 'a', comment: 'none', version: version + 1 };
       const known = added.slice(0, version + 1).flatMap((names) => names.split(' '));
       const fields = Object.entries(whole).filter(([name]) => known.includes(name));
-      await puppet.register(context, Object.fromEntries(fields));
+      await fake.register(context, Object.fromEntries(fields));
 
       const listed = await eventually(
         client,
         async () => {
           const body = await client.request('Metadata', client.version('Metadata', 12), { topics: [] });
-          return (body.brokers as readonly Tree[]).find(({ nodeId }) => nodeId === puppet.id);
+          return (body.brokers as readonly Tree[]).find(({ nodeId }) => nodeId === fake.id);
         },
         (broker) => broker !== undefined,
       );

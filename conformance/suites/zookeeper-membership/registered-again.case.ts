@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { partitionsOf, ZkPuppet } from '../support/zk-puppet.ts';
-import { createAssigned } from '../support/zk-topics.ts';
+import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
+import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 
 const restarted = 901;
 
@@ -15,17 +15,17 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
-    const puppet = await ZkPuppet.open(context, restarted);
-    const { zookeeper } = puppet;
+    const fake = await FakeZkBroker.open(context, restarted);
+    const { zookeeper } = fake;
     await createAssigned({ client, zookeeper }, topic, [[node, restarted]]);
-    await puppet.register(context);
-    await puppet.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
-    const earlier = puppet.requests.length;
+    await fake.register(context);
+    await fake.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
+    const earlier = fake.requests.length;
 
-    await puppet.register(context);
-    const isNew = ({ body }: { body: (typeof puppet.requests)[number]['body'] }): boolean =>
-      body.brokerEpoch === puppet.epoch;
-    const seen = await puppet.until((requests) =>
+    await fake.register(context);
+    const isNew = ({ body }: { body: (typeof fake.requests)[number]['body'] }): boolean =>
+      body.brokerEpoch === fake.epoch;
+    const seen = await fake.until((requests) =>
       requests.some((request) => request.api === 'LeaderAndIsr' && isNew(request)),
     );
     const later = seen.slice(earlier).filter(isNew);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { refusesToStart } from '../directories/directories.ts';
+import { refusesToStart } from '../../testkit/admin/log-dirs.ts';
 
 export default defineCase({
   id: 'zookeeper-membership/second-process',

@@ -1,7 +1,14 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { eventually, readUpTo, SteadyProducer, sorted, untilInSync, valuesOf } from '../support/replicas.ts';
-import { errorOfCreation, untilStored } from '../support/zk-topics.ts';
+import {
+  eventually,
+  readUpTo,
+  SteadyProducer,
+  sorted,
+  untilInSync,
+  valuesOf,
+} from '../../testkit/cluster/replicas.ts';
+import { errorOfCreation, untilStored } from '../../testkit/cluster/zk-topics.ts';
 
 const sessionTimeoutMs = 6_000;
 

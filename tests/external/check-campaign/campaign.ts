@@ -8,10 +8,10 @@
 import { cpSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { chanceOf } from '../../../conformance/driver/chance.ts';
 import { produceBody } from '../../../conformance/driver/data-requests.ts';
 import type { KafkaClient } from '../../../conformance/driver/kafka-client.ts';
 import type { Inspection } from '../../../conformance/inspect/check-directory.ts';
-import { chanceOf } from '../../../conformance/runner/chance.ts';
 import { buildBatch } from '../../../conformance/wire/batch.ts';
 import { start } from '../../support/children.ts';
 import { Clients } from './clients.ts';

@@ -13,14 +13,14 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { ManagedProcess } from '../../../adapters/common/processes.ts';
-import { hasKcat } from '../../../conformance/clients/kcat.ts';
-import { RawClient } from '../../../conformance/clients/raw-client.ts';
 import { SubjectUnavailable } from '../../../conformance/driver/operations.ts';
+import { RawClient } from '../../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../../conformance/wire/tree.ts';
 import type { StartedNode } from '../../../reference/hosts/node/launch/started-cluster.ts';
 import { openRemoteStore } from '../../../reference/hosts/node/remote/open-remote-store.ts';
 import { CREDENTIALS } from '../../../reference/hosts/node/remote/remote-settings.ts';
 import { remoteStoreContract, StoreCalls } from '../../../reference/testing/remote-store-contract.ts';
+import { hasKcat } from '../../real-clients/kcat.ts';
 import { SECRET, type TierServer } from './servers.ts';
 
 const ktck = join(import.meta.dirname, '../../../cli/ktck.ts');

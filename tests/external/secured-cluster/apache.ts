@@ -8,7 +8,7 @@ import { ApacheCluster, type Config } from '../../../adapters/apache-kafka/clust
 import { resolveToolchain } from '../../../adapters/apache-kafka/toolchain.ts';
 import type { Authority } from '../../../adapters/common/certificates.ts';
 import { type ListenerPorts, SecuredSockets } from '../../../adapters/common/secured-cluster.ts';
-import { RawClient } from '../../../conformance/clients/raw-client.ts';
+import { RawClient } from '../../../conformance/wire/raw-client.ts';
 
 export interface Secured {
   readonly home: string;

@@ -1,7 +1,7 @@
 /** `npm run mutants -- --fields`: changes one field of one kind of response at a time, and looks for a case that notices it. */
 import type { CaseDefinition } from '../../../conformance/case.ts';
+import { digest } from '../../../conformance/driver/chance.ts';
 import { currentCommit } from '../../../conformance/ledger/measured-commit.ts';
-import { digest } from '../../../conformance/runner/chance.ts';
 import { whyFree } from '../../../spec/free-fields.ts';
 import { type Notice, readFields, writeFields } from './field-record.ts';
 import { openJournal, progress } from './journal.ts';

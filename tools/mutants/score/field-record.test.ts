@@ -3,7 +3,8 @@
  * Method  compares the record of `npm run mutants -- --fields` with the APIs that the reference announces now.
  */
 import { expect, test } from 'vitest';
-import { caseFiles, idOfFile } from '../../../conformance/runner/suite.ts';
+import { caseFiles } from '../../../conformance/runner/case-files.ts';
+import { idOfFile } from '../../../conformance/runner/suite.ts';
 import { freeFields, isNamedBy, whyFree } from '../../../spec/free-fields.ts';
 import { readFields } from './field-record.ts';
 import { servedFields } from './served-fields.ts';

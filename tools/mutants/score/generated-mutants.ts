@@ -1,7 +1,7 @@
 /** `npm run mutants -- --generated`: runs the cases on a sample of mechanical changes, and says which share they find. */
 import type { CaseDefinition } from '../../../conformance/case.ts';
+import { digest } from '../../../conformance/driver/chance.ts';
 import { currentCommit } from '../../../conformance/ledger/measured-commit.ts';
-import { digest } from '../../../conformance/runner/chance.ts';
 import { isOfChapter } from './chapters.ts';
 import { openJournal, progress } from './journal.ts';
 import { drawSample, type SampledMutation } from './sample.ts';

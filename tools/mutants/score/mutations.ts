@@ -6,7 +6,7 @@
  */
 import { Instrumenter } from '@stryker-mutator/instrumenter';
 import ts from 'typescript';
-import { digest } from '../../../conformance/runner/chance.ts';
+import { digest } from '../../../conformance/driver/chance.ts';
 import type { Mutation } from './instrument.ts';
 
 const usedOperators = [

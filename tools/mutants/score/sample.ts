@@ -6,7 +6,7 @@
  */
 import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { digest } from '../../../conformance/runner/chance.ts';
+import { digest } from '../../../conformance/driver/chance.ts';
 import { requirements } from '../../../spec/requirements/index.ts';
 import { type Chapter, chapterOf } from './chapters.ts';
 import type { Mutation } from './instrument.ts';

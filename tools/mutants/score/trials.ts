@@ -6,7 +6,7 @@
  */
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { digest } from '../../../conformance/runner/chance.ts';
+import { digest } from '../../../conformance/driver/chance.ts';
 import type { Mutation } from './instrument.ts';
 import type { Target, Trial, TrialResult } from './trial.ts';
 import { TrialProcess } from './trial-process.ts';

@@ -1,0 +1,106 @@
+/**
+ * Runs a scenario on a cluster of three brokers and records what the nodes say to each other.
+ *
+ * Errors  `SubjectUnavailable` if the subject lacks a capability or does not start; other errors are those of cases.
+ */
+import type { Client } from '../../driver/client.ts';
+import type { Cluster } from '../../driver/cluster.ts';
+import { KafkaClient } from '../../driver/kafka-client.ts';
+import { makeCluster } from '../../driver/node-control.ts';
+import { type Capability, type Subject, SubjectUnavailable } from '../../driver/operations.ts';
+import { perform } from '../../driver/perform.ts';
+import type { Session } from '../../driver/session.ts';
+import { Transcript } from '../../driver/transcript.ts';
+import { ZooKeeper } from '../../driver/zookeeper.ts';
+import { startCluster } from '../../runner/cluster-host.ts';
+import { eventually, SteadyProducer, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { storedController } from '../../testkit/cluster/zk-controller.ts';
+import type { Exchange } from './exchange.ts';
+import { exchangesOf } from './exchanges.ts';
+import { type Scenario, scenarios } from './scenarios.ts';
+import { zkScenarios } from './zk-scenarios.ts';
+
+const brokers = 3;
+const topic = 'orders';
+const needed: readonly Capability[] = ['nodes', 'lifecycle', 'crash', 'config', 'links'];
+/** Followers learn a new high watermark with their next Fetch, after half a second. */
+const settledAfterMs = 1_500;
+
+/** A line about what the scenario did or saw. */
+export interface Note {
+  readonly atMs: number;
+  readonly text: string;
+  readonly isStep: boolean;
+}
+
+/** Everything since the topic was created; the scenario begins with the first note. */
+export interface Recording {
+  readonly exchanges: readonly Exchange[];
+  readonly notes: readonly Note[];
+  readonly controller: number | undefined;
+  readonly zookeeper?: number | undefined;
+  /** The broker that is the controller at the start, in ZooKeeper mode. */
+  readonly elected?: number | undefined;
+}
+
+/** Runs the scenario and returns what was recorded. */
+export async function record(subject: Subject, name: string, release: string): Promise<Recording> {
+  const inZkMode = subject.capabilities.has('zookeeper') ? zkScenarios[name] : undefined;
+  const scenario = inZkMode ?? scenarios[name];
+  if (scenario === undefined) throw new SubjectUnavailable(`The scenario ${name} needs ZooKeeper mode.`);
+  const lacking = needed.filter((capability) => !subject.capabilities.has(capability));
+  if (lacking.length > 0)
+    throw new SubjectUnavailable(`${subject.name} cannot be recorded: it offers no ${lacking.join(', ')}.`);
+  const session = await startCluster(subject, { config: scenario.config ?? {}, brokers, release });
+  const client = new KafkaClient(session, new Transcript());
+  try {
+    return await recorded(session, client, scenario);
+  } finally {
+    await client.dispose();
+  }
+}
+
+async function recorded(session: Session, client: KafkaClient, scenario: Scenario): Promise<Recording> {
+  const { run, replicas: count = brokers } = scenario;
+  const cluster = makeCluster(session, () => client.forgetConnections());
+  await electLastBroker(client, cluster);
+  // A fetch session names its partitions only at its start.
+  await perform(session.subject, 'link.record', {});
+  const beganMs = performance.now();
+  const replicas = cluster.nodes.slice(0, count);
+  const configs = { 'min.insync.replicas': String(count - 1) };
+  await client.createTopic(topic, { replicas, configs });
+  const producer = await SteadyProducer.open(client, topic);
+  await producer.write(1, 'a');
+  await untilInSync(client, topic, replicas);
+
+  const notes: Note[] = [];
+  const add = (text: string, isStep: boolean): void =>
+    void notes.push({ atMs: performance.now() - beganMs, text, isStep });
+  const step = async (text: string): Promise<void> => {
+    await client.sleep(settledAfterMs);
+    add(text, true);
+  };
+  await run({ client, cluster, topic, step, note: (text) => add(text, false) }, producer);
+  await client.sleep(settledAfterMs);
+  const { frames } = await perform(session.subject, 'link.record', {});
+  const { controller, zookeeper } = cluster;
+  const elected = zookeeper === undefined ? undefined : cluster.nodes.at(-1);
+  return { exchanges: exchangesOf(frames, zookeeper), notes, controller, zookeeper, elected };
+}
+
+/** In ZooKeeper mode one of the brokers is the controller: always the last one, so that recordings can be compared. */
+async function electLastBroker(client: Client, cluster: Cluster): Promise<void> {
+  if (cluster.zookeeper === undefined) return;
+  const last = cluster.nodes.at(-1);
+  const zookeeper = await ZooKeeper.open({ client, cluster });
+  const elected = async (): Promise<number | undefined> => (await storedController(zookeeper))?.brokerId;
+  while ((await eventually(client, elected, (id) => id !== undefined)) !== last)
+    await zookeeper.tryChange({ delete: '/controller' });
+  // Clients find the controller in Metadata, which follows later.
+  await eventually(
+    client,
+    async () => await client.request('Metadata', client.version('Metadata', 9), { topics: [] }),
+    ({ controllerId }) => controllerId === last,
+  );
+}

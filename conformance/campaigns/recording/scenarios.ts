@@ -1,0 +1,293 @@
+/**
+ * The scenarios that `ktck record` can record on a cluster with a KRaft controller; zk-scenarios.ts has those of ZooKeeper mode.
+ *
+ * Shape   `run` happens during the recording. `step` says what the scenario does next, `note` what it sees.
+ */
+import type { Client } from '../../driver/client.ts';
+import type { Cluster } from '../../driver/cluster.ts';
+import { errorOfElection } from '../../testkit/admin/elections.ts';
+import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
+import {
+  deleteAtLeader,
+  eventually,
+  listedBrokers,
+  type SteadyProducer,
+  untilInSync,
+  untilPartition,
+} from '../../testkit/cluster/replicas.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { batch, records } from '../../testkit/records/batches.ts';
+
+export interface Stage {
+  readonly client: Client;
+  readonly cluster: Cluster;
+  readonly topic: string;
+  /** Waits until the step before has no more effects, and names the next one. */
+  readonly step: (text: string) => Promise<void>;
+  readonly note: (text: string) => void;
+}
+
+export interface Scenario {
+  readonly title: string;
+  readonly config?: Readonly<Record<string, string>>;
+  /** How many of the brokers have the topic, by default all. */
+  readonly replicas?: number;
+  readonly run: (stage: Stage, producer: SteadyProducer) => Promise<void>;
+}
+
+/** The first replica becomes the leader again only when a client asks for it. */
+export const noRebalance = { 'auto.leader.rebalance.enable': 'false' };
+export const shortLag = { 'replica.lag.time.max.ms': '3000' };
+/** Followers that get nothing stay in the ISR. */
+export const longLag = { 'replica.lag.time.max.ms': '300000' };
+
+export const scenarios: Readonly<Record<string, Scenario>> = {
+  'acks-all': {
+    title: 'Records are written with acks=all',
+    run: async ({ step, note }, producer) => {
+      await step('a producer writes two records with acks=all');
+      const { baseOffset } = await producer.write(2, 'b');
+      note(`they are acknowledged at offset ${baseOffset}`);
+    },
+  },
+  'slow-follower': {
+    title: 'A follower gets nothing, leaves the ISR and returns',
+    config: shortLag,
+    run: async ({ client, cluster, topic, step, note }, producer) => {
+      const [leader, other, slow] = cluster.nodes as [number, number, number];
+      await step(`the link from broker ${leader} to broker ${slow} is cut, and a producer writes a record`);
+      await cluster.cut(leader, slow);
+      await producer.write(1, 'b');
+      await untilInSync(client, topic, [leader, other]);
+      note('the record is acknowledged');
+      await step('the link is mended');
+      await cluster.mend(leader, slow);
+      await untilInSync(client, topic, cluster.nodes);
+    },
+  },
+  'killed-leader': {
+    title: 'A leader is killed and returns',
+    run: async ({ client, cluster, topic, step }, producer) => {
+      const [killed] = cluster.nodes as [number];
+      await step(`broker ${killed} is killed`);
+      await cluster.stop(killed, 'kill');
+      await untilPartition(client, topic, (state) => state.leader !== killed);
+      await step('a producer writes a record');
+      await producer.write(1, 'b');
+      await step(`broker ${killed} is started again`);
+      await cluster.start(killed);
+      await untilInSync(client, topic, cluster.nodes);
+    },
+  },
+  'lost-records': {
+    title: 'A leader is killed with records that no follower has',
+    config: longLag,
+    run: async ({ client, cluster, topic, step }, producer) => {
+      const [old, ...others] = cluster.nodes as [number, number, number];
+      await step(
+        `broker ${old} is cut off from its followers, and a producer writes two records with acks=1`,
+      );
+      for (const other of others) await cluster.cut(old, other);
+      const bytes = batch(records(2, await wallClock(client), 'lost'));
+      await client.produce(topic, 0, bytes, { acks: 1 });
+      await step(`broker ${old} is killed`);
+      await cluster.stop(old, 'kill');
+      await untilPartition(client, topic, ({ leader }) => others.includes(leader));
+      await step('a producer writes a record');
+      await producer.write(1, 'new');
+      await step(`broker ${old} is started again`);
+      for (const other of others) await cluster.mend(old, other);
+      await cluster.start(old);
+      await untilInSync(client, topic, cluster.nodes);
+    },
+  },
+  'controlled-stop': {
+    title: 'A leader stops in good order',
+    run: async ({ client, cluster, topic, step, note }) => {
+      const [stopping] = cluster.nodes as [number];
+      await step(`broker ${stopping} is asked to stop`);
+      await cluster.stop(stopping, 'clean');
+      await untilPartition(client, topic, (state) => state.leader !== stopping);
+      note('it has ended');
+    },
+  },
+  'below-minimum': {
+    title: 'Both followers leave the ISR, which is then too small for acks=all',
+    config: shortLag,
+    run: async ({ client, cluster, topic, step }) => {
+      const [leader, first, second] = cluster.nodes as [number, number, number];
+      for (const [follower, isr] of [
+        [second, [leader, first]],
+        [first, [leader]],
+      ] as const) {
+        await step(
+          `the link from broker ${leader} to broker ${follower} is cut, and a record is written with acks=1`,
+        );
+        await cluster.cut(leader, follower);
+        await client.produce(topic, 0, batch(records(1, await wallClock(client), 'b')), { acks: 1 });
+        await untilInSync(client, topic, isr);
+      }
+      for (const [follower, isr] of [
+        [first, [leader, first]],
+        [second, cluster.nodes],
+      ] as const) {
+        await step(`the link to broker ${follower} is mended`);
+        await cluster.mend(leader, follower);
+        await untilInSync(client, topic, isr);
+      }
+    },
+  },
+  'deleted-records': {
+    title: 'Records are deleted on all replicas',
+    run: async ({ client, topic, step, note }) => {
+      await step('a client deletes the first record');
+      const { lowWatermark } = await eventually(
+        client,
+        async () => await deleteAtLeader(client, topic, 1n),
+        ({ errorCode }) => errorCode === 0,
+      );
+      note(`the low watermark is ${lowWatermark}`);
+    },
+  },
+  'killed-controller': {
+    title: 'The controller is killed and returns',
+    run: async ({ client, cluster, topic, step }, producer) => {
+      const controller = cluster.controller!;
+      await step('the controller is killed, and a producer writes a record');
+      await cluster.stop(controller, 'kill');
+      await producer.write(1, 'b');
+      await step('the controller is started again');
+      await cluster.start(controller);
+      await untilInSync(client, topic, cluster.nodes);
+    },
+  },
+  reassignment: {
+    title: 'A replica moves to another broker',
+    run: async ({ client, cluster, topic, step }) => {
+      const [first, second, third] = cluster.nodes as [number, number, number];
+      for (const replicas of [
+        [first, second],
+        [first, third],
+      ]) {
+        await step(`the partition is assigned to brokers ${replicas.join(' and ')}`);
+        await errorOfReassignment(client, topic, replicas);
+        await untilPartition(client, topic, (state) => state.replicas.join() === replicas.join());
+      }
+    },
+  },
+  'cancelled-reassignment': {
+    title: 'A reassignment is cancelled',
+    config: longLag,
+    run: async ({ client, cluster, topic, step }) => {
+      const [first, second, third] = cluster.nodes as [number, number, number];
+      const both = [first, second];
+      await step(`the partition is assigned to brokers ${both.join(' and ')}`);
+      await errorOfReassignment(client, topic, both);
+      await untilPartition(client, topic, ({ replicas }) => replicas.join() === both.join());
+      await step(`broker ${third} is cut off from the others, and is to replace broker ${second}`);
+      for (const source of both) await cluster.cut(source, third);
+      await errorOfReassignment(client, topic, [first, third]);
+      await untilPartition(client, topic, ({ replicas }) => replicas.length === 3);
+      await step('the reassignment is cancelled');
+      await errorOfReassignment(client, topic, null);
+      await untilPartition(client, topic, ({ replicas }) => replicas.join() === both.join());
+    },
+  },
+  'preferred-leader': {
+    title: 'A restarted broker leads again after a preferred election',
+    config: noRebalance,
+    run: async ({ client, cluster, topic, step }) => {
+      const [preferred] = cluster.nodes as [number];
+      await step(`broker ${preferred} stops and is started again`);
+      await cluster.restart(preferred, 'clean');
+      await untilInSync(client, topic, cluster.nodes);
+      await step('a client asks for a preferred election');
+      await errorOfElection(client, topic, 'preferred');
+      await untilPartition(client, topic, ({ leader }) => leader === preferred);
+    },
+  },
+  'last-replica': {
+    title: 'The last in-sync replica is killed and returns',
+    config: noRebalance,
+    run: async (stage, producer) => {
+      const { client, cluster, topic, step } = stage;
+      const [last, eligible, outdated] = cluster.nodes as [number, number, number];
+      await loseInSyncReplicas(stage, producer);
+      await step(`broker ${last} is started again`);
+      await cluster.start(last);
+      await eventually(
+        client,
+        async () => await listedBrokers(client),
+        (ids) => ids.includes(last),
+      );
+      await step(`broker ${eligible} is started again, and gives broker ${outdated} nothing`);
+      await cluster.cut(eligible, outdated);
+      await cluster.start(eligible);
+      await untilInSync(client, topic, [last, eligible]);
+      await step(`the link to broker ${outdated} is mended`);
+      await cluster.mend(eligible, outdated);
+      await untilInSync(client, topic, cluster.nodes);
+    },
+  },
+  'unclean-election': {
+    title: 'A client asks for an unclean election',
+    config: noRebalance,
+    run: async (stage, producer) => {
+      const { client, cluster, topic, step } = stage;
+      const [last, , outdated] = cluster.nodes as [number, number, number];
+      await loseInSyncReplicas(stage, producer);
+      await step('a client asks for an unclean election');
+      await errorOfElection(client, topic, 'unclean');
+      await untilPartition(client, topic, ({ leader }) => leader === outdated);
+      await step(`broker ${last} is started again`);
+      await cluster.start(last);
+      await untilInSync(client, topic, [last, outdated]);
+    },
+  },
+  'paused-leader': {
+    title: 'A leader stands still for longer than its session',
+    run: async ({ client, cluster, topic, step }, producer) => {
+      const [paused] = cluster.nodes as [number];
+      await step(`the process of broker ${paused} is paused`);
+      await cluster.pause(paused);
+      await untilPartition(client, topic, ({ leader }) => leader !== paused);
+      await producer.write(1, 'b');
+      await step(`broker ${paused} goes on`);
+      await cluster.resume(paused);
+      await untilInSync(client, topic, cluster.nodes);
+    },
+  },
+  'lost-replica': {
+    title: 'A follower returns without its files',
+    run: async ({ client, cluster, topic, step }) => {
+      const follower = cluster.nodes[2]!;
+      await step(`broker ${follower} stops, its files of the partition are removed, and it is started again`);
+      await cluster.restart(follower, 'clean', async (disk) => await disk.remove(`${topic}-0`));
+      await untilInSync(client, topic, cluster.nodes);
+    },
+  },
+};
+
+/** Leaves a partition without a leader: only a broker runs that lacks the last record. */
+async function loseInSyncReplicas(
+  { client, cluster, topic, step }: Stage,
+  producer: SteadyProducer,
+): Promise<void> {
+  const [last, eligible, outdated] = cluster.nodes as [number, number, number];
+  const stop = async (broker: number): Promise<void> => {
+    await cluster.stop(broker, 'clean');
+    await untilPartition(client, topic, ({ isr }) => !isr.includes(broker));
+  };
+  await step(`broker ${outdated} stops, and a producer writes a record`);
+  await stop(outdated);
+  await producer.write(1, 'b');
+  await step(`broker ${eligible} stops`);
+  await stop(eligible);
+  await step(`broker ${outdated} is started again, and gets nothing from broker ${last}`);
+  await cluster.cut(last, outdated);
+  await cluster.start(outdated);
+  await step(`broker ${last} is killed`);
+  await cluster.stop(last, 'kill');
+  await untilPartition(client, topic, ({ leader }) => leader === -1);
+  await cluster.mend(last, outdated);
+}

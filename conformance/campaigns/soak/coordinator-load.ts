@@ -1,0 +1,88 @@
+/**
+ * The clients of a soak that need a coordinator: committers of offsets, and a transactional producer with its readers.
+ *
+ * Shape   a client whose APIs the cluster does not offer is left out. Transactions have a topic of their own.
+ */
+import type { Session } from '../../driver/session.ts';
+import { Committer, committerApis } from './committer.ts';
+import type { EnduringClient } from './enduring-client.ts';
+import type { History } from './history.ts';
+import { PartitionReader } from './partition-reader.ts';
+import { Transactor, transactorApis } from './transactor.ts';
+
+export interface CoordinatorLoadParts {
+  readonly session: Session;
+  readonly history: History;
+  readonly newClient: () => EnduringClient;
+  /** The topic whose offsets are committed. */
+  readonly topic: string;
+  readonly random: (bound: number) => number;
+}
+
+export class CoordinatorLoad {
+  /** The topics that must exist before it runs. */
+  readonly topics: readonly string[];
+  readonly #committers: readonly Committer[];
+  readonly #transactor: Transactor | undefined;
+  readonly #readers: readonly PartitionReader[];
+  readonly #history: History;
+  readonly #client: EnduringClient;
+
+  constructor({ session, history, newClient, topic: offsetsOf, random }: CoordinatorLoadParts) {
+    const offers = (apis: readonly string[]): boolean => apis.every((api) => session.common(api));
+    const partitions = [...history.acknowledged.keys()];
+    const topic = `${offsetsOf}-transactions`;
+    const hasTransactions = offers(transactorApis);
+    this.#history = history;
+    this.#client = newClient();
+    this.topics = hasTransactions ? [topic] : [];
+    this.#committers = (offers(committerApis) ? partitions : []).map(
+      (at) => new Committer(newClient(), history, offsetsOf, `committer-${at}`),
+    );
+    this.#transactor = hasTransactions
+      ? new Transactor({ client: newClient(), history, topic, partitions, random })
+      : undefined;
+    this.#readers = (hasTransactions ? partitions : []).map((partition) => {
+      const process = `committed-reader-${partition}`;
+      return new PartitionReader(newClient(), history, {
+        process,
+        topic,
+        partition,
+        isolation: 'read_committed',
+      });
+    });
+  }
+
+  async runUntil(isOver: () => boolean): Promise<void> {
+    const follow = async (reader: PartitionReader): Promise<void> => {
+      while (!isOver()) {
+        this.#settle((await reader.poll()).records.map(([, value]) => value));
+        await this.#client.pause();
+      }
+    };
+    await Promise.all([
+      ...this.#committers.map(async (committer) => await committer.commitUntil(isOver)),
+      this.#transactor?.writeUntil(isOver),
+      ...this.#readers.map(follow),
+    ]);
+  }
+
+  /** After all faults: reads the committed offsets and the rest of the transactions. */
+  async readBack(): Promise<void> {
+    const read = new Set<string>();
+    await Promise.all([
+      ...this.#committers.map(async (committer) => await committer.readBack()),
+      ...this.#readers.map(async (reader, partition) => {
+        await reader.readToEnd(this.#transactor!.endOffsets.get(partition) ?? 0n, (value) => read.add(value));
+      }),
+    ]);
+    this.#settle(read);
+  }
+
+  /** A transaction of which one record was read is committed, so all of its records must be read. */
+  #settle(values: Iterable<string>): void {
+    for (const transaction of values)
+      if (this.#transactor!.inDoubt.delete(transaction))
+        this.#history.record({ op: 'end', transaction, result: 'committed' });
+  }
+}

@@ -1,0 +1,77 @@
+/**
+ * Creates topics during a soak, one after the other, and remembers those that the cluster has acknowledged: a change of the active
+ * controller must not lose them.
+ *
+ * Units   milliseconds before scaling.
+ * Errors  `Stalled` if the cluster creates no topic any more.
+ */
+import type { Limits } from '../../driver/operations.ts';
+import type { Tree } from '../../wire/tree.ts';
+import type { EnduringClient } from './enduring-client.ts';
+
+const betweenTopicsMs = 250;
+/** One for the records, one for the transactions. */
+const topicsOfTheLoad = 2;
+const timeoutMs = 10_000;
+/** Brokers learn of a topic some time after its creation was acknowledged. */
+const mostLooks = 100;
+const unknown = 3;
+/** The topic is there: an earlier request had no response, and was carried out all the same. */
+const exists = 36;
+
+export class CreatedTopics {
+  readonly #client: EnduringClient;
+  readonly #prefix: string;
+  readonly #most: number;
+  #count = 0;
+
+  constructor(client: EnduringClient, prefix: string, { maxTopics = Infinity }: Limits = {}) {
+    this.#most = maxTopics - topicsOfTheLoad;
+    this.#client = client;
+    this.#prefix = prefix;
+  }
+
+  /** The number of topics that were acknowledged. */
+  get count(): number {
+    return this.#count;
+  }
+
+  async createUntil(isOver: () => boolean): Promise<void> {
+    while (!isOver() && this.#count < this.#most) {
+      await this.#createNext();
+      await this.#client.pause(betweenTopicsMs);
+    }
+  }
+
+  async #createNext(): Promise<void> {
+    const name = `${this.#prefix}${this.#count}`;
+    const topic = { name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
+    const version = this.#client.version('CreateTopics', 5);
+    await this.#client.until(`${name} is not created`, async () => {
+      const { topics } = await this.#client.askAny('CreateTopics', version, { topics: [topic], timeoutMs });
+      const code = (topics as readonly Tree[])[0]?.errorCode;
+      return code === 0 || code === exists ? true : undefined;
+    });
+    this.#count += 1;
+  }
+
+  /** What is wrong with the topics that a broker shows. */
+  async problems(node: number): Promise<string[]> {
+    let lost: readonly string[] = [];
+    for (let look = 0; look < mostLooks; look++) {
+      lost = await this.#unknownTo(node);
+      if (lost.length === 0) return [];
+      await this.#client.pause();
+    }
+    return [`broker ${node} does not know ${lost.length} topics that were acknowledged: ${lost.join(', ')}`];
+  }
+
+  async #unknownTo(node: number): Promise<readonly string[]> {
+    const names = Array.from({ length: this.#count }, (_, at) => `${this.#prefix}${at}`);
+    const asked = { topics: names.map((name) => ({ name })), allowAutoTopicCreation: false };
+    const answer = await this.#client.ask(node, 'Metadata', this.#client.version('Metadata', 9), asked);
+    const rows = (answer?.topics ?? []) as readonly Tree[];
+    const known = new Set(rows.filter(({ errorCode }) => errorCode !== unknown).map(({ name }) => name));
+    return names.filter((name) => !known.has(name));
+  }
+}

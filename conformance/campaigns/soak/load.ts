@@ -1,0 +1,139 @@
+/**
+ * The load of a soak: one producer and one reader for each partition.
+ *
+ * Shape   record N of a partition has the value `N`, and its producer repeats each batch until it is acknowledged. So a correct log has the
+ *         value N at offset N, and any other content is a problem.
+ * Source  OURS; the anomalies are those of Jepsen's workload for Kafka.
+ */
+import { errorCodes, errorName, errorRow } from '../../../spec/protocol/errors.ts';
+import { produceBody, readProduce } from '../../driver/data-requests.ts';
+import { buildBatch } from '../../wire/batch.ts';
+import type { EnduringClient } from './enduring-client.ts';
+import type { History } from './history.ts';
+import { PartitionReader } from './partition-reader.ts';
+
+const mostInBatch = 100;
+/** Between two batches while faults are injected: short enough that many of them meet a write. */
+const pauseMs = 10;
+/** After these errors the same request succeeds later. A sound batch never gets CORRUPT_MESSAGE. */
+const passes = (errorCode: number): boolean =>
+  errorCode !== errorCodes.CORRUPT_MESSAGE && (errorRow(errorCode)?.retriable ?? false);
+
+/** A partition and what its load needs. */
+export interface Target {
+  readonly client: EnduringClient;
+  readonly history: History;
+  readonly topic: string;
+  readonly partition: number;
+  /** How many records are next, and whether they may be written at once; `undefined` ends the producer. */
+  readonly next: () => { readonly records: number; readonly isLast: boolean } | undefined;
+}
+
+/** Appends batches with acks=all until there are no more, or until a problem. */
+export async function produce(target: Target): Promise<void> {
+  const { client, history, topic, partition, next } = target;
+  const producer = await newProducer(client);
+  for (let batch = next(); batch && history.problems.length === 0; batch = next()) {
+    const first = history.acknowledged[partition]!;
+    const size = Math.min(batch.records, mostInBatch);
+    const outcome = await appendBatch(target, producer, first, size);
+    const values = Array.from({ length: size }, (_, at) => String(first + at));
+    const sent = {
+      op: 'send',
+      process: `producer-${partition}`,
+      topic,
+      partition,
+      values,
+      idempotent: true,
+    } as const;
+    if (typeof outcome === 'string') {
+      history.record({ ...sent, result: 'unknown' });
+      history.problems.push(`partition ${partition}: ${outcome}`);
+    } else {
+      history.record({ ...sent, result: 'ok', offset: outcome });
+      if (outcome === first) history.acknowledged[partition] = first + size;
+      else
+        history.problems.push(
+          `partition ${partition}: record ${first} was acknowledged at offset ${outcome}`,
+        );
+    }
+    if (!batch.isLast) await client.pause(pauseMs);
+  }
+}
+
+type Producer = { readonly producerId: bigint; readonly producerEpoch: number };
+
+async function newProducer(client: EnduringClient): Promise<Producer> {
+  const version = client.version('InitProducerId', 4);
+  const body = { transactionalId: null, transactionTimeoutMs: 60_000 };
+  return await client.until('no broker gives out producer ids', async () => {
+    const { errorCode, producerId, producerEpoch } = await client.askAny('InitProducerId', version, body);
+    return errorCode === 0 ? ({ producerId, producerEpoch } as Producer) : undefined;
+  });
+}
+
+/** Repeats the batch until it is acknowledged; returns its offset, or what was wrong. */
+async function appendBatch(
+  { client, history, topic, partition }: Target,
+  producer: Producer,
+  first: number,
+  size: number,
+): Promise<number | string> {
+  const timestamp = BigInt(Date.now());
+  const records = Array.from({ length: size }, (_, at) => ({ value: String(first + at), timestamp }));
+  const bytes = buildBatch({ records, ...producer, baseSequence: first });
+  const version = client.version('Produce', 9);
+  const body = produceBody(version, { topic, id: '', partition, records: bytes, timeoutMs: 5_000 });
+  let attempts = 0;
+  return await client.until(`${topic}-${partition} accepts no records`, async () => {
+    const isRepeated = attempts++ > 0;
+    if (isRepeated) history.repeatedBatches++;
+    const leader = isRepeated
+      ? await client.findLeader(topic, partition)
+      : await client.leader(topic, partition);
+    const answer = await client.ask(leader, 'Produce', version, body);
+    if (!answer) return undefined;
+    const { errorCode, baseOffset } = readProduce(answer);
+    const name = errorName(errorCode) ?? String(errorCode);
+    if (passes(errorCode)) return undefined;
+    if (name === 'DUPLICATE_SEQUENCE_NUMBER') return first;
+    return errorCode === 0 ? Number(baseOffset) : `the batch that begins with record ${first} got ${name}`;
+  });
+}
+
+/** Reads the partition from its start while it grows, and compares each record with its offset. */
+export async function consume(
+  { client, history, topic, partition }: Target,
+  isOver: () => boolean,
+): Promise<void> {
+  const reader = new PartitionReader(client, history, { process: `reader-${partition}`, topic, partition });
+  for (let next = 0; !isOver() && history.problems.length === 0; ) {
+    const { errorCode = 0, records } = await reader.poll();
+    if (errorCode !== 0 && !passes(errorCode)) {
+      const name = errorName(errorCode) ?? errorCode;
+      history.problems.push(`partition ${partition}: a Fetch at offset ${next} got ${name}`);
+      return;
+    }
+    if (records.length === 0) await client.pause();
+    for (const [offset, value] of records) {
+      if (offset !== next || value !== String(next)) {
+        history.problems.push(
+          `partition ${partition}: a reader found record ${value} at offset ${offset}, not ${next}`,
+        );
+        return;
+      }
+      next++;
+      history.read++;
+    }
+  }
+}
+
+/** After all faults another reader reads the whole partition: a record that was read once may have been lost since. */
+export async function readAgain({ client, history, topic, partition }: Target): Promise<void> {
+  const reader = new PartitionReader(client, history, {
+    process: `last-reader-${partition}`,
+    topic,
+    partition,
+  });
+  await reader.readToEnd(BigInt(history.acknowledged[partition]!));
+}

@@ -1,0 +1,56 @@
+/** The log files of a partition on one node: read them, and take away what a power failure would take. */
+import type { NodeDisk } from '../../driver/cluster.ts';
+import { type ParsedBatch, parseBatches } from '../../wire/batch.ts';
+
+const checkpointFile = 'recovery-point-offset-checkpoint';
+
+/** The paths of the segments, oldest first. */
+async function segments(disk: NodeDisk, directory: string): Promise<string[]> {
+  const names = (await disk.list(directory)).map(({ name }) => name);
+  return names
+    .filter((name) => name.endsWith('.log'))
+    .sort()
+    .map((name) => `${directory}/${name}`);
+}
+
+/** All complete batches on the disk. */
+export async function storedBatches(disk: NodeDisk, directory: string): Promise<ParsedBatch[]> {
+  const batches: ParsedBatch[] = [];
+  for (const path of await segments(disk, directory))
+    batches.push(...parseBatches(await disk.read(path), { tolerant: true }));
+  return batches;
+}
+
+/** The offset up to which the partition was flushed. */
+async function recoveryPoint(disk: NodeDisk, topic: string, partition: number): Promise<bigint> {
+  const names = (await disk.list('')).map(({ name }) => name);
+  if (!names.includes(checkpointFile)) return 0n;
+  const text = Buffer.from(await disk.read(checkpointFile)).toString('latin1');
+  const row = text.split('\n').find((line) => line.startsWith(`${topic} ${partition} `));
+  return BigInt(row?.split(' ')[2] ?? 0);
+}
+
+/**
+ * Cuts the last segment of a stopped node somewhere behind its recovery point, as a power failure does with what was not flushed. Returns
+ * the number of bytes that are gone. Older segments were flushed when they were closed.
+ */
+export async function loseUnflushed(
+  disk: NodeDisk,
+  topic: string,
+  partition: number,
+  random: (bound: number) => number,
+): Promise<number> {
+  const directory = `${topic}-${partition}`;
+  const hasReplica = (await disk.list('')).some(({ name }) => name === directory);
+  const path = hasReplica ? (await segments(disk, directory)).at(-1) : undefined;
+  if (path === undefined) return 0;
+  const flushedOffset = await recoveryPoint(disk, topic, partition);
+  const bytes = await disk.read(path);
+  const unflushed = parseBatches(bytes, { tolerant: true }).find(
+    ({ baseOffset, lastOffsetDelta }) => baseOffset + BigInt(lastOffsetDelta) >= flushedOffset,
+  );
+  if (!unflushed) return 0;
+  const sizeBytes = unflushed.position + random(bytes.byteLength - unflushed.position);
+  await disk.truncate(path, sizeBytes);
+  return bytes.byteLength - sizeBytes;
+}

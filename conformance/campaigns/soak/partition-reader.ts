@@ -1,0 +1,95 @@
+/** Reads one partition from its start as a consumer does, and records each poll in the history. */
+import { fetchBody, readFetch } from '../../driver/data-requests.ts';
+import type { Poll } from '../../history/operations.ts';
+import type { ParsedBatch } from '../../wire/batch.ts';
+import type { Tree } from '../../wire/tree.ts';
+import type { EnduringClient } from './enduring-client.ts';
+import type { History } from './history.ts';
+
+/** A new leader shows the last records only when its followers have fetched them. */
+const mostLooksAtEnd = 150;
+
+type Reading = Pick<Poll, 'process' | 'topic' | 'partition' | 'isolation'>;
+
+export class PartitionReader {
+  readonly #client: EnduringClient;
+  readonly #history: History;
+  readonly #reading: Reading;
+  #next = 0n;
+  #isLeaderKnown = false;
+
+  constructor(client: EnduringClient, history: History, reading: Reading) {
+    this.#client = client;
+    this.#history = history;
+    this.#reading = reading;
+    const { process, topic, partition } = reading;
+    history.record({ op: 'seek', process, topic, partition, offset: 0 });
+  }
+
+  /** One Fetch; without a response there is no error code. */
+  async poll(): Promise<{ errorCode?: number; highWatermark?: bigint; records: Poll['records'] }> {
+    const client = this.#client;
+    const { topic, partition, isolation } = this.#reading;
+    const version = client.version('Fetch', 12);
+    const isolationLevel = isolation === 'read_committed' ? 1 : 0;
+    const body = fetchBody(version, {
+      topic,
+      id: '',
+      partition,
+      offset: this.#next,
+      isolationLevel,
+      maxWaitMs: 100,
+    });
+    const leader = await (this.#isLeaderKnown
+      ? client.leader(topic, partition)
+      : client.findLeader(topic, partition));
+    const answer = await client.ask(leader, 'Fetch', version, body);
+    const result = answer && readFetch(answer);
+    this.#isLeaderKnown = result?.errorCode === 0;
+    if (result?.errorCode !== 0) return { ...(result && { errorCode: result.errorCode }), records: [] };
+    const { batches, highWatermark } = result;
+    const records = withoutAborted(batches, (result.partition.abortedTransactions ?? []) as readonly Tree[])
+      .flatMap((batch) => batch.records)
+      .filter(({ offset }) => offset >= this.#next) // The first batch may begin before the requested offset.
+      .map(({ offset, value }) => [Number(offset), textOf(value)] as const);
+    const last = batches.at(-1);
+    if (last) this.#next = last.baseOffset + BigInt(last.lastOffsetDelta) + 1n;
+    if (records.length > 0)
+      this.#history.record({ op: 'poll', ...this.#reading, records, highWatermark: Number(highWatermark) });
+    return { errorCode: 0, highWatermark, records };
+  }
+
+  /** After all faults: reads to the end, which should not be below this offset. `take` gets each value. */
+  async readToEnd(endOffset: bigint, take: (value: string) => void = () => undefined): Promise<void> {
+    const { topic, partition } = this.#reading;
+    let looks = 0;
+    await this.#client.until(`${topic}-${partition} cannot be read`, async () => {
+      for (;;) {
+        const before = this.#next;
+        const { highWatermark, records } = await this.poll();
+        for (const [, value] of records) take(value);
+        if (highWatermark === undefined) return undefined;
+        if (this.#next >= endOffset && this.#next >= highWatermark) return true;
+        if (this.#next <= before) return ++looks === mostLooksAtEnd || undefined;
+      }
+    });
+    this.#history.record({ op: 'poll', ...this.#reading, records: [], final: true });
+  }
+}
+
+/** Drops markers, and the batches of a producer from the first offset of an aborted transaction up to its marker. */
+function withoutAborted(batches: readonly ParsedBatch[], aborted: readonly Tree[]): ParsedBatch[] {
+  const ahead = aborted.toSorted((one, other) =>
+    Number((other.firstOffset as bigint) - (one.firstOffset as bigint)),
+  );
+  const aborting = new Set<unknown>();
+  return batches.filter(({ baseOffset, producerId, control, transactional }) => {
+    while (ahead.length > 0 && (ahead.at(-1)!.firstOffset as bigint) <= baseOffset)
+      aborting.add(ahead.pop()!.producerId);
+    if (control) aborting.delete(producerId);
+    return !control && !(transactional && aborting.has(producerId));
+  });
+}
+
+const textOf = (value: Uint8Array | null): string =>
+  value === null ? 'null' : Buffer.from(value).toString('latin1');

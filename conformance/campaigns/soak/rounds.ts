@@ -1,0 +1,91 @@
+/**
+ * Several soaks on one cluster, each with a topic of its own, and an examination of all directories at the end.
+ *
+ * Shape   leader moves and kills are spread over the rounds; the seed chooses more faults. Round N has the seed of the first plus N − 1. The
+ *         first round with a problem is the last one.
+ */
+import { CaseEnded } from '../../driver/endings.ts';
+import { makeCluster } from '../../driver/node-control.ts';
+import type { Subject } from '../../driver/operations.ts';
+import { type SoakResult, type StartOptions, soakCluster, startForSoak } from './soak.ts';
+import { type Examination, examineStopped } from './stopped-cluster.ts';
+
+export interface RoundsOptions extends StartOptions {
+  readonly rounds: number;
+  /** The least number of acknowledged records in all rounds. */
+  readonly records: number;
+  /** The numbers in all rounds. */
+  readonly moves: number;
+  readonly kills: number;
+  readonly seed: number;
+  /** See `LoadOptions`. Each round has the next entry, and after the last one the first again. */
+  readonly controllers: readonly (readonly number[])[];
+}
+
+export interface RoundsResult {
+  readonly rounds: number;
+  readonly acknowledged: number;
+  readonly moves: number;
+  readonly kills: number;
+  readonly killedControllers: number;
+  readonly createdTopics: number;
+  /** Absent if a round failed. */
+  readonly examination?: Examination;
+  readonly problems: readonly string[];
+  /** Why there is no verdict, if there is none. */
+  readonly undecided?: string;
+}
+
+export async function soakInRounds(subject: Subject, options: RoundsOptions): Promise<RoundsResult> {
+  const { rounds, records, moves, kills, seed, controllers, progress } = options;
+  const shareOf = (total: number, round: number): number =>
+    Math.floor((round * total) / rounds) - Math.floor(((round - 1) * total) / rounds);
+  const session = await startForSoak(subject, options);
+  const results = new Map<string, SoakResult>();
+  for (let round = 1; round <= rounds; round++) {
+    const topic = `round-${round}`;
+    const result = await soakCluster(session, {
+      topic,
+      seed: seed + round - 1,
+      hasOnlyRecords: true,
+      controllers: controllers[(round - 1) % controllers.length]!,
+      moves: shareOf(moves, round),
+      kills: shareOf(kills, round),
+      killsBefore: Math.floor(((round - 1) * kills) / rounds),
+      records: Math.ceil(records / rounds),
+      progress: (line) => progress(`${topic}  ${line}`),
+    });
+    results.set(topic, result);
+    if (result.problems.length > 0 || result.undecided !== undefined)
+      return { ...sumOf([...results.values()]), problems: result.problems, ...undecidedIn(result) };
+  }
+  const sum = sumOf([...results.values()]);
+  progress('Stopping all nodes and checking their directories …');
+  const acknowledged = new Map([...results].map(([topic, { acknowledgedIn }]) => [topic, acknowledgedIn]));
+  try {
+    const examination = await examineStopped(
+      makeCluster(session, () => undefined),
+      acknowledged,
+    );
+    return { ...sum, examination, problems: examination.problems };
+  } catch (error) {
+    if (!(error instanceof CaseEnded)) throw error;
+    return { ...sum, problems: [], undecided: error.message };
+  }
+}
+
+const undecidedIn = ({ undecided }: SoakResult): Pick<RoundsResult, 'undecided'> =>
+  undecided === undefined ? {} : { undecided };
+
+function sumOf(results: readonly SoakResult[]): Omit<RoundsResult, 'examination' | 'problems' | 'undecided'> {
+  const sum = (value: (result: SoakResult) => number): number =>
+    results.reduce((total, result) => total + value(result), 0);
+  return {
+    rounds: results.length,
+    acknowledged: sum(({ acknowledged }) => acknowledged),
+    moves: sum(({ counts }) => counts.moves),
+    kills: sum(({ counts }) => counts.kills),
+    killedControllers: sum(({ counts }) => counts.killedControllers),
+    createdTopics: sum(({ createdTopics }) => createdTopics),
+  };
+}

@@ -1,0 +1,123 @@
+/** Tests that the checks of a soak find planted anomalies, and that its seed chooses the faults. */
+import { describe, expect, test } from 'vitest';
+import { chanceOf } from '../../driver/chance.ts';
+import { buildBatch, parseBatches } from '../../wire/batch.ts';
+import { LeaderEpochs } from './enduring-client.ts';
+import { planFaults } from './fault-plan.ts';
+import { loseUnflushed } from './log-files.ts';
+import { sharedDifferences } from './metadata-logs.ts';
+import { logProblems, type ReplicaLog } from './replica-logs.ts';
+
+const batch = (baseOffset: number, values: readonly number[], partitionLeaderEpoch = 0): Uint8Array =>
+  buildBatch({
+    baseOffset: BigInt(baseOffset),
+    partitionLeaderEpoch,
+    records: values.map((value) => ({ value: String(value), timestamp: 1n })),
+  });
+const replica = (node: number, ...batches: readonly Uint8Array[]): ReplicaLog => ({
+  node,
+  batches: batches.flatMap((bytes) => parseBatches(bytes)),
+});
+
+describe('the logs of all replicas', () => {
+  const good = [batch(0, [0, 1]), batch(2, [2])];
+  test('are sound if each acknowledged record is there once, in order', () =>
+    expect(logProblems(3, [replica(1, ...good), replica(2, ...good)])).toEqual([]));
+  test.each([
+    ['a lost record', [batch(0, [0, 1])], /^node 1 lost 1 acknowledged records: 2$/],
+    [
+      'a lost record with another in its place',
+      [batch(0, [0, 2])],
+      /^node 1 lost 1 acknowledged records: 1$/,
+    ],
+    ['a repeated record', [...good, batch(3, [2])], /^node 1 has 1 records twice: 2$/],
+    [
+      'records in the wrong order',
+      [batch(0, [1, 0]), batch(2, [2])],
+      /^node 1 has record 1 in the place of record 0$/,
+    ],
+    ['a gap', [batch(0, [0, 1]), batch(3, [2])], /^node 1 has record 2 in the place of record 2$/],
+  ])('%s is a problem', (_, batches, problem) => {
+    const [first] = logProblems(3, [replica(1, ...batches)]);
+    expect(first).toMatch(problem);
+  });
+  test('the same records of another leader epoch are a difference', () => {
+    const other = replica(2, good[0]!, batch(2, [2], 1));
+    expect(logProblems(3, [replica(1, ...good), other])).toEqual([
+      'nodes 1 and 2 differ: a batch at offset 2 of leader epoch 0 and a batch at offset 2 of leader epoch 1',
+    ]);
+  });
+});
+
+describe('metadata logs', () => {
+  const [first, second, third] = [batch(0, [0, 1]), batch(2, [2]), batch(3, [3])];
+  test('may begin and end at different offsets', () =>
+    expect(
+      sharedDifferences([replica(1, first, second), replica(2, second, third), replica(3, third)]),
+    ).toEqual([]));
+  test('must have the same batch at the same offset', () =>
+    expect(sharedDifferences([replica(1, first, batch(2, [2], 1)), replica(2, second, third)])).toEqual([
+      'nodes 2 and 1 differ: a batch at offset 2 of leader epoch 0 and a batch at offset 2 of leader epoch 1',
+    ]));
+  test('must not be empty', () =>
+    expect(sharedDifferences([replica(1), replica(2, first)])).toEqual(['node 1 has no batches']));
+});
+
+test('a power failure takes only what was not flushed', async () => {
+  const [flushed, unflushed] = [batch(0, [0, 1]), batch(2, [2, 3])];
+  const log = Buffer.concat([flushed, unflushed]);
+  let size = log.byteLength;
+  const disk = {
+    list: async (path: string) =>
+      (path === '' ? ['recovery-point-offset-checkpoint', 't-0'] : ['0.log', '0.index']).map((name) => ({
+        name,
+        directory: false,
+        sizeBytes: 0,
+      })),
+    read: async (path: string) => (path.endsWith('.log') ? log : Buffer.from('0\n1\nt 0 2\n')),
+    truncate: async (_: string, sizeBytes: number) => {
+      size = sizeBytes;
+    },
+    write: async () => undefined,
+    remove: async () => undefined,
+  };
+  expect(await loseUnflushed(disk, 't', 0, () => 5)).toBe(unflushed.byteLength - 5);
+  expect(size).toBe(flushed.byteLength + 5);
+});
+
+test('the seed chooses the faults, and at least every second kill hits a leader', () => {
+  const plan = (seed: number) => planFaults(20, chanceOf(seed, 'faults'));
+  expect(plan(1)).toEqual(plan(1));
+  expect(plan(1)).not.toEqual(plan(2));
+  const kills = plan(1).filter((fault) => fault.kind === 'kill');
+  expect(kills).toHaveLength(20);
+  expect(kills.filter(({ victim }) => victim === 'leader').length).toBeGreaterThanOrEqual(10);
+});
+
+test.each([
+  [1, 1],
+  [3, 5],
+  [4, 2],
+])('a plan with %i kills has as many leader moves as asked, spread between them', (kills, moves) => {
+  const kinds = planFaults(kills, chanceOf(1, 'faults'), moves).map(({ kind }) => kind);
+  expect(kinds.filter((kind) => kind === 'move')).toHaveLength(moves);
+  expect(kinds[0]).toBe('move');
+  expect(kinds.at(-1)).toBe('kill');
+});
+
+test('a plan without kills has only leader moves', () =>
+  expect(planFaults(0, chanceOf(1, 'faults'), 2)).toEqual([{ kind: 'move' }, { kind: 'move' }]));
+
+test('a client does not go back to the leader of an earlier epoch', () => {
+  const epochs = new LeaderEpochs();
+  const row = (partitionIndex: number, leaderId: number, leaderEpoch: number) => ({
+    partitionIndex,
+    leaderId,
+    leaderEpoch,
+  });
+  const current = [row(0, 1, 5), row(1, 2, 3)];
+  expect(epochs.withoutOlder('t', current)).toEqual(current);
+  // A broker that was paused still regards itself as the leader of partition 0.
+  expect(epochs.withoutOlder('t', [row(0, 3, 4), row(1, 2, 3)])).toEqual([row(1, 2, 3)]);
+  expect(epochs.withoutOlder('other', [row(0, 3, 4)])).toEqual([row(0, 3, 4)]);
+});

@@ -1,0 +1,387 @@
+/**
+ * A soak: producers with acks=all, readers, committers of offsets and a transactional producer work while the nodes get the faults that the
+ * subject offers. The history checker judges what the clients saw. Where the nodes have Kafka's files, all replicas must have equal logs. With
+ * several controllers topics are created, too, and every broker must know them at the end.
+ *
+ * Errors  `SubjectUnavailable` if the subject is simulated, lacks an API or does not start; everything later is part of the result.
+ */
+
+import { chanceOf } from '../../driver/chance.ts';
+import type { Cluster } from '../../driver/cluster.ts';
+import { CaseEnded, OperationFailed } from '../../driver/endings.ts';
+import { makeCluster } from '../../driver/node-control.ts';
+import { prefixOf, type Subject, SubjectUnavailable } from '../../driver/operations.ts';
+import { probeAll, type Session } from '../../driver/session.ts';
+import type { Operation } from '../../history/operations.ts';
+import { startCluster } from '../../runner/cluster-host.ts';
+import { activate } from './active-controller.ts';
+import { chooseController } from './controller-choice.ts';
+import { CoordinatorLoad } from './coordinator-load.ts';
+import { CreatedTopics } from './created-topics.ts';
+import { EnduringClient, Stalled } from './enduring-client.ts';
+import { planFaults } from './fault-plan.ts';
+import { type FaultCounts, Faults } from './faults.ts';
+import { History } from './history.ts';
+import { consume, produce, readAgain, type Target } from './load.ts';
+import { storedBatches } from './log-files.ts';
+import { offeredFaults } from './offered-faults.ts';
+import { logProblems } from './replica-logs.ts';
+import { performScript, type ScriptedFault } from './scripted-faults.ts';
+import { canFailOver, createTopic, deleteTopics } from './soak-topics.ts';
+
+/** One load on a cluster that runs. */
+export interface LoadOptions {
+  readonly kills: number;
+  /** The number of times that another replica is made the leader of a partition. */
+  readonly moves?: number;
+  /** The least number of acknowledged records. */
+  readonly records: number;
+  readonly seed: number;
+  /** By default `soak`. On a cluster that keeps its topics it gets a new ending, and is deleted afterwards. */
+  readonly topic?: string;
+  /** The subject claims the profile `disk`. By default any that offers its files does. */
+  readonly claimsDisk?: boolean;
+  /** No offsets are committed and no transactions written. */
+  readonly hasOnlyRecords?: boolean;
+  /** The kills of earlier soaks on this cluster. They decide whom the first kill hits. */
+  readonly killsBefore?: number;
+  /**
+   * One of these nodes is the active controller when the faults begin. In ZooKeeper mode they are brokers, and after each fault one of them
+   * takes over again.
+   */
+  readonly controllers?: readonly number[];
+  /** Faults in the place of those that the seed chooses. */
+  readonly script?: (cluster: Cluster) => readonly ScriptedFault[];
+  readonly progress: (line: string) => void;
+  /** Takes what producers and readers did and saw. */
+  readonly record?: (operation: Operation) => void;
+}
+
+export interface StartOptions {
+  readonly brokers: number;
+  readonly release: string;
+  /** More configurations of the brokers. */
+  readonly config?: Readonly<Record<string, string>>;
+  readonly timeoutScale?: number;
+  readonly progress: (line: string) => void;
+}
+
+export type SoakOptions = LoadOptions & StartOptions;
+
+export interface SoakResult {
+  /** What a correct cluster never does. */
+  readonly problems: readonly string[];
+  /** Why there is no verdict, if there is none. */
+  readonly undecided?: string;
+  readonly counts: FaultCounts;
+  readonly acknowledged: number;
+  /** By partition. */
+  readonly acknowledgedIn: readonly number[];
+  readonly repeatedBatches: number;
+  readonly read: number;
+  readonly createdTopics: number;
+  readonly commits: number;
+  readonly transactions: number;
+  /** Whether the logs of the replicas were compared. */
+  readonly comparedFiles: boolean;
+}
+
+const neededApis = ['CreateTopics', 'InitProducerId', 'Produce', 'Fetch'];
+/** About as many as a producer writes until a killed broker is back. */
+const batchesPerKill = 800;
+const brokerConfig = {
+  // Followers that are cut off leave the ISR soon, so that writes go on without them.
+  'replica.lag.time.max.ms': '4000',
+  'unclean.leader.election.enable': 'false',
+  // Leaders return to their own broker after a restart, which adds elections.
+  'leader.imbalance.check.interval.seconds': '10',
+};
+
+/** Runs the soak on a subject that was opened for it. */
+export async function soak(subject: Subject, options: SoakOptions): Promise<SoakResult> {
+  return await soakCluster(await startForSoak(subject, options), options);
+}
+
+/** Runs a soak on a cluster of `startForSoak`, which must not have the topic yet. */
+export async function soakCluster(session: Session, options: LoadOptions): Promise<SoakResult> {
+  return await new Soak(session, options).run();
+}
+
+export async function startForSoak(
+  subject: Subject,
+  { brokers, release, config, timeoutScale, progress }: StartOptions,
+): Promise<Session> {
+  const refuse = (why: string): Error =>
+    new SubjectUnavailable(`${subject.name} cannot be used for a soak: ${why}.`);
+  if (subject.clock === 'virtual')
+    throw refuse('it has a simulated clock. Use reference-process, or ktck sim');
+  if (subject.capabilities.has('lifecycle')) progress('Starting the cluster …');
+  const taken = Object.entries(brokerConfig).filter(
+    ([name]) => subject.capabilities.has('config') && subject.configFault?.(name) === undefined,
+  );
+  const session = await startCluster(subject, {
+    config: { ...Object.fromEntries(taken), ...config },
+    brokers: subject.capabilities.has('nodes') ? brokers : 1,
+    release,
+    timeoutScale,
+  });
+  const lacking = neededApis.filter((api) => session.common(api) === undefined);
+  if (lacking.length > 0) throw refuse(`it does not offer ${lacking.join(', ')}`);
+  const { length } = session.nodes;
+  if (length !== brokers) progress(`The cluster has ${length} ${length === 1 ? 'broker' : 'brokers'}.`);
+  return session;
+}
+
+class Soak {
+  readonly #session: Session;
+  readonly #options: LoadOptions;
+  readonly #topic: string;
+  readonly #history: History;
+  readonly #created: CreatedTopics;
+  readonly #faults: Faults;
+  readonly #coordinated: CoordinatorLoad | undefined;
+  readonly #clients: EnduringClient[] = [];
+  readonly #beganMs = performance.now();
+  #areFaultsOver = false;
+  #isOver = false;
+
+  constructor(session: Session, options: LoadOptions) {
+    this.#session = session;
+    this.#options = options;
+    const { topic = 'soak', hasOnlyRecords = options.script !== undefined } = options;
+    this.#topic =
+      this.#outlivesSoak || session.limits?.prefix
+        ? `${prefixOf(session.limits)}${topic}-${Date.now().toString(36)}`
+        : topic;
+    // As many partitions as brokers, so that each broker leads one.
+    this.#history = new History(session.nodes.length, options.record);
+    this.#created = new CreatedTopics(this.#newClient(), `${this.#topic}-created-`, session.limits);
+    this.#faults = new Faults({
+      session,
+      cluster: makeCluster(session, () => undefined),
+      client: this.#newClient(),
+      history: this.#history,
+      created: this.#created,
+      topic: this.#topic,
+      random: chanceOf(options.seed, 'victims'),
+    });
+    this.#coordinated = hasOnlyRecords
+      ? undefined
+      : new CoordinatorLoad({
+          session,
+          history: this.#history,
+          newClient: () => this.#newClient(),
+          topic: this.#topic,
+          random: chanceOf(options.seed, 'transactions'),
+        });
+  }
+
+  async run(): Promise<SoakResult> {
+    const history = this.#history;
+    let undecided: string | undefined;
+    try {
+      await this.#createTopics();
+      await this.#loadAndDisturb();
+      await this.#readBack();
+      if (this.#outlivesSoak) await this.#deleteTopics();
+    } catch (error) {
+      undecided = await this.#explain(error);
+      if (this.#outlivesSoak) this.#tell(`topics may be left behind: ${this.#topics.join(', ')}`);
+    }
+    this.#areFaultsOver = true;
+    this.#isOver = true;
+    for (const client of this.#clients) await client.close().catch(() => undefined);
+    const problems = [...history.anomalies(), ...history.problems];
+    const hasNoVerdict = undecided !== undefined && problems.length === 0;
+    return {
+      problems,
+      ...(hasNoVerdict ? { undecided: undecided! } : {}),
+      counts: this.#faults.counts,
+      acknowledged: history.total,
+      acknowledgedIn: history.acknowledged,
+      repeatedBatches: history.repeatedBatches,
+      read: history.read,
+      createdTopics: this.#created.count,
+      commits: history.commits,
+      transactions: history.transactions,
+      comparedFiles: this.#hasKafkaFiles,
+    };
+  }
+
+  async #loadAndDisturb(): Promise<void> {
+    const producers = Promise.all(this.#targets().map(produce));
+    const readers = Promise.all(
+      this.#targets().map(async (target) => await consume(target, () => this.#isOver)),
+    );
+    const others = Promise.all([
+      this.#created.createUntil(() => this.#areFaultsOver || !this.#hasStandbyControllers),
+      this.#coordinated?.runUntil(() => this.#areFaultsOver),
+    ]);
+    await Promise.race([this.#injectAll(), failed(producers), failed(readers), failed(others)]);
+    this.#areFaultsOver = true;
+    await others;
+    await producers;
+    this.#isOver = true;
+    await readers;
+  }
+
+  async #readBack(): Promise<void> {
+    const { problems } = this.#history;
+    this.#tell('reading everything again');
+    await Promise.all([...this.#targets().map(readAgain), this.#coordinated?.readBack()]);
+    if (problems.length === 0 && this.#hasKafkaFiles) await this.#compareLogs();
+    for (const { id } of this.#session.nodes) problems.push(...(await this.#created.problems(id)));
+  }
+
+  get #hasKafkaFiles(): boolean {
+    return this.#session.subject.capabilities.has('disk') && (this.#options.claimsDisk ?? true);
+  }
+
+  /** Whether the topics stay when the subject stops. */
+  get #outlivesSoak(): boolean {
+    const { keepsTopics, capabilities } = this.#session.subject;
+    return keepsTopics ?? !capabilities.has('lifecycle');
+  }
+
+  get #topics(): string[] {
+    return [this.#topic, ...(this.#coordinated?.topics ?? [])];
+  }
+
+  /** Topics are created meanwhile, and the active controller is killed. */
+  get #hasStandbyControllers(): boolean {
+    return (this.#session.controllers ?? []).length > 1;
+  }
+
+  #newClient(): EnduringClient {
+    const client = new EnduringClient(this.#session);
+    this.#clients.push(client);
+    return client;
+  }
+
+  /** One for each partition, each with a new client. */
+  #targets(): Target[] {
+    return this.#history.acknowledged.map((_, partition) => ({
+      client: this.#newClient(),
+      history: this.#history,
+      topic: this.#topic,
+      partition,
+      next: () => this.#next(partition),
+    }));
+  }
+
+  /** Spreads the records over the expected time of the faults; what is missing then follows at once. */
+  #next(partition: number): ReturnType<Target['next']> {
+    const { records, kills } = this.#options;
+    const share = Math.ceil(records / this.#session.nodes.length);
+    if (!this.#areFaultsOver) return { records: Math.ceil(share / (kills * batchesPerKill)), isLast: false };
+    const left = share - this.#history.acknowledged[partition]!;
+    return left > 0 && !this.#isOver ? { records: left, isLast: true } : undefined;
+  }
+
+  async #createTopics(): Promise<void> {
+    const client = this.#newClient();
+    const ids = this.#session.nodes.map(({ id }) => id);
+    for (const topic of this.#topics) await createTopic(client, topic, ids);
+    await this.#faults.recovered();
+  }
+
+  async #deleteTopics(): Promise<void> {
+    const canDelete = this.#session.common('DeleteTopics') !== undefined;
+    if (canDelete && (await deleteTopics(this.#newClient(), this.#topics))) return;
+    this.#tell(`the cluster did not delete ${this.#topics.join(', ')}`);
+  }
+
+  async #injectAll(): Promise<void> {
+    const { kills, seed, moves, killsBefore, script } = this.#options;
+    const random = chanceOf(seed, 'faults');
+    const plan = offeredFaults(planFaults(kills, random, moves, this.#hasStandbyControllers, killsBefore), {
+      capabilities: this.#session.subject.capabilities,
+      hasKafkaFiles: this.#hasKafkaFiles,
+      canFailOver: canFailOver(this.#session),
+    });
+    await this.#faults.untilWritten();
+    if (script !== undefined) {
+      await this.#perform(script);
+      return;
+    }
+    await this.#chooseController();
+    for (const [at, fault] of plan.entries()) {
+      if (this.#history.problems.length > 0) return;
+      const happened = await this.#faults.inject(fault);
+      await this.#faults.recovered();
+      await this.#faults.untilWritten();
+      this.#tell(`${at + 1}/${plan.length} ${happened}`);
+      if (this.#session.zookeeper !== undefined) await this.#chooseController();
+    }
+  }
+
+  async #perform(script: NonNullable<LoadOptions['script']>): Promise<void> {
+    const cluster = makeCluster(this.#session, () => undefined);
+    const client = this.#newClient();
+    const wait = async (ms: number): Promise<void> => await client.pause(ms);
+    await performScript(cluster, script(cluster), wait, (what) => this.#tell(what));
+    await this.#faults.recovered();
+  }
+
+  async #chooseController(): Promise<void> {
+    const wanted = this.#options.controllers;
+    if (wanted === undefined) return;
+    const session = this.#session;
+    const cluster = makeCluster(session, () => undefined);
+    const client = this.#newClient();
+    const elected =
+      session.zookeeper === undefined
+        ? await activate(client, cluster, wanted)
+        : await chooseController({ session, cluster, client, wanted });
+    if (elected !== undefined) this.#tell(`made node ${elected} the controller`);
+    await this.#faults.recovered();
+  }
+
+  #tell(what: string): void {
+    const seconds = Math.round((performance.now() - this.#beganMs) / 1000);
+    const records = this.#history.total.toLocaleString('en-US');
+    this.#options.progress(`${String(seconds).padStart(4)} s  ${what}; ${records} records acknowledged`);
+  }
+
+  /** The last records may still be on their way to some followers, so a difference counts only when it stays. */
+  async #compareLogs(): Promise<void> {
+    await this.#faults.recovered();
+    this.#tell('comparing the logs of all replicas');
+    const cluster = makeCluster(this.#session, () => undefined);
+    const client = this.#newClient();
+    for (const [partition, acknowledged] of this.#history.acknowledged.entries()) {
+      let problems: string[] = [];
+      for (let attempt = 0; attempt < 100; attempt++) {
+        const logs = cluster.nodes.map(async (node) => ({
+          node,
+          batches: await storedBatches(cluster.disk(node), `${this.#topic}-${partition}`),
+        }));
+        problems = logProblems(acknowledged, await Promise.all(logs));
+        if (problems.length === 0) break;
+        await client.pause();
+      }
+      this.#history.problems.push(...problems.map((problem) => `partition ${partition}: ${problem}`));
+    }
+  }
+
+  /** A node that ended without an order is a problem; a cluster that is only slow gives no verdict. */
+  async #explain(error: unknown): Promise<string> {
+    const liveness = await probeAll(this.#session).catch(() => undefined);
+    if (liveness && !liveness.alive && liveness.how === 'crash')
+      this.#history.problems.push(liveness.message);
+    if (error instanceof Stalled) return error.message;
+    if (
+      !(error instanceof CaseEnded || error instanceof OperationFailed || error instanceof SubjectUnavailable)
+    )
+      throw error;
+    if (error instanceof CaseEnded && error.ending.kind === 'unexpected')
+      this.#history.problems.push(error.message);
+    return error.message;
+  }
+}
+
+/** Rejects when the work fails, and otherwise never settles. */
+const failed = async (work: Promise<unknown>): Promise<never> => {
+  await work;
+  return await new Promise(() => undefined);
+};

@@ -1,0 +1,31 @@
+/** Asks the controller to elect a leader for partition 0, and changes which replica is preferred. */
+import type { Client } from '../../driver/client.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { untilPartition } from '../cluster/replicas.ts';
+
+/** The election types of ElectLeaders. */
+export const electionTypes = { preferred: 0, unclean: 1 } as const;
+
+/** The error code of the election. */
+export async function errorOfElection(
+  client: Client,
+  topic: string,
+  type: keyof typeof electionTypes,
+): Promise<unknown> {
+  const answer = await client.request('ElectLeaders', client.version('ElectLeaders'), {
+    electionType: electionTypes[type],
+    topicPartitions: [{ topic, partitions: [0] }],
+    timeoutMs: 30_000,
+  });
+  const [found] = answer.replicaElectionResults as readonly Tree[];
+  return (found?.partitionResult as readonly Tree[] | undefined)?.[0]?.errorCode;
+}
+
+/** Names the same replicas in another order, which changes the preferred leader. */
+export async function reorder(client: Client, topic: string, replicas: readonly number[]): Promise<void> {
+  await client.request('AlterPartitionReassignments', client.version('AlterPartitionReassignments'), {
+    timeoutMs: 30_000,
+    topics: [{ name: topic, partitions: [{ partitionIndex: 0, replicas: [...replicas] }] }],
+  });
+  await untilPartition(client, topic, (state) => state.replicas.join() === replicas.join());
+}

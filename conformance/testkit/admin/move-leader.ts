@@ -1,0 +1,25 @@
+/** Gives the leadership of a partition to another replica while all brokers run. */
+import type { CaseContext } from '../../case.ts';
+import { eventually, partitionState } from '../cluster/replicas.ts';
+import { errorOfElection, reorder } from './elections.ts';
+
+export const electingApis = { AlterPartitionReassignments: 0, ElectLeaders: 0 };
+
+/** For cases that stop no broker: a busy machine must not move the leadership. */
+export const steadyBrokers = { 'broker.session.timeout.ms': '120000' };
+
+/** Elects another replica of partition 0. */
+export async function moveLeader(
+  { client, untestable }: CaseContext,
+  name: string,
+  node: number,
+): Promise<void> {
+  const { replicas } = await partitionState(client, name);
+  await reorder(client, name, [node, ...replicas.filter((id) => id !== node)]);
+  const elect = async (): Promise<number> => {
+    await errorOfElection(client, name, 'preferred');
+    return (await partitionState(client, name)).leader;
+  };
+  if ((await eventually(client, elect, (leader) => leader === node)) !== node)
+    untestable(`broker ${node} was not elected`);
+}

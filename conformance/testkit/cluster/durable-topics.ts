@@ -1,0 +1,172 @@
+/**
+ * Topics whose replicas the cluster chooses, and what Metadata says about them.
+ *
+ * Errors  a cluster that refuses the replication factor has promised nothing: the case is untestable.
+ */
+import { errorCodes, errorName } from '../../../spec/protocol/errors.ts';
+import { CaseEnded, untestable } from '../../driver/endings.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { type Brokers, rowsOf } from './brokers.ts';
+import { byName } from './metadata.ts';
+
+export const topicApis = { Metadata: 4, CreateTopics: 1 };
+
+type Configs = Readonly<Record<string, string>>;
+
+/** A cluster that replicates in another way may not know these settings. */
+const durability: Configs = { 'min.insync.replicas': '2', 'unclean.leader.election.enable': 'false' };
+const timeoutMs = 5_000;
+
+/** The controller is elsewhere or busy. After a timeout the request may still have had its effect. */
+const passing: ReadonlySet<unknown> = new Set([errorCodes.NOT_CONTROLLER, errorCodes.REQUEST_TIMED_OUT]);
+
+export interface PartitionView {
+  readonly partition: number;
+  readonly leader: number;
+  readonly leaderEpoch: number;
+  readonly replicas: readonly number[];
+  readonly isr: readonly number[];
+}
+
+/** A Metadata response about one topic. */
+export interface View {
+  readonly clusterId: unknown;
+  readonly controllerId: number;
+  /** Sorted by id. */
+  readonly brokers: readonly { readonly id: number; readonly address: string }[];
+  readonly errorCode: unknown;
+  readonly topicId: unknown;
+  /** Sorted by number. */
+  readonly partitions: readonly PartitionView[];
+}
+
+/** What this broker says, or any that runs. */
+export async function viewOf(brokers: Brokers, topic: string, node?: number): Promise<View | undefined> {
+  const version = brokers.client.version('Metadata', 12);
+  const request = ['Metadata', version, byName(version, [topic])] as const;
+  const answer = await (node === undefined ? brokers.askAny(...request) : brokers.ask(node, ...request));
+  if (answer === undefined) return undefined;
+  const [found] = rowsOf(answer.topics);
+  return {
+    clusterId: answer.clusterId,
+    controllerId: answer.controllerId as number,
+    brokers: rowsOf(answer.brokers)
+      .map(({ nodeId, host, port }) => ({ id: nodeId as number, address: `${host}:${port}` }))
+      .sort((a, b) => a.id - b.id),
+    errorCode: found?.errorCode,
+    topicId: found?.topicId,
+    partitions: rowsOf(found?.partitions)
+      .map(partitionView)
+      .sort((a, b) => a.partition - b.partition),
+  };
+}
+
+const partitionView = (row: Tree): PartitionView => ({
+  partition: row.partitionIndex as number,
+  leader: row.leaderId as number,
+  leaderEpoch: (row.leaderEpoch ?? -1) as number,
+  replicas: row.replicaNodes as readonly number[],
+  isr: row.isrNodes as readonly number[],
+});
+
+export const isListed = (view: View, node: number): boolean => view.brokers.some(({ id }) => id === node);
+
+/** Every partition has a leader, and all of its replicas are in sync. */
+export const isInSync = ({ partitions }: View): boolean =>
+  partitions.length > 0 &&
+  partitions.every(({ leader, replicas, isr }) => leader >= 0 && replicas.every((id) => isr.includes(id)));
+
+/** Waits until every broker says so: only then may the loss of one of them be expected to do no harm. */
+export async function untilInSync(brokers: Brokers, topic: string): Promise<View> {
+  const views: View[] = [];
+  for (const node of brokers.running) {
+    const look = async (): Promise<View | undefined> => {
+      const view = await viewOf(brokers, topic, node);
+      const isWhole = view && isInSync(view) && brokers.running.every((id) => isListed(view, id));
+      return isWhole ? view : undefined;
+    };
+    views.push(await brokers.needed(`all brokers, and all replicas of ${topic} in sync`, look));
+  }
+  return views[0]!;
+}
+
+/** Creates a topic with three replicas that prefers its records to its availability, and waits until they are in sync. */
+export async function createDurableTopic(
+  brokers: Brokers,
+  name: string,
+  { partitions = 1, configs = {} as Configs } = {},
+): Promise<View> {
+  const known: Record<string, string> = {};
+  const shape = { name, partitions, replicationFactor: 3 };
+  for (const [key, value] of Object.entries(durability)) {
+    const errorCode = await errorOfCreation(brokers, { ...shape, configs: { [key]: value } }, true);
+    if (errorCode !== errorCodes.INVALID_CONFIG) known[key] = value;
+  }
+  await createTopic(brokers, { ...shape, configs: { ...known, ...configs } });
+  return await untilInSync(brokers, name);
+}
+
+interface NewTopic {
+  readonly name: string;
+  readonly partitions: number;
+  readonly replicationFactor: number;
+  readonly configs?: Configs;
+}
+
+export async function createTopic(brokers: Brokers, topic: NewTopic): Promise<void> {
+  const errorCode = await errorOfCreation(brokers, topic, false);
+  if (errorCode === errorCodes.NONE || errorCode === errorCodes.TOPIC_ALREADY_EXISTS) return;
+  const reason = `the topic that the case needs could not be created: ${errorName(errorCode) ?? errorCode}`;
+  if (errorCode === errorCodes.INVALID_REPLICATION_FACTOR || errorCode === errorCodes.INVALID_CONFIG)
+    untestable('declined', reason);
+  throw new CaseEnded({ kind: 'inconclusive', reason });
+}
+
+async function errorOfCreation(brokers: Brokers, topic: NewTopic, validateOnly: boolean): Promise<number> {
+  const { name, partitions: numPartitions, replicationFactor } = topic;
+  const configs = Object.entries(topic.configs ?? {}).map(([key, value]) => ({ name: key, value }));
+  const topics = [{ name, numPartitions, replicationFactor, assignments: [], configs }];
+  const version = brokers.client.version('CreateTopics', 7);
+  return await brokers.needed('an answer to CreateTopics', async () => {
+    const answer = await askController(brokers, 'CreateTopics', version, { topics, timeoutMs, validateOnly });
+    const errorCode = rowsOf(answer?.topics)[0]?.errorCode as number | undefined;
+    return passing.has(errorCode) ? undefined : errorCode;
+  });
+}
+
+export async function deleteTopic(brokers: Brokers, name: string): Promise<void> {
+  const version = brokers.client.version('DeleteTopics', 5);
+  await brokers.needed(`the deletion of ${name}`, async () => {
+    const answer = await askController(brokers, 'DeleteTopics', version, { topicNames: [name], timeoutMs });
+    const errorCode = rowsOf(answer?.responses)[0]?.errorCode;
+    if (errorCode === errorCodes.TOPIC_DELETION_DISABLED)
+      untestable('declined', 'the subject does not delete topics');
+    return errorCode === errorCodes.NONE || errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION || undefined;
+  });
+}
+
+/** The value of a topic's setting, as this broker describes it. */
+export async function settingOf(
+  brokers: Brokers,
+  node: number,
+  topic: string,
+  key: string,
+): Promise<unknown> {
+  const resources = [{ resourceType: 2, resourceName: topic, configurationKeys: [key] }];
+  const version = brokers.client.version('DescribeConfigs', 4);
+  const answer = await brokers.ask(node, 'DescribeConfigs', version, { resources });
+  return rowsOf(rowsOf(answer?.results)[0]?.configs).find(({ name }) => name === key)?.value;
+}
+
+async function askController(
+  brokers: Brokers,
+  api: string,
+  version: number,
+  body: Tree,
+): Promise<Tree | undefined> {
+  const metadata = await brokers.askAny('Metadata', brokers.client.version('Metadata', 12), { topics: [] });
+  const controller = brokers.running.find((node) => node === metadata?.controllerId);
+  return await (controller === undefined
+    ? brokers.askAny(api, version, body)
+    : brokers.ask(controller, api, version, body));
+}

@@ -1,0 +1,85 @@
+/**
+ * Writes segments in old formats, as brokers before 0.11 left them, into the directory of a stopped node, and
+ * removes the indexes and snapshots of the previous segment.
+ *
+ * Units   offsets and timestamps are bigint.
+ */
+import type { CaseContext } from '../../case.ts';
+import { joinBytes } from '../../wire/bytes.ts';
+import { batch, type Content } from '../records/batches.ts';
+import {
+  type Format,
+  type Message,
+  message,
+  messageSet,
+  newestOf,
+  seenOf,
+  three,
+  wrapped,
+} from '../records/legacy-messages.ts';
+import { untilServed } from '../records/list-offsets.ts';
+import { replaceSegments } from './partition-directory.ts';
+
+/** A part of a log: its bytes and the records in them. */
+export interface Piece {
+  readonly bytes: Uint8Array;
+  readonly seen: readonly Content[];
+}
+
+/** The bytes of all parts, in order. */
+export const bytesOf = (pieces: readonly Piece[]): Uint8Array => joinBytes(pieces.map(({ bytes }) => bytes));
+
+export const seenIn = (pieces: readonly Piece[]): Content[] => pieces.flatMap(({ seen }) => seen);
+
+const numbered = (specs: readonly Message[], base: bigint): Message[] =>
+  specs.map((one, at) => ({ ...one, offset: base + BigInt(at) }));
+
+/** Messages without a wrapper. */
+export const plain = (magic: Format, specs: readonly Message[], base: bigint): Piece => ({
+  bytes: messageSet(magic, numbered(specs, base)),
+  seen: seenOf(magic, specs, base),
+});
+
+/** A wrapper as a broker stores it. Its inner offsets are absolute in format 0 and relative in format 1; its own is that of the last message. */
+export function packed(
+  magic: Format,
+  codec: 'gzip' | 'snappy' | 'lz4',
+  specs: readonly Message[],
+  base: bigint,
+): Piece {
+  const inner = messageSet(magic, magic === 0 ? numbered(specs, base) : specs);
+  const said = { offset: base + BigInt(specs.length - 1), timestamp: newestOf(specs) };
+  return { bytes: wrapped(magic, codec, inner, said), seen: seenOf(magic, specs, base) };
+}
+
+/** One message with LogAppendTime. */
+export const stamped = (spec: Message, base: bigint): Piece => ({
+  bytes: message(1, { ...spec, offset: base, attributes: 8 }),
+  seen: seenOf(1, [spec], base),
+});
+
+/** Nineteen records from offset 0 on, in every variant of the old formats. */
+export const everyShape = (now: bigint): Piece[] => [
+  plain(0, three(now), 0n),
+  packed(0, 'gzip', three(now), 3n),
+  plain(1, three(now), 6n),
+  packed(1, 'lz4', three(now + 1n), 9n),
+  packed(0, 'lz4', three(now), 12n),
+  packed(1, 'snappy', three(now + 2n), 15n),
+  stamped({ key: 'k', value: 'stamped', timestamp: now + 3n }, 18n),
+];
+
+/** Stops the node, writes the first segment of partition 0 of each topic, and waits until all partitions answer again. */
+export async function plant(
+  { client, cluster }: CaseContext,
+  how: 'clean' | 'kill',
+  segments: ReadonlyMap<string, Uint8Array>,
+): Promise<void> {
+  // The first write creates partition.metadata. Without it a killed broker would treat the log as a stray replica.
+  if (how === 'kill')
+    for (const topic of segments.keys()) await client.store(topic, 0, batch([{ key: 'k', value: 'first' }]));
+  await cluster.restart(cluster.nodes[0]!, how, async (disk) => {
+    for (const [topic, bytes] of segments) await replaceSegments(disk, topic, bytes);
+  });
+  for (const topic of segments.keys()) await untilServed(client, topic);
+}

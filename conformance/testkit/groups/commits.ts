@@ -1,0 +1,158 @@
+/**
+ * Commits ever higher offsets for a group without members, and remembers which of them a coordinator may return.
+ *
+ * Shape   a partition has one commit at a time. A commit that got an error or no answer may take effect at any later time.
+ */
+import type { Connection } from '../../driver/client.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { type Brokers, onlyRow, rowsOf } from '../cluster/brokers.ts';
+import type { Coordinator } from '../cluster/coordinator.ts';
+import { topicApis } from '../cluster/durable-topics.ts';
+import type { Request } from '../cluster/partition-requests.ts';
+
+export const commitApis = { ...topicApis, FindCoordinator: 0, OffsetCommit: 2, OffsetFetch: 2 };
+
+const noOffset = -1n;
+/** The first version of OffsetFetch with RequireStable. */
+const stableSince = 7;
+
+interface Commit {
+  readonly partition: number;
+  readonly offset: bigint;
+}
+
+export class Commits {
+  /** How many commits were acknowledged. */
+  acknowledged = 0;
+  readonly #coordinator: Coordinator;
+  readonly #brokers: Brokers;
+  readonly #topic: string;
+  readonly #partitions: readonly number[];
+  readonly #last = new Map<number, bigint>();
+  readonly #unknown = new Set<Commit>();
+  #unanswered: { readonly connection: Connection; readonly commit: Commit }[] = [];
+  #offset = 0n;
+
+  constructor(coordinator: Coordinator, topic: string, partitions: number) {
+    this.#coordinator = coordinator;
+    this.#brokers = coordinator.brokers;
+    this.#topic = topic;
+    this.#partitions = Array.from({ length: partitions }, (_, partition) => partition);
+  }
+
+  /** One commit at this broker; returns its error code. */
+  async commitAt(node: number, partition = 0): Promise<unknown> {
+    const commit = this.#next(partition);
+    return this.#note(commit, await this.#brokers.ask(node, ...this.#request(commit)));
+  }
+
+  /** One commit at the coordinator, if there is one; returns that broker if it acknowledges. */
+  async tryCommit(partition = 0): Promise<number | undefined> {
+    const node = await this.#coordinator.find();
+    return node !== undefined && (await this.commitAt(node, partition)) === 0 ? node : undefined;
+  }
+
+  /** Commits until an offset of each partition is acknowledged, and returns the coordinator. */
+  async commitAll(): Promise<number> {
+    let node = -1;
+    for (const partition of this.#partitions)
+      node = await this.#brokers.needed(
+        'an acknowledged commit',
+        async () => await this.tryCommit(partition),
+      );
+    return node;
+  }
+
+  /** Sends a commit of another partition on each connection, and leaves the answers to `collect`. */
+  async send(connections: readonly Connection[]): Promise<void> {
+    for (const [partition, connection] of connections.entries()) {
+      const commit = this.#next(partition);
+      await connection.send(...this.#request(commit));
+      this.#unanswered.push({ connection, commit });
+    }
+  }
+
+  /** Takes the answers to `send`, and closes its connections. */
+  async collect(timeoutMs?: number): Promise<void> {
+    for (const { connection, commit } of this.#unanswered.splice(0)) {
+      this.#note(commit, await this.#brokers.answerOn(connection, timeoutMs));
+      await connection.close();
+    }
+  }
+
+  /** With RequireStable, as consumers send it. Without it a new coordinator of Apache Kafka 4.x answers from its high watermark, which may lag. */
+  get fetchRequest(): Request {
+    const [api, version, body] = this.unstableFetchRequest;
+    return [api, version, version < stableSince ? body : { ...body, requireStable: true }];
+  }
+
+  /** Also gets an answer while a transaction has offsets pending. */
+  get unstableFetchRequest(): Request {
+    const topics = [{ name: this.#topic, partitionIndexes: [...this.#partitions] }];
+    const version = this.#brokers.client.version('OffsetFetch', 7);
+    return ['OffsetFetch', version, { groupId: this.#coordinator.key, topics }];
+  }
+
+  /** The offsets in a response to `fetchRequest` that contradict the acknowledged commits. */
+  wrongIn(answer: Tree): string[] {
+    return this.#partitions.flatMap((partition) => {
+      const found = offsetIn(answer, partition);
+      const last = this.#last.get(partition) ?? noOffset;
+      const isPossible = [...this.#unknown].some(
+        (one) => one.partition === partition && one.offset === found,
+      );
+      return found === last || isPossible
+        ? []
+        : [`${found} for partition ${partition}, after a commit of ${last}`];
+    });
+  }
+
+  /** The same for what the coordinator returns now. */
+  async wrongAtCoordinator(): Promise<string[]> {
+    return this.wrongIn(await this.#coordinator.ask(this.fetchRequest, errorOfFetch));
+  }
+
+  #next(partition: number): Commit {
+    const commit = { partition, offset: ++this.#offset };
+    this.#unknown.add(commit);
+    return commit;
+  }
+
+  #request({ partition, offset }: Commit): Request {
+    return commitRequest(this.#brokers, this.#coordinator.key, offsetsOf(this.#topic, partition, offset));
+  }
+
+  #note(commit: Commit, answer: Tree | undefined): unknown {
+    const errorCode = answer && errorOfCommit(answer);
+    if (errorCode !== 0) return errorCode;
+    this.#unknown.delete(commit);
+    this.#last.set(commit.partition, commit.offset);
+    this.acknowledged += 1;
+    return errorCode;
+  }
+}
+
+/** The topics of OffsetCommit and TxnOffsetCommit for one offset. */
+export const offsetsOf = (name: string, partitionIndex: number, committedOffset: bigint): Tree[] => [
+  { name, partitions: [{ partitionIndex, committedOffset, committedMetadata: '' }] },
+];
+
+export function commitRequest(
+  { client }: Brokers,
+  groupId: string,
+  topics: Tree[],
+  { memberId = '', generation = -1 } = {},
+): Request {
+  const body = { groupId, memberId, generationIdOrMemberEpoch: generation, topics };
+  return ['OffsetCommit', client.version('OffsetCommit', 8), body];
+}
+
+export const errorOfCommit = ({ topics }: Tree): unknown => onlyRow(topics)?.errorCode;
+
+export const errorOfFetch = ({ errorCode, topics }: Tree): unknown =>
+  errorCode || (onlyRow(topics)?.errorCode ?? 0);
+
+/** The offset of a partition in a response to OffsetFetch for one topic. */
+export const offsetIn = ({ topics }: Tree, partition: number): unknown =>
+  rowsOf(rowsOf(topics)[0]?.partitions).find(({ partitionIndex }) => partitionIndex === partition)
+    ?.committedOffset ?? noOffset;

@@ -1,0 +1,65 @@
+/**
+ * Commits and fetches offsets of groups without members.
+ *
+ * Units   offsets are bigint.
+ */
+import type { Client } from '../../driver/client.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { untilCommitted } from './classic-member.ts';
+
+export const offsetApis = { FindCoordinator: 0, OffsetCommit: 2, OffsetFetch: 1 };
+
+/** Up to this version OffsetFetch asks for one group. */
+const lastWithOneGroup = 7;
+
+export interface Offset {
+  readonly topic: string;
+  readonly partition?: number;
+  readonly offset: bigint;
+  readonly metadata?: string;
+  readonly leaderEpoch?: number;
+}
+
+/** The error codes in the order of the offsets; version 10 for one topic only. `changes` replace fields of the request. */
+export async function commit(
+  client: Client,
+  groupId: string,
+  offsets: readonly Offset[],
+  version = client.version('OffsetCommit', 9),
+  changes: Tree = {},
+): Promise<unknown[]> {
+  const topics = [];
+  for (const topic of new Set(offsets.map((each) => each.topic))) {
+    const name = version >= 10 ? { topicId: await client.topicId(topic) } : { name: topic };
+    const partitions = offsets.filter((each) => each.topic === topic).map((each) => entry(each, version));
+    topics.push({ ...name, partitions });
+  }
+  const body = { groupId, generationIdOrMemberEpoch: -1, memberId: '', topics, ...changes };
+  const answers = (await client.request('OffsetCommit', version, body)).topics as readonly Tree[];
+  const codes = new Map<string, unknown>();
+  for (const { name, partitions } of answers) {
+    for (const { partitionIndex, errorCode } of partitions as readonly Tree[])
+      codes.set(version >= 10 ? `${partitionIndex}` : `${partitionIndex} ${name}`, errorCode);
+  }
+  return offsets.map(({ topic, partition = 0 }) =>
+    codes.get(version >= 10 ? `${partition}` : `${partition} ${topic}`),
+  );
+}
+
+/** The same for offsets that the case needs. */
+export const storeOffsets = async (...asked: Parameters<typeof commit>): Promise<void> =>
+  await untilCommitted(asked[0], async () => await commit(...asked));
+
+function entry({ partition = 0, offset, metadata = '', leaderEpoch = -1 }: Offset, version: number): Tree {
+  const epoch = version >= 6 ? { committedLeaderEpoch: leaderEpoch } : {};
+  return { partitionIndex: partition, committedOffset: offset, committedMetadata: metadata, ...epoch };
+}
+
+/** The answer for partition 0 of a topic. */
+export async function fetchOffset(client: Client, groupId: string, topic: string): Promise<Tree> {
+  const version = client.version('OffsetFetch', lastWithOneGroup);
+  const topics = [{ name: topic, partitionIndexes: [0] }];
+  const answer = await client.request('OffsetFetch', version, { groupId, topics });
+  const [found] = answer.topics as readonly Tree[];
+  return ((found?.partitions ?? []) as readonly Tree[])[0] ?? {};
+}

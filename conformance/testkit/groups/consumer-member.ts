@@ -1,0 +1,222 @@
+/**
+ * Members of groups with the consumer protocol. Each does what the broker tells it, as a client would.
+ *
+ *     const [a, b] = await openConsumers(context, 2, { topics: [topic] });
+ *     await a.beat();                                   // joins
+ *     await settle(context, [a, b], 4);                 // until they have four partitions together
+ *
+ * Shape   partitions are texts such as `orders-0`. `beat` sends everything that a request can say, and takes over the answer.
+ * Units   milliseconds.
+ * Errors  a broker without this protocol ends the case as inapplicable.
+ */
+import type { CaseContext } from '../../case.ts';
+import type { Client, Connection } from '../../driver/client.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { findGroup } from './classic-member.ts';
+
+export const consumerApis = { FindCoordinator: 0, OffsetFetch: 1, ConsumerGroupHeartbeat: 0 };
+/** The release that has this protocol without a special setting. */
+export const consumersSince = '4.0';
+
+export interface ConsumerOptions {
+  readonly topics?: readonly string[];
+  readonly expression?: string;
+  readonly instanceId?: string;
+  readonly assignor?: string;
+  readonly rebalanceTimeoutMs?: number;
+}
+
+interface Part {
+  readonly topicId: string;
+  readonly partitions: readonly number[];
+}
+
+export class Consumer {
+  id: string;
+  epoch = 0;
+  options: ConsumerOptions;
+  /** What the client reads now. */
+  owned: readonly Part[] = [];
+  /** A client that hangs sends heartbeats, and does not give up what it was told to. */
+  hangs = false;
+  readonly groupId: string;
+  connection: Connection;
+  readonly #client: Client;
+  readonly #names: Map<string, string>;
+
+  constructor(
+    client: Client,
+    connection: Connection,
+    groupId: string,
+    names: Map<string, string>,
+    id: string,
+    options: ConsumerOptions,
+  ) {
+    this.#client = client;
+    this.connection = connection;
+    this.groupId = groupId;
+    this.#names = names;
+    this.id = id;
+    this.options = options;
+  }
+
+  /** One heartbeat. Returns the answer. */
+  async beat(changes: Tree = {}): Promise<Tree> {
+    const version = this.#client.version('ConsumerGroupHeartbeat');
+    const { topics = [], expression, instanceId, assignor, rebalanceTimeoutMs = 60_000 } = this.options;
+    const answer = await this.connection.request('ConsumerGroupHeartbeat', version, {
+      groupId: this.groupId,
+      memberId: this.id,
+      memberEpoch: this.epoch,
+      rebalanceTimeoutMs,
+      instanceId: instanceId ?? null,
+      rackId: null,
+      serverAssignor: assignor ?? null,
+      subscribedTopicNames: [...topics],
+      // Clients send an empty text where they have no expression.
+      ...(version >= 1 ? { subscribedTopicRegex: expression ?? '' } : {}),
+      topicPartitions: this.owned.map(({ topicId, partitions }) => ({
+        topicId,
+        partitions: [...partitions],
+      })),
+      ...changes,
+    });
+    if (answer.errorCode === 0) this.#take(answer);
+    return answer;
+  }
+
+  #take(answer: Tree): void {
+    this.epoch = answer.memberEpoch as number;
+    const assignment = answer.assignment as Tree | null | undefined;
+    if (assignment && !this.hangs) this.owned = assignment.topicPartitions as unknown as readonly Part[];
+  }
+
+  /** Leaves with this member epoch. */
+  async leave(memberEpoch = -1): Promise<unknown> {
+    const { errorCode } = await this.beat({ memberEpoch });
+    this.begin();
+    return errorCode;
+  }
+
+  /** A client that begins anew has nothing. */
+  begin(id = this.id): void {
+    this.id = id;
+    this.epoch = 0;
+    this.owned = [];
+  }
+
+  /** Its partitions, sorted. */
+  has(): string[] {
+    return this.owned
+      .flatMap(({ topicId, partitions }) =>
+        partitions.map((each) => `${this.#names.get(topicId) ?? topicId}-${each}`),
+      )
+      .sort();
+  }
+}
+
+/** Members of a new group that have not joined yet. The topics exist. */
+export async function openConsumers(
+  context: CaseContext,
+  count: number,
+  options: ConsumerOptions & { readonly named?: readonly string[]; readonly group?: string },
+): Promise<Consumer[]> {
+  const { client } = context;
+  const { id: groupId } = await findGroup(context, options.group);
+  const connection = await client.connect(await client.coordinatorOf('group', groupId));
+  const names = new Map<string, string>();
+  for (const name of options.named ?? options.topics ?? []) names.set(await client.topicId(name), name);
+  const ids = Array.from({ length: count }, (_, i) => memberId(context, i));
+  return ids.map((id) => new Consumer(client, connection, groupId, names, id, options));
+}
+
+/** A new topic, and members of a new group that subscribe to it and have not joined yet. */
+export async function openOnTopic(
+  context: CaseContext,
+  count: number,
+  partitions: number,
+  options: ConsumerOptions = {},
+): Promise<[topic: string, ...members: Consumer[]]> {
+  const topic = context.topicName();
+  await context.client.createTopic(topic, { partitions });
+  return [topic, ...(await openConsumers(context, count, { topics: [topic], ...options }))];
+}
+
+/** Clients make up a uuid, written as Kafka writes them. */
+export const memberId = ({ random }: Pick<CaseContext, 'random'>, index: number): string =>
+  `${String.fromCharCode(97 + index)}${Array.from({ length: 21 }, () => random(36).toString(36)).join('')}`;
+
+/** How often members send heartbeats here, and for how long a group may need to come to rest. */
+const beatMs = 250;
+const mostBeats = 160;
+/** Longer than the broker waits between two assignments by default. */
+const calmBeats = 6;
+
+/**
+ * The members send heartbeats until they have this many partitions together and nothing changes any more. `watch` sees each answer. Returns
+ * whether they came so far.
+ */
+export async function settle(
+  { client }: Pick<CaseContext, 'client'>,
+  members: readonly Consumer[],
+  partitions: number,
+  watch: () => void = () => undefined,
+): Promise<boolean> {
+  let calm = 0;
+  for (let beat = 0; beat < mostBeats && calm < calmBeats; beat++) {
+    const before = members.map((member) => `${member.epoch} ${member.has()}`).join();
+    for (const member of members) {
+      await member.beat();
+      watch();
+    }
+    const isComplete = members.flatMap((member) => member.has()).length === partitions;
+    const epochs = new Set(members.map(({ epoch }) => epoch));
+    const isSame = before === members.map((member) => `${member.epoch} ${member.has()}`).join();
+    calm = isComplete && isSame && epochs.size === 1 ? calm + 1 : 0;
+    await client.sleep(beatMs);
+  }
+  return calm >= calmBeats;
+}
+
+/** For cases about what happens then. A broker that does not assign the partitions has failed the cases about this. */
+export async function untilAssigned(
+  context: Pick<CaseContext, 'client' | 'untestable'>,
+  members: readonly Consumer[],
+  partitions: number,
+): Promise<void> {
+  if (!(await settle(context, members, partitions)))
+    context.untestable('the members do not get all partitions (CGP-001, CGP-003)');
+}
+
+/** One member sends heartbeats until it has these partitions. Returns those that it has in the end. */
+export async function beatUntil(
+  { client }: Pick<CaseContext, 'client'>,
+  member: Consumer,
+  wanted: readonly string[],
+): Promise<string[]> {
+  for (let beat = 0; beat < mostBeats; beat++) {
+    await member.beat();
+    if (member.has().join() === [...wanted].sort().join()) break;
+    await client.sleep(beatMs);
+  }
+  return member.has();
+}
+
+/** The same for partitions that the case needs. */
+export async function untilOwned(
+  context: Pick<CaseContext, 'client' | 'untestable'>,
+  member: Consumer,
+  wanted: readonly string[],
+): Promise<void> {
+  if ((await beatUntil(context, member, wanted)).join() !== [...wanted].sort().join())
+    context.untestable('a member does not get the partitions of its topics (CGP-001, CGP-003)');
+}
+
+/** The partitions that several members have at the same time. */
+export function sharedBy(members: readonly Consumer[]): string[] {
+  const all = members.flatMap((member) => member.has());
+  return all.filter((partition, i) => all.indexOf(partition) !== i);
+}
+
+export const partitionsOf = (topic: string, count: number): string[] =>
+  Array.from({ length: count }, (_, partition) => `${topic}-${partition}`).sort();

@@ -1,0 +1,227 @@
+/**
+ * A broker that the case plays: it registers at the controller and sends what brokers send there, right or wrong.
+ *
+ * Shape   it advertises the given address, by default that of a real broker, which answers that it has no such replica. `FakeLeader`
+ *         listens itself.
+ * Errors  the case is untestable if no node is only a controller, because brokers do not serve these requests.
+ */
+import type { CaseContext } from '../../case.ts';
+import { digest } from '../../driver/chance.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { ControllerConnection, metadataFetch, untilLed } from '../cluster/controllers.ts';
+import { eventually, type PartitionState, untilInSync } from '../cluster/replicas.ts';
+
+/** A UUID in Kafka's notation, always the same for the same text. */
+export const uuidOf = (text: string): string =>
+  Buffer.from(digest(text).slice(0, 32), 'hex').toString('base64url').replace(/^[-_]/, 'A');
+
+interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** What a broker knows of its cluster before it registers. */
+interface Surroundings {
+  readonly clusterId: string;
+  readonly address: Address;
+  readonly features: readonly Tree[];
+}
+
+export class FakeBroker {
+  readonly id: number;
+  readonly #controller: ControllerConnection;
+  readonly #surroundings: Surroundings;
+  /** The broker epoch of the last successful registration. */
+  epoch = -1n;
+  /** Records of the metadata log that it claims to have read since the registration. */
+  #readSince = 0n;
+
+  private constructor(id: number, controller: ControllerConnection, surroundings: Surroundings) {
+    this.id = id;
+    this.#controller = controller;
+    this.#surroundings = surroundings;
+  }
+
+  /** A broker that talks to the active controller. */
+  static async open(context: CaseContext, id: number, address?: Address): Promise<FakeBroker> {
+    const { cluster, untestable } = context;
+    const [only = untestable('no node of the cluster is only a controller'), ...others] = cluster.controllers;
+    const active = others.length === 0 ? only : (await untilLed(context)).leader;
+    const controller = await ControllerConnection.open(context, active);
+    const surroundings = await surroundingsOf(context);
+    return new FakeBroker(id, controller, { ...surroundings, ...(address && { address }) });
+  }
+
+  /** A broker that is registered and unfenced. */
+  static async join(context: CaseContext, id: number, address?: Address): Promise<FakeBroker> {
+    const broker = await FakeBroker.open(context, id, address);
+    await broker.register('first');
+    await eventually(
+      context.client,
+      async () => await broker.heartbeat(),
+      ({ isFenced }) => !isFenced,
+    );
+    return broker;
+  }
+
+  /** The features of the cluster, which it supports. */
+  get features(): readonly Tree[] {
+    return this.#surroundings.features;
+  }
+
+  get logDirs(): readonly string[] {
+    return [uuidOf(`directory of ${this.id}`)];
+  }
+
+  /** Registers a process of this broker; `changed` replaces fields of the request. */
+  async register(incarnation: string, changed: Tree = {}): Promise<Tree> {
+    const { clusterId, address } = this.#surroundings;
+    const listener = { ...address, securityProtocol: 0 };
+    const answer = await this.request('BrokerRegistration', {
+      brokerId: this.id,
+      clusterId,
+      incarnationId: uuidOf(`${this.id} ${incarnation}`),
+      listeners: ['PLAINTEXT', 'BROKERS'].map((name) => ({ name, ...listener })),
+      features: this.features,
+      rack: null,
+      isMigratingZkBroker: false,
+      logDirs: this.logDirs,
+      previousBrokerEpoch: -1n,
+      ...changed,
+    });
+    if (answer.errorCode === 0) {
+      this.epoch = answer.brokerEpoch as bigint;
+      this.#readSince = 0n;
+    }
+    return answer;
+  }
+
+  /**
+   * Sends a heartbeat that claims to have read one more record of the metadata log than the last one. The record of a repeated
+   * registration may lie any distance behind the broker epoch.
+   */
+  async heartbeat(changed: Tree = {}): Promise<Tree> {
+    this.#readSince += 1n;
+    return await this.request('BrokerHeartbeat', {
+      brokerId: this.id,
+      brokerEpoch: this.epoch,
+      currentMetadataOffset: this.epoch + this.#readSince,
+      wantFence: false,
+      wantShutDown: false,
+      ...changed,
+    });
+  }
+
+  /**
+   * Asks to change partition 0 of a topic, by default to an ISR of this broker alone; returns the error code of the response, or else that
+   * of the partition.
+   */
+  async alterPartition(topicId: string, partition: Tree, brokerEpoch = this.epoch): Promise<number> {
+    const asked = {
+      partitionIndex: 0,
+      newIsrWithEpochs: [{ brokerId: this.id, brokerEpoch: this.epoch }],
+      leaderRecoveryState: 0,
+      ...partition,
+    };
+    const topics = [{ topicId, partitions: [asked] }];
+    const answer = await this.request('AlterPartition', { brokerId: this.id, brokerEpoch, topics });
+    const [topic] = answer.topics as readonly Tree[];
+    const [found] = (topic?.partitions ?? []) as readonly Tree[];
+    return Number(answer.errorCode || found?.errorCode);
+  }
+
+  /** Fetches the metadata log; the error code is that of the response, or else that of the partition. */
+  async fetchMetadata(
+    asked: MetadataFetch,
+  ): Promise<{ readonly errorCode: number; readonly partition: Tree }> {
+    const { offset, leaderEpoch, maxWaitMs = 0, clusterId = this.#surroundings.clusterId } = asked;
+    const lastFetchedEpoch = offset === 0n ? 0 : leaderEpoch;
+    const partition = { currentLeaderEpoch: leaderEpoch, fetchOffset: offset, lastFetchedEpoch };
+    const body = metadataFetch(this.id, partition, { maxWaitMs, clusterId });
+    const { meanwhile = async () => {} } = asked;
+    const answer = await this.#controller.requestDuring('Fetch', body, meanwhile);
+    const [topic] = answer.responses as readonly Tree[];
+    const found = (topic?.partitions as readonly Tree[] | undefined)?.[0] ?? {};
+    return { errorCode: Number(answer.errorCode || found.errorCode), partition: found };
+  }
+
+  /** Sends a request in the newest common version, without the fields that it lacks there. */
+  async request(api: string, body: Tree): Promise<Tree> {
+    return await this.#controller.request(api, body);
+  }
+}
+
+/** A Fetch of the metadata log. */
+interface MetadataFetch {
+  readonly offset: bigint;
+  readonly leaderEpoch: number;
+  readonly maxWaitMs?: number;
+  /** Runs between the request and its response. */
+  readonly meanwhile?: () => Promise<unknown>;
+  readonly clusterId?: string;
+}
+
+/**
+ * The configuration for cases with brokers that they play: these send no heartbeats after their first ones, and other brokers need not wait
+ * for them when they stop.
+ */
+export const fakeBrokerConfig = {
+  'broker.session.timeout.ms': '600000',
+  'controlled.shutdown.enable': 'false',
+};
+
+/** An id that no other case of the cluster uses. */
+export const unusedId = ({ random }: Pick<CaseContext, 'random'>): number => 1_000 + random(1_000_000_000);
+
+const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
+
+async function surroundingsOf({ client, cluster }: CaseContext): Promise<Surroundings> {
+  // A broker answers a moment before it learns that it may serve.
+  const metadata = await eventually(
+    client,
+    async () => await client.request('Metadata', client.version('Metadata', 12), { topics: [] }),
+    ({ brokers }) => (brokers as readonly Tree[]).length > 0,
+  );
+  // The list also has the played brokers of other cases, whose ports must not get the requests for this one.
+  const listed = metadata.brokers as readonly Tree[];
+  const broker = listed.find(({ nodeId }) => cluster.nodes.includes(nodeId as number)) ?? listed[0];
+  const versions = await client.request('ApiVersions', client.version('ApiVersions', 4), software);
+  return {
+    clusterId: metadata.clusterId as string,
+    address: { host: broker!.host as string, port: broker!.port as number },
+    features: ((versions.supportedFeatures ?? []) as readonly Tree[]).map(
+      ({ name, minVersion, maxVersion }) => ({
+        name: name!,
+        minSupportedVersion: minVersion!,
+        maxSupportedVersion: maxVersion!,
+      }),
+    ),
+  };
+}
+
+/**
+ * Creates a topic with one partition on these brokers, of which the case may play some, and waits until `inSync` are its ISR and its leader
+ * serves it. Metadata names a leader a moment before it does.
+ */
+export async function createOn(
+  { client, cluster }: Pick<CaseContext, 'client' | 'cluster'>,
+  name: string,
+  brokerIds: readonly number[],
+  inSync = brokerIds,
+  configs: Readonly<Record<string, string>> = {},
+): Promise<PartitionState> {
+  const assignments = [{ partitionIndex: 0, brokerIds: [...brokerIds] }];
+  const wanted = {
+    name,
+    numPartitions: -1,
+    replicationFactor: -1,
+    assignments,
+    configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
+  };
+  const version = client.version('CreateTopics', 7);
+  await client.request('CreateTopics', version, { topics: [wanted], timeoutMs: 30_000 });
+  const created = await untilInSync(client, name, inSync);
+  const look = async () => await client.listOffset(name, 0, -1n);
+  if (cluster.nodes.includes(created.leader)) await eventually(client, look, (one) => one.errorCode === 0);
+  return created;
+}

@@ -1,0 +1,144 @@
+/**
+ * A voter that the case plays, and that the other voters reach: it takes the place of a real one, whose listener it replaces.
+ *
+ *     const voter = await FakeListeningVoter.open(context);   // one real controller is left, and has restarted
+ *     const vote = await voter.until('Vote');
+ *
+ * Shape   requests arrive only while `until` waits. It grants every vote.
+ * Errors  the case is untestable if the voters cannot be changed.
+ */
+import type { CaseContext } from '../../case.ts';
+import type { Listener, NodeRequest } from '../../driver/client.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { removalOf, VoterAdministrator, type VoterKey } from '../admin/voter-administrator.ts';
+import { onlyRow, rowsOf } from '../cluster/brokers.ts';
+import { ControllerConnection, metadataTopic, untilLed } from '../cluster/controllers.ts';
+import { eventually } from '../cluster/replicas.ts';
+import { FakeVoter } from './fake-voter.ts';
+import { followersOf } from './voters.ts';
+
+/** About a minute, because a look without news takes 20 ms. */
+const mostLooks = 3_000;
+const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
+const notLeader = 6;
+
+interface Parts {
+  readonly key: VoterKey;
+  /** The real controller. */
+  readonly node: number;
+  readonly listener: Listener;
+  readonly sender: FakeVoter;
+  readonly apiKeys: readonly Tree[];
+}
+
+export class FakeListeningVoter {
+  readonly node: number;
+  readonly #parts: Parts;
+  /** The partition of each request so far. */
+  readonly received: { readonly api: string; readonly partition: Tree }[] = [];
+  /** The fields with which it answers a Fetch of the real controller. */
+  fetched: Tree = { errorCode: notLeader };
+
+  private constructor(parts: Parts) {
+    this.node = parts.node;
+    this.#parts = parts;
+  }
+
+  static async open(context: CaseContext): Promise<FakeListeningVoter> {
+    const { client, cluster, untestable } = context;
+    const { leader: node, epoch } = await untilLed(context);
+    const [replaced, other] = followersOf(context, { leader: node });
+    const administrator = await VoterAdministrator.open(context, node);
+    const accepted = async (what: string, ask: () => Promise<unknown>): Promise<void> => {
+      if ((await eventually(client, ask, (errorCode) => errorCode === 0)) !== 0)
+        untestable(`the leader refuses ${what}`);
+    };
+    await accepted('kraft.version 1', async () => await administrator.setVersion(1));
+    const key = await administrator.voter(replaced);
+    await cluster.stop(replaced, 'kill');
+
+    const listener = await client.listen();
+    const controller = await ControllerConnection.open(context, node);
+    const { clusterId } = await client.request('Metadata', client.version('Metadata', 12), { topics: [] });
+    const update = {
+      ...removalOf(key),
+      clusterId: clusterId!,
+      currentLeaderEpoch: epoch,
+      listeners: endpointsOf(listener),
+      kRaftVersionFeature: { minSupportedVersion: 0, maxSupportedVersion: 1 },
+    };
+    await accepted(
+      'another listener',
+      async () => (await controller.request('UpdateRaftVoter', update)).errorCode,
+    );
+    const end = (await untilLed(context, [node])).voters.get(node) ?? 0n;
+    await eventually(
+      client,
+      async () => await untilLed(context, [node]),
+      ({ highWatermark }) => highWatermark >= end,
+    );
+    const { apiKeys } = await (await client.connect(node)).request('ApiVersions', 3, software);
+
+    await cluster.stop(other, 'kill');
+    await cluster.restart(node, 'kill');
+    const sender = await FakeVoter.open(context, { id: replaced, node });
+    return new FakeListeningVoter({ key, node, listener, sender, apiKeys: rowsOf(apiKeys) });
+  }
+
+  /** Answers requests until one of this API has come, and returns its partition. Ends early when the real controller has. */
+  async until(api: string, hasEnded = async () => false): Promise<Tree | undefined> {
+    const { listener } = this.#parts;
+    for (let looks = 0; looks < mostLooks && !(await hasEnded()); looks++) {
+      const from = this.received.length;
+      for (const request of await listener.take()) await listener.answer(request, this.#answerTo(request));
+      const found = this.received.slice(from).find((one) => one.api === api);
+      if (found) return found.partition;
+    }
+    return undefined;
+  }
+
+  /** Fetches the metadata log from the real controller, and returns the partition of the response. */
+  async fetch(currentLeaderEpoch: number, fetchOffset: bigint, lastFetchedEpoch: number): Promise<Tree> {
+    const { sender, key } = this.#parts;
+    return (
+      await sender.fetch({
+        currentLeaderEpoch,
+        fetchOffset,
+        lastFetchedEpoch,
+        replicaDirectoryId: key.directoryId,
+      })
+    ).partition;
+  }
+
+  /** Tells the real controller that this voter leads the epoch, and answers its Fetch requests with these fields. */
+  async lead(leaderEpoch: number, fetched: Tree): Promise<void> {
+    const { sender, key, listener } = this.#parts;
+    this.fetched = { ...fetched, currentLeader: { leaderId: key.id, leaderEpoch } };
+    await sender.beginEpoch({ leaderEpoch }, { leaderEndpoints: endpointsOf(listener) });
+  }
+
+  #answerTo({ api, body }: NodeRequest): Tree {
+    if (api === 'ApiVersions') return { errorCode: 0, apiKeys: this.#parts.apiKeys };
+    const partition = onlyRow(body.topics) ?? {};
+    if (api === 'Fetch') {
+      // Brokers look for the leader here, too.
+      const isOfVoter = (body.replicaState as Tree | undefined)?.replicaId === this.node;
+      if (isOfVoter) this.received.push({ api, partition });
+      const fields = isOfVoter ? this.fetched : { errorCode: notLeader };
+      const partitions = [{ partitionIndex: 0, highWatermark: -1n, records: new Uint8Array(0), ...fields }];
+      return { responses: [{ topicId: rowsOf(body.topics)[0]?.topicId ?? '', partitions }] };
+    }
+    this.received.push({ api, partition });
+    if (body.topics === undefined) return { errorCode: 0 };
+    const known = {
+      leaderId: partition.leaderId ?? -1,
+      leaderEpoch: partition.leaderEpoch ?? partition.replicaEpoch ?? 0,
+    };
+    const partitions = [
+      { partitionIndex: 0, errorCode: 0, ...known, ...(api === 'Vote' && { voteGranted: true }) },
+    ];
+    return { errorCode: 0, topics: [{ topicName: metadataTopic, partitions }] };
+  }
+}
+
+const endpointsOf = ({ host, port }: Listener): Tree[] => [{ name: 'CONTROLLER', host, port }];

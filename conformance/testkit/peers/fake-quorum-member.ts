@@ -1,0 +1,70 @@
+/** One voter of a `FakeQuorum`: its identity, its listener, and the requests that it has received. */
+import type { CaseContext } from '../../case.ts';
+import type { Listener, NodeRequest } from '../../driver/client.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { onlyRow } from '../cluster/brokers.ts';
+import { metadataTopic } from '../cluster/controllers.ts';
+import { uuidOf } from './fake-broker.ts';
+import { FakeVoter } from './fake-voter.ts';
+import type { hangUp, silence } from './fake-zk-broker.ts';
+
+export interface Received extends NodeRequest {
+  /** The only partition of a request about the metadata log. */
+  readonly partition: Tree;
+  /** The node that sends a Fetch or a FetchSnapshot. */
+  readonly replicaId: unknown;
+}
+
+/** A request that gets `silence` is looked at again later. */
+export type Answer = Tree | typeof silence | typeof hangUp;
+
+/** The response to Vote, BeginQuorumEpoch or EndQuorumEpoch of a voter that accepts the epoch; `fields` are those of the partition. */
+export function electionAnswer({ partition }: Received, fields: Tree = {}): Tree {
+  const known = {
+    leaderId: partition.leaderId ?? -1,
+    leaderEpoch: partition.leaderEpoch ?? partition.replicaEpoch ?? 0,
+  };
+  return { topics: [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0, ...known, ...fields }] }] };
+}
+
+export class FakeQuorumMember {
+  readonly id: number;
+  readonly directoryId: string;
+  readonly listener: Listener;
+  /** To the real controller. */
+  sender: FakeVoter;
+  readonly received: Received[] = [];
+  /** Those without a response yet. */
+  waiting: readonly Received[] = [];
+  /** By API, in place of the usual ones. `undefined` is the usual one. */
+  answers: Readonly<Record<string, (request: Received) => Answer | undefined>> = {};
+  /** Whether it copies the log of the real controller. */
+  follows = false;
+  /** It has the log below this offset. */
+  endOffset = 0n;
+
+  private constructor(listener: Listener, sender: FakeVoter) {
+    this.id = sender.id;
+    this.directoryId = uuidOf(`directory of voter ${sender.id}`);
+    this.listener = listener;
+    this.sender = sender;
+  }
+
+  static async open(context: CaseContext, id: number, node: number): Promise<FakeQuorumMember> {
+    return new FakeQuorumMember(await context.client.listen(), await FakeVoter.open(context, { id, node }));
+  }
+
+  get endpoints(): readonly Tree[] {
+    return [{ name: 'CONTROLLER', host: this.listener.host, port: this.listener.port }];
+  }
+
+  async receive(): Promise<void> {
+    for (const request of await this.listener.take()) {
+      const { body } = request;
+      const replicaId = (body.replicaState as Tree | undefined)?.replicaId ?? body.replicaId;
+      const received = { ...request, partition: onlyRow(body.topics) ?? {}, replicaId };
+      this.received.push(received);
+      this.waiting = [...this.waiting, received];
+    }
+  }
+}

@@ -1,0 +1,86 @@
+/** Several brokers that a case plays in ZooKeeper mode: their registration, their proposals as leaders, and what the controller stores for them. */
+import type { CaseContext } from '../../case.ts';
+import type { Client } from '../../driver/client.ts';
+import { jsonOf, type ZooKeeper } from '../../driver/zookeeper.ts';
+import { onlyRow } from '../cluster/brokers.ts';
+import { eventually, listedBrokers } from '../cluster/replicas.ts';
+import { storedPartition } from '../cluster/zk-topics.ts';
+import { FakeZkBroker, partitionsOf } from './fake-zk-broker.ts';
+
+/** Registers a broker, and waits until Metadata lists it. */
+export async function joined(
+  context: Pick<CaseContext, 'client' | 'cluster'>,
+  id: number,
+  rack?: string | null,
+): Promise<FakeZkBroker> {
+  const { client, cluster } = context;
+  const fake = await FakeZkBroker.open(context, id);
+  const registration = await fake.registration(cluster.nodes[0]!);
+  await fake.register(context, rack === undefined ? registration : { ...registration, rack });
+  await eventually(
+    client,
+    async () => await listedBrokers(client),
+    (ids) => ids.includes(id),
+  );
+  return fake;
+}
+
+/** The error code of AlterPartition for partition 0, with the epochs of its state znode. */
+export async function errorOfProposal(
+  client: Client,
+  leader: FakeZkBroker,
+  topic: string,
+  isr: readonly number[],
+): Promise<unknown> {
+  const state = await storedPartition(leader.zookeeper, topic);
+  const partition = {
+    partitionIndex: 0,
+    leaderEpoch: state?.leaderEpoch ?? -1,
+    partitionEpoch: state?.partitionEpoch ?? -1,
+    newIsrWithEpochs: isr.map((brokerId) => ({ brokerId, brokerEpoch: -1n })),
+    leaderRecoveryState: 0,
+  };
+  const topics = [{ topicId: await client.topicId(topic), partitions: [partition] }];
+  const answer = await client.request('AlterPartition', 3, {
+    brokerId: leader.id,
+    brokerEpoch: leader.epoch,
+    topics,
+  });
+  return answer.errorCode || onlyRow(answer.topics)?.errorCode;
+}
+
+/** Whether the broker gets StopReplica for the topic with this `delete_partition`. */
+export async function isStopped(
+  fake: FakeZkBroker,
+  topic: string,
+  deletePartition: boolean,
+): Promise<boolean> {
+  const isSeen = (): boolean =>
+    fake.requests
+      .filter(({ api }) => api === 'StopReplica')
+      .flatMap(partitionsOf)
+      .some((row) => row.topic === topic && row.deletePartition === deletePartition);
+  await fake.until(isSeen);
+  return isSeen();
+}
+
+/** Whether the znode of the topic disappears while these brokers answer the controller. */
+export async function isDeleted(
+  client: Client,
+  fakes: readonly FakeZkBroker[],
+  topic: string,
+): Promise<boolean> {
+  const look = async (): Promise<boolean> => {
+    for (const fake of fakes) {
+      for (let seen = -1; seen < fake.requests.length; await fake.look()) seen = fake.requests.length;
+    }
+    return (await fakes[0]!.zookeeper.get(`/brokers/topics/${topic}`)) === undefined;
+  };
+  return await eventually(client, look, (isGone) => isGone);
+}
+
+/** The replicas of each partition in the znode of the topic. */
+export const storedReplicas = async (zookeeper: ZooKeeper, topic: string): Promise<(readonly number[])[]> =>
+  Object.values(
+    jsonOf(await zookeeper.get(`/brokers/topics/${topic}`)).partitions ?? {},
+  ) as (readonly number[])[];

@@ -1,0 +1,59 @@
+/** Fake voters at chosen controllers, and quorums in a state that cases need. */
+import type { CaseContext } from '../../case.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { ControllerConnection, type Quorum, untilLed } from '../cluster/controllers.ts';
+import { eventually } from '../cluster/replicas.ts';
+import { FakeVoter } from './fake-voter.ts';
+
+/** The timeouts of a quorum that a busy machine must not disturb. */
+export const patient = {
+  'controller.quorum.fetch.timeout.ms': '20000',
+  'controller.quorum.request.timeout.ms': '10000',
+};
+
+/** The controllers that follow this leader. */
+export const followersOf = (
+  { cluster }: Pick<CaseContext, 'cluster'>,
+  { leader }: Pick<Quorum, 'leader'>,
+): [number, number] => cluster.controllers.filter((id) => id !== leader) as [number, number];
+
+/** A fake with the id of a voter that is not the receiver, at the leader or at the first follower. */
+export async function voterAt(context: CaseContext, quorum: Quorum, isLeader: boolean): Promise<FakeVoter> {
+  const [first, second] = followersOf(context, quorum);
+  return await FakeVoter.open(context, { id: second, node: isLeader ? quorum.leader : first });
+}
+
+/** The epoch of a controller in any role: it names it when it refuses a Fetch of epoch 0. */
+export async function epochAt(context: CaseContext, node: number): Promise<unknown> {
+  const observer = await FakeVoter.open(context, { id: 99, node });
+  return ((await observer.fetch({})).partition.currentLeader as Tree | undefined)?.leaderEpoch;
+}
+
+/** The quorum when its log grows no more: all controllers have registered, and have all records. */
+export async function quorumAtRest(context: CaseContext): Promise<Quorum> {
+  const { client, cluster } = context;
+  const { leader } = await untilLed(context);
+  const controller = await ControllerConnection.open(context, leader);
+  const body = { includeClusterAuthorizedOperations: false, endpointType: 2, includeFencedBrokers: false };
+  if (controller.version('DescribeCluster') > 0)
+    await eventually(
+      client,
+      async () => await controller.request('DescribeCluster', body),
+      ({ brokers }) => (brokers as readonly Tree[]).length === cluster.controllers.length,
+    );
+  await controller.close();
+  return await eventually(
+    client,
+    async () => await untilLed(context),
+    ({ voters, highWatermark }) => [...voters.values()].every((end) => end === highWatermark),
+  );
+}
+
+/** The quorum in epoch 2 or later, so that there are epochs before it: an unfit candidate of a later epoch makes it elect again. */
+export async function leaderOfLaterEpoch(context: CaseContext): Promise<Quorum> {
+  const quorum = await untilLed(context);
+  if (quorum.epoch > 1) return quorum;
+  const voter = await voterAt(context, quorum, true);
+  await voter.vote({ replicaEpoch: quorum.epoch + 1 });
+  return await untilLed(context);
+}

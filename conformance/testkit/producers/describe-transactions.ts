@@ -1,0 +1,29 @@
+/** Transactions as DescribeTransactions and the logs of their partitions show them. */
+import type { Client } from '../../driver/client.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { rowsOf } from '../cluster/brokers.ts';
+import { eventually, sorted } from '../cluster/replicas.ts';
+
+/** The row of the id, with its partitions as sorted texts such as `orders-0`. */
+export async function describeTransaction(client: Client, transactionalId: string): Promise<Tree> {
+  const answer = await client.request('DescribeTransactions', 0, { transactionalIds: [transactionalId] });
+  const { topics, ...row } = rowsOf(answer.transactionStates)[0] ?? {};
+  const partitions = rowsOf(topics).flatMap(({ topic, partitions: numbers }) =>
+    sorted(numbers ?? []).map((number) => `${topic}-${number}`),
+  );
+  return { ...row, partitions: partitions.sort() };
+}
+
+/** The results in the markers of a partition, once there are `least` of them. */
+export async function markersIn(
+  client: Client,
+  topic: string,
+  partition: number,
+  least: number,
+): Promise<string[]> {
+  const look = async (): Promise<string[]> =>
+    (await client.fetchAll(topic, partition))
+      .filter(({ control, transactional }) => control && transactional)
+      .map(({ records }) => (records[0]?.key?.[3] === 1 ? 'COMMIT' : 'ABORT'));
+  return await eventually(client, look, ({ length }) => length >= least);
+}

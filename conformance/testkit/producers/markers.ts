@@ -1,0 +1,194 @@
+/**
+ * Transactions without a coordinator: transactional batches by Produce, and markers by WriteTxnMarkers. The
+ * broker is configured not to verify transactions with a coordinator.
+ *
+ * Shape   `Txn.init` creates a transactional producer; `send` and `end` write its batches and markers.
+ *         `writeMarkers` sends any markers.
+ * Units   offsets are bigint.
+ * Source  KIP-98; KIP-890: up to Produce v11, a broker without verification accepts the batch.
+ */
+import type { CaseContext } from '../../case.ts';
+import type { Connection, ProduceResult } from '../../driver/client.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { wallClock } from '../records/appends.ts';
+import { batch, records } from '../records/batches.ts';
+
+/** Disables the verification of transactions with the coordinator. */
+export const verificationOff = { 'transaction.partition.verification.enable': 'false' };
+/** The lowest version of WriteTxnMarkers that the cases of this suite need. */
+export const markersApi = { WriteTxnMarkers: 0, InitProducerId: 0 };
+/** The last version of Produce in which clients add partitions to transactions themselves. */
+export const lastUnadded = 11;
+
+export interface Marker {
+  readonly producerId: bigint;
+  readonly producerEpoch: number;
+  readonly committed: boolean;
+  readonly coordinatorEpoch?: number;
+  readonly transactionVersion?: number;
+  readonly partitions: readonly (readonly [topic: string, partition: number])[];
+}
+
+/**
+ * Sends the markers in one request; returns the error codes by `"<producer id> <topic>-<partition>"`.
+ */
+export async function writeMarkers(
+  { client }: CaseContext,
+  markers: readonly Marker[],
+  version = client.version('WriteTxnMarkers', 1),
+): Promise<Record<string, number>> {
+  const body = await client.request('WriteTxnMarkers', version, {
+    markers: markers.map((marker) => ({
+      producerId: marker.producerId,
+      producerEpoch: marker.producerEpoch,
+      transactionResult: marker.committed,
+      topics: topicsOf(marker.partitions),
+      coordinatorEpoch: marker.coordinatorEpoch ?? 0,
+      ...(version >= 2 ? { transactionVersion: marker.transactionVersion ?? 0 } : {}),
+    })),
+  });
+  const codes: Record<string, number> = {};
+  for (const marker of body.markers as readonly Tree[]) {
+    for (const topic of marker.topics as readonly Tree[]) {
+      for (const { partitionIndex, errorCode } of topic.partitions as readonly Tree[]) {
+        const place = `${marker.producerId} ${topic.name}-${partitionIndex}`;
+        codes[place in codes ? `${place} again` : place] = errorCode as number;
+      }
+    }
+  }
+  return codes;
+}
+
+function topicsOf(partitions: Marker['partitions']): Tree[] {
+  const names = [...new Set(partitions.map(([topic]) => topic))];
+  return names.map((name) => ({
+    name,
+    partitionIndexes: partitions.filter(([topic]) => topic === name).map(([, partition]) => partition),
+  }));
+}
+
+export interface Sent {
+  readonly count?: number;
+  readonly epoch?: number;
+  readonly partition?: number;
+  readonly transactional?: boolean;
+  readonly version?: number;
+  readonly valueBytes?: number;
+}
+
+export interface Ended {
+  readonly epoch?: number;
+  readonly coordinatorEpoch?: number;
+  readonly partition?: number;
+  readonly transactionVersion?: number;
+  readonly version?: number;
+}
+
+/** A transactional producer for one topic. */
+export class Txn {
+  readonly id: bigint;
+  readonly #epoch: number;
+  readonly #context: CaseContext;
+  readonly #topic: string;
+  readonly #now: bigint;
+  #next = 0;
+
+  private constructor(context: CaseContext, topic: string, id: bigint, epoch: number, now: bigint) {
+    this.#context = context;
+    this.#topic = topic;
+    this.id = id;
+    this.#epoch = epoch;
+    this.#now = now;
+  }
+
+  /** Creates a producer with a new producer id. */
+  static async init(context: CaseContext, topic: string): Promise<Txn> {
+    const { producerId, producerEpoch } = await context.client.initProducerId();
+    return new Txn(context, topic, producerId, producerEpoch, await wallClock(context.client));
+  }
+
+  /** The producer's epoch plus `above`. */
+  epoch(above = 0): number {
+    return this.#epoch + above;
+  }
+
+  /** Builds a transactional batch of this producer. */
+  bytes(sequence: number, said: Sent = {}): Uint8Array {
+    const { count = 1, epoch = this.#epoch, transactional = true, valueBytes = 1 } = said;
+    const spec = { producerId: this.id, producerEpoch: epoch, baseSequence: sequence, transactional };
+    return batch(records(count, this.#now, `s${sequence}-`.padEnd(valueBytes, 'x')), spec);
+  }
+
+  /** Sends a batch with this base sequence; the case checks the response. */
+  async send(sequence: number, said: Sent = {}): Promise<ProduceResult> {
+    const { client } = this.#context;
+    const { partition = 0, transactional = true, version = client.version('Produce', lastUnadded) } = said;
+    return await client.produce(this.#topic, partition, this.bytes(sequence, said), {
+      version,
+      transactionalId: transactional ? `txn-${this.id}` : null,
+    });
+  }
+
+  /**
+   * Sends the next records of the transaction. If the subject rejects them, the case ends as untestable.
+   */
+  async add(count = 1, said: Sent = {}): Promise<bigint> {
+    const { errorCode, baseOffset } = await this.send(this.#next, { ...said, count });
+    if (errorCode !== 0) {
+      this.#context.untestable(
+        `the subject rejects a transactional batch without a coordinator, with error ${errorCode}`,
+      );
+    }
+    this.#next += count;
+    return baseOffset;
+  }
+
+  /** Writes a marker; returns its error code. */
+  async end(committed: boolean, said: Ended = {}): Promise<number> {
+    const { epoch = this.#epoch, partition = 0, version, ...rest } = said;
+    const marker: Marker = {
+      producerId: this.id,
+      producerEpoch: epoch,
+      committed,
+      partitions: [[this.#topic, partition]],
+      ...rest,
+    };
+    const codes = await writeMarkers(this.#context, [marker], version);
+    return codes[`${this.id} ${this.#topic}-${partition}`] ?? -1;
+  }
+}
+
+/** High watermark and last stable offset, from ListOffsets and from Fetch. */
+export interface Ends {
+  readonly latest: bigint;
+  readonly latestCommitted: bigint;
+  readonly highWatermark: bigint;
+  readonly lastStableOffset: bigint;
+}
+
+export async function endsOf({ client }: CaseContext, topic: string, version?: number): Promise<Ends> {
+  const latest = await client.listOffset(topic, 0, -1n);
+  const latestCommitted = await client.listOffset(topic, 0, -1n, { isolationLevel: 1 });
+  const { highWatermark, lastStableOffset } = await client.fetch(topic, 0, latest.offset, {
+    maxWaitMs: 0,
+    ...(version === undefined ? {} : { version }),
+  });
+  return { latest: latest.offset, latestCommitted: latestCommitted.offset, highWatermark, lastStableOffset };
+}
+
+/** The result of a Fetch with read_committed from an offset on. */
+export async function readCommitted(
+  { client }: CaseContext,
+  topic: string,
+  offset: bigint,
+  options: { version?: number; partitionMaxBytes?: number; connection?: Connection } = {},
+) {
+  const result = await client.fetch(topic, 0, offset, { ...options, isolationLevel: 1, maxWaitMs: 0 });
+  const listed = (result.partition.abortedTransactions ?? []) as readonly Tree[];
+  const aborted = listed.map(({ producerId, firstOffset }) => `${producerId}@${firstOffset}`).sort();
+  return {
+    ...result,
+    aborted,
+    offsets: result.batches.flatMap((one) => one.records.map(({ offset: at }) => at)),
+  };
+}

@@ -1,0 +1,149 @@
+/**
+ * Producers that write partition 0 of one topic with the requests of ordinary clients: InitProducerId, AddPartitionsToTxn, Produce and EndTxn.
+ *
+ * Shape   `TxnWriter.add` begins or continues a transaction; `end` returns its marker once the coordinator has written it. Cases take
+ *         offsets from these results, because a broker may store control batches of its own between the records.
+ * Errors  the case is inconclusive if a batch that it needs is refused, or a marker never arrives.
+ */
+import type { CaseContext } from '../../case.ts';
+import type { ProduceResult } from '../../driver/client.ts';
+import { CaseEnded } from '../../driver/endings.ts';
+import type { ParsedBatch, RecordSpec } from '../../wire/batch.ts';
+import { eventually } from '../cluster/replicas.ts';
+import { endOffset, wallClock } from '../records/appends.ts';
+import { batch, records } from '../records/batches.ts';
+import { type Ends, endsOf } from './markers.ts';
+import { classic, newProducer, openProducer, type Producer, untilDone } from './transactions.ts';
+
+/** Longer than any case, so that the coordinator aborts no transaction. */
+const timeoutMs = 600_000;
+/** How often the last stable offset is read after a marker, and the pause in between. */
+const [mostReads, betweenReadsMs] = [100, 50];
+
+interface Sent {
+  readonly count?: number;
+  readonly valueBytes?: number;
+  readonly epoch?: number;
+  readonly transactional?: boolean;
+}
+
+const contentOf = (sequence: number, now: bigint, { count = 1, valueBytes = 1 }: Sent): RecordSpec[] =>
+  records(count, now, `s${sequence}-`.padEnd(valueBytes, 'x'));
+
+export class TxnWriter {
+  readonly #context: CaseContext;
+  readonly #topic: string;
+  readonly #name: string;
+  #producer: Producer;
+  #sequence = 0;
+  #isOpen = false;
+
+  private constructor(context: CaseContext, topic: string, name: string, producer: Producer) {
+    this.#context = context;
+    this.#topic = topic;
+    this.#name = name;
+    this.#producer = producer;
+  }
+
+  /** A second writer of the same name has the same transactional id, and fences the first. */
+  static async open(context: CaseContext, topic: string, name: string): Promise<TxnWriter> {
+    return new TxnWriter(context, topic, name, await openProducer(context, { name, timeoutMs }));
+  }
+
+  get id(): bigint {
+    return this.#producer.producerId;
+  }
+
+  get epoch(): number {
+    return this.#producer.producerEpoch;
+  }
+
+  /** Finds the coordinator again, after a broker was restarted. */
+  async reconnect(): Promise<void> {
+    const before = this.#producer;
+    this.#producer = await newProducer(this.#context, { name: this.#name, timeoutMs });
+    this.#producer.take(before);
+  }
+
+  /** Adds the partition to the transaction, unless it is in it already. */
+  async begin(): Promise<void> {
+    if (!this.#isOpen) await this.#producer.add(this.#topic);
+    this.#isOpen = true;
+  }
+
+  /** Sends one batch with this base sequence; the case checks the response. */
+  async send(sequence: number, sent: Sent = {}): Promise<ProduceResult> {
+    const content = contentOf(sequence, await wallClock(this.#context.client), sent);
+    return await this.#produce(content, sequence, sent);
+  }
+
+  /** Stores the next records of the transaction, and returns the offset of the first. */
+  async add(count = 1, valueBytes = 1): Promise<bigint> {
+    const now = await wallClock(this.#context.client);
+    return await this.addRecords(contentOf(this.#sequence, now, { count, valueBytes }));
+  }
+
+  async addRecords(content: readonly RecordSpec[]): Promise<bigint> {
+    await this.begin();
+    const { baseOffset } = await untilDone(
+      this.#context.client,
+      'a transactional Produce',
+      async () => await this.#produce(content, this.#sequence, {}),
+    );
+    this.#sequence += content.length;
+    return baseOffset;
+  }
+
+  /** Sends EndTxn. The coordinator may answer before it has written the marker. */
+  async askToEnd(committed: boolean): Promise<void> {
+    await untilDone(this.#context.client, 'EndTxn', async () => await this.#producer.tryEnd(committed));
+    this.#isOpen = false;
+  }
+
+  /** Ends the transaction, and returns its marker. */
+  async end(committed: boolean): Promise<ParsedBatch> {
+    const { client } = this.#context;
+    const from = await endOffset(client, this.#topic);
+    await this.askToEnd(committed);
+    const marker = await eventually(
+      client,
+      async () =>
+        (await client.fetch(this.#topic, 0, from)).batches.find(
+          ({ control, producerId }) => control && producerId === this.id,
+        ),
+      (found) => found !== undefined,
+    );
+    if (marker !== undefined) return marker;
+    throw new CaseEnded({ kind: 'inconclusive', reason: 'no marker was appended after EndTxn (MARK-001)' });
+  }
+
+  async #produce(content: readonly RecordSpec[], baseSequence: number, sent: Sent): Promise<ProduceResult> {
+    const { client } = this.#context;
+    const { epoch: producerEpoch = this.epoch, transactional = true } = sent;
+    const bytes = batch(content, { producerId: this.id, producerEpoch, baseSequence, transactional });
+    return await client.produce(this.#topic, 0, bytes, {
+      version: client.version('Produce', classic.Produce),
+      transactionalId: transactional ? this.#producer.transactionalId : null,
+    });
+  }
+}
+
+/** Stores records outside any transaction, and returns the offset of the first. */
+export async function storePlain({ client }: CaseContext, topic: string, count: number): Promise<bigint> {
+  return (await client.store(topic, 0, batch(records(count, await wallClock(client))))).baseOffset;
+}
+
+/** The ends of the log once the last stable offset has reached `stable`: a marker can be read a moment before it counts. */
+export async function endsOnceStable(
+  context: CaseContext,
+  topic: string,
+  stable: bigint,
+  version?: number,
+): Promise<Ends> {
+  for (let reads = 1; ; reads++) {
+    const ends = await endsOf(context, topic, version);
+    const isStable = ends.lastStableOffset >= stable && ends.latestCommitted >= stable;
+    if (isStable || reads === mostReads) return ends;
+    await context.client.sleep(betweenReadsMs);
+  }
+}

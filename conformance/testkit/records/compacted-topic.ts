@@ -1,0 +1,206 @@
+/**
+ * A compacted topic with one partition, and a list of all records that were sent. From the list follows which records
+ * must remain after any number of cleanings, and which remain when nothing is left to clean.
+ *
+ * Shape   `Table.create`, then `send`, `close` and so on; `cleaned` waits until everything is cleaned.
+ * Units   offsets and timestamps are bigint; sizes are bytes.
+ * Source  spec/text/17-compaction.md.
+ */
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import type { CaseContext } from '../../case.ts';
+import type { Client } from '../../driver/client.ts';
+import { CaseEnded } from '../../driver/endings.ts';
+import type { BatchSpec, ParsedBatch, RecordSpec } from '../../wire/batch.ts';
+import { patienceFor } from '../cluster/patience.ts';
+import { wallClock } from './appends.ts';
+import { batch, type Content, contents } from './batches.ts';
+import { special } from './list-offsets.ts';
+import { createInSeveralSegments } from './segments.ts';
+
+export const segmentBytes = 4_096;
+/** One small batch is enough, also beside a clean segment of 1 MiB. */
+const leastDirtyRatio = '0.00001';
+/** The key of records that only fill a segment. */
+const fillerKey = '~';
+
+/** The pause after this read: on a real clock at most a second, on a virtual clock four times the previous pause. */
+const pauseMs = (clock: Client['clock'], reading: number): number =>
+  clock === 'real' ? Math.min(1_000, reading * 100) : 25 * 4 ** reading;
+
+/** Key and value; a null value is a tombstone. */
+export type Row = readonly [key: string, value: string | null];
+
+export class Table {
+  readonly topic: string;
+  /** Everything that was sent, by offset. */
+  readonly sent: Content[] = [];
+  /** All records below this offset are in closed segments. */
+  closedBelow = 0n;
+  /** Offsets of aborted records. */
+  readonly aborted = new Set<bigint>();
+  readonly #context: CaseContext;
+  readonly #segmentBytes: number;
+
+  private constructor(context: CaseContext, topic: string, ofBytes: number) {
+    this.#context = context;
+    this.topic = topic;
+    this.#segmentBytes = ofBytes;
+  }
+
+  /** Creates a topic that is cleaned as soon as it has a dirty record in a closed segment. Its segments may be larger than asked for. */
+  static async create(
+    context: CaseContext,
+    topic: string,
+    configs: Readonly<Record<string, string>> = {},
+    ofBytes = segmentBytes,
+    place: { readonly replicas?: readonly number[] } = {},
+  ): Promise<Table> {
+    const size = await createInSeveralSegments(context, topic, ofBytes, {
+      configs: { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': leastDirtyRatio, ...configs },
+      ...place,
+    });
+    return new Table(context, topic, size);
+  }
+
+  /** Sends one batch with these rows; each also has its key as a header. */
+  async send(rows: readonly Row[], spec: BatchSpec = {}): Promise<void> {
+    const now = await wallClock(this.#context.client);
+    const records = rows.map(([key, value], at) => ({
+      key,
+      value,
+      timestamp: now + BigInt(at % 3),
+      headers: [{ key: 'of', value: key }],
+    }));
+    await this.sendRecords(records, spec);
+  }
+
+  async sendRecords(
+    records: readonly (RecordSpec & { key: string | null })[],
+    spec: BatchSpec = {},
+  ): Promise<bigint> {
+    const { client, untestable } = this.#context;
+    const bytes = batch(records, spec);
+    const answer = await client.produce(this.topic, 0, bytes);
+    if (answer.errorCode !== 0) untestable(`a Produce request was rejected with error ${answer.errorCode}`);
+    this.noteSent(records, answer.baseOffset);
+    return answer.baseOffset;
+  }
+
+  /** Adds records to the list that were stored from this offset on. */
+  noteSent(records: readonly (RecordSpec & { key: string | null })[], baseOffset: bigint): void {
+    for (const [at, { key, value, timestamp, headers }] of records.entries()) {
+      this.sent.push({
+        offset: baseOffset + BigInt(at),
+        key,
+        value: value as string | null,
+        timestamp: timestamp ?? -1n,
+        headers: (headers ?? []) as Content['headers'],
+      });
+    }
+  }
+
+  /** Sends a batch as large as a segment, so that all earlier records are in closed segments. */
+  async close(timestamp?: bigint): Promise<void> {
+    const filler = {
+      key: fillerKey,
+      value: '',
+      timestamp: timestamp ?? (await wallClock(this.#context.client)),
+    };
+    const sizeWith = (valueBytes: number): number =>
+      batch([{ ...filler, value: 'x'.repeat(valueBytes) }]).length;
+    let valueBytes = this.#segmentBytes - sizeWith(0);
+    while (sizeWith(valueBytes) > this.#segmentBytes) valueBytes--; // Longer texts have longer lengths.
+    await this.sendRecords([{ ...filler, value: 'x'.repeat(valueBytes) }]);
+    this.closedBelow = this.sent.at(-1)!.offset;
+  }
+
+  /** All records that were not aborted. */
+  get #committed(): Content[] {
+    return this.sent.filter(({ offset }) => !this.aborted.has(offset));
+  }
+
+  /** The last record of every key, by key. */
+  get rows(): ReadonlyMap<string, Content> {
+    return new Map(
+      this.#committed.flatMap((record) => (record.key === null ? [] : [[record.key, record] as const])),
+    );
+  }
+
+  /** The records that remain once all closed segments are cleaned, before tombstones are removed. */
+  get survivors(): Content[] {
+    const closed = this.#committed.filter(({ offset }) => offset < this.closedBelow);
+    const last = new Map(closed.map(({ key, offset }) => [key, offset]));
+    return this.#committed.filter(
+      ({ key, offset }) => offset >= this.closedBelow || (key !== null && last.get(key) === offset),
+    );
+  }
+
+  /** Reads from the log start offset, so that a broker whose cleaning moves it fails only CMP-002. */
+  async read(): Promise<ParsedBatch[]> {
+    const { client } = this.#context;
+    const start = async (): Promise<bigint> =>
+      (await client.listOffset(this.topic, 0, special.earliest)).offset;
+    for (let from = 0n; ; ) {
+      try {
+        return await client.fetchAll(this.topic, 0, from);
+      } catch (error) {
+        const isRefused =
+          error instanceof CaseEnded &&
+          error.ending.kind === 'unexpected' &&
+          error.ending.diagnosis === 'fetch-error';
+        const later = isRefused ? await start() : from;
+        if (later <= from || later > BigInt(this.sent.length)) throw error;
+        from = later;
+      }
+    }
+  }
+
+  /** Reads the log until `enough` returns true or the time is up; returns the last batches. */
+  async readUntil(enough: (found: readonly Content[]) => boolean): Promise<ParsedBatch[]> {
+    const { client, cluster } = this.#context;
+    let leftMs = patienceFor(cluster.waits.compactionMs);
+    for (let attempt = 1; ; attempt++) {
+      const batches = await this.read();
+      if (enough(dataOf(batches)) || leftMs === 0) return batches;
+      const ms = Math.min(leftMs, pauseMs(client.clock, attempt));
+      await client.sleep(ms);
+      leftMs -= ms;
+    }
+  }
+
+  /** Waits until all closed segments are cleaned, and expects exactly the remaining offsets. */
+  async cleaned(id: RequirementId, what = 'remaining offsets'): Promise<ParsedBatch[]> {
+    const expected = this.survivors.map(({ offset }) => offset);
+    const batches = await this.readUntil((found) => found.length <= expected.length);
+    const found = dataOf(batches).map(({ offset }) => offset);
+    const outcome = this.#context.expect(id, found, what).equals(expected);
+    if (found.length > expected.length) outcome.orStop(); // The log is not cleaned; later checks would only wait again.
+    return batches;
+  }
+
+  /** Expects the last value of every key, and all records unchanged and in order. */
+  expectWhole(batches: readonly ParsedBatch[], what: string, gone: ReadonlySet<string> = new Set()): void {
+    const { expect } = this.#context;
+    const found = dataOf(batches);
+    const byOffset = new Map(this.sent.map((record) => [record.offset, record]));
+    expect('CMP-002', found, `records ${what}, against what was sent`).equals(
+      found.map(({ offset }) => byOffset.get(offset)),
+    );
+    const offsets = found.map(({ offset }) => offset);
+    const ascending = [...new Set(offsets)].sort((a, b) => Number(a - b));
+    expect('CMP-002', offsets, `offsets ${what}`).equals(ascending);
+    const rows = new Map(found.map(({ key, value }) => [key, value]));
+    const lost = [...this.rows.values()].filter(
+      ({ key, value }) => key !== null && !gone.has(key) && rows.get(key) !== value,
+    );
+    expect('CMP-001', lost, `last values that are missing or wrong ${what}`).equals([]);
+  }
+}
+
+/** The records of data batches. */
+export const dataOf = (batches: readonly ParsedBatch[]): Content[] =>
+  contents(batches.filter(({ control }) => !control));
+
+/** `count` rows with the keys `<prefix>0` … in turn, and different values of at least 40 characters. */
+export const rowsOf = (count: number, keys: number, generation: number | string, prefix = 'k'): Row[] =>
+  Array.from({ length: count }, (_, at) => [`${prefix}${at % keys}`, `${generation}-${at}-`.padEnd(40, 'v')]);

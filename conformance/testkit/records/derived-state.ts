@@ -1,0 +1,133 @@
+/** Compares what a broker says about partition 0 with what follows from the batches that its log must have. */
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import type { CaseContext } from '../../case.ts';
+import type { Connection } from '../../driver/client.ts';
+import { lastOffset } from '../../wire/batch.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { readCommitted } from '../producers/markers.ts';
+import { endOfEpoch } from './list-offsets.ts';
+import { endOf, type Log, replayed } from './log-scripts.ts';
+
+export interface Replica {
+  readonly topic: string;
+  readonly log: Log;
+  /** What has happened to it, for messages. */
+  readonly what: string;
+  /** To the broker of the replica. */
+  readonly connection: Connection;
+  readonly logStartOffset?: bigint;
+}
+
+/** Batches, offsets, producers and transactions, which leaders and followers have alike. All records must be committed. */
+export async function expectReplica(
+  context: CaseContext,
+  id: RequirementId,
+  replica: Replica,
+): Promise<void> {
+  const { client, expect } = context;
+  const { topic, log, what, connection, logStartOffset = 0n } = replica;
+  const { producers, aborted } = replayed(log);
+  const open = [...producers.values()]
+    .map((one) => one.firstOffsetOfTransaction)
+    .filter((first) => first >= 0n);
+  const firstUndecided = open.reduce((first, one) => (one < first ? one : first), endOf(log));
+  const stable = firstUndecided < logStartOffset ? logStartOffset : firstUndecided;
+  const ends = await client.fetch(topic, 0, endOf(log), { connection, maxWaitMs: 0 });
+  expect(
+    id,
+    [ends.logStartOffset, ends.lastStableOffset, ends.highWatermark],
+    `log start offset, last stable offset and high watermark ${what}`,
+  ).equals([logStartOffset, stable, endOf(log)]);
+
+  for (const one of log.filter((each) => lastOffset(each) >= logStartOffset)) {
+    const from = lastOffset(one);
+    const options = { connection, partitionMaxBytes: 1 };
+    if (from >= stable) {
+      const { batches } = await client.fetch(topic, 0, from, { ...options, maxWaitMs: 0 });
+      expect(id, batches[0]?.bytes, `batch at ${from} ${what}`).equals(one.bytes);
+      continue;
+    }
+    const read = await readCommitted(context, topic, from, options);
+    expect(id, read.batches[0]?.bytes, `committed batch at ${from} ${what}`).equals(one.bytes);
+    const possible = aborted.filter((txn) => txn.lastOffset >= from);
+    const due = possible.filter(
+      (txn) => txn.producerId === one.producerId && txn.firstOffset <= from && !one.control,
+    );
+    const [possibleNames, dueNames] = [possible, due].map((list) =>
+      list.map((txn) => `${txn.producerId}@${txn.firstOffset}`),
+    );
+    const missing = dueNames!.filter((name) => !read.aborted.includes(name));
+    const wrong = read.aborted.filter((name) => !possibleNames!.includes(name));
+    expect(id, { missing, wrong }, `aborted transactions at ${from} ${what}`).equals({
+      missing: [],
+      wrong: [],
+    });
+  }
+  await expectProducers(context, id, replica);
+}
+
+export async function expectProducers(
+  { expect }: CaseContext,
+  id: RequirementId,
+  { topic, log, what, connection }: Replica,
+): Promise<void> {
+  const answer = await connection.request('DescribeProducers', 0, {
+    topics: [{ name: topic, partitionIndexes: [0] }],
+  });
+  const [partition] = ((answer.topics as readonly Tree[])[0]?.partitions ?? []) as readonly Tree[];
+  const found = ((partition?.activeProducers ?? []) as readonly Tree[]).map((one) =>
+    [
+      one.producerId,
+      one.producerEpoch,
+      one.lastSequence,
+      one.lastTimestamp,
+      one.coordinatorEpoch,
+      one.currentTxnStartOffset,
+    ].join(' '),
+  );
+  const wanted = [...replayed(log).producers].map(([producerId, one]) =>
+    [
+      producerId,
+      one.epoch,
+      one.lastSequence,
+      one.timestamp,
+      one.coordinatorEpoch,
+      one.firstOffsetOfTransaction,
+    ].join(' '),
+  );
+  expect(
+    id,
+    found.sort(),
+    `id, epoch, sequence, time, coordinator and transaction of producers ${what}`,
+  ).equals(wanted.sort());
+}
+
+/** The same of a leader, which also finds records by their times, and the ends of its epochs. */
+export async function expectLeader(context: CaseContext, id: RequirementId, replica: Replica): Promise<void> {
+  const { client, expect } = context;
+  const { topic, log, what, logStartOffset = 0n } = replica;
+  await expectReplica(context, id, replica);
+  const records = log.flatMap((one) =>
+    one.records.map(({ offset, timestamp }) => ({
+      offset,
+      timestamp,
+      leaderEpoch: one.partitionLeaderEpoch,
+    })),
+  );
+  const kept = records.filter(({ offset }) => offset >= logStartOffset);
+  for (const target of new Set(
+    log.filter((one) => one.baseOffset >= logStartOffset).map((one) => one.maxTimestamp),
+  )) {
+    const { offset, timestamp, leaderEpoch } = await client.listOffset(topic, 0, target);
+    const wanted = kept.find((record) => record.timestamp >= target);
+    expect(id, { offset, timestamp, leaderEpoch }, `record for the time ${target} ${what}`).equals(wanted);
+  }
+  for (const leaderEpoch of new Set(kept.map((record) => record.leaderEpoch))) {
+    const { endOffset } = await endOfEpoch(client, client.version('OffsetForLeaderEpoch', 4), {
+      topic,
+      leaderEpoch,
+    });
+    const wanted = kept.find((record) => record.leaderEpoch > leaderEpoch)?.offset ?? endOf(log);
+    expect(id, endOffset, `end of leader epoch ${leaderEpoch} ${what}`).equals(wanted);
+  }
+}

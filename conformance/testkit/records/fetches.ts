@@ -1,0 +1,74 @@
+/**
+ * Fills logs for Fetch cases, builds Fetch requests for several partitions, and reads their responses.
+ *
+ * Units   sizes are bytes; waits are milliseconds of the subject's clock.
+ */
+import type { Client, FetchResult } from '../../driver/client.ts';
+import { fetchBody } from '../../driver/data-requests.ts';
+import { lastOffset, parseBatches } from '../../wire/batch.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { wallClock } from './appends.ts';
+import { batch, records } from './batches.ts';
+
+/**
+ * Produces `batches` batches of `recordsEach` records of about `valueBytes` bytes; returns the bytes as sent,
+ * one batch each.
+ */
+export async function fill(
+  client: Client,
+  topic: string,
+  shape: { batches: number; recordsEach: number; valueBytes?: number },
+): Promise<Uint8Array[]> {
+  const now = await wallClock(client);
+  const sent: Uint8Array[] = [];
+  for (let i = 0; i < shape.batches; i++) {
+    const bytes = batch(records(shape.recordsEach, now, `${i}-`.padEnd(shape.valueBytes ?? 1, 'x')));
+    await client.store(topic, 0, bytes);
+    sent.push(bytes);
+  }
+  return sent;
+}
+
+/** Offsets of all records in a response. */
+export const offsetsOf = (result: FetchResult): bigint[] =>
+  result.batches.flatMap((one) => one.records.map((record) => record.offset));
+
+/** The number of bytes after the last complete batch of a response. */
+export function cutTail(records: Uint8Array): number {
+  const whole = parseBatches(records, { tolerant: true });
+  return records.length - whole.reduce((sum, one) => sum + one.bytes.length, 0);
+}
+
+/** The offset after the last complete batch of a response, or `from` if there is none. */
+export const nextOffset = (result: FetchResult, from: bigint): bigint =>
+  result.batches.length === 0 ? from : lastOffset(result.batches.at(-1)!) + 1n;
+
+/** The partitions in a Fetch response for one topic, by index. */
+export function partitionsOf(body: Tree): Map<number, Tree> {
+  const found = new Map<number, Tree>();
+  for (const topic of (body.responses ?? []) as readonly Tree[]) {
+    for (const partition of topic.partitions as readonly Tree[]) {
+      found.set(partition.partitionIndex as number, partition);
+    }
+  }
+  return found;
+}
+
+/** A Fetch request for several partitions of one topic, in this order. */
+export function fetchMany(
+  version: number,
+  topic: { readonly name: string; readonly id: string },
+  partitions: readonly { index: number; offset: bigint; maxBytes?: number }[],
+  limits: { maxWaitMs?: number; minBytes?: number; maxBytes?: number } = {},
+): Tree {
+  const one = fetchBody(version, { topic: topic.name, id: topic.id, partition: 0, offset: 0n, ...limits });
+  const [first] = one.topics as readonly Tree[];
+  const [template] = first!.partitions as readonly Tree[];
+  const all = partitions.map(({ index, offset, maxBytes }) => ({
+    ...template!,
+    partition: index,
+    fetchOffset: offset,
+    ...(maxBytes === undefined ? {} : { partitionMaxBytes: maxBytes }),
+  }));
+  return { ...one, topics: [{ ...first!, partitions: all }] };
+}

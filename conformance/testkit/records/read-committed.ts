@@ -1,0 +1,67 @@
+/** The records of a partition as a READ_COMMITTED consumer gets them. */
+import type { Client } from '../../driver/client.ts';
+import { unexpected } from '../../driver/endings.ts';
+import type { ParsedBatch } from '../../wire/batch.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { eventually } from '../cluster/replicas.ts';
+import { type Content, contents } from './batches.ts';
+
+interface Reading {
+  readonly from?: bigint;
+  readonly version?: number;
+  readonly partitionMaxBytes?: number;
+}
+
+/** Reads to the last stable offset, by default from the beginning. */
+export async function committedIn(
+  client: Client,
+  topic: string,
+  partition = 0,
+  { from = 0n, ...options }: Reading = {},
+): Promise<Content[]> {
+  const found: Content[] = [];
+  let next = from;
+  for (;;) {
+    const result = await client.fetch(topic, partition, next, {
+      ...options,
+      isolationLevel: 1,
+      maxWaitMs: 0,
+    });
+    const last = result.batches.at(-1);
+    if (last === undefined) return found;
+    const listed = (result.partition.abortedTransactions ?? []) as readonly Tree[];
+    found.push(...contents(result.batches.filter(isCommitted(listed))));
+    const after = last.baseOffset + BigInt(last.lastOffsetDelta) + 1n;
+    if (after <= next)
+      unexpected('no-progress', `Fetch at offset ${next} returned batches that end before it`);
+    next = after;
+  }
+}
+
+/** The values of these records, once there are `least` of them: markers are written after EndTxn is answered. */
+export const committedValues = async (
+  client: Client,
+  topic: string,
+  least: number,
+  partition = 0,
+): Promise<(string | null)[]> =>
+  await eventually(
+    client,
+    async () => (await committedIn(client, topic, partition)).map(({ value }) => value),
+    ({ length }) => length >= least,
+  );
+
+/** Filters aborted records as clients do: from the first offset of the aborted transaction up to its marker. */
+export function isCommitted(listed: readonly Tree[]): (one: ParsedBatch) => boolean {
+  const ended = new Set<Tree>();
+  return (one) => {
+    const open = listed.find(
+      (each) =>
+        !ended.has(each) &&
+        each.producerId === one.producerId &&
+        (each.firstOffset as bigint) <= one.baseOffset,
+    );
+    if (one.control && open !== undefined) ended.add(open);
+    return !one.control && !(one.transactional && open !== undefined);
+  };
+}

@@ -1,0 +1,84 @@
+/**
+ * Creates topics with one batch in each segment, and waits until the broker has applied retention to them.
+ *
+ * Shape   `afterRetention` creates another topic that must lose a segment, and waits until it has. It does so twice, because the first
+ *         retention check may have passed the tested topic before its records were written.
+ * Units   timestamps and waits are milliseconds of the subject's clock; sizes are bytes; offsets are bigint.
+ */
+import type { CaseContext } from '../../case.ts';
+import type { Client } from '../../driver/client.ts';
+import { patienceFor } from '../cluster/patience.ts';
+import { wallClock } from './appends.ts';
+import { sizedBatch } from './batches.ts';
+import { segmentSetting } from './segments.ts';
+
+export const dayMs = 86_400_000n;
+const smallSegmentBytes = 600;
+const regularSegmentBytes = 1_048_576;
+const pollMs = 50;
+
+/** Asked once for each run of a case, so that its batches fit its segments also if a new cluster refuses one request. */
+const settings = new WeakMap<Client, ReturnType<typeof segmentSetting>>();
+
+function smallSegments({ client, topicName }: CaseContext): ReturnType<typeof segmentSetting> {
+  const setting = settings.get(client) ?? segmentSetting(client, topicName('probe'), smallSegmentBytes);
+  settings.set(client, setting);
+  return setting;
+}
+
+/** The size of a batch from `produceAged`. Two of them do not fit into the smallest segment that the subject accepts. */
+export const batchBytesOf = async (context: CaseContext): Promise<number> =>
+  (await smallSegments(context)) === undefined ? 600_000 : 400;
+
+/** Creates a topic whose segments have room for one such batch each. */
+export async function createSegmented(
+  context: CaseContext,
+  topic: string,
+  configs: Readonly<Record<string, string>>,
+  place: { readonly replicas?: readonly number[] } = {},
+): Promise<void> {
+  const size = (await smallSegments(context)) ?? { 'segment.bytes': String(regularSegmentBytes) };
+  await context.client.createTopic(topic, {
+    configs: { 'segment.ms': '315360000000', ...configs, ...size },
+    ...place,
+  });
+}
+
+/** Appends batches with one record of each age; a negative age is in the future. */
+export async function produceAged(
+  context: CaseContext,
+  topic: string,
+  agesMs: readonly bigint[],
+): Promise<void> {
+  const { client } = context;
+  const batchBytes = await batchBytesOf(context);
+  const now = await wallClock(client);
+  for (const ageMs of agesMs) await client.store(topic, 0, sizedBatch(batchBytes, now - ageMs));
+}
+
+/** The earliest offset of partition 0. */
+export const earliest = async ({ client }: CaseContext, topic: string): Promise<bigint> =>
+  (await client.listOffset(topic, 0, -2n)).offset;
+
+/** Waits until the broker has applied retention to all existing records. The other topic loses its segment by size or by age. */
+export async function afterRetention(context: CaseContext, by: 'size' | 'age' = 'size'): Promise<void> {
+  for (const round of [1, 2]) {
+    const topic = context.topicName(`sentinel-${by}-${round}-${context.random(1_000_000_000)}`);
+    const limits =
+      by === 'size'
+        ? { 'retention.ms': '-1', 'retention.bytes': String(await batchBytesOf(context)) }
+        : { 'retention.ms': String(dayMs), 'retention.bytes': '-1' };
+    await createSegmented(context, topic, limits);
+    await produceAged(context, topic, [2n * dayMs, 0n]);
+    await untilEarliest(context, topic, 1n);
+  }
+}
+
+async function untilEarliest(context: CaseContext, topic: string, start: bigint): Promise<void> {
+  const patienceMs = patienceFor(context.cluster.waits.retentionMs);
+  for (let waitedMs = 0; waitedMs < patienceMs; waitedMs += pollMs) {
+    if ((await earliest(context, topic)) >= start) return;
+    await context.client.sleep(pollMs);
+  }
+  context.untestable(`the subject did not apply retention within ${patienceMs / 1000} s`);
+}

@@ -1,0 +1,187 @@
+/**
+ * A producer with acks=−1 and a consumer of one partition, which remember what the cluster has told them.
+ *
+ *     const traffic = await Traffic.begin(partition);
+ *     await traffic.killLeader();
+ *     const log = await traffic.finalLog();
+ *     expect('GUA-014', missingIn(log, traffic.acknowledged), 'acknowledged records that are lost').equals([]);
+ *
+ * Shape   every record has a value of its own and is sent once, so a record that got an error or no answer may or may not be in the log.
+ */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
+import type { Connection } from '../../driver/client.ts';
+import { lastOffset } from '../../wire/batch.ts';
+import type { Tree } from '../../wire/tree.ts';
+import type { Brokers } from '../cluster/brokers.ts';
+import {
+  batchesOf,
+  type Partition,
+  producedRow,
+  succeeded,
+  type WriteOptions,
+} from '../cluster/partition-requests.ts';
+import { contents } from './batches.ts';
+
+export interface StoredRecord {
+  readonly offset: bigint;
+  readonly value: string | null;
+}
+
+/** The values of a partition by their offsets. */
+export type Log = ReadonlyMap<bigint, string | null>;
+
+const firstRecords = 3;
+const inFlight = 3;
+const betweenWritesMs = 20;
+
+export class Traffic {
+  readonly acknowledged: StoredRecord[] = [];
+  readonly read: StoredRecord[] = [];
+  /** The broker that has acknowledged the last record of `write`. */
+  leader = -1;
+  readonly #partition: Partition;
+  readonly #brokers: Brokers;
+  #unanswered: { readonly connection: Connection; readonly value: string }[] = [];
+  #sent = 0;
+  #position = 0n;
+
+  constructor(partition: Partition) {
+    this.#partition = partition;
+    this.#brokers = partition.brokers;
+  }
+
+  /** Writes and reads some records. */
+  static async begin(partition: Partition): Promise<Traffic> {
+    const traffic = new Traffic(partition);
+    await traffic.write(firstRecords);
+    await partition.brokers.needed('the first records in a Fetch', async () => {
+      await traffic.readAt(traffic.leader);
+      return traffic.read[0];
+    });
+    return traffic;
+  }
+
+  /** One Produce to this broker; returns the record if it is acknowledged. */
+  async writeAt(node: number, options: WriteOptions = {}): Promise<StoredRecord | undefined> {
+    const value = this.#nextValue();
+    return this.#note(
+      value,
+      await this.#partition.produce(node, await this.#partition.batchOf(value), options),
+    );
+  }
+
+  /** One Produce to the leader, if Metadata names one that runs. */
+  readonly tryWrite = async (): Promise<StoredRecord | undefined> =>
+    await this.#partition.atLeader(async (leader) => {
+      const record = await this.writeAt(leader);
+      if (record) this.leader = leader;
+      return record;
+    });
+
+  /** Writes until this many more records are acknowledged, and returns the last. */
+  async write(count = 1): Promise<StoredRecord> {
+    for (let left = count; ; left--) {
+      const record = await this.#brokers.needed('a leader that acknowledges a record', this.tryWrite);
+      if (left <= 1) return record;
+    }
+  }
+
+  /** Sends one record on each connection, and leaves the answers to `collect`. */
+  async send(connections: readonly Connection[], options: WriteOptions = {}): Promise<void> {
+    for (const connection of connections) {
+      const value = this.#nextValue();
+      await connection.send(...this.#partition.produceRequest(await this.#partition.batchOf(value), options));
+      this.#unanswered.push({ connection, value });
+    }
+  }
+
+  /** Takes the answers to `send`, and closes its connections. */
+  async collect(timeoutMs?: number): Promise<void> {
+    for (const { connection, value } of this.#unanswered.splice(0)) {
+      this.#note(value, producedRow(await this.#brokers.answerOn(connection, timeoutMs)));
+      await connection.close();
+    }
+  }
+
+  /** One Fetch from this broker, behind what was read before. */
+  async readAt(node: number): Promise<void> {
+    const records = recordsOf(await this.#partition.fetch(node, this.#position));
+    this.read.push(...records.filter(({ offset }) => offset >= this.#position));
+    this.#position = (this.read.at(-1)?.offset ?? -1n) + 1n;
+  }
+
+  /** Kills the leader while records are on their way to it, and goes on writing and reading until it has ended. Returns its id. */
+  async killLeader(): Promise<number> {
+    await this.write();
+    const { leader } = this;
+    const connections = await this.#brokers.acceptedConnections(leader, inFlight);
+    await this.send(connections);
+    await this.readAt(leader);
+    // Followers learn only with their next request that this record is committed.
+    await this.writeAt(leader);
+    let isOver = false;
+    const writing = async (): Promise<void> => {
+      while (!isOver && (await this.writeAt(leader))) {
+        await this.readAt(leader);
+        await this.#brokers.client.sleep(betweenWritesMs);
+      }
+    };
+    const killing = this.#brokers.kill(leader).finally(() => {
+      isOver = true;
+    });
+    await Promise.all([killing, writing()]);
+    await this.collect();
+    return leader;
+  }
+
+  /** Writes one more record, and reads the log of the leader up to it: a record that is missing then is lost, not late. */
+  async finalLog(): Promise<Log> {
+    const { offset: end } = await this.write();
+    const log = new Map<bigint, string | null>();
+    let next = 0n;
+    await this.#brokers.needed(`the records up to offset ${end}, which was acknowledged`, async () => {
+      while (next <= end) {
+        const row = await this.#partition.atLeader(
+          async (leader) => await this.#partition.fetch(leader, next),
+        );
+        const after = offsetAfter(row);
+        if (after === undefined || after <= next) return undefined;
+        for (const { offset, value } of recordsOf(row)) log.set(offset, value);
+        next = after;
+      }
+      return log;
+    });
+    return log;
+  }
+
+  #nextValue(): string {
+    return `r${this.#sent++}`;
+  }
+
+  #note(value: string, row: Tree | undefined): StoredRecord | undefined {
+    if (!succeeded(row)) return undefined;
+    const record = { offset: row!.baseOffset as bigint, value };
+    this.acknowledged.push(record);
+    return record;
+  }
+}
+
+/** Where to go on after a Fetch: behind its batches, or at the start of a log that has lost its beginning. */
+function offsetAfter(row: Tree | undefined): bigint | undefined {
+  if (row?.errorCode === errorCodes.OFFSET_OUT_OF_RANGE) return row.logStartOffset as bigint | undefined;
+  const last = batchesOf(row).at(-1);
+  return last && lastOffset(last) + 1n;
+}
+
+/** The records in a row of a Fetch response. */
+export const recordsOf = (row: Tree | undefined): StoredRecord[] =>
+  contents(batchesOf(row).filter(({ control }) => !control));
+
+/** The records that the log does not have at their offsets, each with what it has there. */
+export const missingIn = (log: Log, records: readonly StoredRecord[]): string[] =>
+  records
+    .filter(({ offset, value }) => log.get(offset) !== value)
+    .map(
+      ({ offset, value }) =>
+        `${value} at offset ${offset}, where the log has ${log.get(offset) ?? 'nothing'}`,
+    );

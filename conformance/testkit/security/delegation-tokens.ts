@@ -1,0 +1,86 @@
+/** Delegation tokens of the accounts of a case. They live for at most ten minutes, so that none stays usable after a run. */
+import type { Connection, Requester } from '../../driver/client.ts';
+import { CaseEnded, untestable } from '../../driver/endings.ts';
+import type { Account } from '../../driver/operations.ts';
+import type { Mechanism } from '../../driver/sasl/mechanism.ts';
+import { type ScramName, scram } from '../../driver/sasl/scram.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { eventually } from '../cluster/replicas.ts';
+import { type Context, saslApis } from './logins.ts';
+
+export const tokenApis = {
+  ...saslApis,
+  CreateDelegationToken: 1,
+  RenewDelegationToken: 1,
+  ExpireDelegationToken: 1,
+  DescribeDelegationToken: 1,
+} as const;
+
+export const lifetimeMs = 600_000n;
+const AUTH_DISABLED = 61;
+const NOT_FOUND = 62;
+
+export const principalOf = ({ principal }: Account): Tree => ({
+  principalType: 'User',
+  principalName: principal.slice('User:'.length),
+});
+
+/** The response, unless the subject has delegation tokens switched off. */
+export async function askForToken(requester: Requester, changes: Tree = {}, version = 1): Promise<Tree> {
+  const body = { renewers: [], maxLifetimeMs: lifetimeMs, ...changes };
+  const response = await requester.request('CreateDelegationToken', version, body);
+  if (response.errorCode === AUTH_DISABLED)
+    untestable('declined', 'the subject has delegation tokens switched off');
+  return response;
+}
+
+/** A token that the case needs. */
+export async function tokenOf({ security }: Context, owner: Account, changes: Tree = {}): Promise<Tree> {
+  const token = await askForToken(security.as(owner), changes);
+  if (token.errorCode === 0) return token;
+  throw new CaseEnded({
+    kind: 'inconclusive',
+    reason: `CreateDelegationToken answered error ${token.errorCode}`,
+  });
+}
+
+export const tokenLogin = (name: ScramName, { tokenId, hmac }: Tree): Mechanism =>
+  scram({
+    name,
+    user: String(tokenId),
+    password: Buffer.from(hmac as Uint8Array).toString('base64'),
+    nonce: 'ktckNonce',
+    extensions: { tokenauth: 'true' },
+  });
+
+export const renew = (requester: Requester, { hmac }: Tree, renewPeriodMs: bigint): Promise<Tree> =>
+  requester.request('RenewDelegationToken', 1, { hmac: hmac!, renewPeriodMs });
+
+export const expire = (requester: Requester, { hmac }: Tree, expiryTimePeriodMs: bigint): Promise<Tree> =>
+  requester.request('ExpireDelegationToken', 1, { hmac: hmac!, expiryTimePeriodMs });
+
+/** The node that decides may learn of a new token a moment after its creation. */
+export const whenKnown = ({ client }: Context, ask: () => Promise<Tree>): Promise<Tree> =>
+  eventually(client, ask, ({ errorCode }) => errorCode !== NOT_FOUND);
+
+/** The entries of DescribeDelegationToken for these tokens, in their order. `undefined` for one that is not listed. */
+export async function entriesFor(
+  requester: Requester,
+  wanted: readonly Tree[],
+  owners: readonly Tree[] | null = null,
+): Promise<(Tree | undefined)[]> {
+  const { tokens } = await requester.request('DescribeDelegationToken', 1, { owners });
+  return wanted.map(({ tokenId }) => (tokens as readonly Tree[]).find((entry) => entry.tokenId === tokenId));
+}
+
+/** Also a refused request names the client. A renewer that is no user makes sure that no token is created. */
+export async function principalOn(connection: Connection): Promise<string> {
+  const renewers = [{ principalType: 'Group', principalName: 'ktck' }];
+  const { principalType, principalName } = await connection.request('CreateDelegationToken', 1, {
+    renewers,
+    maxLifetimeMs: 1n,
+  });
+  if (principalName === '')
+    untestable('declined', 'the subject does not name the client in a refused CreateDelegationToken');
+  return `${principalType}:${principalName}`;
+}

@@ -1,0 +1,143 @@
+/**
+ * Produces and fetches under client ids of the case, without waiting for throttle times.
+ *
+ * Shape   a throttled connection is muted, so each request has a new one unless the case gives its own.
+ * Units   bytes and milliseconds.
+ */
+import type { CaseContext } from '../../case.ts';
+import type { Client, Connection } from '../../driver/client.ts';
+import { type FetchAsked, fetchBody, produceBody } from '../../driver/data-requests.ts';
+import { rowsOf } from '../../driver/destinations.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { eventually } from '../cluster/replicas.ts';
+import { wallClock } from '../records/appends.ts';
+import { sizedBatch } from '../records/batches.ts';
+import { ofClient, quotaApis, set, setQuotas } from './quotas.ts';
+
+/** These versions name topics, and are answered before the throttle time. */
+export const trafficApis = { ...quotaApis, Produce: 6, Fetch: 8 };
+const lastWithNames = 12;
+
+/** Bytes per second. Small, so that few bytes exceed it on the slowest machine. */
+export const rate = 1_000;
+/** More than a client may send at once, and than it has earned while a case waits for one response. */
+export const burstBytes = 13 * rate;
+export const smallBytes = 100;
+
+export const throttleOf = ({ throttleTimeMs }: Tree): number => Number(throttleTimeMs ?? 0);
+export const isThrottled = (response: Tree): boolean => throttleOf(response) > 0;
+
+export const firstPartition = ({ responses }: Tree): Tree | undefined => {
+  const [topic] = rowsOf(responses);
+  return rowsOf(topic?.partitionResponses ?? topic?.partitions)[0];
+};
+
+export class Traffic {
+  readonly topic: string;
+  readonly produceVersion: number;
+  readonly fetchVersion: number;
+  readonly #client: Client;
+  readonly #node: number;
+  readonly #timestamp: bigint;
+
+  private constructor(client: Client, topic: string, node: number, timestamp: bigint) {
+    this.#client = client;
+    this.topic = topic;
+    this.#node = node;
+    this.#timestamp = timestamp;
+    this.produceVersion = client.version('Produce', lastWithNames);
+    this.fetchVersion = client.version('Fetch', lastWithNames);
+  }
+
+  /** Creates the topic of the case. */
+  static async open(
+    { client, topicName }: CaseContext,
+    options?: Parameters<Client['createTopic']>[1],
+  ): Promise<Traffic> {
+    const topic = topicName();
+    await client.createTopic(topic, options);
+    return await Traffic.to(client, topic);
+  }
+
+  static async to(client: Client, topic: string): Promise<Traffic> {
+    return new Traffic(client, topic, await client.leaderOf(topic), await wallClock(client));
+  }
+
+  /** The same topic for the client of an account. */
+  as(client: Client): Traffic {
+    return new Traffic(client, this.topic, this.#node, this.#timestamp);
+  }
+
+  async connect(): Promise<Connection> {
+    return await this.#client.connect(this.#node);
+  }
+
+  batch(sizeBytes: number): Uint8Array {
+    return sizedBatch(sizeBytes, this.#timestamp);
+  }
+
+  produceBody(sizeBytes: number, { acks = 1, partition = 0 } = {}): Tree {
+    const records = this.batch(sizeBytes);
+    return produceBody(this.produceVersion, { topic: this.topic, id: '', partition, records, acks });
+  }
+
+  fetchBody(options: Partial<FetchAsked>): Tree {
+    const asked = { topic: this.topic, id: '', partition: 0, offset: 0n, maxWaitMs: 0, ...options };
+    return fetchBody(this.fetchVersion, asked);
+  }
+
+  async produce(clientId: string, sizeBytes: number, over?: Connection): Promise<Tree> {
+    return await this.request(clientId, 'Produce', this.produceVersion, this.produceBody(sizeBytes), over);
+  }
+
+  async fetch(clientId: string, body: Tree, over?: Connection): Promise<Tree> {
+    return await this.request(clientId, 'Fetch', this.fetchVersion, body, over);
+  }
+
+  async request(
+    clientId: string,
+    api: string,
+    version: number,
+    body: Tree,
+    over?: Connection,
+  ): Promise<Tree> {
+    const connection = over ?? (await this.connect());
+    const response = await connection.request(api, version, body, { clientId });
+    if (over === undefined) await connection.close();
+    return response;
+  }
+
+  /** Produces until a response is throttled, and returns the last one. */
+  async overdraw(clientId: string, over?: Connection): Promise<Tree> {
+    return await eventually(
+      this.#client,
+      async () => await this.produce(clientId, burstBytes, over),
+      isThrottled,
+    );
+  }
+
+  /** Produces a little until a response is not throttled, and returns the last one. */
+  async untilFree(clientId: string, sizeBytes = smallBytes): Promise<Tree> {
+    const produce = async (): Promise<Tree> => await this.produce(clientId, sizeBytes);
+    return await eventually(this.#client, produce, (response) => !isThrottled(response));
+  }
+}
+
+/**
+ * Sets quotas and waits until the leader applies them, without using them up: a broker may describe a quota before it applies it, so
+ * another client id, whose quota is set last, exceeds its own.
+ */
+export async function applyQuotas(
+  context: CaseContext,
+  traffic: Traffic,
+  entries: readonly Tree[],
+): Promise<void> {
+  const last = context.topicName('last');
+  await setQuotas(context, entries);
+  await setQuotas(context, [set(ofClient(last), { producer_byte_rate: rate })]);
+  if (!isThrottled(await traffic.overdraw(last)))
+    context.untestable('the subject does not throttle a producer above its quota (QTA-001)');
+}
+
+export const produceQuota = (clientId: string | null): Tree =>
+  set(ofClient(clientId), { producer_byte_rate: rate });

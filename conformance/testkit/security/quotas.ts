@@ -1,0 +1,122 @@
+/**
+ * Sets and describes quotas. The runner removes them after the case.
+ *
+ *     await setQuotas(context, [set(ofClient(id), { producer_byte_rate: 10_000 })]);
+ *
+ * Errors  the case is untestable if the subject refuses a quota that it needs.
+ */
+import type { CaseContext } from '../../case.ts';
+import type { Client, Requester } from '../../driver/client.ts';
+import { rowsOf } from '../../driver/destinations.ts';
+import type { Tree } from '../../wire/tree.ts';
+import { eventually } from '../cluster/replicas.ts';
+
+export const quotaApis = { AlterClientQuotas: 0, DescribeClientQuotas: 0 };
+
+/** Type → name; `null` is the default. */
+export type Entity = Readonly<Record<string, string | null>>;
+/** Key → value; `null` removes the key. */
+export type Values = Readonly<Record<string, number | null>>;
+
+export const ofClient = (clientId: string | null): Entity => ({ 'client-id': clientId });
+
+export const set = (entity: Entity, values: Values): Tree => ({
+  entity: Object.entries(entity).map(([entityType, entityName]) => ({ entityType, entityName })),
+  ops: Object.entries(values).map(([key, value]) => ({ key, value: value ?? 0, remove: value === null })),
+});
+
+/** `client-id=a,user=<default>`: the parts of an entity have no order. */
+export const entityText = (entity: Entity): string =>
+  Object.entries(entity)
+    .map(([type, name]) => `${type}=${name ?? '<default>'}`)
+    .sort()
+    .join();
+
+const textOf = ({ entity }: Tree): string =>
+  entityText(
+    Object.fromEntries(rowsOf(entity).map(({ entityType, entityName }) => [entityType, entityName])),
+  );
+
+/** For each entry, the error codes that the response has for its entity. */
+export async function alterQuotas(
+  client: Client,
+  entries: readonly Tree[],
+  { validateOnly = false, over = client as Requester } = {},
+): Promise<unknown[][]> {
+  const body = { entries, validateOnly };
+  const response = await over.request('AlterClientQuotas', client.version('AlterClientQuotas'), body);
+  return entries.map((entry) =>
+    rowsOf(response.entries)
+      .filter((row) => textOf(row) === textOf(entry))
+      .map(({ errorCode }) => errorCode),
+  );
+}
+
+export async function setQuotas(
+  { client, untestable }: CaseContext,
+  entries: readonly Tree[],
+): Promise<void> {
+  const errorCode = (await alterQuotas(client, entries)).flat().find((code) => code !== 0);
+  if (errorCode !== undefined)
+    untestable(`the subject has refused a quota that the case needs, with error ${errorCode}`);
+}
+
+/** `matchType` */
+export const [byName, byDefault, byAnyName] = [0, 1, 2];
+
+export const component = (entityType: string, matchType: number, match: string | null = null): Tree => ({
+  entityType,
+  matchType,
+  match,
+});
+
+export const describeQuotas = async (
+  client: Client,
+  components: readonly Tree[],
+  { strict = true, over = client as Requester } = {},
+): Promise<Tree> =>
+  await over.request('DescribeClientQuotas', client.version('DescribeClientQuotas'), { components, strict });
+
+/** The entities of a response, sorted. */
+export const entitiesIn = ({ entries }: Tree): string[] => rowsOf(entries).map(textOf).sort();
+
+/** `client-id=a: producer_byte_rate=5` for each entity of a response, or its error. */
+function described(response: Tree): string[] {
+  if (response.errorCode !== 0) return [`error ${response.errorCode}`];
+  return rowsOf(response.entries).map((entry) =>
+    line(
+      textOf(entry),
+      rowsOf(entry.values).map(({ key, value }) => [key, value]),
+    ),
+  );
+}
+
+const line = (entity: string, values: readonly (readonly unknown[])[]): string =>
+  `${entity}: ${values
+    .map((pair) => pair.join('='))
+    .sort()
+    .join()}`;
+
+export interface Described {
+  readonly found: readonly string[];
+  readonly wanted: readonly string[];
+}
+
+/** What a broker describes for exactly this entity, as soon as it is these values. Without values the entity is wanted to be absent. */
+export async function untilDescribed(
+  client: Client,
+  entity: Entity,
+  values: Values,
+  over: Requester = client,
+): Promise<Described> {
+  const wanted = Object.keys(values).length === 0 ? [] : [line(entityText(entity), Object.entries(values))];
+  const filter = Object.entries(entity).map(([type, name]) =>
+    component(type, name === null ? byDefault : byName, name),
+  );
+  const found = await eventually(
+    client,
+    async () => described(await describeQuotas(client, filter, { over })),
+    (lines) => lines.join('\n') === wanted.join('\n'),
+  );
+  return { found, wanted };
+}

@@ -1,0 +1,80 @@
+/**
+ * What the subject has stated about its remote tier, with Kafka's settings and waiting times where it has stated nothing.
+ *
+ * Units   sizes are bytes; waits are milliseconds of the subject's clock.
+ */
+import { errorRow } from '../../../spec/protocol/errors.ts';
+import type { CaseContext } from '../../case.ts';
+import type { RemoteTier } from '../../driver/operations.ts';
+import { patienceFor } from '../cluster/patience.ts';
+import { segmentSetting } from '../records/segments.ts';
+
+export type Configs = Readonly<Record<string, string>>;
+
+export const localBytes = 'local.retention.bytes';
+const kafkaConfigs = { 'remote.storage.enable': 'true', [localBytes]: '1' };
+const [smallSegmentBytes, regularSegmentBytes] = [1_024, 1_048_576];
+/** Looks begin at the short pause, and become rarer when a wait is long. */
+const [shortPauseMs, longPauseMs] = [100, 2_000];
+const unknownServerError = -1;
+
+/** The topic settings with which records move to the remote tier as soon as possible. */
+export const tieredConfigs = ({ cluster }: CaseContext): Configs =>
+  cluster.remoteTier?.topicConfig ?? kafkaConfigs;
+
+/** Whether a case can choose with Kafka's settings which records stay local. */
+export const hasLocalRetention = (context: CaseContext): boolean => localBytes in tieredConfigs(context);
+
+export function boundaryOf({ client, cluster }: CaseContext): NonNullable<RemoteTier['boundary']> {
+  const { boundary = 'visible' } = cluster.remoteTier ?? {};
+  const hasEarliestLocal = (client.versions('ListOffsets')?.max ?? 0) >= 8;
+  return boundary === 'visible' && !hasEarliestLocal ? 'hidden' : boundary;
+}
+
+/** The size of a segment, and the topic settings for it. */
+export async function segmentsFor(
+  context: CaseContext,
+  isLarge: boolean,
+): Promise<{ bytes: number; configs: Configs }> {
+  const { client, cluster, topicName } = context;
+  const stated = cluster.remoteTier?.segmentBytes;
+  if (stated !== undefined) return { bytes: stated, configs: {} };
+  // Small segments would otherwise have empty indexes.
+  const indexed = cluster.remoteTier ? {} : { 'index.interval.bytes': '300' };
+  for (const bytes of isLarge ? [regularSegmentBytes] : [smallSegmentBytes, regularSegmentBytes]) {
+    const setting = await segmentSetting(client, topicName('probe'), bytes);
+    if (setting) return { bytes, configs: { ...indexed, ...setting } };
+  }
+  if (boundaryOf(context) === 'none') return { bytes: smallSegmentBytes, configs: {} };
+  return context.untestable(
+    'the subject refuses segment.bytes=1048576; state remoteTier.segmentBytes in the subject file',
+  );
+}
+
+/** Whether consumers ask again after this error. Apache Kafka answers UNKNOWN_SERVER_ERROR until it has opened its metadata topic. */
+export const isRetriableError = (code: number): boolean =>
+  code === unknownServerError || (errorRow(code)?.retriable ?? false);
+
+/** Looks again until the value is as wanted or the time for tiering is up, and returns the last one. */
+export async function untilTiered<Value>(
+  { client, cluster }: CaseContext,
+  look: () => Promise<Value>,
+  isWanted: (value: Value) => boolean,
+  patienceMs = patienceFor(cluster.waits.tieringMs),
+): Promise<Value> {
+  let value = await look();
+  for (let waitedMs = 0; waitedMs < patienceMs && !isWanted(value); ) {
+    const pauseMs = Math.min(
+      longPauseMs,
+      Math.max(shortPauseMs, Math.floor(waitedMs / 10)),
+      patienceMs - waitedMs,
+    );
+    await client.sleep(pauseMs);
+    waitedMs += pauseMs;
+    value = await look();
+  }
+  return value;
+}
+
+/** Many rounds of copying and of retention, where broker settings have made them frequent. */
+export const outageMs = 3_000;

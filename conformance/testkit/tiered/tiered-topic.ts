@@ -1,0 +1,312 @@
+/**
+ * A tiered topic with small segments, and the list of the records that were written to it.
+ *
+ *     const topic = await TieredTopic.create(context);
+ *     await topic.write(23); // the segments 0, 5, 10, 15 and 20
+ *     await topic.untilRemote(20n);
+ *     await topic.expectRead('TIR-020', 'records');
+ *
+ * Shape   five batches fill a segment. Methods take partition 0; `partition(n)` gives another one.
+ * Errors  `untilRemote` and `untilCopied` end the case as untestable if the subject does not get there.
+ */
+import { errorName } from '../../../spec/protocol/errors.ts';
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import type { CaseContext } from '../../case.ts';
+import type { Client, FetchResult, TopicOptions } from '../../driver/client.ts';
+import { CaseEnded } from '../../driver/endings.ts';
+import type { Outcome } from '../../driver/expect.ts';
+import { type BatchSpec, parseBatches } from '../../wire/batch.ts';
+import { errorsOf, SET, TOPIC } from '../admin/configs.ts';
+import { wallClock } from '../records/appends.ts';
+import { nextOffset } from '../records/fetches.ts';
+import { special } from '../records/list-offsets.ts';
+import { expectRows, filledBatch, type Row, rowsOf } from './rows.ts';
+import {
+  boundaryOf,
+  type Configs,
+  isRetriableError,
+  localBytes,
+  segmentsFor,
+  tieredConfigs,
+  untilTiered,
+} from './tier.ts';
+
+export interface TieredOptions extends TopicOptions {
+  /** Of its name. */
+  readonly suffix?: string;
+  /** Segments of 1 MiB, unless the subject states their size. */
+  readonly isLarge?: boolean;
+  /** `keep-local`: copied segments stay on the disk, if the subject has Kafka's settings. `off`: an ordinary topic. Both end with `evict`. */
+  readonly tiering?: 'keep-local' | 'off';
+}
+
+export interface Writing {
+  readonly recordsEach?: number;
+  /** By the number of the record in its partition. By default they are a second apart, from ten minutes ago on. */
+  readonly timestampOf?: (index: number) => bigint;
+  readonly keyOf?: (index: number) => string;
+  readonly spec?: BatchSpec;
+}
+
+type FetchOptions = Parameters<Client['fetch']>[3];
+type ListedOffset = Awaited<ReturnType<Client['listOffset']>>;
+
+export const minuteMs = 60_000n;
+const batchesPerSegment = 5;
+/** The lowest version of ListOffsets for each special timestamp. */
+const sinceVersion = new Map([
+  [special.earliestLocal, 8],
+  [special.latestTiered, 9],
+  [special.earliestPendingUpload, 11],
+]);
+
+interface Facts {
+  readonly name: string;
+  readonly batchBytes: number;
+  /** Begins the value of each record. */
+  readonly mark: string;
+  readonly firstTimestamp: bigint;
+}
+
+export class TieredTopic {
+  readonly name: string;
+  /** 200, unless the subject needs larger segments. */
+  readonly batchBytes: number;
+  readonly #context: CaseContext;
+  readonly #facts: Facts;
+  readonly #partition: number;
+  #rows: Row[] = [];
+  #count = 0;
+
+  private constructor(context: CaseContext, facts: Facts, partition = 0) {
+    this.name = facts.name;
+    this.batchBytes = facts.batchBytes;
+    this.#context = context;
+    this.#facts = facts;
+    this.#partition = partition;
+  }
+
+  static async create(
+    context: CaseContext,
+    { suffix, tiering, isLarge = false, ...options }: TieredOptions = {},
+  ): Promise<TieredTopic> {
+    const { client, topicName, random } = context;
+    const name = topicName(suffix);
+    const segments = await segmentsFor(context, isLarge);
+    const { [localBytes]: _, ...keepingLocal } = tieredConfigs(context);
+    const tiered = tiering === undefined ? tieredConfigs(context) : tiering === 'off' ? {} : keepingLocal;
+    const configs = { 'retention.ms': '-1', ...segments.configs, ...tiered, ...options.configs };
+    await client.createTopic(name, { ...options, configs });
+    return new TieredTopic(context, {
+      name,
+      batchBytes: Math.floor((segments.bytes * 200) / 1_024),
+      mark: random(1_000_000_000).toString(36),
+      firstTimestamp: (await wallClock(client)) - 10n * minuteMs,
+    });
+  }
+
+  /** Another partition, with its own list of records. Ask once for each. */
+  partition(index: number): TieredTopic {
+    return new TieredTopic(this.#context, { ...this.#facts, mark: `${this.#facts.mark}p${index}` }, index);
+  }
+
+  /** The default timestamp of the record with this number. */
+  timestampOf(index: number): bigint {
+    return this.#facts.firstTimestamp + 1_000n * BigInt(index);
+  }
+
+  /** How the value of the record with this number begins. No other record has it. */
+  labelOf(index: number): string {
+    return `${this.#facts.mark}-${index}`;
+  }
+
+  /** The next batch, which the case sends itself and then gives to `noteStored`. */
+  nextBatch({ recordsEach = 1, timestampOf, keyOf, spec }: Writing = {}): Uint8Array {
+    const records = Array.from({ length: recordsEach }, () => this.#count++).map((index) => ({
+      label: this.labelOf(index),
+      key: keyOf?.(index) ?? 'k',
+      timestamp: timestampOf?.(index) ?? this.timestampOf(index),
+    }));
+    return filledBatch(records, this.batchBytes, spec);
+  }
+
+  noteStored(bytes: Uint8Array, baseOffset: bigint): void {
+    this.#rows.push(
+      ...rowsOf(parseBatches(bytes)).map((row) => ({ ...row, offset: baseOffset + row.offset })),
+    );
+  }
+
+  /** Stores so many batches, one after the other. */
+  async write(batches: number, writing: Writing = {}): Promise<void> {
+    for (let done = 0; done < batches; done++) {
+      const bytes = this.nextBatch(writing);
+      const { baseOffset } = await this.#context.client.store(this.name, this.#partition, bytes);
+      const expectedOffset = (this.#rows.at(-1)?.offset ?? -1n) + 1n;
+      this.noteStored(bytes, baseOffset);
+      if (baseOffset > expectedOffset) await this.#endIfRepeated(baseOffset);
+    }
+  }
+
+  /** A Produce that was repeated after a change of the leader may have been stored both times. */
+  async #endIfRepeated(baseOffset: bigint): Promise<void> {
+    const before = rowsOf((await this.fetch(baseOffset - 1n)).batches).find(
+      ({ offset }) => offset === baseOffset - 1n,
+    );
+    if (before?.content === this.#rows.at(-1)?.content)
+      throw new CaseEnded({
+        kind: 'inconclusive',
+        reason: 'a Produce had to be repeated, and was stored twice',
+      });
+  }
+
+  /** The records that were written at this offset or later. */
+  written(from = 0n): Row[] {
+    return this.#rows.filter(({ offset }) => offset >= from);
+  }
+
+  /** Takes the records off the list that an unclean election has lost. */
+  forgetFrom(endOffset: bigint): void {
+    this.#rows = this.#rows.filter(({ offset }) => offset < endOffset);
+  }
+
+  /** Changes settings of the topic. The case is untestable if the subject refuses that. */
+  async change(configs: Configs): Promise<void> {
+    const changes = Object.entries(configs).map(([name, value]) => [name, SET, value] as const);
+    const [code] = await errorsOf(this.#context.client, [[TOPIC, this.name, changes]]);
+    if (code !== 0)
+      this.#context.untestable(
+        `the subject refuses to change ${Object.keys(configs).join(', ')}: ${nameOf(code as number)}`,
+      );
+  }
+
+  /** From now on records move to the remote tier as soon as possible. */
+  async evict(): Promise<void> {
+    if (Object.keys(tieredConfigs(this.#context)).length > 0) await this.change(tieredConfigs(this.#context));
+  }
+
+  /** ListOffsets, again after retriable errors; `undefined` if the subject has no version for this timestamp. */
+  async listOffset(timestamp: bigint): Promise<ListedOffset | undefined> {
+    const { client } = this.#context;
+    const version = client.version('ListOffsets');
+    if (version < (sinceVersion.get(timestamp) ?? 0)) return undefined;
+    return await untilTiered(
+      this.#context,
+      async () => await client.listOffset(this.name, this.#partition, timestamp, { version }),
+      ({ errorCode }) => !isRetriableError(errorCode),
+    );
+  }
+
+  /** The offset for a timestamp, or the name of the error. */
+  async offset(timestamp: bigint): Promise<bigint | string> {
+    const answer = await this.listOffset(timestamp);
+    if (answer === undefined) return nameOf(35);
+    return answer.errorCode === 0 ? answer.offset : nameOf(answer.errorCode);
+  }
+
+  /** Waits until the offset for a special timestamp is at least this one, and returns the last answer. */
+  async untilOffset(timestamp: bigint, least: bigint): Promise<bigint | string> {
+    const isFinal = (offset: bigint | string): boolean => typeof offset === 'string' || offset >= least;
+    return await untilTiered(this.#context, async () => await this.offset(timestamp), isFinal);
+  }
+
+  /** The same for the log start offset. A subject without segments may delete in units of any size, so it is not failed for keeping more. */
+  async untilLogStart(least: bigint): Promise<bigint | string> {
+    const start = await this.untilOffset(special.earliest, least);
+    if (!isAtLeast(start, least) && boundaryOf(this.#context) === 'none')
+      this.#context.untestable(`retention has not moved the log start offset to ${least}`);
+    return start;
+  }
+
+  /** Waits until the segment with this offset has been copied. */
+  async untilCopied(offset: bigint): Promise<void> {
+    const copied = await this.untilOffset(special.latestTiered, offset);
+    if (!isAtLeast(copied, offset))
+      this.#context.untestable(`offset ${offset} was not copied in time: ListOffsets −5 gives ${copied}`);
+  }
+
+  /**
+   * Waits until the records below this offset are only in the remote tier, and does `meanwhile` again and again. A subject that describes its
+   * own tier may close segments elsewhere, so it may keep one segment more.
+   */
+  async untilRemote(offset: bigint, meanwhile?: () => Promise<void>): Promise<void> {
+    const context = this.#context;
+    const { remoteTier, waits } = context.cluster;
+    const boundary = boundaryOf(context);
+    if (boundary !== 'visible') {
+      const waitMs = boundary === 'none' ? 0 : waits.tieringMs;
+      return await untilTiered(
+        context,
+        async () => await meanwhile?.(),
+        () => false,
+        waitMs,
+      );
+    }
+    const least = remoteTier && offset > batchesPerSegment ? offset - BigInt(batchesPerSegment) : offset;
+    const look = async (): Promise<bigint | string> => {
+      await meanwhile?.();
+      return await this.offset(special.earliestLocal);
+    };
+    const start = await untilTiered(context, look, (found) => typeof found === 'string' || found >= least);
+    if (isAtLeast(start, least)) return;
+    const hint = remoteTier
+      ? '; check waits.tieringMs and remoteTier (topicConfig, segmentBytes, boundary) in the subject file'
+      : '';
+    context.untestable(
+      `the records below offset ${least} have not left the disk in time: ListOffsets −4 gives ${start}${hint}`,
+    );
+  }
+
+  /** One Fetch, again after a retriable error or an empty answer below the high watermark: the remote tier may be slow. */
+  async fetch(offset: bigint, options: FetchOptions = {}): Promise<FetchResult> {
+    return await untilTiered(
+      this.#context,
+      async () => await this.#context.client.fetch(this.name, this.#partition, offset, options),
+      ({ errorCode, batches, highWatermark }) =>
+        errorCode === 0 ? batches.length > 0 || offset >= highWatermark : !isRetriableError(errorCode),
+    );
+  }
+
+  /** The records from this offset to the high watermark. Where reading cannot go on, a last row says why. */
+  async read(from = 0n, options: FetchOptions = {}): Promise<Row[]> {
+    const rows: Row[] = [];
+    for (let offset = from; ; ) {
+      const answer = await this.fetch(offset, options);
+      if (answer.errorCode !== 0) return [...rows, { offset, content: nameOf(answer.errorCode) }];
+      rows.push(...rowsOf(answer.batches).filter((row) => row.offset >= offset));
+      const next = nextOffset(answer, offset);
+      if (next >= answer.highWatermark) return rows;
+      if (next <= offset) return [...rows, { offset, content: 'no records below the high watermark' }];
+      offset = next;
+    }
+  }
+
+  /** Expects that a consumer reads from this offset on what was written. */
+  async expectRead(id: RequirementId, what: string, from = 0n, options: FetchOptions = {}): Promise<Outcome> {
+    return expectRows(this.#context, id, what, await this.read(from, options), this.written(from));
+  }
+}
+
+const nameOf = (errorCode: number): string => errorName(errorCode) ?? `error ${errorCode}`;
+
+const isAtLeast = (offset: bigint | string, least: bigint): boolean =>
+  typeof offset === 'bigint' && offset >= least;
+
+/** The usual topic of the cases: 23 records, of which the first 20 are only in the remote tier. */
+export async function mostlyRemote(context: CaseContext, options: TieredOptions = {}): Promise<TieredTopic> {
+  const topic = await TieredTopic.create(context, options);
+  await topic.write(23);
+  await topic.untilRemote(20n);
+  return topic;
+}
+
+/** Waits until the broker has had the time to copy and delete segments of the existing topics: it has done so twice for a new one. */
+export async function afterTiering(context: CaseContext, options: TopicOptions = {}): Promise<void> {
+  const sentinel = await TieredTopic.create(context, {
+    ...options,
+    suffix: `sentinel-${context.random(1_000_000_000)}`,
+  });
+  await sentinel.write(11);
+  await sentinel.untilRemote(10n);
+  await sentinel.write(10);
+  await sentinel.untilRemote(20n);
+}

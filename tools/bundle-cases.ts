@@ -1,0 +1,19 @@
+/** A plug-in for the build of the package: it replaces `conformance/runner/case-files.ts` with a module that imports every case. */
+import type { Plugin } from 'esbuild';
+import { caseFiles } from '../conformance/runner/case-files.ts';
+
+function moduleOf(files: readonly string[]): string {
+  return [
+    ...files.map((file, at) => `import case${at} from '../${file}';`),
+    `const cases = { ${files.map((file, at) => `'${file}': case${at}`).join(', ')} };`,
+    'export const caseFiles = () => Object.keys(cases);',
+    'export const importCase = async (file) => cases[file];',
+  ].join('\n');
+}
+
+export const bundleCases: Plugin = {
+  name: 'bundle-cases',
+  setup(build) {
+    build.onLoad({ filter: /runner[\\/]case-files\.ts$/ }, () => ({ contents: moduleOf(caseFiles()) }));
+  },
+};
