@@ -28,6 +28,7 @@ import { Progress, standardScreen } from '../conformance/reports/terminal.ts';
 import { caseName } from '../conformance/runner/case-result.ts';
 import type { Verdict } from '../conformance/runner/result.ts';
 import { loadSuite } from '../conformance/runner/suite.ts';
+import { isClaimed } from '../conformance/runner/verdicts.ts';
 import type { Profile } from '../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../spec/requirements/index.ts';
 import { flagsOf, refuse } from './flags.ts';
@@ -86,9 +87,10 @@ type Ending = { readonly passed: string } | { readonly failed: string } | { read
  * fail, because it claims no profile of theirs; some of them wait for minutes.
  */
 async function skippedCases(profiles: readonly Profile[] | undefined): Promise<string[]> {
-  const isClaimed = (id: RequirementId): boolean => !profiles || profiles.includes(requirements[id].profile);
+  const counts = (id: RequirementId): boolean =>
+    !profiles || isClaimed(requirements[id].profile, { profiles });
   return (await loadSuite())
-    .filter((one) => (quick && one.destructive) || !one.checks.some(isClaimed))
+    .filter((one) => (quick && one.destructive) || !one.checks.some(counts))
     .map((one) => one.id);
 }
 

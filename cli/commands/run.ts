@@ -116,7 +116,7 @@ export function runCommand(): Command {
   )
     .option(
       '--profile <list>',
-      'requirement profiles to enforce: protocol, internal, disk, apache, client',
+      'requirement profiles to enforce: protocol, isr, internal, disk, apache, client',
       profileList,
     )
     .option('--release <version>', 'Kafka release whose requirements apply, for example 3.9', release)

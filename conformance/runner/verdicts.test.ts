@@ -86,6 +86,14 @@ describe('verdicts', () => {
     ));
   test('does not fail for a release before the requirement applies', () =>
     expect(verdictOf({ observations: [seen(false)] }, { ...claims, release: '0.7' })).toBe('inapplicable'));
+  test('enforces a requirement of the profile isr under isr and apache only', () => {
+    const ofIsr = { ...definition, checks: ['ISR-021'] as const };
+    const trace = { observations: [seen(false, 'ISR-021')], counters: { seen: 1 } };
+    const verdicts = (['protocol', 'isr', 'apache'] as const).map(
+      (profile) => judge(ofIsr, trace, { profiles: [profile], release: '4.3.1' }).verdict,
+    );
+    expect(verdicts).toEqual(['inapplicable', 'fail', 'fail']);
+  });
   test('does not fail for a requirement of the other mode', () => {
     const ofZkMode = { ...definition, checks: ['MEM-001'] as const };
     const trace = { observations: [seen(false, 'MEM-001')], counters: { seen: 1 } };

@@ -47,9 +47,11 @@ export function isEnforced(requirement: Requirement, claims: Claims): boolean {
   return isOfThisMode && isClaimed(requirement.profile, claims) && appliesTo(claims.release, since, until);
 }
 
-/** Whether the subject claims the profile. `apache` includes `internal`. */
+const partsOfApache: readonly Profile[] = ['isr', 'internal'];
+
+/** Whether the subject claims the profile. `apache` includes `isr` and `internal`. */
 export function isClaimed(profile: Profile, { profiles }: Pick<Claims, 'profiles'>): boolean {
-  return profiles.includes(profile) || (profile === 'internal' && profiles.includes('apache'));
+  return profiles.includes(profile) || (partsOfApache.includes(profile) && profiles.includes('apache'));
 }
 
 /** Decides the verdict of one run of a case. */

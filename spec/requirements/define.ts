@@ -7,10 +7,11 @@
  */
 export type Level = 'MUST' | 'SHOULD' | 'MAY';
 /**
- * Which subjects have to meet it: `protocol` every implementation, because clients depend on it; `internal` nodes that share a cluster with
- * those of Apache Kafka; `disk` drop-in directories; `apache` Apache Kafka itself, which includes `internal`; `client` client libraries.
+ * Which subjects have to meet it: `protocol` every implementation, because clients depend on it; `isr` brokers that replicate with an ISR,
+ * as clients and operators see it; `internal` nodes that share a cluster with those of Apache Kafka; `disk` drop-in directories;
+ * `apache` Apache Kafka itself, which includes `isr` and `internal`; `client` client libraries.
  */
-export const profiles = ['protocol', 'internal', 'disk', 'apache', 'client'] as const;
+export const profiles = ['protocol', 'isr', 'internal', 'disk', 'apache', 'client'] as const;
 export type Profile = (typeof profiles)[number];
 /**
  * The worst direct effect of a violation, from the most harmful: `data` records or offsets are lost, repeated or wrong; `client` a client

@@ -93,7 +93,7 @@ export const drc = area('DRC', {
       is not fenced has reached the requested offset. low_watermark is the lowest of them. A request that waits MUST
       be answered when the last follower has reached it.`,
     why: 'After an election the deleted records would be there again.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'data',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
@@ -105,7 +105,7 @@ export const drc = area('DRC', {
     text: `If a living replica has not followed within timeout_ms, DeleteRecords MUST answer REQUEST_TIMED_OUT (7). The log
       start offset of the leader stays where it was moved.`,
     why: 'The client learns that it may have to repeat the request.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'other',
     applies: both,
     seenBy: ['wire', 'lifecycle'],

@@ -22,7 +22,7 @@ export const ele = area('ELE', {
     text: `The controller MUST elect a replica that is in the ISR and whose broker is neither fenced nor stopping. While
       the ISR is empty, an eligible leader replica takes the place of the ISR.`,
     why: 'A record that was acknowledged with acks=all is on every in-sync replica, and perhaps on no other.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'data',
     applies: bothModes,
     seenBy: ['wire', 'lifecycle'],
@@ -34,7 +34,7 @@ export const ele = area('ELE', {
     text: `If no replica can be elected cleanly, Metadata MUST show the leader −1 and LEADER_NOT_AVAILABLE (5), unless
       unclean.leader.election.enable is true for the topic or an administrator requests an unclean election.`,
     why: 'Any other leader would delete acknowledged records from the replicas that still have them.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'data',
     applies: bothModes,
     seenBy: ['wire', 'lifecycle'],
@@ -197,7 +197,7 @@ export const ele = area('ELE', {
     text: `If auto.leader.rebalance.enable is true, the controller MUST elect the preferred replica of a partition that it
       does not lead, once it is in sync. The controller checks this every leader.imbalance.check.interval.seconds.`,
     why: 'After each broker has been restarted once, the last one would lead nothing.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'other',
     applies: bothModes,
     seenBy: ['wire'],
@@ -208,7 +208,7 @@ export const ele = area('ELE', {
     text: `If unclean.leader.election.enable becomes true for a topic with a partition that has no leader, the controller MUST
       elect any replica whose broker is there, in KRaft mode within unclean.leader.election.interval.ms.`,
     why: 'An operator who gives up the lost records wants the partition back.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'client',
     applies: { modes: ['zk', 'kraft'], since: '3.9' },
     seenBy: ['wire', 'lifecycle'],
@@ -220,7 +220,7 @@ export const ele = area('ELE', {
       records MUST be there after all replicas have returned, in whatever order they return, unless unclean elections are
       allowed.`,
     why: 'A replica that left an ISR below the minimum had all records only as long as this minimum held.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'data',
     applies: bothModes,
     seenBy: ['wire', 'lifecycle'],

@@ -307,7 +307,7 @@ export const fet = area('FET', {
     text: `A replica that does not lead MUST answer a Fetch of a consumer from version 11 on with the records below the high
       watermark that it knows, and with NOT_LEADER_OR_FOLLOWER (6) in earlier versions.`,
     why: 'Consumers can read from a near replica. Older ones do not know that a follower may be behind.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'client',
     applies: { modes: ['zk', 'kraft'], since: '2.4' },
     seenBy: ['wire', 'lifecycle'],

@@ -231,7 +231,7 @@ export const gof = area('GOF', {
       succeed, and OffsetFetch MUST NOT return the new offset. After offsets.commit.timeout.ms the commit MUST get
       COORDINATOR_NOT_AVAILABLE (15) or REQUEST_TIMED_OUT (7).`,
     why: 'The next coordinator may not have these records.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'data',
     applies: always,
     seenBy: ['wire'],

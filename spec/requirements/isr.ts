@@ -63,7 +63,7 @@ export const isr = area('ISR', {
     text: `While the ISR has fewer replicas than min.insync.replicas, or than there are replicas if that is less, the high
       watermark MUST NOT rise, also for records written with acks=1.`,
     why: 'A record that consumers have read must not be lost with one replica.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'data',
     applies: { modes: ['zk', 'kraft'], since: '3.7' },
     seenBy: ['wire', 'lifecycle'],
@@ -96,7 +96,7 @@ export const isr = area('ISR', {
     title: 'acks=−1 waits for every in-sync replica',
     text: `A Produce with acks=−1 MUST NOT succeed before every replica in the ISR has the records.`,
     why: 'Any of these replicas can be elected. If one lacked the records, an acknowledged record would be lost.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'data',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
@@ -108,7 +108,7 @@ export const isr = area('ISR', {
     text: `If the ISR has fewer replicas than min.insync.replicas, a Produce with acks=−1 MUST get NOT_ENOUGH_REPLICAS
       (19), and the leader MUST NOT append the records. Produce with acks=1 MUST still succeed.`,
     why: 'The producer asked for several copies. It can send the same records again when there are enough replicas.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'data',
     applies: both,
     seenBy: ['wire', 'lifecycle'],
@@ -120,7 +120,7 @@ export const isr = area('ISR', {
     text: `A broker that has a replica of the partition but does not lead it MUST answer Produce with
       NOT_LEADER_OR_FOLLOWER (6) and append nothing.`,
     why: 'Two brokers that append would give one offset to two records.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'data',
     applies: both,
     seenBy: ['wire'],
@@ -133,7 +133,7 @@ export const isr = area('ISR', {
       MUST return NOT_LEADER_OR_FOLLOWER (6).`,
     why: `After a reassignment clients still ask the former replicas. UNKNOWN_TOPIC_OR_PARTITION would tell them that the
       topic was deleted.`,
-    profile: 'apache',
+    profile: 'isr',
     harm: 'client',
     applies: both,
     seenBy: ['wire'],
@@ -145,7 +145,7 @@ export const isr = area('ISR', {
       NOT_LEADER_OR_FOLLOWER (6), or with UNKNOWN_TOPIC_OR_PARTITION (3) if it no longer has the partition. If the ISR falls below
       min.insync.replicas meanwhile, it MUST answer with NOT_ENOUGH_REPLICAS_AFTER_APPEND (20) or REQUEST_TIMED_OUT (7).`,
     why: 'The next leader may not have the records, so the producer has to send them again.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'data',
     applies: both,
     seenBy: ['wire'],
@@ -156,7 +156,7 @@ export const isr = area('ISR', {
     text: `If only some partitions of a Produce with acks=−1 are replicated within its timeout, these MUST get error 0 and the others
       REQUEST_TIMED_OUT (7).`,
     why: 'The producer repeats the batches that have failed, and only those.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'data',
     applies: both,
     seenBy: ['wire'],

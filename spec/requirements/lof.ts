@@ -186,7 +186,7 @@ export const lof = area('LOF', {
       timestamp −1, or for a time without a readable record, MUST get OFFSET_NOT_AVAILABLE (78) from version 5 on, and
       LEADER_NOT_AVAILABLE (5) before.`,
     why: 'The offset would be lower than the one that the former leader returned.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'data',
     applies: { modes: ['zk', 'kraft'], since: '2.2' },
     seenBy: ['wire', 'lifecycle'],

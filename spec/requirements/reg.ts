@@ -86,7 +86,7 @@ export const reg = area('REG', {
     text: `When a broker stops in good order, each partition that it leads and that has another in-sync replica MUST get
       a new leader before the process ends.`,
     why: 'Clients then find the new leader at once, and need not wait for the end of a session.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'client',
     applies: kraft,
     seenBy: ['wire', 'lifecycle'],

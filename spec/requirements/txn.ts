@@ -398,7 +398,7 @@ export const txn = area('TXN', {
     text: `While an in-sync replica of a partition lacks the marker, the transaction MUST NOT be completed, and the last stable offset MUST
       NOT pass its first record.`,
     why: 'An election can remove the marker, and the coordinator then has to write it again.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'data',
     applies: always,
     seenBy: ['wire'],
@@ -411,7 +411,7 @@ export const txn = area('TXN', {
     text: `Until the in-sync replicas of \`__transaction_state\` have its decision, EndTxn MUST NOT succeed and the coordinator MUST NOT
       write markers. Other requests for the transactional id MUST get CONCURRENT_TRANSACTIONS (51) meanwhile.`,
     why: 'The next coordinator would not know the decision, and could take the other one.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'data',
     applies: always,
     seenBy: ['wire'],
@@ -520,7 +520,7 @@ export const txn = area('TXN', {
       and EndTxn MUST NOT change it. When the replicas are back, the requests MUST succeed, and a transaction that has got its
       last marker meanwhile MUST be completed.`,
     why: 'A change that only the coordinator has is lost with it. A transaction that is never completed blocks its producer.',
-    profile: 'apache',
+    profile: 'isr',
     harm: 'data',
     applies: { modes: ['zk', 'kraft'], since: '3.0' },
     seenBy: ['wire', 'lifecycle'],
