@@ -70,7 +70,7 @@ export class Consumer {
     const partitions = [{ partitionIndex: 0, committedOffset: BigInt(offset) }];
     const body = { groupId: this.group, topics: [{ name: this.#topic.name, partitions }] };
     await untilCommitted(client, async () => {
-      const { topics } = await client.request('OffsetCommit', 7, body);
+      const { topics } = await client.call('OffsetCommit', 7, body);
       return rowsOf(rowsOf(topics)[0]!.partitions).map(({ errorCode }) => errorCode);
     });
     this.#topic.records = this.#topic.records.filter((record) => record.offset >= offset);
@@ -79,7 +79,7 @@ export class Consumer {
   /** The committed offset of partition 0. */
   async committed(): Promise<number> {
     const body = { groupId: this.group, topics: [{ name: this.#topic.name, partitionIndexes: [0] }] };
-    const { topics } = await this.#context.client.request('OffsetFetch', 7, body);
+    const { topics } = await this.#context.client.call('OffsetFetch', 7, body);
     return Number(rowsOf(rowsOf(topics)[0]?.partitions)[0]?.committedOffset ?? -1);
   }
 

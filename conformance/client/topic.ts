@@ -1,6 +1,6 @@
 /** The topic of a case, as the runner writes, reads and moves it behind the proxy. Each partition has one replica, at first on one broker. */
 import { CaseEnded } from '../driver/endings.ts';
-import { eventually, partitionState } from '../testkit/cluster/replicas.ts';
+import { partitionState } from '../testkit/cluster/replicas.ts';
 import { batch } from '../testkit/records/batches.ts';
 import { committedIn } from '../testkit/records/read-committed.ts';
 import type { BatchSpec } from '../wire/batch.ts';
@@ -82,7 +82,7 @@ export class Topic {
   async moveTo(broker: number, partition = 0): Promise<void> {
     const { client } = this.#context;
     const topics = [{ name: this.name, partitions: [{ partitionIndex: partition, replicas: [broker] }] }];
-    await client.request('AlterPartitionReassignments', 0, { timeoutMs: 30_000, topics });
+    await client.call('AlterPartitionReassignments', 0, { timeoutMs: 30_000, topics });
     await this.#untilLed(broker, partition);
   }
 
@@ -90,7 +90,7 @@ export class Topic {
   async addPartition(): Promise<void> {
     const [leader] = this.brokers;
     const topics = [{ name: this.name, count: ++this.partitions, assignments: [{ brokerIds: [leader] }] }];
-    await this.#context.client.request('CreatePartitions', 1, {
+    await this.#context.client.call('CreatePartitions', 1, {
       topics,
       timeoutMs: 30_000,
       validateOnly: false,
@@ -102,8 +102,7 @@ export class Topic {
     const { client } = this.#context;
     for (const node of this.brokers) {
       const connection = await client.connect(node);
-      const { replicas } = await eventually(
-        client,
+      const { replicas } = await client.eventually(
         async () => await partitionState(client, this.name, { partition, connection }),
         (state) => state.leader === broker && state.replicas.length === 1,
       );

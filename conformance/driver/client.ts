@@ -1,12 +1,15 @@
 /**
  * The Kafka client of a case. It sends raw frames or encoded requests over `wire.*` operations, with the runner's own codec.
  *
- * Shape   messages are untyped trees keyed by camelCase field names; int64 is a bigint, bytes are Uint8Array, absent tagged fields take defaults.
+ * Shape   `call` has typed messages; `request` has untyped trees, for invalid ones. Field names are camelCase, int64 is a bigint, bytes are
+ *         Uint8Array, and absent tagged fields take defaults.
  * Units   timeouts are milliseconds of the subject's clock, before `--timeout-scale` applies.
  * Errors  `try…` and `receive…` return a closed connection or a timeout as a value. Other methods end the case with the ending `unexpected`.
  */
 import type { ParsedBatch } from '../wire/batch.ts';
 import type { Tree } from '../wire/tree.ts';
+import type { Call } from './typed-calls.ts';
+import type { Waiter } from './waits.ts';
 
 export interface Answered {
   readonly kind: 'answer';
@@ -32,6 +35,8 @@ export interface RequestOptions {
 
 export interface Connection {
   /** Sends one request and returns its response; a closed connection or a timeout ends the case. */
+  readonly call: Call;
+  /** Like `call`, without types. */
   request(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Tree>;
   /** Sends one request and returns its response, the closed connection or the timeout. */
   tryRequest(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Reply>;
@@ -51,7 +56,7 @@ export interface Connection {
 }
 
 /** A connection, or a client that chooses one for each request. */
-export type Requester = Pick<Connection, 'request'>;
+export type Requester = Pick<Connection, 'call' | 'request'>;
 
 /** A request that a node has sent to the case. */
 export interface NodeRequest {
@@ -118,7 +123,7 @@ export interface FetchResult {
  * controller. It is repeated while a coordinator is loading or has moved. ListGroups and ListTransactions return the rows of all running
  * brokers. A `Connection` stays with its broker and repeats nothing.
  */
-export interface Client {
+export interface Client extends Waiter {
   /**
    * A new connection. By default it goes to the broker that serves the first topic that the case has created without `replicas`, and
    * otherwise to the first broker that the runner has not stopped.
@@ -133,6 +138,7 @@ export interface Client {
   versions(api: string): { readonly min: number; readonly max: number } | undefined;
   /** The highest common version, at most `atMost`; ends the case as inapplicable when there is none. */
   version(api: string, atMost?: number): number;
+  readonly call: Call;
   request(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Tree>;
   tryRequest(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Reply>;
   /** Creates the topic (CreateTopics, else auto-creation) and waits until every partition answers ListOffsets and every running broker knows it. */

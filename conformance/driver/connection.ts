@@ -17,6 +17,7 @@ import { keepSecret } from './secrets.ts';
 import { framed, probe, runningNodes, type Session } from './session.ts';
 import { repetitionOf } from './throttling.ts';
 import type { Transcript } from './transcript.ts';
+import { highestVersion, typedCall } from './typed-calls.ts';
 
 type Frame = { kind: 'frame'; frame: Uint8Array } | { kind: 'closed' } | { kind: 'timeout' };
 interface Waiting {
@@ -51,6 +52,7 @@ export class WireConnection implements Connection {
   #throttleMs = 0;
   #waiting: Waiting[] = [];
   #correlation = 0;
+  readonly call = typedCall(this.request.bind(this), (api) => highestVersion(this.#session, api));
 
   private constructor(
     session: Session,

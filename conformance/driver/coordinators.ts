@@ -45,7 +45,7 @@ export class Coordinators {
       ...(version >= 1 ? { keyType: keyType === 'group' ? 0 : 1 } : {}),
     };
     do {
-      const answer = await (await this.#connections.shared()).request('FindCoordinator', version, body);
+      const answer = await (await this.#connections.shared()).call('FindCoordinator', version, body);
       const { errorCode, nodeId } = rowsOf(answer.coordinators)[0] ?? answer;
       if (errorCode === 0 && !this.#session.isStopped?.(nodeId as number))
         return this.#session.nodes.find(({ id }) => id === nodeId)?.id;

@@ -6,6 +6,7 @@
  * Source  spec/protocol/messages/{Produce,Fetch,ListOffsets}*.json
  */
 import { type ParsedBatch, parseBatches } from '../wire/batch.ts';
+import type { RequestOf } from '../wire/messages.ts';
 import type { Tree } from '../wire/tree.ts';
 import type { FetchResult, ProduceResult } from './client.ts';
 import { unexpected } from './endings.ts';
@@ -21,7 +22,7 @@ export interface ProduceAsked {
   readonly transactionalId?: string | null;
 }
 
-export function produceBody(version: number, asked: ProduceAsked): Tree {
+export function produceBody(version: number, asked: ProduceAsked): RequestOf<'Produce'> {
   const partitionData = [{ index: asked.partition, records: asked.records }];
   return {
     ...(version >= 3 ? { transactionalId: asked.transactionalId ?? null } : {}),
@@ -61,7 +62,7 @@ export interface FetchAsked {
   readonly logStartOffset?: bigint;
 }
 
-export function fetchBody(version: number, asked: FetchAsked): Tree {
+export function fetchBody(version: number, asked: FetchAsked): RequestOf<'Fetch'> {
   const partition = {
     partition: asked.partition,
     fetchOffset: asked.offset,
@@ -126,7 +127,7 @@ export interface OffsetAsked {
   readonly currentLeaderEpoch?: number;
 }
 
-export function listOffsetsBody(version: number, asked: OffsetAsked): Tree {
+export function listOffsetsBody(version: number, asked: OffsetAsked): RequestOf<'ListOffsets'> {
   const partition = {
     partitionIndex: asked.partition,
     timestamp: asked.timestamp,

@@ -116,12 +116,12 @@ async function validate(
 ): Promise<Tree | undefined> {
   const name = `${prefixOf(session.limits)}as-it-would-be`;
   const configs = Object.entries(said).map(([key, value]) => ({ name: key, value }));
-  const body = await connection.request('CreateTopics', version, {
+  const body = await connection.call('CreateTopics', version, {
     topics: [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs }],
     timeoutMs: 30_000,
     validateOnly: true,
   });
-  const [result] = body.topics as readonly Tree[];
+  const [result] = body.topics;
   // A subject that ignores validateOnly has created the topic; one that was there before belongs to somebody else.
   if (result?.errorCode === 0) await deleteTopics(session, connection, [name]);
   return result;

@@ -4,7 +4,6 @@
  * Errors  topics that could not be deleted are returned for the report. Without DeleteTopics these are all.
  */
 import { errorName } from '../../spec/protocol/errors.ts';
-import type { Tree } from '../wire/tree.ts';
 import type { Requester } from './client.ts';
 import { versionUpTo } from './ranges.ts';
 import type { Session } from './session.ts';
@@ -22,9 +21,9 @@ export async function deleteTopics(
   if (!range) return [...names];
   const version = versionUpTo(range, 5);
   const asked = version >= 6 ? { topics: names.map((name) => ({ name })) } : { topicNames: [...names] };
-  const body = await connection.request('DeleteTopics', version, { ...asked, timeoutMs });
+  const body = await connection.call('DeleteTopics', version, { ...asked, timeoutMs });
   const absent = new Set(['NONE', 'UNKNOWN_TOPIC_OR_PARTITION', 'INVALID_TOPIC_EXCEPTION']);
-  return (body.responses as readonly Tree[])
-    .filter((row) => !absent.has(errorName(row.errorCode as number) ?? ''))
+  return body.responses
+    .filter((row) => !absent.has(errorName(row.errorCode) ?? ''))
     .map((row) => String(row.name));
 }

@@ -4,6 +4,7 @@
  * Shape   `CaseEnded` holds an `Ending`; `OperationFailed` holds the error that an adapter returned.
  * Errors  any other exception from a case is reported as `kit-fault`.
  */
+import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { OperationError } from './operations.ts';
 
 /** Why a case could not test the subject. Only `evidence` and `subject-gone` affect the exit code (`claimedNotExercised`). */
@@ -18,6 +19,8 @@ export type Ending =
       readonly diagnosis: string;
       readonly message: string;
       readonly at?: string;
+      /** The requirement that this violates; by default the first one that the case has not checked yet. */
+      readonly requirement?: RequirementId;
     }
   | {
       readonly kind: 'untestable';

@@ -2,7 +2,8 @@
  * The interface of `expect` in cases. Each expectation names the requirement that it checks.
  *
  * Shape   `expect('PRD-002', body, 'responses[0].partitionResponses[0].errorCode').equals(21)`; `at` is the field path shown in reports.
- *         Comparison is deep; a bigint never equals a number.
+ *         Comparison is deep; a bigint never equals a number. A missing value (`undefined` or NaN) fails every check
+ *         but `isAbsent`; `notEquals` and `isPresent` also fail if a part of the value is missing.
  * Errors  a failed expectation is recorded and the case continues, unless `.orStop()` ends it.
  */
 import type { RequirementId } from '../../spec/requirements/index.ts';
@@ -11,7 +12,10 @@ export type Expect<Id = RequirementId> = (requirement: Id, actual: unknown, at?:
 
 export interface Expectation {
   equals(expected: unknown): Outcome;
+  /** Another value of the same type, or any value if `unexpected` is null. */
   notEquals(unexpected: unknown): Outcome;
+  isPresent(): Outcome;
+  isAbsent(): Outcome;
   /** One of the values. `ambiguity` is the entry in `spec/ambiguities/` that permits more than one. */
   oneOf(expected: readonly unknown[], ambiguity?: string): Outcome;
   /** The error code with this name, for example `UNKNOWN_TOPIC_OR_PARTITION`. */

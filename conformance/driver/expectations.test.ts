@@ -18,6 +18,27 @@ describe('expectations', () => {
     check(passed((expect) => expect('PRD-002', 1n).equals(1n))).toBe(true);
     check(passed((expect) => expect('PRD-002', 5).atLeast(1n))).toBe(false);
   });
+  test.each([undefined, Number.NaN])('no comparison passes on %s', (missing) => {
+    const seen = observed((expect) => {
+      const value = expect('PRD-002', missing);
+      value.equals(missing);
+      value.notEquals(0);
+      value.oneOf([0, missing]);
+      value.atMost(5);
+      value.holds(() => true, 'anything');
+      value.isPresent();
+      expect('PRD-002', [1, missing]).notEquals([1, 2]);
+      expect('PRD-002', 1).notEquals(missing === undefined ? missing : 1n);
+    });
+    check(seen.filter((one) => one.passed)).toEqual([]);
+  });
+  test('an absence is stated with isAbsent, and in own cases also with equals', () => {
+    check(passed((expect) => expect('PRD-002', undefined).isAbsent())).toBe(true);
+    check(passed((expect) => expect('PRD-002', null).isAbsent())).toBe(false);
+    const own = makeExpect(['PRD-002'], () => undefined, { mayEqualUndefined: true });
+    check(own('PRD-002', undefined).equals(undefined).passed).toBe(true);
+    check(own('PRD-002', undefined).notEquals(0).passed).toBe(false);
+  });
   test('compares bytes by content', () => {
     check(
       passed((expect) => expect('PRD-002', { a: [Uint8Array.of(1)] }).equals({ a: [Buffer.from([1])] })),

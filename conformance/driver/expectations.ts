@@ -66,10 +66,11 @@ function replyKind(value: unknown): Reply['kind'] | 'frame' | undefined {
     : undefined;
 }
 
-/** Makes the `expect` of one case run. */
+/** Makes the `expect` of one case run. Users' own cases may state an absence with `equals(undefined)`. */
 export function makeExpect(
   declared: readonly RequirementId[],
   record: (observation: Observation) => void,
+  { mayEqualUndefined = false } = {},
 ): Expect {
   return (requirement, actual, at) => {
     if (!declared.includes(requirement))
@@ -97,7 +98,7 @@ export function makeExpect(
         },
       };
     };
-    return expectation(actual, compare);
+    return expectation(actual, compare, mayEqualUndefined);
   };
 }
 
@@ -110,13 +111,21 @@ type Compare = (
   ambiguity?: string,
 ) => Outcome;
 
-function expectation(actual: unknown, compare: Compare): Expectation {
+function expectation(actual: unknown, compare: Compare, mayEqualUndefined: boolean): Expectation {
   const comparable = (a: unknown, b: unknown): boolean =>
     (typeof a === 'number' || typeof a === 'bigint') && typeof a === typeof b;
-  const among = (values: readonly unknown[]): boolean => values.some((value) => same(actual, value));
+  const among = (values: readonly unknown[]): boolean =>
+    (mayEqualUndefined || !isMissing(actual)) && values.some((value) => same(actual, value));
+  const differs = (other: unknown): boolean =>
+    !lacksValue(actual) &&
+    (other === null || (other === undefined ? mayEqualUndefined : typeof actual === typeof other)) &&
+    !same(actual, other);
   return {
-    equals: (expected) => compare(same(actual, expected), 'equals', showBeside(actual, expected)),
-    notEquals: (other) => compare(!same(actual, other), 'not-equals', `anything but ${show(other)}`),
+    equals: (expected) => compare(among([expected]), 'equals', showBeside(actual, expected)),
+    notEquals: (other) => compare(differs(other), 'not-equals', `anything but ${show(other)}`),
+    // Baselines store the diagnosis, so these two keep the ones of the comparisons with `undefined`.
+    isPresent: () => compare(!lacksValue(actual), 'not-equals', 'a value'),
+    isAbsent: () => compare(actual === undefined, 'equals', 'none'),
     oneOf: (values, ambiguity) =>
       compare(among(values), 'one-of', `one of ${show(values)}`, show(actual), ambiguity),
     isError: (name) => compare(isNamed(actual, [name]), 'is-error', name, showCode(actual)),
@@ -140,7 +149,8 @@ function expectation(actual: unknown, compare: Compare): Expectation {
         'at-most',
         `at most ${show(bound)}`,
       ),
-    holds: (predicate, because) => compare(predicate(actual as never), 'holds', because),
+    holds: (predicate, because) =>
+      compare((mayEqualUndefined || !isMissing(actual)) && predicate(actual as never), 'holds', because),
     isClosed: () =>
       compare(replyKind(actual) === 'closed', 'is-closed', 'a closed connection', showReply(actual)),
     isAnswer: () =>
@@ -151,6 +161,13 @@ function expectation(actual: unknown, compare: Compare): Expectation {
         showReply(actual),
       ),
   };
+}
+
+const isMissing = (value: unknown): boolean => value === undefined || Number.isNaN(value);
+
+function lacksValue(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return isMissing(value);
+  return (value instanceof Map || value instanceof Set ? [...value] : Object.values(value)).some(lacksValue);
 }
 
 function isNamed(code: unknown, names: readonly string[]): boolean {

@@ -43,6 +43,8 @@ import { Router } from './router.ts';
 import { probe, probeAll, runningNodes, type Session } from './session.ts';
 import { createTopic, isOnOneNode, noTopic, topicIdOf, zeroTopicId } from './topics.ts';
 import type { Transcript } from './transcript.ts';
+import { highestVersion, typedCall } from './typed-calls.ts';
+import { CaseWaits } from './waits.ts';
 
 type FetchOptions = NonNullable<Parameters<Client['fetch']>[3]>;
 type ListOffsetOptions = NonNullable<Parameters<Client['listOffset']>[3]>;
@@ -75,6 +77,11 @@ export class KafkaClient implements Client {
   readonly #created = new Set<string>();
   /** Set for a case that looks for its partitions in the files of the first broker. */
   readsFiles = false;
+  readonly waits: CaseWaits;
+  readonly call = typedCall(this.request.bind(this), (api) => this.version(api));
+  readonly waitFor: Client['waitFor'] = (...args) => this.waits.waitFor(...args);
+  readonly eventually: Client['eventually'] = (...args) => this.waits.eventually(...args);
+  readonly within: Client['within'] = (...args) => this.waits.within(...args);
 
   constructor(session: Session, transcript: Transcript, other?: { client: KafkaClient; account: string }) {
     this.#session = session;
@@ -86,6 +93,7 @@ export class KafkaClient implements Client {
       other?.client.restrictions,
     );
     this.#router = other ? other.client.#router : new Router(session, this.#connections);
+    this.waits = other?.client.waits ?? new CaseWaits((ms) => this.sleep(ms), session.deadlines.scaled);
   }
 
   get restrictions(): Restrictions {
@@ -154,11 +162,8 @@ export class KafkaClient implements Client {
     return this.#session.common(api);
   }
 
-  version(api: string, atMost = Number.MAX_SAFE_INTEGER): number {
-    const range = this.#session.common(api);
-    if (range && range.min <= atMost) return Math.min(range.max, atMost);
-    const limit = atMost === Number.MAX_SAFE_INTEGER ? '' : ` up to v${atMost}`;
-    throw new CaseEnded({ kind: 'inapplicable', reason: `the subject offers no version of ${api}${limit}` });
+  version(api: string, atMost?: number): number {
+    return highestVersion(this.#session, api, atMost);
   }
 
   async request(api: string, version: number, body: Tree, options?: RequestOptions): Promise<Tree> {
@@ -224,7 +229,7 @@ export class KafkaClient implements Client {
     const id = version >= 13 ? await this.topicId(topic) : '';
     const body = produceBody(version, { topic, id, partition, records, ...options });
     if (options.acks !== 0)
-      return readProduce(await (options.connection ?? this).request('Produce', version, body));
+      return readProduce(await (options.connection ?? this).call('Produce', version, body));
     const connection = options.connection ?? (await this.#leading(topic, partition));
     await connection.send('Produce', version, body);
     return { errorCode: 0, baseOffset: -1n, logAppendTimeMs: -1n, logStartOffset: -1n, partition: {} };
@@ -253,7 +258,7 @@ export class KafkaClient implements Client {
     const id = version >= 13 ? await this.topicId(topic) : '';
     const body = fetchBody(version, { topic, id, partition, offset, ...options });
     const timeoutMs = 15_000 + (options.maxWaitMs ?? 0);
-    return readFetch(await (options.connection ?? this).request('Fetch', version, body, { timeoutMs }));
+    return readFetch(await (options.connection ?? this).call('Fetch', version, body, { timeoutMs }));
   }
 
   async fetchAll(topic: string, partition: number, offset = 0n): Promise<ParsedBatch[]> {
@@ -289,18 +294,18 @@ export class KafkaClient implements Client {
   ): Promise<OffsetAnswer> {
     const version = options.version ?? this.version('ListOffsets');
     const body = listOffsetsBody(version, { topic, partition, timestamp, ...options });
-    return readListOffset(await this.request('ListOffsets', version, body), version);
+    return readListOffset(await this.call('ListOffsets', version, body), version);
   }
 
   async initProducerId(): Promise<{ producerId: bigint; producerEpoch: number }> {
     const version = this.version('InitProducerId', 5);
     for (let attempt = 0; attempt < 100; attempt++) {
-      const body = await this.request('InitProducerId', version, {
+      const body = await this.call('InitProducerId', version, {
         transactionalId: null,
         transactionTimeoutMs: 60_000,
       });
       if (body.errorCode === 0) {
-        return { producerId: body.producerId as bigint, producerEpoch: body.producerEpoch as number };
+        return { producerId: body.producerId, producerEpoch: body.producerEpoch };
       }
       // A new cluster returns COORDINATOR_LOAD_IN_PROGRESS and COORDINATOR_NOT_AVAILABLE for a while.
       if (body.errorCode !== 14 && body.errorCode !== 15) {
@@ -332,7 +337,7 @@ export class KafkaClient implements Client {
     if (!range) return;
     const connection = await WireConnection.open(this.#session, this.#transcript, node);
     try {
-      await connection.request('Metadata', versionUpTo(range, 9), { topics: [] });
+      await connection.call('Metadata', versionUpTo(range, 9), { topics: [] });
     } finally {
       await connection.close();
     }

@@ -81,7 +81,7 @@ export async function describeTopics(
   const range = session.common('Metadata');
   if (!range) return [];
   const version = versionUpTo(range, names === null ? 12 : 9);
-  const body = await connection.request('Metadata', version, {
+  const body = await connection.call('Metadata', version, {
     topics: names?.map((name) => ({ name })) ?? (version === 0 ? [] : null),
     ...(version >= 4 ? { allowAutoTopicCreation: false } : {}),
   });

@@ -74,7 +74,7 @@ export class Router {
     const range = common('Metadata');
     if ((zookeeper === undefined && !this.#wasRefused) || nodes.length === 1 || !range) return undefined;
     const connection = await this.#connections.shared();
-    const { controllerId } = await connection.request('Metadata', versionUpTo(range, 9), { topics: [] });
+    const { controllerId } = await connection.call('Metadata', versionUpTo(range, 9), { topics: [] });
     return nodes.find(({ id }) => id === controllerId)?.id;
   }
 

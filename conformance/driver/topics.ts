@@ -104,7 +104,7 @@ async function createByRequest(
     const where = placed ? assignedTo(brokers!, partitions) : anywhere;
     const topics = [{ name, configs, ...where }];
     const body = await connection
-      .request('CreateTopics', version, { topics, timeoutMs })
+      .call('CreateTopics', version, { topics, timeoutMs })
       .catch((error: unknown) => {
         // A policy may forbid assignments, and allow the topic without one.
         if (placed && !options.replicas && isPolicyRefusal(error)) return undefined;
@@ -114,7 +114,7 @@ async function createByRequest(
       placed = false;
       continue;
     }
-    const result = (body.topics as readonly Tree[])[0];
+    const result = body.topics[0];
     const code = result?.errorCode;
     if (code === 0) return typeof result?.topicId === 'string' ? result.topicId : undefined;
     if ((code === notController || code === topicAlreadyExists) && attempt < 50) {
@@ -135,7 +135,7 @@ async function createByRequest(
     )
       unexpected(
         'not-created',
-        `${withName(code as number)}; if the cluster needs another one than 1, state it as limits.replicationFactor`,
+        `${withName(code!)}; if the cluster needs another one than 1, state it as limits.replicationFactor`,
       );
     if (configs.length > 0 && named === 'INVALID_CONFIG') {
       untestable('declined', `the subject refuses the topic configuration ${JSON.stringify(said)}`);
@@ -158,12 +158,12 @@ async function createByMetadata(
     untestable('declined', 'the subject offers neither CreateTopics nor a Metadata that creates topics');
   const version = Math.min(range.max, 12);
   for (let attempt = 0; attempt < 100; attempt++) {
-    const body = await connection.request('Metadata', version, {
+    const body = await connection.call('Metadata', version, {
       topics: [{ name }],
       ...(version >= 4 ? { allowAutoTopicCreation: true } : {}),
     });
-    const topic = (body.topics as readonly Tree[])[0];
-    if (topic?.errorCode === 0 && (topic.partitions as readonly Tree[]).length > 0) {
+    const topic = body.topics[0];
+    if (topic?.errorCode === 0 && topic.partitions.length > 0) {
       return typeof topic.topicId === 'string' ? topic.topicId : undefined;
     }
     await perform(session.subject, 'time.advance', { ms: 50 });
@@ -187,11 +187,11 @@ async function waitUntilLed(
   }));
   let last: unknown;
   for (let attempt = 0; attempt < 600; attempt++) {
-    const body = await connection.request('ListOffsets', version, {
+    const body = await connection.call('ListOffsets', version, {
       replicaId: -1,
       topics: [{ name, partitions: asked }],
     });
-    const rows = (body.topics as readonly Tree[]).flatMap((topic) => topic.partitions as readonly Tree[]);
+    const rows = body.topics.flatMap((topic) => topic.partitions);
     last = rows.find((row) => row.errorCode !== 0)?.errorCode;
     if (last === undefined && rows.length === partitions) return;
     await perform(session.subject, 'time.advance', { ms: Math.min(20 + attempt * 5, 100) });
@@ -208,10 +208,10 @@ export async function topicIdOf(session: Session, connection: Requester, name: s
   const range = session.common('Metadata');
   if (!range || range.max < 10) return zeroTopicId;
   const version = Math.min(range.max, 12);
-  const body = await connection.request('Metadata', version, {
+  const body = await connection.call('Metadata', version, {
     topics: [{ name }],
     allowAutoTopicCreation: false,
   });
-  const id = (body.topics as readonly Tree[])[0]?.topicId;
+  const id = body.topics[0]?.topicId;
   return typeof id === 'string' ? id : zeroTopicId;
 }

@@ -41,7 +41,7 @@ export function caseResult({
   return {
     caseId: definition.id,
     caseDigest: caseDigest(definition),
-    reqs: definition.checks,
+    reqs: [...new Set([...definition.checks, ...checks.map(({ req }) => req)])],
     level: levelOf(definition),
     surface: 'wire',
     axes: axis,

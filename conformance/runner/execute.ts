@@ -23,6 +23,7 @@ import { Transcript, type TranscriptFrame } from '../driver/transcript.ts';
 import { WireError } from '../wire/wire-error.ts';
 import { CaseSubject } from './case-subject.ts';
 import type { AxisValues } from './plan.ts';
+import { isOwnCase } from './suite.ts';
 import type { Trace } from './verdicts.ts';
 
 /** The input of one execution. */
@@ -68,14 +69,15 @@ export async function execute(execution: Execution): Promise<Executed> {
   const counters: Record<string, number> = {};
   const names = topicNames(execution);
   const kept: Pick<Executed, 'scenario'> = {};
+  const record = (observation: Observation): void => {
+    observations.push(observation);
+    positions.push(transcript.position);
+  };
   const context: CaseContext = {
     client,
     security: new CaseSecurity(session, client),
     cluster: makeCluster(session, () => client.forgetConnections()),
-    expect: makeExpect(definition.checks, (observation) => {
-      observations.push(observation);
-      positions.push(transcript.position);
-    }),
+    expect: makeExpect(definition.checks, record, { mayEqualUndefined: isOwnCase(definition.id) }),
     axis,
     config: execution.session.config ?? {},
     evidence: (counter, amount = 1) => {
@@ -92,10 +94,11 @@ export async function execute(execution: Execution): Promise<Executed> {
   const endPosition = transcript.position;
   // If the broker has ended, perhaps because of a case that ran at the same time, a failed check is reported as a crash.
   const ranThrough = outcome.fault === undefined && (outcome.ending?.kind ?? 'stopped') === 'stopped';
-  const isDoubtful = ranThrough && !definition.destructive && observations.some(({ passed }) => !passed);
-  const crash = isDoubtful ? await crashEnding(probed) : undefined;
+  const hasFailed = observations.some(({ passed }) => !passed);
+  const crash = ranThrough && hasFailed && !definition.destructive ? await crashEnding(probed) : undefined;
+  const ending = crash ?? (ranThrough && !hasFailed ? client.waits.unchecked : undefined);
   const trace = excused(
-    { observations, counters, ...outcome, ...(crash ? { ending: crash } : {}) },
+    { observations, counters, ...outcome, ...(ending && { ending }) },
     client.restrictions.excuse,
   );
   await removeSecurityChanges(session, client).catch(() => undefined);

@@ -56,8 +56,9 @@ export function isClaimed(profile: Profile, { profiles }: Pick<Claims, 'profiles
 
 /** Decides the verdict of one run of a case. */
 export function judge(definition: CaseFacts, trace: Trace, claims: Claims): Judgement {
-  const { ending, fault } = trace;
-  const checks = checksOf(definition, trace, claims);
+  const { fault } = trace;
+  const ending = enforcedEnding(trace.ending, claims);
+  const checks = checksOf(definition, { ...trace, ...(ending && { ending }) }, claims);
   if (fault) {
     const verdict = fault.of === 'kit' ? 'kit-fault' : 'harness-fault';
     return { verdict, attribution: fault.of, checks, reason: fault.message };
@@ -89,6 +90,14 @@ export function judge(definition: CaseFacts, trace: Trace, claims: Claims): Judg
     checks,
     ...reasonOf(ending),
   };
+}
+
+/** A case cannot go on without a state that the subject has not promised, and nothing is known about its remaining checks. */
+function enforcedEnding(ending: Ending | undefined, claims: Claims): Ending | undefined {
+  if (ending?.kind !== 'unexpected' || ending.requirement === undefined) return ending;
+  if (isEnforced(requirements[ending.requirement], claims)) return ending;
+  const reason = `${ending.message}; the subject does not claim ${ending.requirement}, which promises this`;
+  return { kind: 'untestable', cause: 'declined', reason };
 }
 
 /** How the reason of a case begins that ran, but saw too little. */
@@ -214,7 +223,7 @@ function heldCheck(
   };
 }
 
-/** An unexpected ending is a failure of the first declared requirement that was not checked yet. */
+/** An unexpected ending is a failure of the requirement that it names, or else of the first declared one that was not checked yet. */
 function unexpectedCheck(
   definition: CaseFacts,
   trace: Trace,
@@ -224,14 +233,19 @@ function unexpectedCheck(
   const asserted = new Set(trace.observations.map((observation) => observation.requirement));
   const open = definition.checks.filter((id) => !asserted.has(id));
   const candidates = open.length > 0 ? open : definition.checks;
-  const id = candidates.find((candidate) => isEnforced(requirements[candidate], claims)) ?? candidates[0]!;
+  const id =
+    ending.requirement ??
+    candidates.find((candidate) => isEnforced(requirements[candidate], claims)) ??
+    candidates[0]!;
   return {
     checkId: `${definition.id}#unexpected`,
     req: id,
     verdict: verdictOfFailure(requirements[id], claims),
     diag: ending.diagnosis,
     message: ending.message,
-    expected: 'a response with which the case can continue',
+    expected: ending.requirement
+      ? 'this state within the timeout'
+      : 'a response with which the case can continue',
     actual: ending.message,
     specUrl: specUrlOf(id),
   };

@@ -8,7 +8,6 @@ import { execFile } from 'node:child_process';
 import { resolveToolchain } from '../../adapters/apache-kafka/toolchain.ts';
 import type { Partner } from '../../cli/exchange/partner.ts';
 import { rowsOf } from '../../conformance/driver/destinations.ts';
-import { eventually } from '../../conformance/testkit/cluster/replicas.ts';
 import { conclude, expectSameTexts } from '../support/external-session.ts';
 import { loggedIn, withSecuredPartner } from '../support/secured-partner.ts';
 
@@ -51,7 +50,7 @@ function kafkaConfigs(server: string, command: string): Promise<string> {
 
 async function expectLogin(partner: Partner, isAccepted: boolean): Promise<void> {
   const tryLogin = async (): Promise<boolean> => (await loggedIn(partner, login)) !== undefined;
-  if ((await eventually(partner.client, tryLogin, (found) => found === isAccepted)) !== isAccepted)
+  if ((await partner.client.eventually(tryLogin, (found) => found === isAccepted)) !== isAccepted)
     throw new Error(`${partner.name} ${isAccepted ? 'refuses a new' : 'accepts a deleted'} user`);
 }
 

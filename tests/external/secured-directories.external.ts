@@ -9,7 +9,6 @@ import type { Partner } from '../../cli/exchange/partner.ts';
 import { manySnapshots, replace, SNAPSHOT } from '../../cli/exchange/whole.ts';
 import type { Requester } from '../../conformance/driver/client.ts';
 import { saltedPassword, scramCodes } from '../../conformance/driver/sasl/scram.ts';
-import { eventually } from '../../conformance/testkit/cluster/replicas.ts';
 import { MemoryDisk } from '../../conformance/testkit/corruption/memory-disk.ts';
 import { untilServed } from '../../conformance/testkit/records/list-offsets.ts';
 import {
@@ -77,7 +76,7 @@ async function writeDirectory(partner: Partner): Promise<Written> {
     set(entity, quota),
   );
   await succeeded(client, 'AlterClientQuotas', 1, { entries, validateOnly: false });
-  const asAnn = await eventually(client, () => loggedIn(partner, ann), Boolean);
+  const asAnn = await client.eventually(() => loggedIn(partner, ann), Boolean);
   const { tokenId, hmac } = await succeeded(asAnn!, 'CreateDelegationToken', 2, {
     renewers: [],
     maxLifetimeMs: -1n,
@@ -115,7 +114,7 @@ async function untilSnapshot({ client, disk }: Partner): Promise<void> {
     'leader.replication.throttled.replicas': Array.from({ length: 200 }, (_, at) => `${at}:9`).join(),
   };
   for (const topic of [allowed, denied, revoked]) await client.createTopic(topic, { configs });
-  if ((await eventually(client, newest, (path) => path !== before)) === before)
+  if ((await client.eventually(newest, (path) => path !== before)) === before)
     throw new Error('no snapshot of the metadata was written');
 }
 

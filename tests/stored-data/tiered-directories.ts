@@ -6,7 +6,6 @@
 import { Partner, type PartnerOptions } from '../../cli/exchange/partner.ts';
 import type { Client } from '../../conformance/driver/client.ts';
 import { remoteRoot } from '../../conformance/inspect/names.ts';
-import { eventually } from '../../conformance/testkit/cluster/replicas.ts';
 import { MemoryDisk } from '../../conformance/testkit/corruption/memory-disk.ts';
 import { endOfEpoch, special, untilServed } from '../../conformance/testkit/records/list-offsets.ts';
 import { committedIn } from '../../conformance/testkit/records/read-committed.ts';
@@ -71,14 +70,12 @@ async function viewOf(client: Client, topic: string, partition: number): Promise
     (await client.listOffset(topic, partition, time, { isolationLevel })).offset;
   await untilServed(client, topic, partition);
   // After a start the broker does not know its remote segments at once (TIR-040).
-  const lastTiered = await eventually(
-    client,
+  const lastTiered = await client.eventually(
     async () => await offsetAt(special.latestTiered),
     (offset) => offset >= 0n,
   );
   const from = await offsetAt(special.earliest);
-  await eventually(
-    client,
+  await client.eventually(
     async () => await client.fetch(topic, partition, from),
     ({ batches }) => batches.length > 0,
   );

@@ -7,7 +7,7 @@
  */
 import type { Partner } from '../../cli/exchange/partner.ts';
 import type { Client } from '../../conformance/driver/client.ts';
-import { deleteAtLeader, eventually } from '../../conformance/testkit/cluster/replicas.ts';
+import { deleteAtLeader } from '../../conformance/testkit/cluster/replicas.ts';
 import { openProducer } from '../../conformance/testkit/producers/transactions.ts';
 import { sizedBatch } from '../../conformance/testkit/records/batches.ts';
 import { special, untilServed } from '../../conformance/testkit/records/list-offsets.ts';
@@ -36,7 +36,7 @@ async function until(
 ): Promise<void> {
   const look = async (): Promise<bigint> =>
     (await client.listOffset(topic, partition, special[boundary])).offset;
-  const found = await eventually(client, look, (now) => now >= offset);
+  const found = await client.eventually(look, (now) => now >= offset);
   if (found < offset)
     throw new Error(`${boundary} of ${topic}-${partition} stays at ${found}, before ${offset}`);
 }

@@ -13,7 +13,7 @@ import type { Session } from '../../driver/session.ts';
 import { Transcript } from '../../driver/transcript.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
 import { startCluster } from '../../runner/cluster-host.ts';
-import { eventually, SteadyProducer, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { SteadyProducer, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
 import type { Exchange } from './exchange.ts';
 import { exchangesOf } from './exchanges.ts';
@@ -95,12 +95,11 @@ async function electLastBroker(client: Client, cluster: Cluster): Promise<void> 
   const last = cluster.nodes.at(-1);
   const zookeeper = await ZooKeeper.open({ client, cluster });
   const elected = async (): Promise<number | undefined> => (await storedController(zookeeper))?.brokerId;
-  while ((await eventually(client, elected, (id) => id !== undefined)) !== last)
+  while ((await client.eventually(elected, (id) => id !== undefined)) !== last)
     await zookeeper.tryChange({ delete: '/controller' });
   // Clients find the controller in Metadata, which follows later.
-  await eventually(
-    client,
-    async () => await client.request('Metadata', client.version('Metadata', 9), { topics: [] }),
+  await client.eventually(
+    async () => await client.call('Metadata', client.version('Metadata', 9), { topics: [] }),
     ({ controllerId }) => controllerId === last,
   );
 }

@@ -9,7 +9,6 @@ import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import {
   deleteAtLeader,
-  eventually,
   listedBrokers,
   type SteadyProducer,
   untilInSync,
@@ -141,8 +140,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     title: 'Records are deleted on all replicas',
     run: async ({ client, topic, step, note }) => {
       await step('a client deletes the first record');
-      const { lowWatermark } = await eventually(
-        client,
+      const { lowWatermark } = await client.eventually(
         async () => await deleteAtLeader(client, topic, 1n),
         ({ errorCode }) => errorCode === 0,
       );
@@ -215,8 +213,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
       await loseInSyncReplicas(stage, producer);
       await step(`broker ${last} is started again`);
       await cluster.start(last);
-      await eventually(
-        client,
+      await client.eventually(
         async () => await listedBrokers(client),
         (ids) => ids.includes(last),
       );

@@ -8,7 +8,7 @@ import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { refusesToStart } from '../../testkit/admin/log-dirs.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { eventually, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { storedController, untilElected } from '../../testkit/cluster/zk-controller.ts';
 import { errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -62,7 +62,7 @@ export const zkScenarios: Readonly<Record<string, Scenario>> = {
         timeoutMs: 30_000,
         validateOnly: false,
       };
-      await client.request('CreatePartitions', client.version('CreatePartitions'), body);
+      await client.call('CreatePartitions', body);
     },
   },
   'deleted-topic': {
@@ -90,7 +90,7 @@ export const zkScenarios: Readonly<Record<string, Scenario>> = {
         const configs = [{ name, configOperation: 0, value: '2000000' }];
         const resources = [{ resourceType, resourceName, configs }];
         const version = client.version('IncrementalAlterConfigs');
-        return await client.request('IncrementalAlterConfigs', version, { resources, validateOnly: false });
+        return await client.call('IncrementalAlterConfigs', version, { resources, validateOnly: false });
       };
       await step('a client changes retention.ms of the topic');
       await set(resourceTypes.topic, topic, 'retention.ms');
@@ -105,9 +105,8 @@ export const zkScenarios: Readonly<Record<string, Scenario>> = {
       await step(`a client asks broker ${asked} for a producer id`);
       const connection = await client.connect(asked);
       const body = { transactionalId: null, transactionTimeoutMs: 60_000 };
-      await eventually(
-        client,
-        async () => await connection.request('InitProducerId', client.version('InitProducerId', 5), body),
+      await client.eventually(
+        async () => await connection.call('InitProducerId', client.version('InitProducerId', 5), body),
         ({ errorCode }) => errorCode === 0,
       );
     },

@@ -15,7 +15,7 @@ async function behindTheLog(context: ClientContext, topic: Topic): Promise<Consu
   const consumer = new Consumer(context, topic);
   await consumer.startsAt(2);
   const topics = [{ name: topic.name, partitions: [{ partitionIndex: 0, offset: 4n }] }];
-  await context.client.request('DeleteRecords', 1, { topics, timeoutMs: 30_000 });
+  await context.client.call('DeleteRecords', 1, { topics, timeoutMs: 30_000 });
   topic.records = topic.records.filter(({ offset }) => offset >= 4);
   return consumer;
 }

@@ -84,7 +84,7 @@ export class ClassicMember {
     const version = this.#stage.version('LeaveGroup', Math.max(wanted, this.instanceId ? 3 : 0));
     const own = { memberId: this.id, ...this.#instance(version >= 3) };
     const body = { groupId: this.#groupId, ...(version >= 3 ? { members: [own] } : own) };
-    const answer = await this.#stage.client.request('LeaveGroup', version, body);
+    const answer = await this.#stage.client.call('LeaveGroup', version, body);
     return version >= 3 ? rowsOf(answer.members)[0]?.errorCode : answer.errorCode;
   }
 

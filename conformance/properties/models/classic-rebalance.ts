@@ -136,7 +136,7 @@ export class ClassicGroup {
     const { client, version } = this.#stage;
     return (
       rowsOf(
-        (await client.request('DescribeGroups', version('DescribeGroups', wanted), { groups: [this.id] }))
+        (await client.call('DescribeGroups', version('DescribeGroups', wanted), { groups: [this.id] }))
           .groups,
       )[0] ?? {}
     );

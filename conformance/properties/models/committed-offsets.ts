@@ -107,7 +107,7 @@ async function fetchOffsets(
   const { id } = groups[at]!;
   const asked =
     version >= 8 ? { groups: groups.map((each) => ({ groupId: each.id, topics })) } : { groupId: id, topics };
-  const body = await stage.client.request('OffsetFetch', version, asked);
+  const body = await stage.client.call('OffsetFetch', version, asked);
   const answer = version >= 8 ? rowsOf(body.groups).find(({ groupId }) => groupId === id) : body;
   const stored = (row: Tree): Stored => ({
     offset: Number(row.committedOffset),
@@ -229,7 +229,7 @@ const deleteOffsets = stepKind(
     await verify(state, step.group);
     const places = distinct(step.places, keyOf);
     const topics = byTopic(state, 0, places, ({ partition }) => ({ partitionIndex: partition }));
-    await client.request('OffsetDelete', 0, { groupId: id, topics });
+    await client.call('OffsetDelete', 0, { groupId: id, topics });
     for (const each of places) offsets.delete(keyOf(each));
     await verify(state, step.group, 'GOF-012');
   },
@@ -239,7 +239,7 @@ const deleteGroup = stepKind(2, { group, version: between(0, 2) }, async (state:
   const { client, version } = state.stage;
   const { id, offsets } = state.groups[step.group]!;
   if (offsets.size === 0 || client.versions('DeleteGroups') === undefined) return;
-  await client.request('DeleteGroups', version('DeleteGroups', step.version), { groupsNames: [id] });
+  await client.call('DeleteGroups', version('DeleteGroups', step.version), { groupsNames: [id] });
   offsets.clear();
   await verify(state, step.group, 'GRP-021');
 });

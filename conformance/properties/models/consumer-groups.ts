@@ -182,7 +182,7 @@ const commit = stepKind(
     const one = state.members.get(step.member);
     if (one?.assigned[0] === undefined || (client.versions('OffsetCommit')?.max ?? 0) < 9) return;
     const [topic, partition] = numbersIn(one.assigned[0]);
-    const answer = await client.request('OffsetCommit', 9, {
+    const answer = await client.call('OffsetCommit', 9, {
       groupId,
       memberId: step.flaw === 'unknown-member' ? 'unknown-member' : one.id,
       generationIdOrMemberEpoch: one.epoch + (step.flaw === 'later-epoch' ? 1 : 0),
@@ -212,7 +212,7 @@ async function verifyDescription(state: State, requirement: RequirementId): Prom
   } = state;
   if (members.size === 0 || client.versions('ConsumerGroupDescribe') === undefined) return;
   const look = async (): Promise<string[]> => {
-    const answer = await client.request('ConsumerGroupDescribe', client.version('ConsumerGroupDescribe'), {
+    const answer = await client.call('ConsumerGroupDescribe', {
       groupIds: [groupId],
     });
     return rowsOf(rowsOf(answer.groups)[0]?.members)

@@ -73,7 +73,7 @@ export class Failover {
     const next = replica(leader, replicas);
     if (next === undefined || next === leader) return;
     const timeoutMs = 15_000;
-    await client.request('AlterPartitionReassignments', client.version('AlterPartitionReassignments', 0), {
+    await client.call('AlterPartitionReassignments', client.version('AlterPartitionReassignments', 0), {
       timeoutMs,
       topics: [
         {
@@ -85,7 +85,7 @@ export class Failover {
     await meanwhile?.(leader);
     const moved = await brokers.within(moveMs, async () => {
       const topicPartitions = [{ topic, partitions: [partitionIndex] }];
-      await client.request('ElectLeaders', client.version('ElectLeaders'), { topicPartitions, timeoutMs });
+      await client.call('ElectLeaders', { topicPartitions, timeoutMs });
       return (await partition.led(next))?.leader === next || undefined;
     });
     this.#movesLeaders = moved ?? false;

@@ -61,7 +61,7 @@ async function fetchIn(state: State, epoch: number, request: SessionRequest = {}
   } = state;
   const names = new Map(version >= 13 ? [[await client.topicId(topic), topic]] : []);
   const body = await sessionBody(client, { id, epoch }, { ...request, version });
-  return readResponse(await connection.request('Fetch', version, body), names);
+  return readResponse(await connection.call('Fetch', version, body), names);
 }
 
 async function closeSession(state: State): Promise<void> {
@@ -90,7 +90,7 @@ async function deleteRecords(
   const log = logs[step.partition]!;
   const offset = Math.max(log.start, Math.floor((step.place * log.end) / 1000));
   const topics = [{ name: topic, partitions: [{ partitionIndex: step.partition, offset: BigInt(offset) }] }];
-  const answer = await client.request('DeleteRecords', client.version('DeleteRecords'), {
+  const answer = await client.call('DeleteRecords', {
     topics,
     timeoutMs: 15_000,
   });

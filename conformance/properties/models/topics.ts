@@ -74,10 +74,7 @@ const absent = 'no such topic';
 
 async function describe({ client }: Stage, slot: Slot): Promise<{ id?: unknown; shape: unknown }> {
   const asked = { topics: [{ name: slot.name }], allowAutoTopicCreation: false };
-  const found = topicNamed(
-    await client.request('Metadata', client.version('Metadata', 12), asked),
-    slot.name,
-  );
+  const found = topicNamed(await client.call('Metadata', client.version('Metadata', 12), asked), slot.name);
   if (found === undefined || found.errorCode === 3) return { shape: absent };
   const settings = [...(await described(client, TOPIC, slot.name, names))]
     .filter(
@@ -184,7 +181,7 @@ const create = stepKind(7, { ...creation, validateOnly }, async (state: State, s
 });
 
 async function controllerOf({ client, cluster }: Stage): Promise<number> {
-  const { controllerId } = await client.request('Metadata', client.version('Metadata', 12), { topics: [] });
+  const { controllerId } = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
   return cluster.nodes.find((node) => node === controllerId) ?? cluster.nodes[0]!;
 }
 

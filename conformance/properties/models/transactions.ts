@@ -120,7 +120,7 @@ async function verifyOffset({ stage, topic, sentOffsets, groupId }: State, at: n
       topics: [{ name: topic, partitionIndexes: [at] }],
       ...(requireStable ? { requireStable } : {}),
     };
-    const row = onlyRow((await stage.client.request('OffsetFetch', version, body)).topics);
+    const row = onlyRow((await stage.client.call('OffsetFetch', version, body)).topics);
     return row?.errorCode === 0 ? row.committedOffset : `error ${row?.errorCode}`;
   };
   const committed = sent.findLast(isCommitted)?.offset ?? -1n;
@@ -288,7 +288,7 @@ async function verifyDescription({ stage, topic }: State, writer: TransactionalW
   const { client, check } = stage;
   const { open, transactionalId, identity } = writer;
   if (open === undefined || client.versions('DescribeTransactions') === undefined) return;
-  const answer = await client.request('DescribeTransactions', 0, { transactionalIds: [transactionalId] });
+  const answer = await client.call('DescribeTransactions', 0, { transactionalIds: [transactionalId] });
   const { transactionState, producerId, producerEpoch, topics } = rowsOf(answer.transactionStates)[0] ?? {};
   const partitions = rowsOf(rowsOf(topics).find((each) => each.topic === topic)?.partitions).toSorted();
   check(

@@ -12,7 +12,7 @@ export default defineCase({
   async run(context) {
     const { client, security, expect } = context;
     const fresh = await security.connect();
-    expect('AUN-001', (await fresh.request('ApiVersions', 0, {})).errorCode, 'errorCode').equals(0);
+    expect('AUN-001', (await fresh.call('ApiVersions', 0, {})).errorCode, 'errorCode').equals(0);
     expect('AUN-001', await isServed(fresh), 'Metadata is served after ApiVersions').equals(false);
     expect(
       'AUN-001',
@@ -21,14 +21,14 @@ export default defineCase({
     ).equals(false);
 
     const asking = await security.connect();
-    await asking.request('ApiVersions', 0, {});
+    await asking.call('ApiVersions', 0, {});
     expect(
       'AUN-043',
       await asking.tryRequest('ApiVersions', 0, {}),
       'reply to a second ApiVersions',
     ).isClosed();
 
-    const { mechanisms } = await (await security.connect()).request('SaslHandshake', 1, {
+    const { mechanisms } = await (await security.connect()).call('SaslHandshake', 1, {
       mechanism: 'KTCK-UNKNOWN',
     });
     for (const mechanism of mechanismNames.filter((name) => (mechanisms as string[]).includes(name))) {

@@ -20,7 +20,7 @@ export default defineCase({
   async run(context) {
     const { client, security, expect, topicName, untestable } = context;
     const [old, fresh] = scramNames;
-    const { mechanisms } = await (await security.connect()).request('SaslHandshake', 1, { mechanism: old });
+    const { mechanisms } = await (await security.connect()).call('SaslHandshake', 1, { mechanism: old });
     if (!scramNames.every((name) => (mechanisms as string[]).includes(name)))
       untestable('the subject does not offer both SCRAM mechanisms');
     const user = topicName('user');

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { scramCodes } from '../../driver/sasl/scram.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import {
   alter,
   codesByUser,
@@ -37,7 +36,7 @@ export default defineCase({
       null: null,
       'an empty list': [],
     })) {
-      const response = await eventually(client, () => describe(client, names), hasBoth);
+      const response = await client.eventually(() => describe(client, names), hasBoth);
       expect(
         'AUN-019',
         [credentialsIn(response, ann), credentialsIn(response, bob)],

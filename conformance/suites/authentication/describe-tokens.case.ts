@@ -1,8 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { Account } from '../../driver/operations.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { principalOf, tokenApis, tokenOf } from '../../testkit/security/delegation-tokens.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'authentication/describe-tokens',
@@ -18,15 +16,14 @@ export default defineCase({
     const token = await tokenOf(context, ann, { renewers: [principalOf(renewer)] });
     /** For each entry of the token, whether it has the right secret. */
     const shownTo = async (account: Account): Promise<boolean[]> => {
-      const { tokens } = await security.as(account).request('DescribeDelegationToken', 1, { owners: null });
-      return (tokens as readonly Tree[])
+      const { tokens } = await security.as(account).call('DescribeDelegationToken', 1, { owners: null });
+      return tokens
         .filter(({ tokenId }) => tokenId === token.tokenId)
-        .map(({ hmac }) => Buffer.from(hmac as Uint8Array).equals(token.hmac as Uint8Array));
+        .map(({ hmac }) => Buffer.from(hmac).equals(token.hmac as Uint8Array));
     };
 
     for (const [who, account] of Object.entries({ owner: ann, renewer })) {
-      const shown = await eventually(
-        client,
+      const shown = await client.eventually(
         () => shownTo(account),
         ({ length }) => length > 0,
       );

@@ -12,7 +12,7 @@ export default defineCase({
 
   async run({ security, expect, axis }) {
     const ask = async (mechanism: string): Promise<Tree> =>
-      await (await security.connect()).request('SaslHandshake', Number(axis.version), { mechanism });
+      await (await security.connect()).call('SaslHandshake', Number(axis.version), { mechanism });
     const listIn = ({ mechanisms }: Tree): string[] => (mechanisms as string[]).toSorted();
 
     const refusal = await ask('KTCK-UNKNOWN');

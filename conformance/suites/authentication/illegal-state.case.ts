@@ -14,7 +14,7 @@ export default defineCase({
     const { security, expect, untestable } = context;
     const ann = await security.user('PLAIN');
     const half = await afterHandshake(context, 'PLAIN');
-    expect('AUN-003', (await half.request('ApiVersions', 0, {})).errorCode, 'errorCode').isError(
+    expect('AUN-003', (await half.call('ApiVersions', 0, {})).errorCode, 'errorCode').isError(
       'ILLEGAL_SASL_STATE',
     );
     expect('AUN-003', await endOf(half), 'the connection after the error').equals('closed');
@@ -26,12 +26,12 @@ export default defineCase({
     const authBytes = plainMessage(ann.name, ann.password!);
     expect(
       'AUN-009',
-      (await connection.request('SaslHandshake', 1, { mechanism: 'PLAIN' })).errorCode,
+      (await connection.call('SaslHandshake', 1, { mechanism: 'PLAIN' })).errorCode,
       'errorCode',
     ).isError('ILLEGAL_SASL_STATE');
     expect(
       'AUN-009',
-      (await connection.request('SaslAuthenticate', 1, { authBytes })).errorCode,
+      (await connection.call('SaslAuthenticate', 1, { authBytes })).errorCode,
       'errorCode',
     ).isError('ILLEGAL_SASL_STATE');
     expect('AUN-009', await isServed(connection), 'Metadata is served afterwards').equals(true);

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import type { Account } from '../../driver/operations.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import {
   entriesFor,
   lifetimeMs,
@@ -31,8 +30,7 @@ export default defineCase({
     const tokens: Tree[] = [];
     for (const owner of [ann, ann, bob]) tokens.push(await tokenOf(context, owner, { renewers }));
     const listed = (account: Account, owners: Account[] | null, wanted: boolean[]): Promise<boolean[]> =>
-      eventually(
-        client,
+      client.eventually(
         async () => {
           const entries = await entriesFor(security.as(account), tokens, owners?.map(principalOf) ?? null);
           return entries.map((entry) => entry !== undefined);

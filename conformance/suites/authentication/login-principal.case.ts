@@ -26,7 +26,7 @@ export default defineCase({
       const connection = await security.connect();
       if ((await logIn(connection, mechanism)).kind !== 'accepted')
         untestable('the subject refuses the login');
-      const response = await connection.request('Metadata', 4, byName(4, topics));
+      const response = await connection.call('Metadata', 4, byName(4, topics));
       await connection.close();
       return topics.map((topic) => topicNamed(response, topic)?.errorCode === 29);
     };

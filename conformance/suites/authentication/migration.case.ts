@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
 import { expectCopied, migrates, restartWith } from '../../testkit/admin/migration.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { alter, deletion, upsertion } from '../../testkit/security/scram-credentials.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -29,7 +28,7 @@ export default defineCase({
     await expectCopied(context, zookeeper);
 
     const add = () => alter(client, [upsertion(added, mechanism, 'secret')]);
-    await eventually(client, add, (codes) => codes[added]?.[0] === 0);
+    await client.eventually(add, (codes) => codes[added]?.[0] === 0);
     // The controller deletes only a credential that it has.
     const codes = await alter(client, [], [deletion(old, mechanism)]);
     expect('AUN-042', codes, 'results of the deletion during the migration').equals({ [old]: [0] });
@@ -37,7 +36,7 @@ export default defineCase({
     const isStored = async (user: string): Promise<boolean> =>
       mechanism in ((jsonOf(await zookeeper.get(`/config/users/${user}`)).config ?? {}) as Tree);
     const look = async () => ({ old: await isStored(old), added: await isStored(added) });
-    const stored = await eventually(client, look, (found) => found.added && !found.old);
+    const stored = await client.eventually(look, (found) => found.added && !found.old);
     expect('AUN-042', stored, 'credentials in ZooKeeper').equals({ old: false, added: true });
   },
 });

@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import {
   expire,
   lifetimeMs,
@@ -39,8 +38,7 @@ export default defineCase({
       await onAllBrokers(context, tokenLogin(name, token), failed),
       'logins with the revoked token',
     ).equals([failed]);
-    const renewal = await eventually(
-      client,
+    const renewal = await client.eventually(
       () => renew(security.as(ann), token, lifetimeMs),
       ({ errorCode }) => errorCode !== 0,
     );

@@ -30,7 +30,7 @@ export default defineCase({
         'AUN-015',
         reply && parseServerFirst(reply),
         `challenge after a first message with ${what}`,
-      ).equals(undefined);
+      ).isAbsent();
     }
 
     for (const [what, proof] of Object.entries({

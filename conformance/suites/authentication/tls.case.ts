@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { isServed } from '../../testkit/security/logins.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'authentication/tls',
@@ -21,13 +20,13 @@ export default defineCase({
       timeoutMs: 0,
     });
     await client.sleep(500);
-    const { topics } = await client.request('Metadata', 4, {
+    const { topics } = await client.call('Metadata', 4, {
       topics: [{ name }],
       allowAutoTopicCreation: false,
     });
     expect(
       'AUN-029',
-      (topics as readonly Tree[])[0]?.errorCode,
+      topics[0]?.errorCode,
       'error code of the topic that was asked for without TLS',
     ).notEquals(0);
     await client.expectAlive();

@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import {
   entriesFor,
   expire,
@@ -30,8 +29,7 @@ export default defineCase({
     const expectStored = async ({ errorCode, expiryTimestampMs }: Tree, what: string): Promise<void> => {
       expect('AUN-053', errorCode, `error code for ${what}`).equals(0).orStop();
       const wanted = [expiryTimestampMs, other.expiryTimestampMs];
-      const described = await eventually(
-        client,
+      const described = await client.eventually(
         async () => (await entriesFor(owning, [token, other])).map((entry) => entry?.expiryTimestamp),
         (times) => times.join() === wanted.join(),
       );
@@ -54,8 +52,7 @@ export default defineCase({
     expect('AUN-053', ended.errorCode, 'error code for the period 0').equals(0).orStop();
     expect('AUN-053', ended.expiryTimestampMs, 'expiryTimestampMs').atMost(issuedMs + lifetimeMs / 2n);
     // A node that does not know the new expiry yet would replace it.
-    await eventually(
-      client,
+    await client.eventually(
       () => entriesFor(owning, [token]),
       ([entry]) => entry?.expiryTimestamp !== maxMs,
     );

@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { askForToken, principalOf, tokenApis } from '../../testkit/security/delegation-tokens.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -26,10 +25,10 @@ export default defineCase({
     const ask = (): Promise<Tree> => askForToken(security.as(ann), owner, 3);
     expect('AUN-040', (await ask()).errorCode, 'errorCode').isError('DELEGATION_TOKEN_AUTHORIZATION_FAILED');
 
-    await client.request('CreateAcls', 3, {
+    await client.call('CreateAcls', 3, {
       creations: [{ ...allowsCreateTokens, resourceName: bob.principal, principal: ann.principal }],
     });
-    const token = await eventually(client, ask, ({ errorCode }) => errorCode === 0);
+    const token = await client.eventually(ask, ({ errorCode }) => errorCode === 0);
     expect('AUN-040', token.errorCode, 'errorCode').equals(0).orStop();
     expect('AUN-040', `${token.principalType}:${token.principalName}`, 'owner').equals(bob.principal);
 
@@ -39,14 +38,12 @@ export default defineCase({
     ];
     expect('AUN-064', principalsIn(token)[1], 'requester').equals(ann.principal);
     const described = async (): Promise<string[]> => {
-      const { tokens } = await security.as(ann).request('DescribeDelegationToken', 3, { owners: null });
-      return (tokens as readonly Tree[])
-        .filter(({ tokenId }) => tokenId === token.tokenId)
-        .flatMap(principalsIn);
+      const { tokens } = await security.as(ann).call('DescribeDelegationToken', 3, { owners: null });
+      return tokens.filter(({ tokenId }) => tokenId === token.tokenId).flatMap(principalsIn);
     };
     expect(
       'AUN-064',
-      await eventually(client, described, ({ length }) => length > 0),
+      await client.eventually(described, ({ length }) => length > 0),
       'owner and requester in the description',
     ).equals([bob.principal, ann.principal]);
   },

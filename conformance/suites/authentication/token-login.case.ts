@@ -44,7 +44,7 @@ export default defineCase({
     const responses = {
       CreateDelegationToken: await askForToken(worker),
       RenewDelegationToken: await renew(worker, token, lifetimeMs),
-      DescribeDelegationToken: await worker.request('DescribeDelegationToken', 1, { owners: null }),
+      DescribeDelegationToken: await worker.call('DescribeDelegationToken', 1, { owners: null }),
       ExpireDelegationToken: await expire(worker, token, lifetimeMs),
     };
     for (const [api, { errorCode }] of Object.entries(responses))

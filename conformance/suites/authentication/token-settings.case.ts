@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { logIn } from '../../driver/sasl/log-in.ts';
 import { plain } from '../../driver/sasl/plain.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import {
   askForToken,
   entriesFor,
@@ -35,12 +34,12 @@ export default defineCase({
 
     const tokens: Tree[] = [];
     for (const askedMs of [-1n, 0n, tokenLifetimeMs + 1n, tokenLifetimeMs - 1n]) {
-      const token = await connection.request('CreateDelegationToken', 1, {
+      const token = await connection.call('CreateDelegationToken', 1, {
         renewers: [],
         maxLifetimeMs: askedMs,
       });
       expect('AUN-061', token.errorCode, `error code of the creation for ${askedMs}`).equals(0).orStop();
-      const since = (ms: unknown): bigint => (ms as bigint) - (token.issueTimestampMs as bigint);
+      const since = (ms: unknown): bigint => (ms as bigint) - token.issueTimestampMs;
       expect(
         'AUN-061',
         [since(token.maxTimestampMs), since(token.expiryTimestampMs)],
@@ -61,8 +60,7 @@ export default defineCase({
     }
 
     const listed = (wanted: boolean[]): Promise<boolean[]> =>
-      eventually(
-        client,
+      client.eventually(
         async () => (await entriesFor(connection, tokens)).map((entry) => entry !== undefined),
         (found) => found.join() === wanted.join(),
       );
@@ -73,8 +71,7 @@ export default defineCase({
     expect('AUN-061', await listed(others), 'tokens listed after the first has expired')
       .equals(others)
       .orStop();
-    const renewal = await eventually(
-      client,
+    const renewal = await client.eventually(
       () => renew(connection, ended, -1n),
       ({ errorCode }) => errorCode === 62,
     );

@@ -28,7 +28,7 @@ export default defineCase({
     await cluster.restart(node, 'clean');
     const connection = await security.as(ann).connect(node);
     const version = client.version('Metadata', 9);
-    const response = await connection.request('Metadata', version, byName(version, [open, closed, former]));
+    const response = await connection.call('Metadata', version, byName(version, [open, closed, former]));
     const codes = [open, closed, former].map((name) => topicNamed(response, name)?.errorCode);
     expect(
       'ACL-025',

@@ -26,8 +26,8 @@ export default defineCase({
         includeTopicAuthorizedOperations: true,
         includeClusterAuthorizedOperations: true,
       };
-      const metadata = await user.request('Metadata', client.version('Metadata', 10), asked);
-      const groups = await user.request('DescribeGroups', client.version('DescribeGroups'), {
+      const metadata = await user.call('Metadata', client.version('Metadata', 10), asked);
+      const groups = await user.call('DescribeGroups', {
         groups: [groupId],
         includeAuthorizedOperations: true,
       });

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { topicNamed } from '../../testkit/cluster/metadata.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { Acls, aclApis, allow, describeError } from '../../testkit/security/acls.ts';
 
 export default defineCase({
@@ -21,7 +20,7 @@ export default defineCase({
     const ask = async () => {
       const response = await security
         .as(ann)
-        .request('Metadata', version, { topics: [{ name: topic }], allowAutoTopicCreation: true });
+        .call('Metadata', version, { topics: [{ name: topic }], allowAutoTopicCreation: true });
       return topicNamed(response, topic)?.errorCode;
     };
     const describe = allow(ann, 'Describe', 'Topic', topic);
@@ -35,7 +34,7 @@ export default defineCase({
     await acls.set(describe, allow(ann, 'Create', 'Topic', topic));
     expect(
       'ACL-013',
-      await eventually(client, ask, (errorCode) => errorCode === 0),
+      await client.eventually(ask, (errorCode) => errorCode === 0),
       'error code of Metadata with Create',
     ).equals(0);
   },

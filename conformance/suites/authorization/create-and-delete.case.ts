@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../driver/destinations.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import {
   Acls,
   aclApis,
@@ -35,8 +34,7 @@ export default defineCase({
     ];
     const other = allow(bob, 'Read', 'Topic', name);
     const listed = async (expected: readonly Tree[]) =>
-      await eventually(
-        client,
+      await client.eventually(
         async () => await acls.listed({ resourceNameFilter: name }),
         (texts) => String(texts) === String(textsOf(expected)),
       );
@@ -44,7 +42,7 @@ export default defineCase({
       [read, write, read],
       [read, other],
     ]) {
-      const created = await client.request('CreateAcls', version, { creations });
+      const created = await client.call('CreateAcls', version, { creations });
       expect('ACL-020', valuesAt(created, 'results.errorCode'), 'error codes of CreateAcls').equals(
         creations.map(() => 0),
       );
@@ -60,7 +58,7 @@ export default defineCase({
       filterFor({ ...other, operation: 4 }),
     ];
     const deleted = rowsOf(
-      (await client.request('DeleteAcls', client.version('DeleteAcls', version), { filters })).filterResults,
+      (await client.call('DeleteAcls', client.version('DeleteAcls', version), { filters })).filterResults,
     );
     expect(
       'ACL-023',

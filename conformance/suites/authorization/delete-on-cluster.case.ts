@@ -19,7 +19,7 @@ export default defineCase({
     const body = { topicNames: [topic], timeoutMs: 30_000 };
     const remove = async () =>
       valuesAt(
-        await security.as(ann).request('DeleteTopics', client.version('DeleteTopics', 5), body),
+        await security.as(ann).call('DeleteTopics', client.version('DeleteTopics', 5), body),
         'responses.errorCode',
       );
     expect(

@@ -64,7 +64,7 @@ export default defineCase({
       ).equals(expected);
     }
     const resources = [{ resourceType: 2, resourceName: topic, configurationKeys: null }];
-    const configs = await user.request('DescribeConfigs', client.version('DescribeConfigs'), { resources });
+    const configs = await user.call('DescribeConfigs', { resources });
     expect(
       'ACL-005',
       valuesAt(configs, 'results.errorCode'),

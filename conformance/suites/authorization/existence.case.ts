@@ -33,13 +33,13 @@ export default defineCase({
     }
     const byId = { topics: [{ name: null, topicId: existing.topicId }] };
     if ((client.versions('Metadata')?.max ?? 0) >= 12) {
-      const response = await ann.request('Metadata', 12, byId);
+      const response = await ann.call('Metadata', 12, byId);
       expect('ACL-011', valuesAt(response, 'topics.name').filter(Boolean), 'names in Metadata by id').equals(
         [],
       );
     }
     if ((client.versions('DeleteTopics')?.max ?? 0) >= 6) {
-      const response = await ann.request('DeleteTopics', 6, { ...byId, timeoutMs: 30_000 });
+      const response = await ann.call('DeleteTopics', 6, { ...byId, timeoutMs: 30_000 });
       expect(
         'ACL-011',
         valuesAt(response, 'responses.name').filter(Boolean),

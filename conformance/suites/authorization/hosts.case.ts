@@ -1,6 +1,5 @@
 import type { CaseContext } from '../../case.ts';
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { Acls, aclApis, allow, deny, describeError, valuesAt } from '../../testkit/security/acls.ts';
 
 /** Reserved for documentation, so that no client has it. */
@@ -10,8 +9,7 @@ const otherHost = '192.0.2.1';
 async function ownHost({ client, topicName, untestable }: CaseContext): Promise<string> {
   const groupId = topicName('group');
   const connection = await client.connect(await client.coordinatorOf('group', groupId));
-  const describe = async () =>
-    await client.request('DescribeGroups', client.version('DescribeGroups'), { groups: [groupId] });
+  const describe = async () => await client.call('DescribeGroups', { groups: [groupId] });
   await describe(); // Waits until the coordinator has loaded.
   const protocols = [{ name: 'any', metadata: new Uint8Array(0) }];
   const join = {
@@ -23,8 +21,7 @@ async function ownHost({ client, topicName, untestable }: CaseContext): Promise<
     protocols,
   };
   await connection.send('JoinGroup', client.version('JoinGroup', 3), join);
-  const [host] = await eventually(
-    client,
+  const [host] = await client.eventually(
     async () => valuesAt(await describe(), 'groups.members.clientHost'),
     (hosts) => hosts.length > 0,
   );
@@ -56,9 +53,7 @@ export default defineCase({
     const isRefusedBy = {
       Metadata: async () => (await describeError(security.as(ann), topic)) === 29,
       CreatePartitions: async () => {
-        const response = await security
-          .as(ann)
-          .request('CreatePartitions', client.version('CreatePartitions'), creation);
+        const response = await security.as(ann).call('CreatePartitions', creation);
         return valuesAt(response, 'results.errorCode').includes(29);
       },
     };

@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { Acls, aclApis, allow, textsOf, valuesAt } from '../../testkit/security/acls.ts';
 
 export default defineCase({
@@ -16,7 +15,7 @@ export default defineCase({
     const invalid = [{ resourceName: '' }, { resourceType: 4 }, { resourceType: 99 }, { operation: 99 }].map(
       (change) => ({ ...valid, ...change }),
     );
-    const created = await client.request('CreateAcls', client.version('CreateAcls'), {
+    const created = await client.call('CreateAcls', {
       creations: [...invalid, valid],
     });
     expect(
@@ -25,8 +24,7 @@ export default defineCase({
       'error codes for an empty name, another cluster, type 99, operation 99 and a valid ACL',
     ).equals([42, 42, 42, 42, 0]);
     const acls = new Acls(context);
-    const listed = await eventually(
-      client,
+    const listed = await client.eventually(
       async () => await acls.listed({ principalFilter: valid.principal! }),
       (texts) => texts.length > 0,
     );

@@ -21,7 +21,7 @@ export default defineCase({
 
     const listed = async () =>
       valuesAt(
-        await security.as(ann).request('ListTransactions', 0, {}),
+        await security.as(ann).call('ListTransactions', 0, {}),
         'transactionStates.transactionalId',
       ).includes(transactionalId);
     await acls.set(allow(ann, 'Describe', 'Cluster'));
@@ -39,7 +39,7 @@ export default defineCase({
     ).equals(true);
     const described = async () =>
       valuesAt(
-        await security.as(ann).request('DescribeTransactions', 0, { transactionalIds: [transactionalId] }),
+        await security.as(ann).call('DescribeTransactions', 0, { transactionalIds: [transactionalId] }),
         'transactionStates.topics.topic',
       );
     expect('ACL-012', await acls.soon(described, [shown]), 'topics in DescribeTransactions').equals([shown]);

@@ -16,7 +16,7 @@ export default defineCase({
     for (const topic of both) await client.createTopic(topic);
     const topics = both.map((name) => ({ name, partitions: [{ partitionIndex: 0, committedOffset: 0n }] }));
     for (const groupId of both)
-      await client.request('OffsetCommit', client.version('OffsetCommit', 8), {
+      await client.call('OffsetCommit', client.version('OffsetCommit', 8), {
         groupId,
         memberId: '',
         topics,

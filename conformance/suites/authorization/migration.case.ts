@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
 import { expectCopied, migrates, restartWith } from '../../testkit/admin/migration.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
 import { Acls, aclApis, allow, describeError, filterFor, valuesAt } from '../../testkit/security/acls.ts';
 
@@ -36,30 +35,27 @@ export default defineCase({
     const { offset } = await expectCopied(context, zookeeper);
     expect('ACL-028', offset, 'offset in /migration once a cluster with ACLs is copied').atLeast(1).orStop();
     // The controller decides from now on. It can delete only an ACL that it has copied.
-    await eventually(
-      client,
+    await client.eventually(
       async () => await errorOfCreation(client, topicName('probe'), [cluster.nodes]),
       (errorCode) => errorCode !== 41,
     );
     const errorOf = async (topic: string) => await describeError(security.as(ann), topic);
     expect('ACL-028', await errorOf(before), 'error code of Metadata with an Allow from before').equals(3);
-    const deleted = await client.request('DeleteAcls', client.version('DeleteAcls'), {
+    const deleted = await client.call('DeleteAcls', {
       filters: [filterFor(copied)],
     });
     const names = valuesAt(deleted, 'filterResults.matchingAcls.resourceName');
     expect('ACL-028', names, 'ACLs that the controller deletes').equals([before]).orStop();
-    const znode = await eventually(
-      client,
+    const znode = await client.eventually(
       async () => await zookeeper.get(`/kafka-acl/Topic/${before}`),
       (found) => found === undefined,
     );
-    expect('ACL-028', znode, 'znode of the deleted ACL').equals(undefined);
+    expect('ACL-028', znode, 'znode of the deleted ACL').isAbsent();
 
-    await client.request('CreateAcls', client.version('CreateAcls'), {
+    await client.call('CreateAcls', {
       creations: [allow(ann, 'Describe', 'Topic', later)],
     });
-    const errorCode = await eventually(
-      client,
+    const errorCode = await client.eventually(
       async () => await errorOf(later),
       (code) => code !== 29,
     );

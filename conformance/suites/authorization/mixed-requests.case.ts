@@ -33,7 +33,7 @@ export default defineCase({
     const bytes = batch(records(1, await wallClock(client)));
 
     const topicData = both.map((name) => ({ name, partitionData: [{ index: 0, records: bytes }] }));
-    const produced = await user.request('Produce', client.version('Produce', 11), {
+    const produced = await user.call('Produce', client.version('Produce', 11), {
       acks: -1,
       timeoutMs: 30_000,
       topicData,
@@ -49,7 +49,7 @@ export default defineCase({
 
     await client.store(closed, 0, bytes);
     const partitions = [{ partition: 0, fetchOffset: 0n, partitionMaxBytes: 10_000 }];
-    const fetched = await user.request('Fetch', client.version('Fetch', 12), {
+    const fetched = await user.call('Fetch', client.version('Fetch', 12), {
       maxWaitMs: 0,
       topics: both.map((topic) => ({ topic, partitions })),
     });
@@ -62,10 +62,10 @@ export default defineCase({
     expect('ACL-009', hasRecords, 'Fetch has records').equals([false, true]);
 
     const version = client.version('Metadata', 9);
-    const described = await user.request('Metadata', version, byName(version, both));
+    const described = await user.call('Metadata', version, byName(version, both));
     expect('ACL-009', codesOf(described, 'topics', 'errorCode'), 'error codes of Metadata').equals([29, 0]);
 
-    const deleted = await user.request('DeleteTopics', client.version('DeleteTopics', 5), {
+    const deleted = await user.call('DeleteTopics', client.version('DeleteTopics', 5), {
       topicNames: both,
       timeoutMs: 30_000,
     });

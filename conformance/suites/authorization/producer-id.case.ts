@@ -15,15 +15,13 @@ export default defineCase({
   since: '2.8',
 
   async run(context) {
-    const { client, security, expect, topicName } = context;
+    const { security, expect, topicName } = context;
     const topic = topicName();
     const ann = await security.user();
     const acls = new Acls(context);
 
     const body = { transactionalId: null, transactionTimeoutMs: 60_000 };
-    const isRefused = async () =>
-      (await security.as(ann).request('InitProducerId', client.version('InitProducerId'), body)).errorCode ===
-      31;
+    const isRefused = async () => (await security.as(ann).call('InitProducerId', body)).errorCode === 31;
     const write = (name: string): Tree => allow(ann, 'Write', 'Topic', name);
     const forbid = (name: string): Tree => deny(ann, 'Write', 'Topic', name);
     const trials = [

@@ -24,7 +24,7 @@ export default defineCase({
     const errorOf = async (named: Tree): Promise<unknown> => {
       const topics = [{ name: null, topicId: noId, ...named }];
       return valuesAt(
-        await asAnn.request('DeleteTopics', 6, { topics, timeoutMs: 30_000 }),
+        await asAnn.call('DeleteTopics', 6, { topics, timeoutMs: 30_000 }),
         'responses.errorCode',
       )[0];
     };

@@ -25,7 +25,7 @@ export default defineCase({
     let session = { sessionId: 0, sessionEpoch: 0 };
     const fetch = async () => {
       const isFull = session.sessionEpoch === 0;
-      const response = await connection.request('Fetch', version, {
+      const response = await connection.call('Fetch', version, {
         maxWaitMs: 0,
         minBytes: 0,
         ...session,

@@ -11,7 +11,7 @@ export default defineCase({
   apis: { ...aclApis, CreateTopics: 5 },
 
   async run(context) {
-    const { client, security, expect, topicName } = context;
+    const { security, expect, topicName } = context;
     const topic = topicName();
     const ann = await security.user();
     const acls = new Acls(context);
@@ -22,9 +22,7 @@ export default defineCase({
       topics: [{ name: topic, numPartitions: 1, replicationFactor: -1 }],
     };
     const create = async (): Promise<Tree> =>
-      rowsOf(
-        (await security.as(ann).request('CreateTopics', client.version('CreateTopics'), body)).topics,
-      )[0] ?? {};
+      rowsOf((await security.as(ann).call('CreateTopics', body)).topics)[0] ?? {};
     await acls.set(allow(ann, 'Create', 'Topic', topic));
     const hidden = await acls.soon(create, ({ errorCode }) => errorCode === 0);
     expect('ACL-015', hidden.errorCode, 'error code with Create only').equals(0);

@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { consumerApis } from '../../testkit/groups/consumer-member.ts';
 import { Acls, aclApis, allow, describeError, valuesAt } from '../../testkit/security/acls.ts';
 
@@ -36,24 +35,22 @@ export default defineCase({
     const beat = async () => {
       const response = await security
         .as(ann)
-        .request('ConsumerGroupHeartbeat', 1, { ...member, ...subscription });
+        .call('ConsumerGroupHeartbeat', 1, { ...member, ...subscription });
       if (response.errorCode === 0) member.memberEpoch = Number(response.memberEpoch);
       return valuesAt(response, 'assignment.topicPartitions.topicId');
     };
     expect(
       'ACL-029',
-      await eventually(client, beat, (ids) => ids.length > 0),
+      await client.eventually(beat, (ids) => ids.length > 0),
       'ids of the assigned topics',
     ).equals([topicId]);
-    const described = await security
-      .as(bob)
-      .request('ConsumerGroupDescribe', client.version('ConsumerGroupDescribe'), { groupIds: [groupId] });
+    const described = await security.as(bob).call('ConsumerGroupDescribe', { groupIds: [groupId] });
     expect(
       'ACL-029',
       valuesAt(described, 'groups.errorCode'),
       'error code of ConsumerGroupDescribe without Describe on the topic',
     ).equals([29]);
     expect('ACL-029', valuesAt(described, 'groups.members'), 'members in this response').equals([]);
-    await client.request('ConsumerGroupHeartbeat', 1, { ...member, memberEpoch: -1 });
+    await client.call('ConsumerGroupHeartbeat', 1, { ...member, memberEpoch: -1 });
   },
 });

@@ -16,7 +16,7 @@ export default defineCase({
     const creations = [{ resourcePatternType: 99 }, { permissionType: 99 }, { principal: name }].map(
       (change) => ({ ...valid, ...change }),
     );
-    const created = await client.request('CreateAcls', client.version('CreateAcls'), { creations });
+    const created = await client.call('CreateAcls', { creations });
     expect(
       'ACL-034',
       valuesAt(created, 'results.errorCode'),
@@ -26,7 +26,7 @@ export default defineCase({
     await new Acls(context).set(valid);
     const fields = ['resourceTypeFilter', 'patternTypeFilter', 'operation', 'permissionType'];
     const filters = [...fields.map((field) => ({ ...filterFor(valid), [field]: 99 })), filterFor(valid)];
-    const deleted = await client.request('DeleteAcls', client.version('DeleteAcls'), { filters });
+    const deleted = await client.call('DeleteAcls', { filters });
     expect(
       'ACL-034',
       valuesAt(deleted, 'filterResults.errorCode'),

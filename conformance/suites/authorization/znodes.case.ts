@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { Acls, aclApis, allow, describeError, filterFor, prefixed } from '../../testkit/security/acls.ts';
 
 export default defineCase({
@@ -30,21 +29,19 @@ export default defineCase({
     for (const path of paths)
       expect('ACL-027', jsonOf(await zookeeper.get(path)), `data of ${path}`).equals(stored);
     await acls.set();
-    for (const path of paths)
-      expect('ACL-027', await zookeeper.get(path), `${path} without ACLs`).equals(undefined);
+    for (const path of paths) expect('ACL-027', await zookeeper.get(path), `${path} without ACLs`).isAbsent();
 
     const other = topicName('other');
     await zookeeper.change(
       { create: `/kafka-acl/Topic/${other}`, data: JSON.stringify(stored) },
       { create: '/kafka-acl-changes/acl_changes_', data: `TOPIC:${other}`, isSequential: true },
     );
-    const errorCode = await eventually(
-      client,
+    const errorCode = await client.eventually(
       async () => await describeError(security.as(ann), other),
       (code) => code !== 29,
     );
     expect('ACL-027', errorCode, 'error code of Metadata after another node has stored an Allow').equals(3);
-    await client.request('DeleteAcls', client.version('DeleteAcls'), {
+    await client.call('DeleteAcls', {
       filters: [filterFor(allow(ann, 'Describe', 'Topic', other))],
     });
   },

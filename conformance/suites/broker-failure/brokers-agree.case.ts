@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { eventually, partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
 
 const sessionTimeoutMs = 6_000;
@@ -27,8 +27,7 @@ export default defineCase({
     const { monotonicMs: changedAtMs } = await client.now();
     for (const node of others) {
       const connection = await client.connect(node);
-      const isAsStored = await eventually(
-        client,
+      const isAsStored = await client.eventually(
         async () => {
           const stored = (await storedPartition(zookeeper, topic))!;
           const { leader, leaderEpoch, isr } = await partitionState(client, topic, { connection });

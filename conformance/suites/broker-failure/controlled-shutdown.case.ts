@@ -25,7 +25,7 @@ export default defineCase({
     for (const partition of replicas.keys())
       await untilStored({ client, zookeeper }, topic, partition, () => true);
     const shutDown = async (brokerId: number, brokerEpoch: bigint): Promise<Tree> =>
-      await client.request('ControlledShutdown', client.version('ControlledShutdown'), {
+      await client.call('ControlledShutdown', {
         brokerId,
         brokerEpoch,
       });

@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 
@@ -31,11 +30,10 @@ export default defineCase({
     const asked = seen.slice(earlier).find(({ api }) => api === 'LeaderAndIsr');
     const indexes = asked && partitionsOf(asked).map(({ partitionIndex }) => partitionIndex);
     expect('FAI-008', indexes?.sort(), 'partitions in LeaderAndIsr').equals([0, 2]).orStop();
-    const left = await eventually(
-      client,
+    const left = await client.eventually(
       async () => await zookeeper.get(path),
       (znode) => znode === undefined,
     );
-    expect('FAI-008', left, 'the znode afterwards').equals(undefined);
+    expect('FAI-008', left, 'the znode afterwards').isAbsent();
   },
 });

@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { createAssigned, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
@@ -77,8 +76,7 @@ export default defineCase({
       [0, node],
       [1, other],
     ]);
-    const joined = await eventually(
-      client,
+    const joined = await client.eventually(
       async () => {
         await fetchAsFollower(context, returned, { node, topic });
         return await storedPartition(zookeeper, topic);

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { withoutController } from '../../testkit/cluster/zk-controller.ts';
 import { createAssigned, untilStored } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
@@ -42,8 +41,7 @@ export default defineCase({
     const bytes = batch(records(1, await wallClock(client)));
     // The broker notices the failure when it writes, and refuses the records then.
     const write = async () => await client.produce(topic, 0, bytes, { acks: 1 });
-    const reported = await eventually(
-      client,
+    const reported = await client.eventually(
       async () => {
         await write();
         return await zookeeper.children(notifications);

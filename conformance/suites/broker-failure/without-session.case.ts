@@ -1,14 +1,7 @@
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import {
-  eventually,
-  readUpTo,
-  SteadyProducer,
-  sorted,
-  untilInSync,
-  valuesOf,
-} from '../../testkit/cluster/replicas.ts';
+import { readUpTo, SteadyProducer, sorted, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
 import { untilStored } from '../../testkit/cluster/zk-topics.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -23,8 +16,7 @@ const leadersOnly = 10;
 /** Until the new leader knows of its election it follows the former one, whose records are then not lost. */
 async function untilLeading(client: Client, topic: string, node: number): Promise<void> {
   const connection = await client.connect(node);
-  await eventually(
-    client,
+  await client.eventually(
     async () => await client.fetch(topic, 0, 0n, { connection, version: leadersOnly }),
     ({ errorCode }) => errorCode === 0,
   );

@@ -2,7 +2,6 @@ import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
 import { findGroup, groupApis, notReady, text } from '../../testkit/groups/classic-member.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 const retriable = ['COORDINATOR_LOAD_IN_PROGRESS', 'COORDINATOR_NOT_AVAILABLE', 'NOT_COORDINATOR'];
 
@@ -11,11 +10,11 @@ async function groupError(client: Client, node: number, groupId: string, topic: 
   const version = client.version('OffsetFetch', 7);
   const asked = { groupId, topics: [{ name: topic, partitionIndexes: [0] }] };
   const connection = await client.connect(node);
-  const answer = await connection.request('OffsetFetch', version, asked);
+  const answer = await connection.call('OffsetFetch', version, asked);
   await connection.close();
   if (version >= 2) return answer.errorCode;
-  const [first] = answer.topics as readonly Tree[];
-  return ((first?.partitions ?? []) as readonly Tree[])[0]?.errorCode;
+  const [first] = answer.topics!;
+  return (first?.partitions ?? [])[0]?.errorCode;
 }
 
 export default defineCase({

@@ -32,7 +32,7 @@ export default defineCase({
     await member!.leave();
     await storeOffsets(client, deleted.id, [{ topic, offset: 2n }]);
     const groupsNames = [deleted.id];
-    await client.request('DeleteGroups', client.version('DeleteGroups'), { groupsNames });
+    await client.call('DeleteGroups', { groupsNames });
     for (let offset = 1; offset <= commits; offset++)
       await storeOffsets(client, kept.id, [{ topic, offset: BigInt(offset), metadata }]);
 
@@ -49,7 +49,7 @@ export default defineCase({
 
     await storeOffsets(client, kept.id, [{ topic: other, offset: 3n }]);
     const topics = [{ name: other, partitions: [{ partitionIndex: 0 }] }];
-    await client.request('OffsetDelete', 0, { groupId: kept.id, topics });
+    await client.call('OffsetDelete', 0, { groupId: kept.id, topics });
     await cluster.restart(await client.coordinatorOf('group', kept.id), 'kill');
     const again = await findGroup(context, 'kept');
     const last = await fetchOffset(client, again.id, topic);

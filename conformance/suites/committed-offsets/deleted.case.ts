@@ -21,7 +21,7 @@ export default defineCase({
 
     const remove = async (groupId: string): Promise<Tree> => {
       const topics = [read, left].map((name) => ({ name, partitions: [{ partitionIndex: 0 }] }));
-      return await client.request('OffsetDelete', 0, { groupId, topics });
+      return await client.call('OffsetDelete', 0, { groupId, topics });
     };
     const unknown = await remove(`${group.id}-unknown`);
     expect('GOF-012', unknown.errorCode, 'OffsetDelete of an unknown group').isError('GROUP_ID_NOT_FOUND');

@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import {
   findGroup,
   type Group,
@@ -56,8 +55,7 @@ export default defineCase({
     const [member] = await stable.stable(options);
     for (const round of ['first', 'second']) {
       await commitBriefly(stable, member!);
-      const found = await eventually(
-        client,
+      const found = await client.eventually(
         async () => await offsetsOf(stable),
         (offsets) => offsets.includes(-1n),
       );

@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -22,7 +21,7 @@ export default defineCase({
     );
     for (const { id } of [group, beside]) await storeOffsets(client, id, offsets);
     const stored = async (groupId = group.id): Promise<string[]> => {
-      const { topics } = await client.request('OffsetFetch', client.version('OffsetFetch', 7), {
+      const { topics } = await client.call('OffsetFetch', client.version('OffsetFetch', 7), {
         groupId,
         topics: null,
       });
@@ -34,7 +33,7 @@ export default defineCase({
     };
     const remove = async (...numbers: readonly number[]): Promise<Tree> => {
       const topics = [{ name: topic, partitions: numbers.map((partitionIndex) => ({ partitionIndex })) }];
-      return await client.request('OffsetDelete', 0, { groupId: group.id, topics });
+      return await client.call('OffsetDelete', 0, { groupId: group.id, topics });
     };
 
     const [member] = await group.stable({ protocolType: 'connect' });
@@ -59,7 +58,7 @@ export default defineCase({
     expect('GOF-017', (await stored(beside.id)).length, 'offsets of another group').equals(offsets.length);
 
     await client.deleteTopic(other);
-    const left = await eventually(client, stored, ({ length }) => length < 2);
+    const left = await client.eventually(stored, ({ length }) => length < 2);
     expect('GOF-009', left, 'partitions with an offset after the other topic was deleted').equals([
       `${topic}-0`,
     ]);

@@ -26,7 +26,7 @@ export default defineCase({
     const [member] = await group.stable({});
     await member!.leave();
     const topics = [{ name: topic, partitions: [{ partitionIndex: 0 }] }];
-    await client.request('OffsetDelete', 0, { groupId: group.id, topics });
+    await client.call('OffsetDelete', 0, { groupId: group.id, topics });
 
     const batches = await client.fetchAll(internal, partition, begin);
     const own = batches

@@ -18,7 +18,7 @@ export default defineCase({
     /** The error code for each topic, and its offset afterwards. */
     const removeAll = async (groupId: string): Promise<unknown[]> => {
       const topics = names.map((name) => ({ name, partitions: [{ partitionIndex: 0 }] }));
-      const rows = rowsOf((await client.request('OffsetDelete', 0, { groupId, topics })).topics);
+      const rows = rowsOf((await client.call('OffsetDelete', 0, { groupId, topics })).topics);
       const results = [];
       for (const topic of names) {
         const [partition] = rowsOf(rows.find(({ name }) => name === topic)?.partitions);

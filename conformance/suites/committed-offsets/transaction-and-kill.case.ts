@@ -25,7 +25,7 @@ export default defineCase({
     for (const groupId of Object.values(groups))
       await commitOffset(client, producer, { groupId, topic, offset: 7n });
     await member!.beat();
-    await client.request('DeleteGroups', client.version('DeleteGroups'), { groupsNames: [groups.deleted] });
+    await client.call('DeleteGroups', { groupsNames: [groups.deleted] });
     await producer.finish(true);
 
     const before = new Map<string, unknown>();

@@ -22,7 +22,7 @@ export default defineCase({
 
     const partitions = [{ partitionIndex: 0, committedOffset: 4n, committedMetadata: '' }];
     const topics = ids.map((id) => ({ topicId: id, partitions }));
-    const committed = await client.request('OffsetCommit', 10, {
+    const committed = await client.call('OffsetCommit', 10, {
       groupId,
       generationIdOrMemberEpoch: -1,
       memberId: '',
@@ -35,7 +35,7 @@ export default defineCase({
     ).equals([100, 0]);
 
     const groups = [{ groupId, topics: ids.map((id) => ({ topicId: id, partitionIndexes: [0] })) }];
-    const fetched = inOrder(rowsOf((await client.request('OffsetFetch', 10, { groups })).groups)[0]?.topics);
+    const fetched = inOrder(rowsOf((await client.call('OffsetFetch', 10, { groups })).groups)[0]?.topics);
     expect(
       'GOF-016',
       fetched.map(({ errorCode, committedOffset }) => [errorCode, committedOffset]),

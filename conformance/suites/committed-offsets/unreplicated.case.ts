@@ -1,5 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { eventually, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { untilInSync } from '../../testkit/cluster/replicas.ts';
 import { bytes, findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { markersIn } from '../../testkit/producers/describe-transactions.ts';
@@ -108,7 +108,7 @@ export default defineCase({
       const busy = 'CONCURRENT_TRANSACTIONS';
       expect(
         'TXN-034',
-        await eventually(client, add, (code) => code !== 0),
+        await client.eventually(add, (code) => code !== 0),
         'error code of AddPartitionsToTxn meanwhile',
       ).isError(busy);
       expect('TXN-034', (await producer.tryEnd(false)).errorCode, 'error code of an abort meanwhile').isError(

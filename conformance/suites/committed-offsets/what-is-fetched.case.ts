@@ -38,13 +38,12 @@ export default defineCase({
     ];
     const fetch = async (groupId: string, topics: readonly Tree[] | null): Promise<unknown> => {
       evidence('answers');
-      if (version < 8)
-        return shown((await client.request('OffsetFetch', version, { groupId, topics })).topics);
+      if (version < 8) return shown((await client.call('OffsetFetch', version, { groupId, topics })).topics);
       const groups = [
         { groupId, topics },
         { groupId: `${groupId}-other`, topics: null },
       ];
-      const answers = (await client.request('OffsetFetch', version, { groups })).groups as readonly Tree[];
+      const answers = (await client.call('OffsetFetch', version, { groups })).groups!;
       const beside = answers.find((one) => one.groupId === `${groupId}-other`);
       expect('GOF-002', [beside?.errorCode, beside?.topics], 'answer for another group').equals([0, []]);
       return shown(answers.find((one) => one.groupId === groupId)?.topics);

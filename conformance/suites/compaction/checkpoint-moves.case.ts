@@ -48,9 +48,7 @@ export default defineCase({
       expect('CMP-027', after, `checkpoint offset in the new directory after move ${round}`).equals(before);
       await untilBorder(context, table.topic, left, (border) => border === undefined);
       const stale = await borderIn(context, table.topic, left);
-      expect('CMP-027', stale, `checkpoint offset in the old directory after move ${round}`).equals(
-        undefined,
-      );
+      expect('CMP-027', stale, `checkpoint offset in the old directory after move ${round}`).isAbsent();
     }
     await lag('0');
     await table.send(rowsOf(40, 4, 'again'));

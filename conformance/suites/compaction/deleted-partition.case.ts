@@ -22,7 +22,7 @@ export default defineCase({
       .orStop();
     await client.deleteTopic(topic);
     const left = await untilBorder(context, topic, 0, (at) => at === undefined);
-    expect('CMP-028', left, 'checkpoint offset of the deleted partition').equals(undefined);
+    expect('CMP-028', left, 'checkpoint offset of the deleted partition').isAbsent();
     const second = await Table.create(context, topic);
     for (let at = 0; at < 2; at++) await second.send(rowsOf(20, 4, `again${at}`));
     await second.close();

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { DELETE, errorsOf, SET } from '../../testkit/admin/configs.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
-import { eventually, listedBrokers } from '../../testkit/cluster/replicas.ts';
+import { listedBrokers } from '../../testkit/cluster/replicas.ts';
 
 const GROUP = 32;
 const setting = 'consumer.session.timeout.ms';
@@ -18,10 +18,10 @@ export default defineCase({
     const [code] = await errorsOf(client, [[GROUP, group, [[setting, SET, '50000']]]]);
     if (code !== 0) untestable(`the subject refuses ${setting}=50000 for a group`);
     const list = async (): Promise<unknown[]> => {
-      const answer = await client.request('ListConfigResources', 1, { resourceTypes: [GROUP] });
+      const answer = await client.call('ListConfigResources', 1, { resourceTypes: [GROUP] });
       return rowsOf(answer.configResources).map(({ resourceName }) => resourceName);
     };
-    const names = await eventually(client, list, (found) => found.includes(group));
+    const names = await client.eventually(list, (found) => found.includes(group));
     await errorsOf(client, [[GROUP, group, [[setting, DELETE, null]]]]);
     const known = [group, topic, ...(await listedBrokers(client)).map(String)];
     const listed = known.filter((name) => names.includes(name));

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { listedBrokers } from '../../testkit/cluster/replicas.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 const [TOPIC, BROKER] = [2, 4];
 
@@ -15,14 +14,14 @@ export default defineCase({
     await client.createTopic(topic);
     const brokers = await listedBrokers(client);
     const list = async (resourceTypes: number[]) =>
-      await client.request('ListConfigResources', 1, { resourceTypes });
+      await client.call('ListConfigResources', 1, { resourceTypes });
     const wanted = [
       { type: TOPIC, name: topic },
       ...brokers.map((id) => ({ type: BROKER, name: String(id) })),
     ];
     for (const types of [[TOPIC], [BROKER], [BROKER, TOPIC], []]) {
       const answer = await list(types);
-      const resources = answer.configResources as readonly Tree[];
+      const resources = answer.configResources;
       const isAsked = (type: unknown): boolean => types.length === 0 || types.includes(Number(type));
       const missing = wanted.filter(
         ({ type, name }) =>

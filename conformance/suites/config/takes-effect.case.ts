@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { type Change, DELETE, errorsOf, SET, TOPIC, until } from '../../testkit/admin/configs.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -24,8 +23,7 @@ export default defineCase({
       isStamped = false,
     ): Promise<bigint> => {
       // DescribeConfigs can show a value a moment before it applies.
-      const { errorCode, logAppendTimeMs } = await eventually(
-        client,
+      const { errorCode, logAppendTimeMs } = await client.eventually(
         async () => await client.produce(topic, 0, bytes),
         (result) => result.errorCode === errorCodes[error] && result.logAppendTimeMs >= 0n === isStamped,
       );

@@ -15,7 +15,7 @@ export default defineCase({
     const topic = topicName();
     const [version, timeoutMs] = [client.version('CreateTopics', 4), 30_000];
     const wanted = { name: topic, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
-    const answer = await client.request('CreateTopics', version, { topics: [wanted], timeoutMs });
+    const answer = await client.call('CreateTopics', version, { topics: [wanted], timeoutMs });
     const [made] = answer.topics as readonly { readonly errorCode: number }[];
     expect('CFG-028', made?.errorCode, 'error code of CreateTopics').isError('NONE').orStop();
     const entry = await until(client, [TOPIC, topic, name], (row) => row !== undefined);

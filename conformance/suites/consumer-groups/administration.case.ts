@@ -10,8 +10,8 @@ import {
 import type { Tree } from '../../wire/tree.ts';
 
 const describe = async (client: Client, groupId: string): Promise<Tree> => {
-  const answer = await client.request('ConsumerGroupDescribe', 0, { groupIds: [groupId] });
-  return (answer.groups as readonly Tree[])[0]!;
+  const answer = await client.call('ConsumerGroupDescribe', 0, { groupIds: [groupId] });
+  return answer.groups[0]!;
 };
 
 /** Partitions as the description of a member has them. */
@@ -69,11 +69,11 @@ export default defineCase({
       expect('CGP-013', (await describe(client, groupId)).errorCode, `error code for ${what}`).isError(
         'GROUP_ID_NOT_FOUND',
       );
-    const listed = await client.request('ListGroups', 5, {
+    const listed = await client.call('ListGroups', 5, {
       statesFilter: [],
       typesFilter: ['consumer'],
     });
-    const ids = (listed.groups as readonly Tree[]).map(({ groupId }) => groupId);
+    const ids = listed.groups.map(({ groupId }) => groupId);
     const found = [a!.groupId, classic.id].map((id) => ids.includes(id));
     expect('CGP-013', found, 'both groups in the list of type consumer').equals([true, false]);
   },

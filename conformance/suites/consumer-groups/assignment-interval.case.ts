@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { errorsOf, SET } from '../../testkit/admin/configs.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import {
   beatUntil,
   type Consumer,
@@ -46,7 +45,7 @@ export default defineCase({
       );
       if (code !== 0) untestable(`the settings of the group were refused with error ${code}`);
       const look = async (): Promise<boolean> => (await member.beat()).heartbeatIntervalMs === heartbeatMs;
-      if (!(await eventually(client, look, (isSet) => isSet)))
+      if (!(await client.eventually(look, (isSet) => isSet)))
         untestable('the settings of the group have no effect (CGP-020)');
     };
     const { monotonicMs: startMs } = await client.now();

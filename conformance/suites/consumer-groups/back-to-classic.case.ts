@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
 import { consumerApis, consumersSince, openOnTopic } from '../../testkit/groups/consumer-member.ts';
 
@@ -24,7 +23,7 @@ export default defineCase({
       await classic.sync();
       return classic.generation === consumer!.epoch && (await classic.heartbeat()) === 0;
     };
-    if (!(await eventually(client, follow, (isLatest) => isLatest)))
+    if (!(await client.eventually(follow, (isLatest) => isLatest)))
       untestable('the members do not come to the same epoch (CGP-016)');
 
     await consumer!.leave();

@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import {
   type Consumer,
   consumerApis,
@@ -42,7 +41,7 @@ export default defineCase({
       const { errorCode } = await member.beat({ ...unchanged, ...changes });
       expect('CGP-038', errorCode, `error code of a heartbeat with ${what}`).equals(0).orStop();
       const wanted = topics.map((topic) => `${topic}-0`).sort();
-      const has = await eventually(client, look, (found) => found.join() === wanted.join());
+      const has = await client.eventually(look, (found) => found.join() === wanted.join());
       expect('CGP-038', has, `partitions after a heartbeat with ${what}`).equals(wanted).orStop();
     }
   },

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { expectNoEffect, type Refusal } from '../../testkit/cluster/no-effect.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import {
   findGroup,
   groupApis,
@@ -50,8 +49,7 @@ export default defineCase({
       await member.sync();
       return undefined;
     };
-    const state = await eventually(
-      client,
+    const state = await client.eventually(
       async () => await follow(old),
       (found) => found === 'Stable',
     );
@@ -88,7 +86,7 @@ export default defineCase({
           sessionTimeoutMs: 60_000,
           rebalanceTimeoutMs: 60_000,
         };
-        return (await old.connection.request('JoinGroup', client.version('JoinGroup'), body)).errorCode;
+        return (await old.connection.call('JoinGroup', body)).errorCode;
       }),
       refusal(
         'JoinGroup with an unknown member id and instance id',

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 import { commit } from '../../testkit/groups/committed-offsets.ts';
 import {
@@ -74,7 +73,7 @@ export default defineCase({
       await modern.beat();
       return await old.heartbeat();
     };
-    expect('CGP-045', await eventually(client, beat, (code) => code !== 0), 'its Heartbeat').isError(
+    expect('CGP-045', await client.eventually(beat, (code) => code !== 0), 'its Heartbeat').isError(
       'REBALANCE_IN_PROGRESS',
     );
 

@@ -4,6 +4,4 @@ import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 
 /** Returns the error code. */
 export const deleteGroup = async (client: Client, groupId: string): Promise<number> =>
-  firstErrorIn(
-    await client.request('DeleteGroups', client.version('DeleteGroups'), { groupsNames: [groupId] }),
-  );
+  firstErrorIn(await client.call('DeleteGroups', { groupsNames: [groupId] }));

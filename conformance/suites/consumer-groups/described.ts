@@ -14,7 +14,7 @@ const namesIn = (assignment: unknown): string[] =>
     .sort();
 
 export async function describeConsumers(client: Client, groupId: string): Promise<Tree> {
-  const answer = await client.request('ConsumerGroupDescribe', client.version('ConsumerGroupDescribe'), {
+  const answer = await client.call('ConsumerGroupDescribe', {
     groupIds: [groupId],
   });
   const { members, ...group } = rowsOf(answer.groups)[0] ?? {};

@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 import { Consumer, consumerApis, consumersSince, memberId } from '../../testkit/groups/consumer-member.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'consumer-groups/empty-group',
@@ -20,8 +19,8 @@ export default defineCase({
     const offset = async (): Promise<unknown> => {
       const version = client.version('OffsetFetch', 7);
       const asked = { groupId: group.id, topics: [{ name: topic, partitionIndexes: [0] }] };
-      const answer = await old!.connection.request('OffsetFetch', version, asked);
-      const [row] = (answer.topics as readonly Tree[])[0]!.partitions as readonly Tree[];
+      const answer = await old!.connection.call('OffsetFetch', version, asked);
+      const [row] = answer.topics![0]!.partitions;
       return row!.committedOffset;
     };
 

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { changingApis, described, errorsOf, SET } from '../../testkit/admin/configs.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { consumerApis, consumersSince, openOnTopic } from '../../testkit/groups/consumer-member.ts';
 
 const resourceType = 32;
@@ -36,10 +35,9 @@ export default defineCase({
       await set(interval, '8000', topicName('other')),
       'an interval for another group',
     ).equals(0);
-    const entry = await eventually(client, look, ([value]) => value === '7000');
+    const entry = await client.eventually(look, ([value]) => value === '7000');
     expect('CGP-020', entry, 'value and source in DescribeConfigs').equals(['7000', sourceOfGroup]);
-    const answer = await eventually(
-      client,
+    const answer = await client.eventually(
       async () => await a!.beat(),
       (each) => each.heartbeatIntervalMs === 7_000,
     );

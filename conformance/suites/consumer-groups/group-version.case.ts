@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { consumerApis, consumersSince, openOnTopic } from '../../testkit/groups/consumer-member.ts';
 
 const [upgrade, safeDowngrade] = [1, 2];
@@ -18,15 +17,16 @@ export default defineCase({
     const setLevel = async (maxVersionLevel: number, upgradeType: number): Promise<void> => {
       const featureUpdates = [{ feature: 'group.version', maxVersionLevel, upgradeType }];
       const version = client.version('UpdateFeatures', 2);
-      const answer = await client.request('UpdateFeatures', version, { timeoutMs: 30_000, featureUpdates });
+      const answer = await client.call('UpdateFeatures', version, { timeoutMs: 30_000, featureUpdates });
       if (answer.errorCode !== 0) untestable(`UpdateFeatures answered error ${answer.errorCode}`);
     };
     const join = async (isWanted: (code: unknown) => boolean): Promise<unknown> =>
-      await eventually(
-        client,
-        async () => await a!.beat({ memberEpoch: 0, topicPartitions: [] }),
-        (answer) => isWanted(answer.errorCode),
-      ).then(({ errorCode }) => errorCode);
+      await client
+        .eventually(
+          async () => await a!.beat({ memberEpoch: 0, topicPartitions: [] }),
+          (answer) => isWanted(answer.errorCode),
+        )
+        .then(({ errorCode }) => errorCode);
 
     await setLevel(0, safeDowngrade);
     const without = await join((code) => code !== 0);

@@ -20,7 +20,7 @@ export default defineCase({
     const [topic, { groupId, connection }] = (await openOnTopic(context, 1, 1)) as [string, Consumer];
     const beat = async (changes: Tree, version = 0): Promise<Tree> =>
       // Another group id may have another coordinator.
-      await ('groupId' in changes ? client : connection).request('ConsumerGroupHeartbeat', version, {
+      await ('groupId' in changes ? client : connection).call('ConsumerGroupHeartbeat', version, {
         groupId,
         memberId: '',
         memberEpoch: 0,

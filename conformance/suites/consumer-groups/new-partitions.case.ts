@@ -24,7 +24,7 @@ export default defineCase({
 
     const topics = [{ name: known, count: 3, assignments: null }];
     const body = { topics, timeoutMs: 30_000, validateOnly: false };
-    await client.request('CreatePartitions', client.version('CreatePartitions'), body);
+    await client.call('CreatePartitions', body);
     await settle(context, [a!], 3);
     expect('CGP-012', a!.has(), 'partitions after the topic got more').equals(partitionsOf(known, 3));
 

@@ -28,11 +28,11 @@ export default defineCase({
       (await commit(client, groupId, [{ topic: name, offset }], 9, who))[0];
     const fetchAs = async (who: Tree): Promise<number> => {
       const groups = [{ groupId, topics: [{ name: topic, partitionIndexes: [0] }], ...who }];
-      return firstErrorIn(await client.request('OffsetFetch', 9, { groups }));
+      return firstErrorIn(await client.call('OffsetFetch', 9, { groups }));
     };
     const remove = async (name: string): Promise<number> => {
       const topics = [{ name, partitions: [{ partitionIndex: 0 }] }];
-      return firstErrorIn(await client.request('OffsetDelete', 0, { groupId, topics }));
+      return firstErrorIn(await client.call('OffsetDelete', 0, { groupId, topics }));
     };
     const offsetOf = async (name = topic): Promise<unknown> =>
       (await fetchOffset(client, groupId, name)).committedOffset;

@@ -22,21 +22,21 @@ export default defineCase({
     await untilAssigned(context, [a!], 2);
     const commit = async (member: Consumer, partition: number, changes: Tree = {}): Promise<unknown> => {
       const partitions = [{ partitionIndex: partition, committedOffset: 7n, committedMetadata: '' }];
-      const answer = await member.connection.request('OffsetCommit', 9, {
+      const answer = await member.connection.call('OffsetCommit', 9, {
         groupId: member.groupId,
         memberId: member.id,
         generationIdOrMemberEpoch: member.epoch,
         topics: [{ name: topic, partitions }],
         ...changes,
       });
-      const [row] = (answer.topics as readonly Tree[])[0]!.partitions as readonly Tree[];
+      const [row] = answer.topics[0]!.partitions;
       return row!.errorCode;
     };
     const fetch = async (member: Consumer, memberEpoch: number): Promise<unknown> => {
       const topics = [{ name: topic, partitionIndexes: [0] }];
       const groups = [{ groupId: member.groupId, memberId: member.id, memberEpoch, topics }];
-      const answer = await member.connection.request('OffsetFetch', 9, { groups, requireStable: false });
-      return (answer.groups as readonly Tree[])[0]!.errorCode;
+      const answer = await member.connection.call('OffsetFetch', 9, { groups, requireStable: false });
+      return answer.groups![0]!.errorCode;
     };
 
     expect('CGP-010', await commit(a!, 0), 'commit with the epoch of the member').equals(0);

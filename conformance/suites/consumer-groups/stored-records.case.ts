@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { partitionOfKey, partitionsOf, versionOf } from '../../testkit/cluster/internal-topics.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import {
   consumerApis,
   consumersSince,
@@ -34,8 +33,7 @@ export default defineCase({
       const own = stored.filter(({ key }) => new TextDecoder().decode(key!).includes(a!.groupId));
       return new Map(own.map(({ key, value }) => [versionOf(key!), value !== null]));
     };
-    const present = await eventually(
-      client,
+    const present = await client.eventually(
       look,
       (found) => found.get(8) === true && found.has(kinds.expression),
     );
@@ -43,7 +41,7 @@ export default defineCase({
       expect('CGP-019', present.get(kind), `record with key version ${kind}`).equals(true);
     expect('CGP-052', present.get(kinds.expression), 'record of the expression').equals(true);
     await a!.leave();
-    const left = await eventually(client, look, (found) => found.get(5) === false);
+    const left = await client.eventually(look, (found) => found.get(5) === false);
     for (const kind of kinds.ofMember)
       expect('CGP-019', left.get(kind), `record with key version ${kind} after the member has left`).equals(
         false,
@@ -54,7 +52,7 @@ export default defineCase({
       'record of the expression after the member has left',
     ).equals(false);
     await deleteGroup(client, a!.groupId);
-    const last = await eventually(client, look, (found) => found.get(kinds.group) === false);
+    const last = await client.eventually(look, (found) => found.get(kinds.group) === false);
     const kept = [...last].flatMap(([kind, hasValue]) => (hasValue ? [kind] : []));
     expect('CGP-052', kept, 'key versions without a tombstone after DeleteGroups').equals([]);
   },

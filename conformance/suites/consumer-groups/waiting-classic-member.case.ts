@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { versionOf } from '../../testkit/cluster/internal-topics.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
 import {
   type Consumer,
@@ -40,7 +39,7 @@ export default defineCase({
         const { groupEpoch, assignmentEpoch } = await describeConsumers(client, group.id);
         return groupEpoch === assignmentEpoch;
       };
-      if (!(await eventually(client, look, (isDone) => isDone)))
+      if (!(await client.eventually(look, (isDone) => isDone)))
         untestable('the members get no targets (CGP-003)');
     };
     const follow = async (): Promise<readonly unknown[]> => {

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
 import { inProgress } from '../../testkit/admin/reassignments.ts';
-import { eventually, sorted } from '../../testkit/cluster/replicas.ts';
+import { sorted } from '../../testkit/cluster/replicas.ts';
 import { withoutController } from '../../testkit/cluster/zk-controller.ts';
 import { createAssigned, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
 import { goodAnswer, partitionsOf, silence } from '../../testkit/peers/fake-zk-broker.ts';
@@ -62,12 +62,11 @@ export default defineCase({
     );
     await zookeeper.change({ delete: '/controller' });
 
-    const order = await eventually(
-      client,
+    const order = await client.eventually(
       async () => await zookeeper.get(elections),
       (znode) => znode === undefined,
     );
-    expect('FOV-005', order, elections).equals(undefined).orStop();
+    expect('FOV-005', order, elections).isAbsent().orStop();
     expect(
       'FOV-005',
       (await storedPartition(zookeeper, preferred))?.leader,
@@ -78,8 +77,7 @@ export default defineCase({
       other,
     ]);
     for (const parent of notifications) {
-      const left = await eventually(
-        client,
+      const left = await client.eventually(
         async () => await zookeeper.children(parent),
         ({ length }) => length === 0,
       );
@@ -143,8 +141,7 @@ export default defineCase({
 
     await zookeeper.change({ set: '/feature', data: JSON.stringify({ ...jsonOf(features), status: 0 }) });
     await zookeeper.change({ delete: '/controller' });
-    const enabled = await eventually(
-      client,
+    const enabled = await client.eventually(
       async () => jsonOf(await zookeeper.get('/feature')),
       ({ status }) => status === 1,
     );

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { type Znode, ZooKeeper } from '../../driver/zookeeper.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import {
   absentController,
   storedController,
@@ -49,7 +48,7 @@ export default defineCase({
     for (const data of ['x', '', '1e3', '2147483648']) {
       await zookeeper.change({ set: '/controller_epoch', data });
       expect('CEL-009', await vacate(), `/controller with the epoch "${data}"`)
-        .equals(undefined)
+        .isAbsent()
         .orStop();
     }
     const written = await client.produce(topic, 0, batch(records(1, await wallClock(client))));
@@ -57,7 +56,7 @@ export default defineCase({
       'NONE',
     );
     await zookeeper.change({ set: '/controller_epoch', data: '100' });
-    await eventually(client, vacate, (znode) => znode !== undefined);
+    await client.eventually(vacate, (znode) => znode !== undefined);
     const last = await storedController(zookeeper);
     expect('CEL-009', [last?.brokerId, last?.epoch], 'controller and epoch after the correction').equals([
       node,

@@ -1,8 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { storedController, untilElected } from '../../testkit/cluster/zk-controller.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'controller-election/paused-controller',
@@ -28,16 +26,14 @@ export default defineCase({
     expect('CEL-002', elected!.epoch, 'controller epoch').equals(before.epoch + 1);
 
     await cluster.resume(old);
-    const again = await eventually(
-      client,
+    const again = await client.eventually(
       async () => await zookeeper.get(path),
       (znode) => znode !== undefined && znode.czxid > registered.czxid,
     );
     expect('MEM-006', (again?.czxid ?? 0n) > registered.czxid, 'the broker epoch is higher').equals(true);
     const connection = await client.connect(old);
-    const { controllerId } = await eventually(
-      client,
-      async () => await connection.request('Metadata', client.version('Metadata', 12), { topics: [] }),
+    const { controllerId } = await client.eventually(
+      async () => await connection.call('Metadata', client.version('Metadata', 12), { topics: [] }),
       (body) => body.controllerId === elected!.brokerId,
     );
     expect('CEL-006', controllerId, 'controller in Metadata of the former one').equals(elected!.brokerId);
@@ -45,8 +41,8 @@ export default defineCase({
       { name: topicName(), numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] },
     ];
     const body = { topics, timeoutMs: 3_000, validateOnly: true };
-    const answer = await connection.request('CreateTopics', client.version('CreateTopics', 7), body);
-    const [refused] = answer.topics as readonly Tree[];
+    const answer = await connection.call('CreateTopics', client.version('CreateTopics', 7), body);
+    const [refused] = answer.topics;
     expect('CEL-006', refused?.errorCode, 'error code of CreateTopics at the former controller').isError(
       'NOT_CONTROLLER',
     );

@@ -18,10 +18,9 @@ export default defineCase({
     await zookeeper.change({ set: '/controller_epoch', data: String(before.epoch + 1) });
     const topic = topicName();
     await errorOfCreation(client, topic, [[node]]);
-    const state = await storedPartition(zookeeper, topic);
-    expect('CEL-005', state?.controllerEpoch, 'controller epoch in the state of a new partition').notEquals(
-      before.epoch,
-    );
+    // There is no state unless a controller with a higher epoch has taken over meanwhile.
+    const epoch = (await storedPartition(zookeeper, topic))?.controllerEpoch ?? -1;
+    expect('CEL-005', epoch, 'controller epoch in the state of a new partition').notEquals(before.epoch);
 
     await zookeeper.tryChange({ delete: '/controller' });
     const after = await untilStored({ client, zookeeper }, topic, 0, ({ leader }) => leader === node);

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import {
   absentController,
   storedController,
@@ -36,8 +35,7 @@ export default defineCase({
     await zookeeper.change({ delete: '/controller' });
     const after = await untilElected({ client, zookeeper }, before);
     expect('CEL-003', after?.brokerId, 'controller after /controller was deleted').equals(node);
-    const accepted = await eventually(
-      client,
+    const accepted = await client.eventually(
       async () => await errorOfCreation(client, topicName(), [[node]], true),
       (errorCode) => errorCode === 0,
     );

@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { storedController, withoutController } from '../../testkit/cluster/zk-controller.ts';
 import { createAssigned, untilStored } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
@@ -52,11 +51,10 @@ export default defineCase({
     const state = await untilStored({ client, zookeeper }, created, 0, ({ leader }) => leader === node);
     expect('FOV-003', state?.leader, 'leader of the topic without a state').equals(node);
     expect('FOV-003', state?.controllerEpoch, 'controller epoch in it').equals(before!.epoch + 1);
-    const left = await eventually(
-      client,
+    const left = await client.eventually(
       async () => await zookeeper.get(`/brokers/topics/${deleted}`),
       (znode) => znode === undefined,
     );
-    expect('FOV-003', left, 'znode of the topic in /admin/delete_topics').equals(undefined);
+    expect('FOV-003', left, 'znode of the topic in /admin/delete_topics').isAbsent();
   },
 });

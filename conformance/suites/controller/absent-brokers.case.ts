@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { assigned, aTopic } from '../../testkit/admin/topics.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
-import { eventually, partitionState, sorted } from '../../testkit/cluster/replicas.ts';
+import { partitionState, sorted } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -34,8 +34,7 @@ export default defineCase({
       return firstErrorIn(await broker.request('CreatePartitions', { topics, timeoutMs: 30_000 }));
     };
     const stateOf = async (topic: string, partition: number) =>
-      await eventually(
-        client,
+      await client.eventually(
         async () => await partitionState(client, topic, { partition }),
         ({ replicas }) => replicas.length > 0,
       );

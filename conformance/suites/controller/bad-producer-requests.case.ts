@@ -18,7 +18,7 @@ export default defineCase({
     const version = Number(axis.version);
     for (const [what, { since, fields }] of Object.entries(bad)) {
       if (version < since) continue;
-      const answer = await client.request('InitProducerId', version, {
+      const answer = await client.call('InitProducerId', version, {
         transactionTimeoutMs: 60_000,
         ...fields,
       });

@@ -74,7 +74,7 @@ export default defineCase({
       what: `DeleteTopics by ${what} with a timeout of ${timeoutMs} ms`,
       error: 'REQUEST_TIMED_OUT',
       send: async () => {
-        const { responses } = await client.request('DeleteTopics', 6, { topics: [topic], timeoutMs });
+        const { responses } = await client.call('DeleteTopics', 6, { topics: [topic], timeoutMs });
         return rowsOf(responses).find((row) => row.name === name || row.topicId === topicId)?.errorCode;
       },
     });
@@ -94,13 +94,13 @@ export default defineCase({
         id: 'RAS-020',
         what: 'AlterPartitionReassignments with a timeout of 0 ms',
         error: 'REQUEST_TIMED_OUT',
-        send: async () => firstErrorIn(await client.request('AlterPartitionReassignments', 0, reassignment)),
+        send: async () => firstErrorIn(await client.call('AlterPartitionReassignments', 0, reassignment)),
       },
       {
         id: 'ELE-028',
         what: 'ElectLeaders of an unknown type',
         error: 'INVALID_REQUEST',
-        send: async () => firstErrorIn(await client.request('ElectLeaders', 1, election)),
+        send: async () => firstErrorIn(await client.call('ElectLeaders', 1, election)),
       },
     ]);
     // A deletion in the background would be visible by now.

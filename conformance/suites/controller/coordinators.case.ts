@@ -12,20 +12,16 @@ export default defineCase({
     const version = Number(axis.version);
     const keyType = Number(axis.keyType);
     const keys = version >= 4 ? [topicName('g1'), topicName('g2')] : [topicName('g1')];
-    const metadata = await client.request('Metadata', client.version('Metadata', 8), { topics: [] });
-    const brokers = (metadata.brokers as readonly Tree[]).map(({ nodeId, host, port }) => [
-      nodeId,
-      host,
-      port,
-    ]);
+    const metadata = await client.call('Metadata', client.version('Metadata', 8), { topics: [] });
+    const brokers = metadata.brokers.map(({ nodeId, host, port }) => [nodeId, host, port]);
     const asked = version >= 4 ? { coordinatorKeys: keys } : { key: keys[0]! };
     // Version 0 supports only groups, so it is tested once, whatever the axis value.
-    const answer = await client.request(
+    const answer = await client.call(
       'FindCoordinator',
       version,
       version === 0 ? asked : { ...asked, keyType },
     );
-    const rows = version >= 4 ? (answer.coordinators as readonly Tree[]) : [answer];
+    const rows: readonly Tree[] = version >= 4 ? answer.coordinators! : [answer];
     // Before version 4 a response does not repeat its key.
     const answered = rows.map((row) => row.key ?? keys[0]).sort();
     expect('TOP-026', answered, 'keys of the answer').equals(keys);

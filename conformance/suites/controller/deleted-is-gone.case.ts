@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { deleteByName, existing } from '../../testkit/admin/topics.ts';
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 const unusedTopicId = 'AAAAAAAAAAAAAAAAAAAnEA';
 
@@ -30,7 +29,7 @@ export default defineCase({
     expect('TOP-010', read.errorCode, 'error code of a Fetch').notEquals(0);
     if (version >= 6) {
       const body = { topics: [{ name: null, topicId: unusedTopicId }], timeoutMs: 15_000 };
-      const [row] = (await client.request('DeleteTopics', version, body)).responses as readonly Tree[];
+      const [row] = (await client.call('DeleteTopics', version, body)).responses;
       expect('TOP-010', row?.errorCode, 'error code for an unused topic id').isError('UNKNOWN_TOPIC_ID');
     }
   },

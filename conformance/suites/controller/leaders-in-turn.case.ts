@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { aTopic, create } from '../../testkit/admin/topics.ts';
 import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 /** That all begin at one of three brokers by chance happens once in a billion runs. */
@@ -25,10 +24,9 @@ export default defineCase({
     const firstBrokers = new Set<number>();
     for (const name of names) {
       expect('TOP-043', results.get(name)?.errorCode, 'error code of CreateTopics').equals(0).orStop();
-      const rows = await eventually(
-        client,
+      const rows = await client.eventually(
         async () => {
-          const body = await client.request('Metadata', version, byName(version, [name]));
+          const body = await client.call('Metadata', version, byName(version, [name]));
           return (topicNamed(body, name)?.partitions ?? []) as readonly Tree[];
         },
         ({ length }) => length === nodes.length,

@@ -22,10 +22,10 @@ export default defineCase({
     await existing(client, [name], 0);
     await client.createTopic(name);
     const version = client.version('Metadata', 12);
-    const [byName] = topicsOf(await client.request('Metadata', version, { topics: [{ name }] }));
+    const [byName] = topicsOf(await client.call('Metadata', version, { topics: [{ name }] }));
     expect('TOP-023', byName?.topicId, 'id of the new topic').notEquals(oldId);
     const asked = { topics: [{ name: null, topicId: oldId }] };
-    const [byId] = topicsOf(await client.request('Metadata', version, asked));
+    const [byId] = topicsOf(await client.call('Metadata', version, asked));
     expect('TOP-023', byId?.errorCode, 'error code for the old id').isError('UNKNOWN_TOPIC_ID');
     const listed = await client.listOffset(name, 0, -1n);
     expect('TOP-023', [listed.errorCode, listed.offset], 'log end of the new topic').equals([0, 0n]);

@@ -40,8 +40,8 @@ export default defineCase({
   axes: { plan: Object.keys(plans), version: { api: 'CreateTopics' } },
 
   async run({ client, expect, axis, topicName }) {
-    const { brokers } = await client.request('Metadata', client.version('Metadata', 8), { topics: [] });
-    const broker = (brokers as readonly Tree[])[0]?.nodeId as number;
+    const { brokers } = await client.call('Metadata', client.version('Metadata', 8), { topics: [] });
+    const broker = brokers[0]?.nodeId as number;
     const { error, plan, fields } = plans[String(axis.plan)]!;
     const topic = assigned(topicName(), plan(broker), fields);
     const [result] = await createResults(client, Number(axis.version), [topic]);

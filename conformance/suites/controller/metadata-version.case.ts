@@ -15,7 +15,7 @@ export default defineCase({
 
   async run({ client, expect }) {
     const body = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
-    const answer = await client.request('ApiVersions', client.version('ApiVersions', 4), body);
+    const answer = await client.call('ApiVersions', client.version('ApiVersions', 4), body);
     const levelIn = (features: unknown, field: string): unknown =>
       ((features ?? []) as readonly Tree[]).find((row) => row.name === name)?.[field];
     const supported = levelIn(answer.supportedFeatures, 'maxVersion');

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { aTopic, create, existing } from '../../testkit/admin/topics.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'controller/name-of-a-deleted-topic',
@@ -16,8 +15,7 @@ export default defineCase({
     await existing(client, [deleted], 0);
 
     // In ZooKeeper mode the name is taken until all replicas are deleted.
-    const errorCode = await eventually(
-      client,
+    const errorCode = await client.eventually(
       async () => (await create(client, client.version('CreateTopics'), [aTopic(next)])).get(next)?.errorCode,
       (code) => code !== 36 && code !== 17,
     );

@@ -26,8 +26,8 @@ export default defineCase({
       'an id and its name': [{ name: null, topicId }, { name }],
     };
     const body = { topics: requests[String(axis.way)]!, timeoutMs: 15_000 };
-    const answer = await client.request('DeleteTopics', client.version('DeleteTopics', 6), body);
-    const codes = (answer.responses as readonly Tree[]).map((row) => row.errorCode);
+    const answer = await client.call('DeleteTopics', client.version('DeleteTopics', 6), body);
+    const codes = answer.responses.map((row) => row.errorCode);
     expect('TOP-022', codes, `error codes for ${axis.way}`).equals([42]);
     await client.sleep(100);
     expect('TOP-022', await existing(client, [name], 1), 'the topic afterwards').equals([name]);

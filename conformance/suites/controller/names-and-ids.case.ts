@@ -28,7 +28,7 @@ export default defineCase({
       ...[nameTwice.name, named.name, missing, nameTwice.name].map((name) => ({ name })),
       ...[idTwice.id, byId.id, unusedId, idTwice.id, alsoById.id].map((topicId) => ({ name: null, topicId })),
     ];
-    const { responses } = await client.request('DeleteTopics', 6, { topics, timeoutMs: 15_000 });
+    const { responses } = await client.call('DeleteTopics', 6, { topics, timeoutMs: 15_000 });
     const results = rowsOf(responses).map(
       ({ name, topicId, errorCode }) => `${name} ${topicId} ${errorCode}`,
     );

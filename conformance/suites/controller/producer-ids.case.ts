@@ -15,15 +15,15 @@ export default defineCase({
     const given: bigint[] = [];
     for (const connection of [await client.connect(), await client.connect()]) {
       for (let i = 0; i < each; i++) {
-        let answer = await connection.request('InitProducerId', version, body);
+        let answer = await connection.call('InitProducerId', version, body);
         for (let wait = 0; wait < 600 && answer.errorCode === 14; wait++) {
           await client.sleep(100);
-          answer = await connection.request('InitProducerId', version, body);
+          answer = await connection.call('InitProducerId', version, body);
         }
         expect('TOP-024', answer.errorCode, 'error code').isOneOfErrors(['NONE'], 'AMB-TOP-1').orStop();
         expect('TOP-024', answer.producerId, 'producer id').atLeast(0n);
         expect('TOP-024', answer.producerEpoch, 'producer epoch').equals(0);
-        given.push(answer.producerId as bigint);
+        given.push(answer.producerId);
         evidence('ids');
       }
     }

@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { aTopic, create } from '../../testkit/admin/topics.ts';
 import { brokersOf, topicNamed } from '../../testkit/cluster/metadata.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 const racks = ['a', 'a', 'b'];
@@ -20,11 +19,10 @@ export default defineCase({
       await cluster.start(node, { 'broker.rack': racks[index]! });
     }
     const metadata = async (names: readonly string[]): Promise<Tree> =>
-      await client.request('Metadata', client.version('Metadata', 12), {
+      await client.call('Metadata', client.version('Metadata', 12), {
         topics: names.map((name) => ({ name })),
       });
-    const brokers = await eventually(
-      client,
+    const brokers = await client.eventually(
       async () => brokersOf(await metadata([])),
       (listed) => listed.filter(({ rack }) => rack !== null).length === racks.length,
     );
@@ -34,8 +32,7 @@ export default defineCase({
     const result = (await create(client, client.version('CreateTopics', 7), [topic])).get(name);
     expect('TOP-042', result?.errorCode, 'error code of CreateTopics').equals(0).orStop();
 
-    const replicas = await eventually(
-      client,
+    const replicas = await client.eventually(
       async () => (topicNamed(await metadata([name]), name)?.partitions ?? []) as readonly Tree[],
       ({ length }) => length === partitions,
     );

@@ -3,7 +3,6 @@ import { aTopic } from '../../testkit/admin/topics.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -18,7 +17,7 @@ export default defineCase({
     const name = topicName();
     const version = client.version('Metadata', 12);
     const partitions = async (): Promise<number> => {
-      const topic = topicNamed(await client.request('Metadata', version, byName(version, [name])), name);
+      const topic = topicNamed(await client.call('Metadata', version, byName(version, [name])), name);
       return rowsOf(topic?.partitions).length;
     };
     const changes: readonly (readonly [api: string, body: Tree, partitions: number])[] = [
@@ -32,7 +31,7 @@ export default defineCase({
         timeoutMs: Number(axis.timeoutMs),
       });
       expect('TOP-052', firstErrorIn(answer), `error code of ${api}`).isError('REQUEST_TIMED_OUT');
-      const found = await eventually(client, partitions, (count) => count === wanted);
+      const found = await client.eventually(partitions, (count) => count === wanted);
       expect('TOP-052', found, `partitions after ${api}`).equals(wanted).orStop();
     }
   },

@@ -10,7 +10,6 @@ import {
   placesOf,
   threeDirectories,
 } from '../../testkit/admin/log-dirs.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { expectInspected, inspected } from '../../testkit/files/inspected.ts';
 import { createInSmallSegments } from '../../testkit/files/partition-directory.ts';
 import { markersApi, verificationOff } from '../../testkit/producers/markers.ts';
@@ -81,8 +80,7 @@ async function interfere(context: CaseContext): Promise<Moving[]> {
 
   const [deleted] = await begun('deleted', plain);
   await client.deleteTopic(deleted.topic);
-  const left = await eventually(
-    client,
+  const left = await client.eventually(
     async () => await placesOf(context, deleted.topic),
     ({ length }) => length === 0,
   );

@@ -2,7 +2,6 @@ import { defineCase } from '../../case.ts';
 import { anotherThan, describe, hasMoved, placeOf, threeDirectories } from '../../testkit/admin/log-dirs.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Content, contents, records } from '../../testkit/records/batches.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 interface Planned {
   readonly topic: string;
@@ -51,11 +50,11 @@ export default defineCase({
         }))
         .filter(({ partitions }) => partitions.length > 0),
     }));
-    const body = await client.request('AlterReplicaLogDirs', client.version('AlterReplicaLogDirs'), { dirs });
+    const body = await client.call('AlterReplicaLogDirs', { dirs });
     const codesOf = ({ topic, partition }: Planned): unknown[] =>
-      (body.results as readonly Tree[])
+      body.results
         .filter(({ topicName: name }) => name === topic)
-        .flatMap(({ partitions }) => partitions as readonly Tree[])
+        .flatMap(({ partitions }) => partitions)
         .filter(({ partitionIndex }) => partitionIndex === partition)
         .map(({ errorCode }) => errorCode);
     expect('DIR-015', codesOf(refused), 'error codes for an invalid path').equals([57]);

@@ -8,7 +8,7 @@ import {
   placeOf,
   threeDirectories,
 } from '../../testkit/admin/log-dirs.ts';
-import { eventually, readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 
 const rate = 'replica.alter.log.dirs.io.max.bytes.per.second';
@@ -47,7 +47,7 @@ export default defineCase({
       const rowIn = (path: string) => described.find((one) => one.path === path)?.replicas[0];
       return { old: rowIn(from), copy: rowIn(to) };
     };
-    const { old, copy } = await eventually(client, look, (rows) => rows.copy !== undefined);
+    const { old, copy } = await client.eventually(look, (rows) => rows.copy !== undefined);
     expect('DIR-022', old?.isFuture, 'is_future_key in the old directory').equals(false);
     expect('DIR-022', copy?.isFuture, 'is_future_key in the new directory').equals(true);
     expect('DIR-022', copy?.offsetLag, 'offset_lag in the new directory').atLeast(1n);

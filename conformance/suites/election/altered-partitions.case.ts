@@ -83,7 +83,7 @@ export default defineCase({
     const partitions = [
       { partitionIndex: 0, leaderEpoch: 0, partitionEpoch: 1, leaderRecoveryState: 0, newIsr: both },
     ];
-    const { topics } = await controller.request('AlterPartition', 2, {
+    const { topics } = await controller.call('AlterPartition', 2, {
       brokerId: leader.id,
       brokerEpoch: leader.epoch,
       topics: [{ topicId: otherId, partitions }],

@@ -1,5 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { eventually, type PartitionState, partitionState } from '../../testkit/cluster/replicas.ts';
+import { type PartitionState, partitionState } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, unusedId } from '../../testkit/peers/fake-broker.ts';
 
 /** Enough for a controller to elect the wrong replica. */
@@ -67,15 +67,13 @@ async function withoutLeader(context: CaseContext): Promise<Leaderless> {
     await alive.heartbeat();
     return await state();
   };
-  await eventually(
-    client,
+  await client.eventually(
     async () => await stateBesides(leader),
     ({ isr }) => !isr.includes(follower.id),
   );
-  await eventually(client, state, (one) => one.leader === -1);
+  await client.eventually(state, (one) => one.leader === -1);
   const untilLed = async (alive: FakeBroker) =>
-    await eventually(
-      client,
+    await client.eventually(
       async () => await stateBesides(alive),
       (one) => one.leader !== -1,
     );
@@ -96,16 +94,14 @@ async function nextState({ client }: CaseContext, { follower, state }: Leaderles
 
 /** Another process of the broker; `previousBrokerEpoch` says with which epoch the one before has stopped cleanly. */
 async function registered({ client }: CaseContext, broker: FakeBroker, previousBrokerEpoch: bigint) {
-  await eventually(
-    client,
+  await client.eventually(
     async () => await broker.register('second', { previousBrokerEpoch }),
     ({ errorCode }) => errorCode === 0,
   );
 }
 
 async function unfenced({ client }: CaseContext, broker: FakeBroker): Promise<void> {
-  await eventually(
-    client,
+  await client.eventually(
     async () => await broker.heartbeat(),
     ({ isFenced }) => !isFenced,
   );

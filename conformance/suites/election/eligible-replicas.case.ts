@@ -4,7 +4,7 @@ import { BROKER, DELETE, described, errorsOf, SET, TOPIC } from '../../testkit/a
 import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
-import { eventually, sorted } from '../../testkit/cluster/replicas.ts';
+import { sorted } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 
 /** The played brokers. 0 is an id like any other. */
@@ -71,13 +71,13 @@ class FakeBrokers {
     const { client, expect } = this.#context;
     const look = async (): Promise<unknown> => {
       const body = { topics: [{ name }], responsePartitionLimit: 10, cursor: null };
-      const row = onlyRow((await client.request('DescribeTopicPartitions', 0, body)).topics) ?? {};
+      const row = onlyRow((await client.call('DescribeTopicPartitions', 0, body)).topics) ?? {};
       return [
         row.leaderId,
         ...[row.isrNodes, row.eligibleLeaderReplicas, row.lastKnownElr].map((ids) => sorted(ids ?? [])),
       ];
     };
-    const found = await eventually(client, look, (state) => JSON.stringify(state) === JSON.stringify(wanted));
+    const found = await client.eventually(look, (state) => JSON.stringify(state) === JSON.stringify(wanted));
     expect(id, found, `leader, ISR, eligible and last known leaders ${when}`).equals(wanted).orStop();
   }
 }
@@ -149,7 +149,7 @@ async function switchFeature(context: CaseContext, cluster: FakeBrokers): Promis
   const node = String(context.cluster.nodes[0]);
   const update = async (maxVersionLevel: number, upgradeType: number): Promise<number> => {
     const body = { timeoutMs: 30_000, featureUpdates: [{ feature, maxVersionLevel, upgradeType }] };
-    return firstErrorIn(await client.request('UpdateFeatures', 2, body));
+    return firstErrorIn(await client.call('UpdateFeatures', 2, body));
   };
   const [upgrade, downgrade] = [1, 2];
   expect('FEA-001', await update(-1, downgrade), 'error code for a negative level').isError(
@@ -188,8 +188,7 @@ async function switchFeature(context: CaseContext, cluster: FakeBrokers): Promis
     .equals(0)
     .orStop();
   const clusterDefault = 3;
-  const inForce = await eventually(
-    client,
+  const inForce = await client.eventually(
     async () => (await described(client, BROKER, node, [minimum])).get(minimum),
     (entry) => entry?.configSource === clusterDefault && entry.value === '1',
   );

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import {
-  eventually,
   listedBrokers,
   type PartitionState,
   readUpTo,
@@ -44,8 +43,7 @@ export default defineCase({
       if (after.isr.includes(next)) expect('ELE-003', after.leader, 'leader after a kill').equals(next);
       expect('ELE-005', after.leaderEpoch, 'leader epoch after a kill').atLeast(before.leaderEpoch + 1);
       const others = sorted(cluster.nodes.filter((id) => id !== killed));
-      const listed = await eventually(
-        client,
+      const listed = await client.eventually(
         async () => await listedBrokers(client),
         (ids) => ids.join() === others.join(),
       );

@@ -18,7 +18,7 @@ export default defineCase({
     const featureUpdates = [
       { feature: 'eligible.leader.replicas.version', maxVersionLevel: 0, upgradeType: 2 },
     ];
-    await client.request('UpdateFeatures', client.version('UpdateFeatures', 2), {
+    await client.call('UpdateFeatures', client.version('UpdateFeatures', 2), {
       timeoutMs: 30_000,
       featureUpdates,
     });

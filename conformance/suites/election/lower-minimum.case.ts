@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import {
-  eventually,
   listedBrokers,
   readUpTo,
   SteadyProducer,
@@ -35,8 +34,7 @@ export default defineCase({
     await cluster.stop(last, 'clean');
     await untilPartition(client, topic, ({ leader }) => leader !== last);
     await cluster.start(behind);
-    await eventually(
-      client,
+    await client.eventually(
       async () => await listedBrokers(client),
       (ids) => ids.includes(behind),
     );

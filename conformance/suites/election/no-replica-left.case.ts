@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import {
-  eventually,
   listedBrokers,
   readUpTo,
   SteadyProducer,
@@ -34,8 +33,7 @@ export default defineCase({
     expect('ELE-002', without.errorCode, 'error code in Metadata').isError('LEADER_NOT_AVAILABLE');
 
     await cluster.start(behind);
-    await eventually(
-      client,
+    await client.eventually(
       async () => await listedBrokers(client),
       (ids) => ids.includes(behind),
     );

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { errorOfElection, reorder } from '../../testkit/admin/elections.ts';
-import { eventually, SteadyProducer, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { SteadyProducer, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'election/preferred-leader',
@@ -42,7 +42,7 @@ export default defineCase({
 
     await cluster.mend(first, second);
     await untilInSync(client, topic, cluster.nodes);
-    const last = await eventually(client, elect, (errorCode) => errorCode === 0 || errorCode === 84);
+    const last = await client.eventually(elect, (errorCode) => errorCode === 0 || errorCode === 84);
     expect('ELE-021', last, 'error code when the preferred replica is in sync again').equals(0);
     const elected = await untilPartition(client, topic, ({ leader }) => leader === second);
     expect('ELE-021', elected.leader, 'leader after the election').equals(second);

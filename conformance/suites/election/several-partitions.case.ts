@@ -25,7 +25,7 @@ export default defineCase({
         untestable('the subject elects the preferred replica by itself');
     }
     const elect = async (topicPartitions: readonly Tree[] | null): Promise<Record<string, unknown>> => {
-      const answer = await client.request('ElectLeaders', client.version('ElectLeaders'), {
+      const answer = await client.call('ElectLeaders', {
         electionType: 0,
         topicPartitions,
         timeoutMs: 30_000,

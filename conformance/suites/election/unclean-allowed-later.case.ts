@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import {
-  eventually,
   listedBrokers,
   SteadyProducer,
   untilInSync,
@@ -29,8 +28,7 @@ export default defineCase({
     await cluster.stop(last, 'kill');
     await untilPartition(client, topic, ({ leader }) => leader === -1);
     await cluster.start(behind);
-    await eventually(
-      client,
+    await client.eventually(
       async () => await listedBrokers(client),
       (ids) => ids.includes(behind),
     );

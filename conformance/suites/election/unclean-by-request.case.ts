@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
-import { eventually, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { untilPartition } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -24,8 +24,7 @@ export default defineCase({
     for (const broker of [behind, leader]) await broker.heartbeat({ wantFence: true });
     const { leaderEpoch } = await untilPartition(client, topic, (state) => state.leader === -1);
     const unfence = async (broker: FakeBroker): Promise<unknown> =>
-      await eventually(
-        client,
+      await client.eventually(
         async () => await broker.heartbeat(),
         ({ isFenced }) => !isFenced,
       );

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { electingApis, moveLeader, steadyBrokers } from '../../testkit/admin/move-leader.ts';
-import { eventually, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { untilInSync } from '../../testkit/cluster/replicas.ts';
 import { ClientSession, fetchWith, type ReadPartition } from '../../testkit/records/fetch-session.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 
@@ -35,7 +35,7 @@ export default defineCase({
     await moveLeader(context, topic, second);
     const errorWithoutSession = async (): Promise<number> =>
       (await client.fetch(topic, 0, 0n, { version, connection, maxWaitMs: 0 })).errorCode;
-    if ((await eventually(client, errorWithoutSession, Boolean)) === 0)
+    if ((await client.eventually(errorWithoutSession, Boolean)) === 0)
       untestable('the former leader answers without an error');
     for (const which of ['first', 'second'])
       expect(
@@ -47,7 +47,7 @@ export default defineCase({
     await fill(client, topic, { batches: 1, recordsEach: 1 });
     await untilInSync(client, topic, [first, second]);
     await moveLeader(context, topic, first);
-    const served = await eventually(client, next, (found) => Boolean(found?.offsets.length));
+    const served = await client.eventually(next, (found) => Boolean(found?.offsets.length));
     expect('FSN-005', served?.offsets, 'offsets when the broker leads again').equals([0n]);
   },
 });

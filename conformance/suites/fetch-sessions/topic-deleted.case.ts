@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { openSession } from '../../testkit/records/fetch-session.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 
@@ -22,8 +21,7 @@ export default defineCase({
     const notLeader = 6; // While the replica is being removed.
 
     await client.deleteTopic(topic);
-    const deleted = await eventually(
-      client,
+    const deleted = await client.eventually(
       next,
       ({ errorCode }) => errorCode !== 0 && errorCode !== notLeader,
     );

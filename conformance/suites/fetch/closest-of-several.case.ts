@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -44,8 +43,7 @@ export default defineCase({
     ];
     for (const follower of followers) {
       await follower.register('first', { rack: rackId });
-      await eventually(
-        client,
+      await client.eventually(
         async () => await follower.heartbeat(),
         ({ isFenced }) => !isFenced,
       );

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { brokersOf } from '../../testkit/cluster/metadata.ts';
-import { eventually, SteadyProducer, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { SteadyProducer, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 
 /** Two of the brokers are in the same rack. */
 const racks = ['a', 'b', 'a'];
@@ -25,9 +25,8 @@ export default defineCase({
       await cluster.stop(node, 'clean');
       await cluster.start(node, { 'broker.rack': racks[index]! });
     }
-    await eventually(
-      client,
-      async () => brokersOf(await client.request('Metadata', client.version('Metadata', 12), { topics: [] })),
+    await client.eventually(
+      async () => brokersOf(await client.call('Metadata', client.version('Metadata', 12), { topics: [] })),
       (listed) => listed.filter(({ rack }) => rack !== null).length === racks.length,
     );
     const [leader, follower] = cluster.nodes as [number, number, number];
@@ -44,8 +43,7 @@ export default defineCase({
       return [partition.preferredReadReplica, batches.length > 0];
     };
     const untilReplica = async (rackId: string, wanted: number) =>
-      await eventually(
-        client,
+      await client.eventually(
         () => look(rackId),
         ([replica]) => replica === wanted,
       );

@@ -2,7 +2,7 @@ import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { brokerThatKnows, expectLeaderHint } from '../../testkit/cluster/leader-hints.ts';
-import { eventually, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'fetch/leader-hint-for-old-epoch',
@@ -30,8 +30,7 @@ export default defineCase({
     const fetchUnder = async (currentLeaderEpoch: number) =>
       await client.fetch(topic, 0, 0n, { version: 16, connection, currentLeaderEpoch });
     // The replica learns of the election a moment after the Metadata of its broker.
-    await eventually(
-      client,
+    await client.eventually(
       async () => await fetchUnder(state.leaderEpoch),
       ({ errorCode }) => errorCode === 0,
     );

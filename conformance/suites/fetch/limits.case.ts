@@ -18,7 +18,7 @@ export default defineCase({
     const limit = Number(axis.limit);
     const ask = async (maxBytes: number, partitionMaxBytes: number): Promise<Uint8Array[]> => {
       const asked = [0, 1].map((index) => ({ index, offset: 0n, maxBytes: partitionMaxBytes }));
-      const answer = await client.request(
+      const answer = await client.call(
         'Fetch',
         version,
         fetchMany(version, { name, id: topicId }, asked, { maxBytes }),

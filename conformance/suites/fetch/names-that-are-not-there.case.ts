@@ -26,7 +26,7 @@ export default defineCase({
     }
     // Old versions of Metadata create a topic that they are asked for by name.
     const asked = client.version('Metadata', 9);
-    const answer = await client.request('Metadata', asked, { topics: asked === 0 ? [] : null });
-    expect('FET-024', topicNamed(answer, missing), 'the missing topic in Metadata').equals(undefined);
+    const answer = await client.call('Metadata', asked, { topics: asked === 0 ? [] : null });
+    expect('FET-024', topicNamed(answer, missing), 'the missing topic in Metadata').isAbsent();
   },
 });

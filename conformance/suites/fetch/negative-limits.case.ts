@@ -19,7 +19,7 @@ export default defineCase({
     ] as const) {
       const asked = [{ index: 0, offset: 0n, ...limits.partition }];
       const body = fetchMany(version, { name, id: topicId }, asked, { maxWaitMs: 0, ...limits.request });
-      const partition = partitionsOf(await client.request('Fetch', version, body)).get(0);
+      const partition = partitionsOf(await client.call('Fetch', version, body)).get(0);
       expect('FET-032', partition?.errorCode, `error code with ${field} −1`).isError('UNKNOWN_SERVER_ERROR');
       const records = (partition?.records ?? new Uint8Array(0)) as Uint8Array;
       expect('FET-032', records.length, `bytes of records with ${field} −1`).equals(0);

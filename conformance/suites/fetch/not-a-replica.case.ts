@@ -14,7 +14,7 @@ export default defineCase({
     await fill(client, topic, { batches: 1, recordsEach: 2 });
     const version = Number(axis.version);
     const body = fetchBody(version, { topic, id: topicId, partition: 0, offset: 0n, maxWaitMs: 0 });
-    const result = readFetch(await client.request('Fetch', version, { ...body, replicaId: 4_711 }));
+    const result = readFetch(await client.call('Fetch', version, { ...body, replicaId: 4_711 }));
     expect('FET-028', result.errorCode, 'error code').isOneOfErrors([
       'NOT_LEADER_OR_FOLLOWER',
       'UNKNOWN_LEADER_EPOCH',

@@ -20,7 +20,7 @@ export default defineCase({
     });
     const connection = await client.connect();
     const { monotonicMs } = await client.now();
-    const answer = await connection.request('Fetch', version, { ...one, topics: [] });
+    const answer = await connection.call('Fetch', version, { ...one, topics: [] });
     expect('FET-023', (await client.now()).monotonicMs - monotonicMs, 'milliseconds until the answer').atMost(
       patienceMs,
     );

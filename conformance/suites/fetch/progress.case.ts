@@ -28,7 +28,7 @@ export default defineCase({
       minBytes: 1,
       maxWaitMs: 2_000,
     });
-    const partitions = partitionsOf(await client.request('Fetch', version, body));
+    const partitions = partitionsOf(await client.call('Fetch', version, body));
     const bytesOf = (index: number): number =>
       ((partitions.get(index)?.records ?? new Uint8Array(0)) as Uint8Array).length;
     expect('FET-004', bytesOf(2), 'bytes of the first partition that has data').atLeast(sent!.length);

@@ -17,7 +17,7 @@ export default defineCase({
     const version = Number(axis.version);
     const ask = async (sessionId: number, sessionEpoch: number) => {
       const body = fetchBody(version, { topic, id: '', partition: 0, offset: 0n, maxWaitMs: 0 });
-      const answer = await client.request('Fetch', version, { ...body, sessionId, sessionEpoch });
+      const answer = await client.call('Fetch', version, { ...body, sessionId, sessionEpoch });
       evidence('answers');
       return answer;
     };
@@ -35,8 +35,8 @@ export default defineCase({
       readFetch(opened).batches.length,
       'batches of the fetch that asks for a session',
     ).equals(1);
-    if ((opened.sessionId as number) === 0) return;
-    const again = await ask(opened.sessionId as number, 1);
+    if (opened.sessionId! === 0) return;
+    const again = await ask(opened.sessionId!, 1);
     expect('FET-025', again.errorCode, 'error code of the next fetch of the session').equals(0);
   },
 });

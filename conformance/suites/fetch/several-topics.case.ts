@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody } from '../../driver/data-requests.ts';
-import { eventually, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { valuesOf } from '../../testkit/cluster/replicas.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
 import {
   entriesOf,
@@ -30,9 +30,8 @@ export default defineCase({
     const body = fetchBody(version, { topic: '', id: '', partition: 0, offset: 0n });
     for (const places of await filledTopics(context)) {
       const topics = entriesOf(places, asked, () => ({ fetchOffset: 0n, partitionMaxBytes: 100_000 }));
-      const { responses } = await eventually(
-        client,
-        async () => await client.request('Fetch', version, { ...body, topics }),
+      const { responses } = await client.eventually(
+        async () => await client.call('Fetch', version, { ...body, topics }),
         (answer) => !hasRetriable(places, answered, answer.responses),
       );
       for (const place of places) {

@@ -17,7 +17,7 @@ export default defineCase({
     const version = Number(axis.version);
     const ask = async (id: string) =>
       readFetch(
-        await client.request(
+        await client.call(
           'Fetch',
           version,
           fetchBody(version, { topic, id, partition: 0, offset: 0n, maxWaitMs: 0 }),

@@ -37,7 +37,7 @@ export default defineCase({
     /** The error codes of the response, and the time until it came. */
     const ask = async (body: Tree): Promise<{ errors: unknown[]; elapsedMs: number }> => {
       const { monotonicMs } = await client.now();
-      const answer = await connection.request('Fetch', version, body);
+      const answer = await connection.call('Fetch', version, body);
       const elapsedMs = (await client.now()).monotonicMs - monotonicMs;
       return { errors: errorsOf(answer), elapsedMs };
     };

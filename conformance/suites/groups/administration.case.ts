@@ -19,15 +19,13 @@ export default defineCase({
     const [a] = await group.stable({ protocols: [{ name: 'range', metadata }] });
     const listVersion = client.version('ListGroups');
     const list = async (body: Tree = {}): Promise<Tree | undefined> => {
-      const { groups } = await client.request('ListGroups', listVersion, body);
-      return (groups as readonly Tree[]).find(({ groupId }) => groupId === group.id);
+      const { groups } = await client.call('ListGroups', listVersion, body);
+      return groups.find(({ groupId }) => groupId === group.id);
     };
     const remove = async (...groupsNames: readonly string[]): Promise<unknown> => {
       const version = client.version('DeleteGroups');
-      const { results } = await client.request('DeleteGroups', version, { groupsNames });
-      return Object.fromEntries(
-        (results as readonly Tree[]).map(({ groupId, errorCode }) => [groupId, errorCode]),
-      );
+      const { results } = await client.call('DeleteGroups', version, { groupsNames });
+      return Object.fromEntries(results.map(({ groupId, errorCode }) => [groupId, errorCode]));
     };
     const state = async (wanted: string): Promise<Tree> => {
       const described = await group.describe();
@@ -46,9 +44,11 @@ export default defineCase({
     if (listVersion >= 4) {
       const stableOnly = await list({ statesFilter: ['Stable'] });
       expect('GRP-023', stableOnly?.groupState, 'state in the list of stable groups').equals('Stable');
-      expect('GRP-023', await list({ statesFilter: ['Empty'] }), 'the group in a list of empty ones').equals(
-        undefined,
-      );
+      expect(
+        'GRP-023',
+        await list({ statesFilter: ['Empty'] }),
+        'the group in a list of empty ones',
+      ).isAbsent();
     }
     const refused = await remove(group.id, `${group.id}-unknown`);
     expect('GRP-021', refused, 'DeleteGroups').equals({ [group.id]: 68, [`${group.id}-unknown`]: 69 });
@@ -75,11 +75,11 @@ export default defineCase({
     expect('GRP-021', await remove(group.id), 'DeleteGroups without members').equals({ [group.id]: 0 });
     const { groupState } = await state('Dead');
     expect('GRP-021', groupState, 'state after DeleteGroups').equals('Dead');
-    expect('GRP-023', await list(), 'the deleted group in the list').equals(undefined);
+    expect('GRP-023', await list(), 'the deleted group in the list').isAbsent();
     const version = client.version('OffsetFetch', 7);
     const asked = { groupId: group.id, topics: [{ name: topic, partitionIndexes: [0] }] };
-    const [fetched] = (await client.request('OffsetFetch', version, asked)).topics as readonly Tree[];
-    const [partition] = (fetched?.partitions ?? []) as readonly Tree[];
+    const [fetched] = (await client.call('OffsetFetch', version, asked)).topics!;
+    const [partition] = fetched?.partitions ?? [];
     expect('GRP-021', partition?.committedOffset ?? -1n, 'offset of the deleted group').equals(-1n);
 
     await storeOffsets(client, group.id, [{ topic, offset: 8n }]);

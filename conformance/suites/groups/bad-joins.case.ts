@@ -18,7 +18,7 @@ export default defineCase({
     const ask = async (groupId: string, sessionTimeoutMs: number): Promise<unknown> => {
       const body = { groupId, sessionTimeoutMs, protocolType: 'consumer', protocols };
       const times = version >= 1 ? { rebalanceTimeoutMs: 10_000 } : {};
-      return (await member.connection.request('JoinGroup', version, { ...body, ...times })).errorCode;
+      return (await member.connection.call('JoinGroup', version, { ...body, ...times })).errorCode;
     };
     expect('GRP-020', await ask('', 10_000), 'error code for an empty group id').isError('INVALID_GROUP_ID');
     evidence('refused');

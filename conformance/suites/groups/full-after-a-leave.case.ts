@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 
 export default defineCase({
@@ -20,7 +19,7 @@ export default defineCase({
     const count = async () => ((await group.describe()).members as readonly unknown[]).length;
     expect(
       'GRP-046',
-      await eventually(client, count, (members) => members === 3),
+      await client.eventually(count, (members) => members === 3),
       'members after two newcomers',
     )
       .equals(3)

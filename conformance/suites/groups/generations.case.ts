@@ -25,7 +25,7 @@ export default defineCase({
     const protocols = [{ name: 'range', metadata: subscription('none') }];
     if (version >= 4) {
       const asking = await group.member();
-      const first = await asking.connection.request('JoinGroup', version, {
+      const first = await asking.connection.call('JoinGroup', version, {
         ...body,
         protocols,
         rebalanceTimeoutMs: 10_000,
@@ -34,8 +34,8 @@ export default defineCase({
       expect('GRP-003', first.memberId, 'member id').notEquals('');
       const { members: present } = await group.describe();
       expect('GRP-003', present, 'members before the client joined with its id').equals([]);
-      const leave = { groupId: group.id, members: [{ memberId: first.memberId as string }] };
-      await asking.connection.request('LeaveGroup', 3, leave);
+      const leave = { groupId: group.id, members: [{ memberId: first.memberId }] };
+      await asking.connection.call('LeaveGroup', 3, leave);
     } else expect('GRP-003', version, 'version without this round').atMost(3);
 
     await group.gather(members);

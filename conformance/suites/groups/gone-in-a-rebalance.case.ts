@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import {
   findGroup,
   type Group,
@@ -58,8 +57,7 @@ export default defineCase({
       histories.push({ kind, waiting, silent, group, unsynced });
     }
     for (const { kind, waiting, silent, group, unsynced } of histories) {
-      const isMember = await eventually(
-        client,
+      const isMember = await client.eventually(
         async () => (await memberIds(group)).includes(unsynced.id),
         (found) => !found,
       );

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'groups/leaving',
@@ -18,10 +17,8 @@ export default defineCase({
     const ask = async (...ids: readonly string[]): Promise<readonly unknown[]> => {
       const members = ids.map((memberId) => ({ memberId }));
       const body = version >= 3 ? { members } : { memberId: ids[0]! };
-      const answer = await a!.connection.request('LeaveGroup', version, { groupId: group.id, ...body });
-      return version >= 3
-        ? (answer.members as readonly Tree[]).map(({ errorCode }) => errorCode)
-        : [answer.errorCode];
+      const answer = await a!.connection.call('LeaveGroup', version, { groupId: group.id, ...body });
+      return version >= 3 ? answer.members!.map(({ errorCode }) => errorCode) : [answer.errorCode];
     };
     expect('GRP-016', await ask('ktck-nobody'), 'LeaveGroup of nobody').equals([25]);
     expect('GRP-016', await a!.heartbeat(), 'Heartbeat after it').equals(0);

@@ -1,7 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { partitionOfKey, partitionsOf } from '../../testkit/cluster/internal-topics.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 import { offsetApis } from '../../testkit/groups/committed-offsets.ts';
 import { stableOffset } from '../../testkit/producers/transactional-offsets.ts';
@@ -22,10 +21,9 @@ async function moveCoordinator(
   if (length === 0) untestable(`the subject has no topic ${name}`);
   const replicas = cluster.nodes.filter((node) => node !== former);
   const topics = [{ name, partitions: [{ partitionIndex: partitionOfKey(id, length), replicas }] }];
-  const answer = await client.request('AlterPartitionReassignments', 0, { timeoutMs: 30_000, topics });
+  const answer = await client.call('AlterPartitionReassignments', 0, { timeoutMs: 30_000, topics });
   if (onlyRow(answer.responses)?.errorCode !== 0) untestable(`the subject does not reassign ${name}`);
-  const next = await eventually(
-    client,
+  const next = await client.eventually(
     async () => await client.coordinatorOf(keyType, id),
     (node) => node !== former,
   );
@@ -97,7 +95,7 @@ export default defineCase({
       const look = async (): Promise<unknown> => Object.values(await former.tryAdd([[topic, 0]]))[0];
       expect(
         'TXN-032',
-        await eventually(client, look, (code) => code !== 0),
+        await client.eventually(look, (code) => code !== 0),
         'error code of AddPartitionsToTxn at the former coordinator',
       ).isOneOfErrors(retriable);
       producer = await newProducer(context, { timeoutMs });

@@ -41,7 +41,7 @@ export default defineCase({
     await storeOffsets(client, id, [{ topic, offset: 5n }]);
     const coordinator = await client.coordinatorOf('group', id);
     const other = await client.connect(cluster.nodes.find((node) => node !== coordinator)!);
-    const find = await other.request('FindCoordinator', client.version('FindCoordinator', 3), { key: id });
+    const find = await other.call('FindCoordinator', client.version('FindCoordinator', 3), { key: id });
     if (find.nodeId !== coordinator) untestable('the brokers name different coordinators');
 
     const refusals = requestsAbout(id, topic)

@@ -16,8 +16,7 @@ export default defineCase({
     const [staying, removed] = await group.stable({ instanceId: 'staying' }, { instanceId: 'removed' });
     const leave = async (memberId: string, groupInstanceId: string): Promise<unknown> => {
       const body = { groupId: group.id, members: [{ memberId, groupInstanceId }] };
-      return rowsOf((await client.request('LeaveGroup', client.version('LeaveGroup'), body)).members)[0]
-        ?.errorCode;
+      return rowsOf((await client.call('LeaveGroup', body)).members)[0]?.errorCode;
     };
 
     await expectNoEffect(context, async () => await describeSorted(group), [

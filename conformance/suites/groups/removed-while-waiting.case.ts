@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 
 /** Long enough for a request to arrive before one on another connection. */
@@ -29,14 +28,13 @@ export default defineCase({
       'REBALANCE_IN_PROGRESS',
     ]);
 
-    const reached = await eventually(
-      client,
+    const reached = await client.eventually(
       async () => (await group.describe()).groupState,
       (state) => state === 'PreparingRebalance',
     );
     if (reached !== 'PreparingRebalance') untestable('the JoinGroup of the new client does not wait');
     const members = [{ memberId: '', groupInstanceId: 'static' }];
-    await client.request('LeaveGroup', client.version('LeaveGroup'), { groupId: group.id, members });
+    await client.call('LeaveGroup', { groupId: group.id, members });
     const joined = await next.receiveJoin();
     expect('GRP-037', joined.errorCode, 'error code of the JoinGroup that waited').isError(
       'UNKNOWN_MEMBER_ID',

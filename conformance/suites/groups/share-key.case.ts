@@ -14,7 +14,7 @@ export default defineCase({
     // A group, a topic id and a partition.
     const key = `${topicName('group')}:AAAAAAAAAAAAAAAAAAAAAg:0`;
     const asked = version >= 4 ? { coordinatorKeys: [key] } : { key };
-    const answer = await client.request('FindCoordinator', version, { ...asked, keyType: share });
+    const answer = await client.call('FindCoordinator', version, { ...asked, keyType: share });
     expect('TOP-027', firstErrorIn(answer), 'error code of key type 2 before version 6').isError(
       'INVALID_REQUEST',
     );

@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 
 export default defineCase({
@@ -50,8 +49,7 @@ export default defineCase({
     const assigning = pair.find(({ id, joined }) => joined.leader === id) ?? pair[0]!;
     const follower = pair.find((member) => member !== assigning)!;
     await assigning.sync();
-    const ended = await eventually(
-      client,
+    const ended = await client.eventually(
       async () => await follower.heartbeat(),
       (found) => found !== 0,
     );

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import {
   findGroup,
   type Group,
@@ -90,7 +89,7 @@ export default defineCase({
       'Heartbeat of the member that it has replaced',
     ).isError('FENCED_INSTANCE_ID');
     const topics = [{ name: topic, partitions: [{ partitionIndex: 0 }] }];
-    const deleted = await client.request('OffsetDelete', 0, { groupId: after[0].id, topics });
+    const deleted = await client.call('OffsetDelete', 0, { groupId: after[0].id, topics });
     expect(
       'GRP-034',
       onlyRow(deleted.topics)?.errorCode,
@@ -119,8 +118,7 @@ export default defineCase({
       'error code and number of members when a stored member does not join again',
     ).equals([0, 1]);
 
-    const state = await eventually(
-      client,
+    const state = await client.eventually(
       async () => (await after[2].describe()).groupState,
       (found) => found !== 'Stable',
     );

@@ -14,7 +14,7 @@ export default defineCase({
     const group = await findGroup(context);
     const [a] = await group.stable(times);
     const lost = await group.member();
-    const { errorCode } = await lost.connection.request('JoinGroup', client.version('JoinGroup'), {
+    const { errorCode } = await lost.connection.call('JoinGroup', {
       groupId: group.id,
       protocolType: 'consumer',
       sessionTimeoutMs: 6_000,

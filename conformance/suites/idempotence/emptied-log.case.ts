@@ -4,16 +4,15 @@ import { Producer } from '../../testkit/producers/idempotent-producer.ts';
 import { expectAppended } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 const twoDaysMs = 172_800_000n;
 
 /** The producer ids that DescribeProducers returns for partition 0. */
 async function producersOf({ client }: CaseContext, name: string): Promise<readonly unknown[]> {
-  const body = await client.request('DescribeProducers', 0, { topics: [{ name, partitionIndexes: [0] }] });
-  const [topic] = body.topics as readonly Tree[];
-  const [partition] = topic!.partitions as readonly Tree[];
-  return (partition!.activeProducers as readonly Tree[]).map(({ producerId }) => producerId);
+  const body = await client.call('DescribeProducers', 0, { topics: [{ name, partitionIndexes: [0] }] });
+  const [topic] = body.topics;
+  const [partition] = topic!.partitions;
+  return partition!.activeProducers.map(({ producerId }) => producerId);
 }
 
 export default defineCase({

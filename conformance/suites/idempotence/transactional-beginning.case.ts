@@ -11,16 +11,16 @@ const notYet = new Set([14, 15, 16, 51]);
 async function initTransactional(client: Client, transactionalId: string) {
   for (let attempt = 0; attempt < 100; attempt++) {
     const lookup = { key: transactionalId, keyType: 1 };
-    await client.request('FindCoordinator', client.version('FindCoordinator', 3), lookup);
-    const body = await client.request('InitProducerId', client.version('InitProducerId', 4), {
+    await client.call('FindCoordinator', client.version('FindCoordinator', 3), lookup);
+    const body = await client.call('InitProducerId', client.version('InitProducerId', 4), {
       transactionalId,
       transactionTimeoutMs: 60_000,
       producerId: -1n,
       producerEpoch: -1,
     });
     const { errorCode, producerId, producerEpoch } = body;
-    if (errorCode === 0) return { producerId: producerId as bigint, producerEpoch: producerEpoch as number };
-    if (!notYet.has(errorCode as number)) return undefined;
+    if (errorCode === 0) return { producerId: producerId, producerEpoch: producerEpoch };
+    if (!notYet.has(errorCode)) return undefined;
     await client.sleep(200);
   }
   return undefined;

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
 import { lookUp, type Stored, storeTimes } from './stored.ts';
@@ -31,13 +30,11 @@ export default defineCase({
     const times = [0n, ...stored.map(({ timestamp }) => timestamp)];
 
     for (const { offset: start } of stored.slice(1)) {
-      await eventually(
-        client,
+      await client.eventually(
         async () => await deleteRecords(client, place.topic, start),
         ({ errorCode }) => errorCode === 0,
       );
-      const earliest = await eventually(
-        client,
+      const earliest = await client.eventually(
         async () => await client.listOffset(place.topic, 0, special.earliest),
         ({ offset }) => offset === start,
       );

@@ -1,5 +1,4 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { special, untilServed } from '../../testkit/records/list-offsets.ts';
 import { createInSeveralSegments } from '../../testkit/records/segments.ts';
@@ -55,8 +54,7 @@ async function expectLookups(context: CaseContext, one: Partition, when: string)
   ).equals([0, newest?.offset ?? -1n, newest?.timestamp ?? -1n]);
 
   for (const record of stored.filter((each) => each.offset > each.baseOffset)) {
-    const { batches } = await eventually(
-      client,
+    const { batches } = await client.eventually(
       async () => await client.fetch(topic, partition, record.offset, { partitionMaxBytes: 1 }),
       (result) => result.batches.length > 0,
     );

@@ -1,7 +1,6 @@
 /** Stores records with given timestamps, and compares lookups with them. */
 import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { batch } from '../../testkit/records/batches.ts';
 
 /** A record, with the base offset of its batch. */
@@ -33,8 +32,7 @@ export const lookUp = (
   { topic, partition }: Place,
   time: bigint,
 ): ReturnType<Client['listOffset']> =>
-  eventually(
-    client,
+  client.eventually(
     async () => await client.listOffset(topic, partition, time),
     ({ errorCode }) => errorCode === 0,
   );

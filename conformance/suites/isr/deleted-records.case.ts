@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import {
   deleteAtLeader,
-  eventually,
   partitionState,
   readUpTo,
   SteadyProducer,
@@ -38,8 +37,7 @@ export default defineCase({
     evidence('waited');
 
     await cluster.mend(leader, slow);
-    const deleted = await eventually(
-      client,
+    const deleted = await client.eventually(
       async () => await deleteAtLeader(client, topic, 2n),
       ({ errorCode }) => errorCode === 0,
     );

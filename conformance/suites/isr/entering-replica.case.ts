@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { absentBroker, nextLeaderEpoch } from '../../testkit/admin/leader-epochs.ts';
-import { eventually, partitionState } from '../../testkit/cluster/replicas.ts';
+import { partitionState } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -42,8 +42,7 @@ export default defineCase({
       return false;
     };
     expect('ISR-007', await entersWith(2n), 'a fenced replica with all records is in the ISR').equals(false);
-    await eventually(
-      client,
+    await client.eventually(
       async () => await follower.heartbeat(),
       ({ isFenced }) => !isFenced,
     );
@@ -51,8 +50,7 @@ export default defineCase({
     expect('ISR-003', early, 'a replica that ends below the start of the leader epoch is in the ISR').equals(
       false,
     );
-    const joined = await eventually(
-      client,
+    const joined = await client.eventually(
       async () => await isInSync(2n),
       (isIn) => isIn,
     );

@@ -2,7 +2,6 @@ import { defineCase } from '../../case.ts';
 import { errorOfElection, reorder } from '../../testkit/admin/elections.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -30,7 +29,7 @@ export default defineCase({
     const connection = await client.connect(node);
     const topics = [{ name: topic, partitions: [{ partitionIndex: 0, offset: 1n }] }];
     await connection.send('DeleteRecords', client.version('DeleteRecords'), { topics, timeoutMs: 3_000 });
-    await eventually(client, follow, ({ logStartOffset }) => logStartOffset === 1n);
+    await client.eventually(follow, ({ logStartOffset }) => logStartOffset === 1n);
     if (axis.event === 'elected') {
       await reorder(client, topic, [follower.id, node]);
       await errorOfElection(client, topic, 'preferred');

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
-import { eventually, partitionState, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { partitionState, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { untilStored } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -44,7 +44,7 @@ export default defineCase({
     const stateAfterFetch = async (offset: bigint) => {
       const asked = { topic, id: '', partition: 0, offset, maxWaitMs: 0, currentLeaderEpoch: leaderEpoch };
       const body = { ...fetchBody(version, asked), replicaId: first };
-      const { errorCode, highWatermark } = readFetch(await connection.request('Fetch', version, body));
+      const { errorCode, highWatermark } = readFetch(await connection.call('Fetch', version, body));
       if (offset === 0n && errorCode === 0 && highWatermark === 0n) evidence('belowEpochStart');
       return await partitionState(client, topic);
     };
@@ -55,8 +55,7 @@ export default defineCase({
         .orStop();
       await client.sleep(betweenLooksMs);
     }
-    const { isr } = await eventually(
-      client,
+    const { isr } = await client.eventually(
       async () => await stateAfterFetch(1n),
       (state) => state.isr.includes(first),
     );

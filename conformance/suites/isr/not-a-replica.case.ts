@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { eventually, partitionState } from '../../testkit/cluster/replicas.ts';
+import { partitionState } from '../../testkit/cluster/replicas.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -18,18 +18,18 @@ export default defineCase({
     const connection = await client.connect(other);
     // The broker must know the topic.
     const look = async () => await partitionState(client, topic, { connection });
-    await eventually(client, look, (known) => known.leader === leader);
+    await client.eventually(look, (known) => known.leader === leader);
 
     const bytes = batch(records(1, await wallClock(client), 'a'));
     const produced = await client.produce(topic, 0, bytes, { connection });
     const fetched = await client.fetch(topic, 0, 0n, { connection, maxWaitMs: 0 });
     const partition = { partitionIndex: 0, currentLeaderEpoch: -1, timestamp: -1n };
-    const listed = await connection.request('ListOffsets', client.version('ListOffsets', 7), {
+    const listed = await connection.call('ListOffsets', client.version('ListOffsets', 7), {
       replicaId: -1,
       isolationLevel: 0,
       topics: [{ name: topic, partitions: [partition] }],
     });
-    const described = await connection.request('DescribeProducers', 0, {
+    const described = await connection.call('DescribeProducers', 0, {
       topics: [{ name: topic, partitionIndexes: [0] }],
     });
     const codeIn = (body: Tree): unknown =>

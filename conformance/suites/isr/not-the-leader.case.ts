@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { eventually, partitionState, SteadyProducer, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { partitionState, SteadyProducer, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -19,8 +19,7 @@ export default defineCase({
     for (const node of cluster.nodes) {
       const connection = await client.connect(node);
       // The broker must know the topic and that another one leads it.
-      const known = await eventually(
-        client,
+      const known = await client.eventually(
         async () => await partitionState(client, topic, { connection }),
         ({ leader }) => leader !== -1,
       );

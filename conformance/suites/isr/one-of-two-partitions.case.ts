@@ -30,7 +30,7 @@ export default defineCase({
         timeoutMs: 500,
         topicData: names.map((name) => ({ name, partitionData })),
       };
-      const { responses } = await client.request('Produce', client.version('Produce', 12), body);
+      const { responses } = await client.call('Produce', client.version('Produce', 12), body);
       const codes = rowsOf(responses).map(({ name, partitionResponses }) => [
         name,
         rowsOf(partitionResponses)[0]?.errorCode,

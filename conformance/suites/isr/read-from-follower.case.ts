@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import {
-  eventually,
   partitionState,
   readUpTo,
   SteadyProducer,
@@ -25,7 +24,7 @@ export default defineCase({
     for (const node of cluster.nodes) {
       const connection = await client.connect(node);
       const look = async () => await partitionState(client, topic, { connection });
-      const known = await eventually(client, look, ({ leader }) => leader !== -1);
+      const known = await client.eventually(look, ({ leader }) => leader !== -1);
       const read = valuesOf(await readUpTo(client, topic, 3n, { connection }));
       const old = await client.fetch(topic, 0, 0n, { connection, version: 10, maxWaitMs: 0 });
       const after = await look();

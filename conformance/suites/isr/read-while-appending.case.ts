@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -27,8 +26,7 @@ export default defineCase({
     const now = await wallClock(client);
     const [writer, reader] = [await client.connect(node), await client.connect(node)];
 
-    await eventually(
-      client,
+    await client.eventually(
       async () => await client.fetch(topic, 0, 0n, { maxWaitMs: 0, connection: reader }),
       ({ errorCode }) => errorCode === 0,
     );

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
-import { deleteAtLeader, eventually } from '../../testkit/cluster/replicas.ts';
+import { deleteAtLeader } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -35,13 +35,11 @@ export default defineCase({
     const connection = await client.connect(node);
     const topics = [topic, other].map((name) => ({ name, partitions: [{ partitionIndex: 0, offset: 3n }] }));
     await connection.send('DeleteRecords', client.version('DeleteRecords'), { topics, timeoutMs: 600_000 });
-    await eventually(
-      client,
+    await client.eventually(
       async () => await begins(quick, 0n),
       ({ logStartOffset }) => logStartOffset === 3n,
     );
-    await eventually(
-      client,
+    await client.eventually(
       async () => await otherBegins(0n),
       ({ logStartOffset }) => logStartOffset === 3n,
     );
@@ -82,7 +80,7 @@ export default defineCase({
     const alone = topicName('alone');
     await createOn(context, alone, [node]);
     await client.store(alone, 0, batch(records(5, await wallClock(client))));
-    const both = await connection.request('DeleteRecords', client.version('DeleteRecords'), {
+    const both = await connection.call('DeleteRecords', {
       topics: [topic, alone].map((name) => ({ name, partitions: [{ partitionIndex: 0, offset: 5n }] })),
       timeoutMs: 100,
     });
@@ -92,8 +90,7 @@ export default defineCase({
     expect('DRC-007', codeOf(alone), 'error code of the partition without followers').equals(0);
 
     await slow.heartbeat({ wantFence: true });
-    const without = await eventually(
-      client,
+    const without = await client.eventually(
       async () => await deleteAtLeader(client, topic, 5n, 100),
       ({ errorCode }) => errorCode === 0,
     );

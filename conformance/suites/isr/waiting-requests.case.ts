@@ -2,7 +2,6 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { produceBody, readProduce } from '../../driver/data-requests.ts';
 import { errorOfElection, reorder } from '../../testkit/admin/elections.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -63,8 +62,7 @@ export default defineCase({
       produceBody(version, { topic, id: '', partition: 0, records: bytes, timeoutMs }),
     );
     // The follower sees the record, and never confirms it.
-    await eventually(
-      client,
+    await client.eventually(
       async () => await fetchAsFollower(context, follower, { node, topic }),
       ({ batches }) => batches.length > 0,
     );

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client.ts';
 import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
-import { eventually, sorted } from '../../testkit/cluster/replicas.ts';
+import { sorted } from '../../testkit/cluster/replicas.ts';
 import { withoutController } from '../../testkit/cluster/zk-controller.ts';
 import { FakeZkBroker, goodAnswer, silence } from '../../testkit/peers/fake-zk-broker.ts';
 import { FakeZkController } from '../../testkit/peers/fake-zk-controller.ts';
@@ -45,7 +45,7 @@ export default defineCase({
     await forged.updateMetadata(topic, state, { controllerId: first });
     await forged.leaderAndIsr(topic, { ...state, partitionEpoch: 7 }, { controllerId: first });
 
-    const { apiKeys } = await client.request('ApiVersions', 0, {});
+    const { apiKeys } = await client.call('ApiVersions', 0, {});
     controller.answerTo = (request) => {
       if (request.api === 'ApiVersions') return { errorCode: 0, apiKeys: apiKeys! };
       return request.api === 'AlterPartition' ? silence : goodAnswer(request);
@@ -54,8 +54,7 @@ export default defineCase({
       await fetchAsFollower(context, { id, epoch: -1n }, { node, topic });
     /** The next proposal, while this follower shows that it is in sync. */
     const proposalFor = async (follower: FakeZkBroker): Promise<NodeRequest | undefined> =>
-      await eventually(
-        client,
+      await client.eventually(
         async () => {
           await catchUp(follower);
           await controller.look();

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { eventually, partitionState, SteadyProducer, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { partitionState, SteadyProducer, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
 import { errorOfCreation, storedPartition } from '../../testkit/cluster/zk-topics.ts';
 
@@ -22,7 +22,7 @@ export default defineCase({
     const leaderAt = async (node: number, topic: string): Promise<number> => {
       const connection = await client.connect(node);
       const look = async () => await partitionState(client, topic, { connection });
-      return (await eventually(client, look, ({ leader }) => leader !== -1)).leader;
+      return (await client.eventually(look, ({ leader }) => leader !== -1)).leader;
     };
     await client.createTopic(led, { replicas: [silent, other] });
     await untilInSync(client, led, [silent, other]);

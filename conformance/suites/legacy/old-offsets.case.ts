@@ -23,10 +23,10 @@ export default defineCase({
       await client.store(topic, 0, batch(records(10, now, 'a-value-of-some-size-')));
     const ask = async (timestamp: bigint, maxNumOffsets: number, name = topic): Promise<Tree> => {
       const partitions = [{ partitionIndex: 0, timestamp, maxNumOffsets }];
-      const body = await client.request('ListOffsets', 0, { replicaId: -1, topics: [{ name, partitions }] });
+      const body = await client.call('ListOffsets', 0, { replicaId: -1, topics: [{ name, partitions }] });
       evidence('lists');
-      const [answered] = body.topics as readonly Tree[];
-      return ((answered?.partitions ?? []) as readonly Tree[])[0] ?? {};
+      const [answered] = body.topics;
+      return (answered?.partitions ?? [])[0] ?? {};
     };
     const offsets = async (timestamp: bigint, max: number) =>
       ((await ask(timestamp, max)).oldStyleOffsets ?? []) as readonly bigint[];

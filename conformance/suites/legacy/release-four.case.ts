@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { plainPayload, sendAlone } from '../../testkit/cluster/raw-requests.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 /** First versions of release 4. */
 const firstVersions = {
@@ -29,7 +28,7 @@ export default defineCase({
 
   async run({ client, expect, evidence, axis, untestable }) {
     const api = axis.api as keyof typeof firstVersions;
-    const rows = (await client.request('ApiVersions', 0, {})).apiKeys as readonly Tree[];
+    const rows = (await client.call('ApiVersions', 0, {})).apiKeys;
     const row = rows.find(({ apiKey }) => apiKey === apiKeys[api]);
     if (row === undefined) return untestable(`${api} is not advertised`);
     expect('OLD-029', row.minVersion, `lowest version of ${api}`).equals(firstVersions[api]);

@@ -1,6 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import {
   checkpointRows,
   highWatermarks,
@@ -67,8 +66,7 @@ export default defineCase({
     const end = Number((await client.listOffset(topic, 0, -1n)).offset);
     // After its start release 2.8 waits half a minute before it writes them.
     for (const name of checkpoints)
-      await eventually(
-        client,
+      await client.eventually(
         async () => (await offsetIn(cluster.disk(node!), name, topic)) ?? 0,
         (offset) => offset <= end,
       );

@@ -76,7 +76,7 @@ export default defineCase({
       'RCV-007',
       await textOf(cluster.disk(node!), cleanShutdown),
       'the marker, while the broker runs',
-    ).equals(undefined);
+    ).isAbsent();
     const deleted =
       client.versions('DeleteRecords') && (await deleteRecords(client, topic, 1n, { partition: 1 }));
     await cluster.restart(node!, 'clean', async (disk) => {
@@ -90,7 +90,7 @@ export default defineCase({
       'RCV-007',
       await textOf(cluster.disk(node!), cleanShutdown),
       'the marker after the next start',
-    ).equals(undefined);
+    ).isAbsent();
     await client.store(topic, 0, batch(records(1, await wallClock(client))));
 
     const batches = await client.fetchAll(topic, 0);
@@ -117,7 +117,7 @@ export default defineCase({
     evidence('epochs', epochs.length + (cluster.zookeeper === undefined ? 0 : 1));
 
     await cluster.restart(node!, 'kill', async (disk) => {
-      expect('RCV-007', await textOf(disk, cleanShutdown), 'the marker after a kill').equals(undefined);
+      expect('RCV-007', await textOf(disk, cleanShutdown), 'the marker after a kill').isAbsent();
     });
   },
 });

@@ -34,9 +34,7 @@ export default defineCase({
     const connection = await client.connect(leader);
     let acknowledged = 0;
     for (let i = 0; i < acknowledgedBatches; i++) {
-      const { errorCode, baseOffset } = readProduce(
-        await connection.request('Produce', version, body(next())),
-      );
+      const { errorCode, baseOffset } = readProduce(await connection.call('Produce', version, body(next())));
       expect('RCV-001', [errorCode, baseOffset], 'error code and base offset before the kill').equals([
         0,
         BigInt(acknowledged),

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { namesIn, segmentsOf } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { fill } from '../../testkit/records/fetches.ts';
@@ -41,8 +40,7 @@ export default defineCase({
     for (const afterMs of [hourMs, hourMs + 1n]) await client.store(rolling, 0, timed([first + afterMs]));
     const bases = (await segmentsOf(disk, rolling)).map(({ base }) => base);
     expect('LOG-005', bases, 'base offsets of a log that began before the restart').equals([0n, 4n]);
-    const isThere = await eventually(
-      client,
+    const isThere = await client.eventually(
       async () => (await namesIn(disk, '.')).includes(leftover),
       (found) => !found,
     );
@@ -51,8 +49,7 @@ export default defineCase({
     );
 
     await client.deleteTopic(topic);
-    await eventually(
-      client,
+    await client.eventually(
       async () => await namesIn(disk, '.'),
       (names) => !names.includes(`${topic}-0`),
     );

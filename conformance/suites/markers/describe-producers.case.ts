@@ -4,18 +4,17 @@ import { coordinatorEpochOf } from '../../inspect/stored-records.ts';
 import { SteadyProducer } from '../../testkit/cluster/replicas.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { TxnWriter } from '../../testkit/producers/writers.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 /** The results of DescribeProducers for these partitions. */
 async function describe(leader: Connection, topics: readonly (readonly [string, readonly number[]])[]) {
-  const body = await leader.request('DescribeProducers', 0, {
+  const body = await leader.call('DescribeProducers', 0, {
     topics: topics.map(([name, partitionIndexes]) => ({ name, partitionIndexes })),
   });
-  return (body.topics as readonly Tree[]).flatMap((topic) =>
-    (topic.partitions as readonly Tree[]).map((partition) => ({
+  return body.topics.flatMap((topic) =>
+    topic.partitions.map((partition) => ({
       place: `${topic.name}-${partition.partitionIndex}`,
-      errorCode: partition.errorCode as number,
-      producers: (partition.activeProducers as readonly Tree[])
+      errorCode: partition.errorCode,
+      producers: partition.activeProducers
         .map((one) => ({ ...one }))
         .sort((one, other) => Number((one.producerId as bigint) - (other.producerId as bigint))),
     })),

@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { TxnWriter } from '../../testkit/producers/writers.ts';
 import { endOffset } from '../../testkit/records/appends.ts';
@@ -23,8 +22,7 @@ export default defineCase({
     const before = await endOffset(client, topic);
     const committed = axis.committed === true;
     await txn.askToEnd(committed);
-    const after = await eventually(
-      client,
+    const after = await client.eventually(
       async () => await endOffset(client, topic),
       (end) => end > before,
     );

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
-import { eventually, SteadyProducer, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { SteadyProducer, untilInSync } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -20,14 +20,13 @@ export default defineCase({
 
     const producersAt = async (connection: Connection): Promise<readonly Tree[]> => {
       const topics = [{ name: topic, partitionIndexes: [0] }];
-      const body = await connection.request('DescribeProducers', 0, { topics });
-      const [partition] = (body.topics as readonly Tree[])[0]!.partitions as readonly Tree[];
-      return partition!.activeProducers as readonly Tree[];
+      const body = await connection.call('DescribeProducers', 0, { topics });
+      const [partition] = body.topics[0]!.partitions;
+      return partition!.activeProducers;
     };
     const atLeader = await producersAt(await client.connect(leader));
     const connection = await client.connect(follower);
-    const atFollower = await eventually(
-      client,
+    const atFollower = await client.eventually(
       async () => await producersAt(connection),
       ({ length }) => length > 0,
     );

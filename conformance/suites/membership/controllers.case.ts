@@ -1,6 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { ControllerConnection, untilLed } from '../../testkit/cluster/controllers.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -12,12 +11,8 @@ const upgrade = 1;
 /** The error code of an update of metadata.version to the level that it has, which every node supports. */
 async function errorOfUpdate({ client }: Pick<CaseContext, 'client'>): Promise<number> {
   const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
-  const { finalizedFeatures } = await client.request(
-    'ApiVersions',
-    client.version('ApiVersions', 4),
-    software,
-  );
-  const row = (finalizedFeatures as readonly Tree[]).find(({ name }) => name === feature);
+  const { finalizedFeatures } = await client.call('ApiVersions', client.version('ApiVersions', 4), software);
+  const row = finalizedFeatures!.find(({ name }) => name === feature);
   const featureUpdates = [{ feature, maxVersionLevel: row?.maxVersionLevel ?? 0, upgradeType: upgrade }];
   const body = { timeoutMs: 30_000, featureUpdates, validateOnly: true };
   const { errorCode } = await client.request('UpdateFeatures', client.version('UpdateFeatures', 2), body);
@@ -38,7 +33,7 @@ export default defineCase({
     const { client, cluster, expect, evidence } = context;
     const { leader } = await untilLed(context);
     const update = async (isWanted: (errorCode: number) => boolean): Promise<number> =>
-      await eventually(client, async () => await errorOfUpdate(context), isWanted);
+      await client.eventually(async () => await errorOfUpdate(context), isWanted);
     const whole = await update((errorCode) => errorCode === 0);
     expect('REG-038', whole, 'error code of UpdateFeatures after the start of all controllers').equals(0);
 

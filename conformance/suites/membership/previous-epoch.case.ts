@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import {
-  eventually,
   listedBrokers,
   partitionState,
   untilInSync,
@@ -34,8 +33,7 @@ export default defineCase({
     const { leader } = await untilPartition(client, topic, (state) => state.leader === node);
     expect('REG-013', leader, 'leader after a clean stop').equals(node).orStop();
     await cluster.restart(node, 'kill');
-    await eventually(
-      client,
+    await client.eventually(
       async () => await listedBrokers(client),
       (ids) => ids.includes(node),
     );

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { eventually, listedBrokers, sorted } from '../../testkit/cluster/replicas.ts';
+import { listedBrokers, sorted } from '../../testkit/cluster/replicas.ts';
 import { FakeBroker, uuidOf } from '../../testkit/peers/fake-broker.ts';
 
 const sessionMs = 5_000;
@@ -40,16 +40,14 @@ export default defineCase({
         'STALE_BROKER_EPOCH',
       );
     }
-    const ready = await eventually(
-      client,
+    const ready = await client.eventually(
       async () => await broker.heartbeat(),
       ({ isFenced }) => !isFenced,
     );
     expect('REG-004', ready.isFenced, 'isFenced after the broker knows its registration').equals(false);
 
     // The session may end on a busy machine between the two requests; then it is tried again.
-    const second = await eventually(
-      client,
+    const second = await client.eventually(
       async () => {
         const { monotonicMs } = await client.now();
         const { errorCode } = await broker.heartbeat();
@@ -63,22 +61,19 @@ export default defineCase({
       'DUPLICATE_BROKER_REGISTRATION',
     );
 
-    await eventually(
-      client,
+    await client.eventually(
       async () => {
         await broker.heartbeat();
         return await listedBrokers(client);
       },
       (ids) => ids.includes(71),
     );
-    const listed = await eventually(
-      client,
+    const listed = await client.eventually(
       async () => await listedBrokers(client),
       (ids) => !ids.includes(71),
     );
     expect('REG-005', listed, 'brokers in Metadata after the last heartbeat').equals(sorted(cluster.nodes));
-    const later = await eventually(
-      client,
+    const later = await client.eventually(
       async () => await broker.register('second'),
       ({ errorCode }) => errorCode === 0,
     );

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { untilLed } from '../../testkit/cluster/controllers.ts';
-import { eventually, listedBrokers, sorted } from '../../testkit/cluster/replicas.ts';
+import { listedBrokers, sorted } from '../../testkit/cluster/replicas.ts';
 
 const sessionMs = 9_000;
 /** When the active controller is killed, so much of the silent broker's session is over. */
@@ -33,8 +33,7 @@ export default defineCase({
 
     // The next controller was not active before the kill, so no session ends earlier than this.
     const isInSession = async (): Promise<boolean> => (await client.now()).monotonicMs - killedAt < sessionMs;
-    await eventually(
-      client,
+    await client.eventually(
       async () => {
         const listed = await listedBrokers(client);
         if (!(await isInSession())) return false;
@@ -44,8 +43,7 @@ export default defineCase({
       },
       (goesOn) => !goesOn,
     );
-    await eventually(
-      client,
+    await client.eventually(
       async () => await listedBrokers(client),
       (ids) => !ids.includes(second),
     );

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { describedState } from '../../testkit/cluster/fenced-brokers.ts';
-import { eventually, partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'membership/unregistration',
@@ -17,10 +17,9 @@ export default defineCase({
     await client.createTopic(topic, { replicas: [stays, brokerId] });
     await untilInSync(client, topic, [stays, brokerId]);
     await cluster.stop(brokerId, 'clean');
-    const unregister = async () => (await client.request('UnregisterBroker', 0, { brokerId })).errorCode;
+    const unregister = async () => (await client.call('UnregisterBroker', 0, { brokerId })).errorCode;
     const untilState = async (wanted: string) =>
-      await eventually(
-        client,
+      await client.eventually(
         async () => await describedState(client, brokerId, true),
         (state) => state === wanted,
       );

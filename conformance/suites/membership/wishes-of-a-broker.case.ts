@@ -1,5 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { eventually, listedBrokers, sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { listedBrokers, sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -47,8 +47,7 @@ export default defineCase({
 
     const fenced = answerOf(await other.heartbeat({ ...farAhead, wantFence: true }));
     expect('REG-032', fenced, `${fields} of a broker that wants to be fenced`).equals([0, true, false]);
-    const listed = await eventually(
-      client,
+    const listed = await client.eventually(
       async () => await listedBrokers(client),
       (brokers) => !brokers.includes(otherId),
     );
@@ -85,8 +84,7 @@ async function stopLeader(
   const early = await broker.heartbeat(stops);
   expect('REG-034', early.shouldShutDown, 'should_shut_down while a broker is behind').equals(false);
   await other.heartbeat(farAhead);
-  const last = await eventually(
-    client,
+  const last = await client.eventually(
     async () => await broker.heartbeat(stops),
     ({ shouldShutDown }) => shouldShutDown === true,
   );

@@ -4,7 +4,6 @@ import type { NodeDisk } from '../../driver/cluster.ts';
 import { inspectDirectory } from '../../inspect/check-directory.ts';
 import { treeOfNode } from '../../inspect/disk-tree.ts';
 import { BROKER, errorsOf, SET } from '../../testkit/admin/configs.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { alterQuotas, ofClient, set } from '../../testkit/security/quotas.ts';
 import { alter, upsertion } from '../../testkit/security/scram-credentials.ts';
 
@@ -55,8 +54,7 @@ export default defineCase({
         partitions: 3,
         configs: { 'retention.ms': String(topics), 'max.message.bytes': '1000000' },
       });
-    const written = await eventually(
-      client,
+    const written = await client.eventually(
       async () => (await snapshotsOn(disk)).length - before,
       (count) => count >= 2,
     );

@@ -3,7 +3,6 @@ import { assigned } from '../../testkit/admin/topics.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { ControllerConnection, metadataFetch, untilLed } from '../../testkit/cluster/controllers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { fakeBrokerConfig, uuidOf } from '../../testkit/peers/fake-broker.ts';
 import { FakeMetadataLog, metadataRecord } from '../../testkit/peers/fake-metadata-log.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -38,13 +37,12 @@ export default defineCase({
 
   async run(context) {
     const { client, expect } = context;
-    const { clusterId = '' } = await client.request('Metadata', client.version('Metadata', 12), {
+    const { clusterId = '' } = await client.call('Metadata', client.version('Metadata', 12), {
       topics: [],
     });
     const controller = await formatWith(context, levels[0].level);
     const ask = async (api: string, body: Tree): Promise<Tree> =>
-      await eventually(
-        client,
+      await client.eventually(
         async () => await controller.request(api, body),
         (answer) => firstErrorIn(answer) !== 41,
       );
@@ -159,5 +157,5 @@ async function copyLog(
     if (records instanceof Uint8Array) log.copy(records);
     return log.end.endOffset;
   };
-  await eventually(context.client, copy, (end) => end >= highWatermark);
+  await context.client.eventually(copy, (end) => end >= highWatermark);
 }

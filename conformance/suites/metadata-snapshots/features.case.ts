@@ -1,5 +1,4 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 const [upgrade, safeDowngrade, unsafeDowngrade] = [1, 2, 3];
@@ -15,13 +14,13 @@ interface Features {
 
 async function featuresOf({ client }: Pick<CaseContext, 'client'>): Promise<Features> {
   const body = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
-  const answer = await client.request('ApiVersions', client.version('ApiVersions', 4), body);
+  const answer = await client.call('ApiVersions', client.version('ApiVersions', 4), body);
   const levels = (rows: unknown, field: string): Map<string, number> =>
     new Map(((rows ?? []) as readonly Tree[]).map((row) => [row.name as string, row[field] as number]));
   return {
     supported: levels(answer.supportedFeatures, 'maxVersion'),
     finalized: levels(answer.finalizedFeatures, 'maxVersionLevel'),
-    epoch: answer.finalizedFeaturesEpoch as bigint,
+    epoch: answer.finalizedFeaturesEpoch!,
   };
 }
 
@@ -40,12 +39,11 @@ export default defineCase({
       const featureUpdates = [{ feature, maxVersionLevel: level, upgradeType }];
       const body = { timeoutMs: 30_000, featureUpdates, validateOnly };
       return Number(
-        (await client.request('UpdateFeatures', client.version('UpdateFeatures', 2), body)).errorCode,
+        (await client.call('UpdateFeatures', client.version('UpdateFeatures', 2), body)).errorCode,
       );
     };
     const until = async (feature: string, level: number): Promise<Features> =>
-      await eventually(
-        client,
+      await client.eventually(
         async () => await featuresOf(context),
         ({ finalized }) => (finalized.get(feature) ?? 0) === level,
       );

@@ -18,7 +18,7 @@ export default defineCase({
         featureUpdates: [{ feature, maxVersionLevel: lowest, upgradeType }],
         validateOnly: false,
       };
-      const answer: Tree = await client.request('UpdateFeatures', client.version('UpdateFeatures', 2), body);
+      const answer: Tree = await client.call('UpdateFeatures', client.version('UpdateFeatures', 2), body);
       const [result] = (answer.results ?? []) as readonly Tree[]; // Before version 2 it has the error.
       expect(
         'FEA-004',

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { existing } from '../../testkit/admin/topics.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 
 const mostTopics = 40;
 
@@ -28,7 +27,7 @@ export default defineCase({
 
     // Apache Kafka looks once a minute.
     const old = (await snapshots()).slice(0, -1);
-    const left = await eventually(client, snapshots, (names) => !names.some((name) => old.includes(name)));
+    const left = await client.eventually(snapshots, (names) => !names.some((name) => old.includes(name)));
     expect(
       'SNP-007',
       left.filter((name) => old.includes(name)),

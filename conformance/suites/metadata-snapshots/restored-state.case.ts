@@ -101,12 +101,12 @@ export default defineCase({
     await untilInSnapshot(context, filler);
 
     const look = async (): Promise<unknown> => {
-      const { brokers, topics } = await client.request('Metadata', client.version('Metadata', 12), {
+      const { brokers, topics } = await client.call('Metadata', client.version('Metadata', 12), {
         topics: [{ name: topic }],
         allowAutoTopicCreation: false,
       });
       const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
-      const features = rowsOf((await client.request('ApiVersions', 3, software)).finalizedFeatures);
+      const features = rowsOf((await client.call('ApiVersions', 3, software)).finalizedFeatures);
       const eligible = {
         topics: [{ name: topicName('eligible') }],
         responsePartitionLimit: 10,
@@ -115,7 +115,7 @@ export default defineCase({
       return {
         eligible:
           client.versions('DescribeTopicPartitions') &&
-          onlyRow((await client.request('DescribeTopicPartitions', 0, eligible)).topics),
+          onlyRow((await client.call('DescribeTopicPartitions', 0, eligible)).topics),
         brokers: brokersOf({ brokers: brokers! }).filter(({ nodeId }) => nodeId !== node),
         topics,
         features: features.map(({ name, maxVersionLevel }) => `${name} ${maxVersionLevel}`).sort(),
@@ -123,7 +123,7 @@ export default defineCase({
       };
     };
     const reassignments = async (): Promise<unknown> =>
-      (await client.request('ListPartitionReassignments', 0, { timeoutMs: 30_000, topics: null })).topics;
+      (await client.call('ListPartitionReassignments', 0, { timeoutMs: 30_000, topics: null })).topics;
     const [before, reassigned] = [await look(), await reassignments()];
 
     await cluster.stop(node, 'clean');

@@ -3,7 +3,6 @@ import { defineCase } from '../../case.ts';
 import { isRefusal, plainPayload, type RawReply, sendAlone } from '../../testkit/cluster/raw-requests.ts';
 import { decodeResponse } from '../../wire/request.ts';
 import { messageOf, versionsOf } from '../../wire/schema.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 const apis = [
   'ApiVersions',
@@ -48,11 +47,11 @@ export default defineCase({
 
   async run({ client, expect, evidence, axis, untestable }) {
     const api = axis.api as (typeof apis)[number];
-    const rows = (await client.request('ApiVersions', 0, {})).apiKeys as readonly Tree[];
+    const rows = (await client.call('ApiVersions', 0, {})).apiKeys;
     const row = rows.find((entry) => entry.apiKey === apiKeys[api]);
     if (!row) return untestable(`${api} is not advertised`);
-    const min = row.minVersion as number;
-    const max = row.maxVersion as number;
+    const min = row.minVersion;
+    const max = row.maxVersion;
     const request = messageOf(`${api}Request`);
     for (let version = min; version <= max; version++) {
       if (!request.isValid(version)) continue;

@@ -46,7 +46,7 @@ export default defineCase({
     }
     if (version >= 1) expect('META-013', answer.controllerId, 'controller id').oneOf([...brokers, -1]);
     else expect('META-013', 'controllerId' in answer, 'a controller id in version 0').equals(false);
-    const again = await client.request('Metadata', Math.max(version, client.version('Metadata', 8)), {
+    const again = await client.call('Metadata', Math.max(version, client.version('Metadata', 8)), {
       topics: [],
     });
     const id = version >= 2 ? answer.clusterId : again.clusterId;

@@ -11,7 +11,7 @@ export default defineCase({
     const version = Number(axis.version);
     const names = [topicName('a'), topicName('b')];
     for (const name of names) await client.createTopic(name);
-    const everything = await client.request('Metadata', version, { topics: version === 0 ? [] : null });
+    const everything = await client.call('Metadata', version, { topics: version === 0 ? [] : null });
     for (const name of names) {
       expect(
         'META-005',
@@ -25,7 +25,7 @@ export default defineCase({
       'brokers beside all topics',
     ).atLeast(1);
     if (version === 0) return;
-    const nothing = await client.request('Metadata', version, { topics: [] });
+    const nothing = await client.call('Metadata', version, { topics: [] });
     expect('META-005', topicsOf(nothing), 'topics for an empty list').equals([]);
     expect('META-005', brokersOf(nothing), 'brokers for an empty list').equals(brokersOf(everything));
   },

@@ -21,7 +21,7 @@ export default defineCase({
           ],
         )
         .sort((a, b) => a[0] - b[0]);
-    const expected = ranges(await client.request('ApiVersions', 0, {}));
+    const expected = ranges(await client.call('ApiVersions', 0, {}));
     expect('META-003', expected.length, 'number of APIs').atLeast(1);
     expect('META-003', new Set(expected.map(([key]) => key)).size, 'number of different keys').equals(
       expected.length,
@@ -35,7 +35,7 @@ export default defineCase({
     const connection = await client.connect();
     for (const moment of ['first', 'second', 'after Metadata']) {
       if (moment === 'after Metadata')
-        await connection.request('Metadata', client.version('Metadata', 8), { topics: [] });
+        await connection.call('Metadata', client.version('Metadata', 8), { topics: [] });
       const reply = await connection.tryRequest('ApiVersions', version, body);
       expect('META-003', reply, `ApiVersions v${version}, ${moment}`).isAnswer().orStop();
       if (reply.kind !== 'answer') return;

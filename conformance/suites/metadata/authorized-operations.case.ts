@@ -12,7 +12,7 @@ async function hasAuthorizer(client: Client): Promise<boolean> {
   if (!client.versions('DescribeAcls')) return false;
   const names = { resourceNameFilter: null, principalFilter: 'User:ktck', hostFilter: null };
   const filter = { ...names, resourceTypeFilter: 1, operation: 1, permissionType: 1 };
-  return (await client.request('DescribeAcls', client.version('DescribeAcls'), filter)).errorCode === 0;
+  return (await client.call('DescribeAcls', filter)).errorCode === 0;
 }
 
 export default defineCase({
@@ -26,7 +26,7 @@ export default defineCase({
     const name = topicName();
     await client.createTopic(name);
     const cluster = version <= 10;
-    const plain = await client.request('Metadata', version, byName(version, [name]));
+    const plain = await client.call('Metadata', version, byName(version, [name]));
     expect('META-011', topicNamed(plain, name)?.topicAuthorizedOperations, 'topic, not asked').equals(
       notAsked,
     );
@@ -34,7 +34,7 @@ export default defineCase({
 
     const asked = { ...byName(version, [name]), includeTopicAuthorizedOperations: true };
     const body = cluster ? { ...asked, includeClusterAuthorizedOperations: true } : asked;
-    const answer = await client.request('Metadata', version, body);
+    const answer = await client.call('Metadata', version, body);
     const ofTopic = topicNamed(answer, name)?.topicAuthorizedOperations;
     const bits = (value: number): boolean => (value & ~known) === 0;
     expect('META-011', ofTopic, 'topic, asked').holds(bits, 'only bits 3 to 14 are set');

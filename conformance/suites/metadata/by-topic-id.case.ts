@@ -16,7 +16,7 @@ export default defineCase({
     await client.createTopic(name);
     const topicId = await client.topicId(name);
     const ask = async (id: string, withName: string | null): Promise<readonly Record<string, unknown>[]> =>
-      topicsOf(await client.request('Metadata', version, { topics: [{ topicId: id, name: withName }] }));
+      topicsOf(await client.call('Metadata', version, { topics: [{ topicId: id, name: withName }] }));
     if (version < 12) {
       const [topic] = await ask(topicId, name);
       expect('META-007', topic?.errorCode, `error code for an id in v${version}`).isError('INVALID_REQUEST');
@@ -36,7 +36,7 @@ export default defineCase({
       unusedId,
     ]);
     const topics = [unusedId, topicId].map((id) => ({ topicId: id, name: null }));
-    const both = topicsOf(await client.request('Metadata', version, { topics }));
+    const both = topicsOf(await client.call('Metadata', version, { topics }));
     expect(
       'META-007',
       topics.map(({ topicId: id }) => both.find((row) => row.topicId === id)?.errorCode),

@@ -2,7 +2,6 @@ import { defineCase } from '../../case.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { deleteByName, existing } from '../../testkit/admin/topics.ts';
 import { topicNamed } from '../../testkit/cluster/metadata.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -22,9 +21,8 @@ export default defineCase({
     const body = { topics: names.map((name) => ({ name })), allowAutoTopicCreation: true };
     const codesIn = (answer: Tree): unknown[] => names.map((name) => topicNamed(answer, name)?.errorCode);
     const ask = async (): Promise<unknown[]> =>
-      await eventually(
-        client,
-        async () => codesIn(await client.request('Metadata', client.version('Metadata', 12), body)),
+      await client.eventually(
+        async () => codesIn(await client.call('Metadata', client.version('Metadata', 12), body)),
         (codes) => codes.every((code) => code === 0),
       );
     expect('META-015', await ask(), 'error codes of two new topics and an old one')

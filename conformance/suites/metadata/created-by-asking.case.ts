@@ -18,7 +18,7 @@ export default defineCase({
     const name = topicName();
     const topics = [{ name }];
     const body = version >= 4 ? { topics, allowAutoTopicCreation: true } : { topics };
-    const first = topicNamed(await client.request('Metadata', version, body), name);
+    const first = topicNamed(await client.call('Metadata', version, body), name);
     const atOnce = ['NONE', 'UNKNOWN_TOPIC_OR_PARTITION', 'LEADER_NOT_AVAILABLE'];
     expect('META-015', first?.errorCode, 'error code of the first answer').isOneOfErrors(
       atOnce,

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { topicNamed } from '../../testkit/cluster/metadata.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -19,10 +18,10 @@ export default defineCase({
     const name = topicName();
     const countPartitions = async (): Promise<number> => {
       const body = { topics: [{ name }], allowAutoTopicCreation: true };
-      const answer = await connection.request('Metadata', client.version('Metadata', 12), body);
+      const answer = await connection.call('Metadata', client.version('Metadata', 12), body);
       return (topicNamed(answer, name)?.partitions as readonly Tree[] | undefined)?.length ?? 0;
     };
-    const partitions = await eventually(client, countPartitions, (count) => count > 0);
+    const partitions = await client.eventually(countPartitions, (count) => count > 0);
     expect('META-019', partitions, 'number of partitions').equals(5);
   },
 });

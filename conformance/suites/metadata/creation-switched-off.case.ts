@@ -15,7 +15,7 @@ export default defineCase({
     const topics = [{ name }];
     for (let i = 0; i < 2; i++) {
       const body = version >= 4 ? { topics, allowAutoTopicCreation: true } : { topics };
-      const topic = topicNamed(await client.request('Metadata', version, body), name);
+      const topic = topicNamed(await client.call('Metadata', version, body), name);
       expect('META-006', topic?.errorCode, `error code of request ${i + 1}`).isError(
         'UNKNOWN_TOPIC_OR_PARTITION',
       );

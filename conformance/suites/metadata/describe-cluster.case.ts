@@ -10,11 +10,11 @@ export default defineCase({
   axes: { version: { api: 'DescribeCluster' } },
 
   async run({ client, expect, axis }) {
-    const metadata = await client.request('Metadata', client.version('Metadata', 12), { topics: [] });
-    const described = await client.request('DescribeCluster', Number(axis.version), {});
+    const metadata = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
+    const described = await client.call('DescribeCluster', Number(axis.version), {});
     expect('META-020', described.errorCode, 'error code').equals(0).orStop();
     expect('META-020', described.clusterId, 'cluster id').equals(metadata.clusterId);
-    const rows = (described.brokers as readonly Tree[]).map((one) => ({ ...one, nodeId: one.brokerId! }));
+    const rows = described.brokers.map((one) => ({ ...one, nodeId: one.brokerId! }));
     const addresses = (body: Tree) =>
       brokersOf(body).map(({ nodeId, host, port, rack }) => [nodeId, host, port, rack]);
     expect('META-020', addresses({ brokers: rows }), 'brokers').equals(addresses(metadata));

@@ -26,7 +26,7 @@ export default defineCase({
     const [topic, missing] = [topicName('known'), topicName('missing')];
     const { topicId } = await client.createTopic(topic, { partitions: 3 });
     const version = client.version('Metadata', 12);
-    const metadata = await client.request('Metadata', version, byName(version, [topic]));
+    const metadata = await client.call('Metadata', version, byName(version, [topic]));
     const pages = await allPages(client, [topic], { limit: 2_000, mostPages: 4 });
     const entries = pages.map((page) => topicNamed(page, topic));
     expect('META-023', entries[0]?.errorCode, 'error code of the topic').equals(0).orStop();

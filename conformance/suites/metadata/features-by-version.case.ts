@@ -11,7 +11,7 @@ export default defineCase({
   async run({ client, expect, evidence }) {
     const asked = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1.0' };
     const features = async (version: number): Promise<readonly Tree[]> =>
-      ((await client.request('ApiVersions', version, asked)).supportedFeatures ?? []) as readonly Tree[];
+      (await client.call('ApiVersions', version, asked)).supportedFeatures ?? [];
     const three = await features(3);
     const four = await features(4);
     const fromZero = (list: readonly Tree[]): readonly unknown[] =>

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { describedState } from '../../testkit/cluster/fenced-brokers.ts';
-import { eventually, listedBrokers } from '../../testkit/cluster/replicas.ts';
+import { listedBrokers } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'metadata/fenced-brokers',
@@ -14,8 +14,7 @@ export default defineCase({
   async run({ client, cluster, expect, untestable }) {
     const node = cluster.nodes.at(-1)!;
     await cluster.stop(node, 'clean');
-    const listed = await eventually(
-      client,
+    const listed = await client.eventually(
       async () => await listedBrokers(client),
       (ids) => !ids.includes(node),
     );

@@ -17,7 +17,7 @@ export default defineCase({
     const asked = byName(version, [...impossible, real]);
     const bodies = version >= 4 ? [asked, { ...asked, allowAutoTopicCreation: true }] : [asked];
     for (const body of bodies) {
-      const answer = await client.request('Metadata', version, body);
+      const answer = await client.call('Metadata', version, body);
       for (const name of impossible) {
         const about = `error code of ${JSON.stringify(name).slice(0, 20)}`;
         expect('META-012', topicNamed(answer, name)?.errorCode, about).isError('INVALID_TOPIC_EXCEPTION');

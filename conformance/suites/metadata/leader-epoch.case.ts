@@ -30,8 +30,8 @@ export default defineCase({
     const asked = { partition: 0, currentLeaderEpoch, leaderEpoch: 0 };
     const api = client.version('OffsetForLeaderEpoch');
     const body = { ...(api >= 3 ? { replicaId: -1 } : {}), topics: [{ topic: name, partitions: [asked] }] };
-    const answer = await client.request('OffsetForLeaderEpoch', api, body);
-    const [row] = ((answer.topics as readonly Tree[])[0]?.partitions ?? []) as readonly Tree[];
+    const answer = await client.call('OffsetForLeaderEpoch', api, body);
+    const [row] = answer.topics[0]?.partitions ?? [];
     expect('META-008', row?.errorCode, `OffsetForLeaderEpoch, epoch + ${by}`).isError(wanted);
   },
 });

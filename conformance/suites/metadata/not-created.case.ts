@@ -12,7 +12,7 @@ export default defineCase({
     const version = Number(axis.version);
     const name = topicName('absent');
     for (let i = 0; i < 3; i++) {
-      const topic = topicNamed(await client.request('Metadata', version, byName(version, [name])), name);
+      const topic = topicNamed(await client.call('Metadata', version, byName(version, [name])), name);
       expect('META-006', topic?.errorCode, `error code of request ${i + 1}`).isError(
         'UNKNOWN_TOPIC_OR_PARTITION',
       );
@@ -20,7 +20,7 @@ export default defineCase({
       await client.sleep(150);
       evidence('answers');
     }
-    const all = await client.request('Metadata', version, { topics: null });
-    expect('META-006', topicNamed(all, name), 'the topic among all topics').equals(undefined);
+    const all = await client.call('Metadata', version, { topics: null });
+    expect('META-006', topicNamed(all, name), 'the topic among all topics').isAbsent();
   },
 });

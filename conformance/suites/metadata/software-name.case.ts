@@ -15,7 +15,7 @@ export default defineCase({
     const version = Number(axis.version);
     const sound = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1.0' };
     for (const name of [...bad, ...good]) {
-      const answer = await client.request('ApiVersions', version, { ...sound, [String(axis.field)]: name });
+      const answer = await client.call('ApiVersions', version, { ...sound, [String(axis.field)]: name });
       const about = `errorCode for ${axis.field} ${JSON.stringify(name)}`;
       if (good.includes(name)) expect('META-004', answer.errorCode, about).equals(0);
       else {

@@ -8,7 +8,7 @@ export const describeTopics = async (
   names: readonly string[],
   { limit = 2_000, cursor = null }: { readonly limit?: number; readonly cursor?: Tree | null } = {},
 ): Promise<Tree> =>
-  await client.request('DescribeTopicPartitions', 0, {
+  await client.call('DescribeTopicPartitions', 0, {
     topics: names.map((name) => ({ name })),
     responsePartitionLimit: limit,
     cursor,

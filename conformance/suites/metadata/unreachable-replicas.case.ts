@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
 import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
-import { eventually, sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { describeTopics, partitionsOf } from './topic-partitions.ts';
@@ -23,8 +23,7 @@ export default defineCase({
     const fenced = await absentBroker(context);
     const hidden = await FakeBroker.open(context, unusedId(context));
     await hidden.register('first', { listeners: [] });
-    await eventually(
-      client,
+    await client.eventually(
       async () => await hidden.heartbeat(),
       ({ isFenced }) => !isFenced,
     );
@@ -43,7 +42,7 @@ export default defineCase({
     const what = 'error code, leader and offline replicas';
     const ofLed = [0, serving.id, sorted([fenced, hidden.id])];
     for (const version of new Set([5, client.version('Metadata', 6), client.version('Metadata', 12)])) {
-      const answer = await client.request('Metadata', version, byName(version, [led, leaderless, unlisted]));
+      const answer = await client.call('Metadata', version, byName(version, [led, leaderless, unlisted]));
       expect('META-029', stateIn(answer, led), `${what} in v${version}`).equals(ofLed);
       expect('META-029', stateIn(answer, leaderless), `${what} without a leader in v${version}`).equals([
         5,

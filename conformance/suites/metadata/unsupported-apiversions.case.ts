@@ -10,9 +10,9 @@ export default defineCase({
   minEvidence: { answered: 1 },
 
   async run({ client, expect, evidence, axis }) {
-    const plain = await client.request('ApiVersions', 0, {});
-    const advertised = (plain.apiKeys as readonly Tree[]).find((row) => row.apiKey === 18);
-    expect('META-001', advertised, 'entry of ApiVersions in its own answer').notEquals(undefined).orStop();
+    const plain = await client.call('ApiVersions', 0, {});
+    const advertised = plain.apiKeys.find((row) => row.apiKey === 18);
+    expect('META-001', advertised, 'entry of ApiVersions in its own answer').isPresent().orStop();
     const version =
       axis.version === 'one above' ? (advertised?.maxVersion as number) + 1 : Number(axis.version);
     const header = { correlationId: 7, clientId: 'ktck', apiVersion: version };

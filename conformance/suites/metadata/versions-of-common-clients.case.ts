@@ -36,7 +36,7 @@ export default defineCase({
   checks: ['META-027', 'META-028'],
 
   async run({ client, expect }) {
-    const advertised = rowsOf((await client.request('ApiVersions', 0, {})).apiKeys);
+    const advertised = rowsOf((await client.call('ApiVersions', 0, {})).apiKeys);
     const lowestOf = (key: number): number =>
       Number(advertised.find(({ apiKey }) => apiKey === key)?.minVersion ?? 0);
     expect('META-027', lowestOf(0), 'lowest version of Produce').equals(0);

@@ -5,7 +5,6 @@ import { expectCopied, migrates, migrationIn, restartWith } from '../../testkit/
 import { assigned } from '../../testkit/admin/topics.ts';
 import { ControllerConnection, untilLed } from '../../testkit/cluster/controllers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { absentController, withoutController } from '../../testkit/cluster/zk-controller.ts';
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
@@ -153,8 +152,7 @@ async function copyCluster(context: CaseContext): Promise<Migrating> {
 
   const controller = await ControllerConnection.open(context, cluster.controller!);
   const change = async (api: string, body: Tree): Promise<Tree> => {
-    const answer = await eventually(
-      client,
+    const answer = await client.eventually(
       async () => await controller.request(api, body),
       (found) => firstErrorIn(found) !== 41,
     );
@@ -280,7 +278,7 @@ async function reelect(context: CaseContext): Promise<number> {
   const { leader, epoch } = await untilLed(context);
   await (await FakeVoter.open(context, { id: 99, node: leader })).vote({ replicaEpoch: epoch + 1 });
   const look = async (): Promise<number> => (await untilLed(context)).epoch;
-  return await eventually(context.client, look, (found) => found > epoch);
+  return await context.client.eventually(look, (found) => found > epoch);
 }
 
 /** Commits a change, which a controller that no longer owns ZooKeeper must not write there. */

@@ -2,8 +2,7 @@ import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
 import { expectCopied, migrates, restartWith } from '../../testkit/admin/migration.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
-import { eventually, partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
-import type { Tree } from '../../wire/tree.ts';
+import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'migration/deleted-while-fenced',
@@ -30,15 +29,14 @@ export default defineCase({
     // Metadata can name any broker as the controller, also the one that is paused.
     const running = await client.connect(first);
     const untilListed = async (isListed: boolean) =>
-      await eventually(
-        client,
-        async () => await running.request('Metadata', client.version('Metadata', 12), { topics: [] }),
-        ({ brokers }) => (brokers as readonly Tree[]).some(({ nodeId }) => nodeId === absent) === isListed,
+      await client.eventually(
+        async () => await running.call('Metadata', client.version('Metadata', 12), { topics: [] }),
+        ({ brokers }) => brokers.some(({ nodeId }) => nodeId === absent) === isListed,
       );
 
     await cluster.pause(absent);
     await untilListed(false);
-    const deletion = await running.request('DeleteTopics', client.version('DeleteTopics', 5), {
+    const deletion = await running.call('DeleteTopics', client.version('DeleteTopics', 5), {
       topicNames: [topic],
       timeoutMs: 30_000,
     });
@@ -47,8 +45,7 @@ export default defineCase({
     await untilListed(true);
     await cluster.restart(kraft, 'clean');
     const connection = await client.connect(absent);
-    const { replicas } = await eventually(
-      client,
+    const { replicas } = await client.eventually(
       async () => await partitionState(client, topic, { connection }),
       (state) => state.replicas.length === 0,
     );

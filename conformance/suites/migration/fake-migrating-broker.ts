@@ -6,7 +6,7 @@
 import type { CaseContext } from '../../case.ts';
 import type { Listener, NodeRequest } from '../../driver/client.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
-import { eventually, sorted } from '../../testkit/cluster/replicas.ts';
+import { sorted } from '../../testkit/cluster/replicas.ts';
 import { FakeBroker } from '../../testkit/peers/fake-broker.ts';
 import { goodAnswer, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -66,8 +66,7 @@ export class FakeMigratingBroker {
     const listener = await context.client.listen();
     const broker = await FakeBroker.open(context, id, { host: listener.host, port: listener.port });
     const fake = new FakeMigratingBroker(broker, listener);
-    await eventually(
-      context.client,
+    await context.client.eventually(
       async () => await fake.register(),
       (errorCode) => errorCode === 0,
     );

@@ -10,14 +10,7 @@ import {
   restartWith,
 } from '../../testkit/admin/migration.ts';
 import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
-import {
-  eventually,
-  readUpTo,
-  SteadyProducer,
-  sorted,
-  untilInSync,
-  valuesOf,
-} from '../../testkit/cluster/replicas.ts';
+import { readUpTo, SteadyProducer, sorted, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { askForProducerId } from './producer-id.ts';
@@ -31,8 +24,8 @@ const retentionMs = '123456789';
 async function retentionOf({ client }: Pick<CaseContext, 'client'>, topic: string): Promise<unknown> {
   const resources = [{ resourceType: 2, resourceName: topic, configurationKeys: ['retention.ms'] }];
   const body = { resources, includeSynonyms: false, includeDocumentation: false };
-  const answer = await client.request('DescribeConfigs', client.version('DescribeConfigs', 4), body);
-  const [result] = answer.results as readonly Tree[];
+  const answer = await client.call('DescribeConfigs', client.version('DescribeConfigs', 4), body);
+  const [result] = answer.results;
   return (result?.configs as readonly Tree[] | undefined)?.[0]?.value;
 }
 
@@ -73,7 +66,7 @@ export default defineCase({
     }
     // `client.topicId` would answer from its cache.
     const version = client.version('Metadata', 12);
-    const shown = topicNamed(await client.request('Metadata', version, byName(version, [topic])), topic);
+    const shown = topicNamed(await client.call('Metadata', version, byName(version, [topic])), topic);
     expect('MIG-007', shown?.topicId, 'topic id in KRaft mode').equals(topicId).orStop();
     expect('MIG-007', await retentionOf(context, topic), 'retention.ms in KRaft mode').equals(retentionMs);
     const read = valuesOf(await readUpTo(client, topic, 3n));
@@ -87,8 +80,7 @@ export default defineCase({
 
     await restartWith(context, kraft, migratesNoMore);
     const late = topicName('late');
-    const created = await eventually(
-      client,
+    const created = await client.eventually(
       async () => await errorOfCreation(client, late, [nodes]),
       (errorCode) => errorCode === 0 || errorCode === alreadyExists,
     );

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { storedController, untilElected } from '../../testkit/cluster/zk-controller.ts';
 import { errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
 
@@ -33,8 +32,7 @@ export default defineCase({
       { delete: '/controller' },
       { create: '/controller', data: kraftController },
     );
-    const refused = await eventually(
-      client,
+    const refused = await client.eventually(
       async () => await errorOfCreation(client, 'ktck-never-created', [[node]], true),
       (errorCode) => errorCode !== 0,
     );

@@ -1,6 +1,5 @@
 /** Asks for a producer id, in cases for which getting none is the violation. */
 import type { Client } from '../../driver/client.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 /** The first response to InitProducerId without an error, or else the last one. */
@@ -8,9 +7,8 @@ export async function askForProducerId(client: Client): Promise<Tree> {
   const version = client.version('InitProducerId', 4);
   const known = version >= 3 ? { producerId: -1n, producerEpoch: -1 } : {};
   const body = { transactionalId: null, transactionTimeoutMs: 1_000, ...known };
-  return await eventually(
-    client,
-    async () => await client.request('InitProducerId', version, body),
+  return await client.eventually(
+    async () => await client.call('InitProducerId', version, body),
     ({ errorCode }) => errorCode === 0,
   );
 }

@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
 import { expectCopied, migrates, migrationIn, restartWith } from '../../testkit/admin/migration.ts';
 import { ControllerConnection } from '../../testkit/cluster/controllers.ts';
-import { eventually, isRetriable, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { isRetriable, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { errorOfCreation, untilStored } from '../../testkit/cluster/zk-topics.ts';
 import { FakeBroker } from '../../testkit/peers/fake-broker.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -35,8 +35,7 @@ export default defineCase({
 
     await cluster.start(kraft, migrates);
     const broker = await FakeBroker.open(context, 71);
-    const registered = await eventually(
-      client,
+    const registered = await client.eventually(
       async () => await broker.register('first'),
       ({ errorCode }) => errorCode !== 41,
     );
@@ -76,16 +75,14 @@ export default defineCase({
     expect('MIG-005', epoch?.version, 'number of elections').equals(claimed!.epoch);
 
     const later = topicName('later');
-    const created = await eventually(
-      client,
+    const created = await client.eventually(
       async () => await errorOfCreation(client, later, [[first, second]]),
       (errorCode) => errorCode !== 41,
     );
     expect('MIG-014', created, 'error code of CreateTopics at a broker in ZooKeeper mode').equals(0).orStop();
     const stored = await untilStored(both, later, 0, ({ isr }) => isr.length === 2);
     expect('MIG-010', stored?.isr, 'ISR of the new topic in ZooKeeper').equals([first, second]);
-    const { offset } = await eventually(
-      client,
+    const { offset } = await client.eventually(
       async () => await migrationIn(zookeeper),
       (now) => now.offset > copied.offset,
     );
@@ -95,8 +92,7 @@ export default defineCase({
     const known = jsonOf(await zookeeper.get(`/brokers/topics/${later}`)).topic_id;
     expect('MIG-010', known, 'its id in ZooKeeper').equals(await client.topicId(later));
     const bytes = batch(records(1, await wallClock(client)));
-    const { errorCode } = await eventually(
-      client,
+    const { errorCode } = await client.eventually(
       async () => await client.produce(later, 0, bytes),
       (found) => !isRetriable(found.errorCode),
     );

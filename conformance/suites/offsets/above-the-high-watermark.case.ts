@@ -2,7 +2,6 @@ import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
 import { listOffsetsBody, readListOffset } from '../../driver/data-requests.ts';
 import { absentBroker, nextLeaderEpoch } from '../../testkit/admin/leader-epochs.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -32,7 +31,7 @@ export default defineCase({
     const listed = async (replicaId: number, timestamp: bigint, currentLeaderEpoch = -1) => {
       const body = listOffsetsBody(7, { topic, partition: 0, timestamp, currentLeaderEpoch });
       const { errorCode, offset } = readListOffset(
-        await client.request('ListOffsets', 7, { ...body, replicaId }),
+        await client.call('ListOffsets', 7, { ...body, replicaId }),
         7,
       );
       return [errorCode, offset];
@@ -60,8 +59,7 @@ export default defineCase({
     expect('LOF-004', await listed(consumer, now), 'the record that is not committed').equals([0, -1n]);
 
     const epoch = await nextLeaderEpoch(context, topic, await absentBroker(context));
-    await eventually(
-      client,
+    await client.eventually(
       async () => await listed(consumer, special.earliest, epoch),
       ([code]) => code === 0,
     );

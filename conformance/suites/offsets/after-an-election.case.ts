@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { eventually, SteadyProducer, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { SteadyProducer, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { untilStored } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -36,8 +36,7 @@ export default defineCase({
     evidence('elected');
 
     const latest = async (version: number) => await client.listOffset(topic, 0, special.latest, { version });
-    const led = await eventually(
-      client,
+    const led = await client.eventually(
       async () => await latest(5),
       ({ errorCode }) => errorCode !== 6,
     );
@@ -46,8 +45,7 @@ export default defineCase({
     expect('LOF-016', older.errorCode, 'error code of ListOffsets v4').isError('LEADER_NOT_AVAILABLE');
 
     await cluster.mend(next, last);
-    const known = await eventually(
-      client,
+    const known = await client.eventually(
       async () => await latest(5),
       ({ errorCode }) => errorCode === 0,
     );

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { absentBroker, nextLeaderEpoch } from '../../testkit/admin/leader-epochs.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 import { endOfEpoch } from '../../testkit/records/list-offsets.ts';
@@ -22,8 +21,7 @@ export default defineCase({
     await fill(client, topic, { batches: 1, recordsEach: 2 });
     const absent = await absentBroker(context);
     const endOf = async (leaderEpoch: number, currentLeaderEpoch: number) =>
-      await eventually(
-        client,
+      await client.eventually(
         async () => await endOfEpoch(client, version, { topic, leaderEpoch, currentLeaderEpoch }),
         ({ errorCode }) => errorCode === 0,
       );

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { fill } from '../../testkit/records/fetches.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'offsets/negative-count',
@@ -14,9 +13,9 @@ export default defineCase({
     await client.createTopic(name);
     await fill(client, name, { batches: 1, recordsEach: 2 });
     const partitions = [{ partitionIndex: 0, timestamp: -1n, maxNumOffsets: Number(axis.count) }];
-    const body = await client.request('ListOffsets', 0, { replicaId: -1, topics: [{ name, partitions }] });
-    const [topic] = body.topics as readonly Tree[];
-    const [answer] = (topic?.partitions ?? []) as readonly Tree[];
+    const body = await client.call('ListOffsets', 0, { replicaId: -1, topics: [{ name, partitions }] });
+    const [topic] = body.topics;
+    const [answer] = topic?.partitions ?? [];
     expect('LOF-015', answer?.errorCode, `error code for max_num_offsets ${axis.count}`).isError(
       'UNKNOWN_SERVER_ERROR',
     );

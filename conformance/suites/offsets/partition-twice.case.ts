@@ -17,13 +17,13 @@ export default defineCase({
       timestamp,
       ...(version >= 4 ? { currentLeaderEpoch: -1 } : {}),
     });
-    const body = await client.request('ListOffsets', version, {
+    const body = await client.call('ListOffsets', version, {
       replicaId: -1,
       ...(version >= 2 ? { isolationLevel: 0 } : {}),
       topics: [{ name, partitions: [one(0, -1n), one(1, -1n), one(0, -2n)] }],
       ...(version >= 10 ? { timeoutMs: 15_000 } : {}),
     });
-    const rows = (body.topics as readonly Tree[]).flatMap((topic) => topic.partitions as readonly Tree[]);
+    const rows = body.topics.flatMap((topic) => topic.partitions);
     const errorsOf = (index: number): Set<unknown> =>
       new Set(rows.filter((row) => row.partitionIndex === index).map((row) => row.errorCode));
     expect('LOF-010', [...errorsOf(0)], 'error codes of the partition named twice').equals([42]);

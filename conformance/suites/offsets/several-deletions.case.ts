@@ -1,6 +1,5 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
 import {
   entriesOf,
@@ -26,17 +25,15 @@ export default defineCase({
     const version = client.version('DeleteRecords');
     for (const places of await filledTopics(context)) {
       const topics = entriesOf(places, layout, (place) => ({ offset: offsetOf(place) }));
-      const answer = await eventually(
-        client,
-        async () => await client.request('DeleteRecords', version, { topics, timeoutMs: 15_000 }),
+      const answer = await client.eventually(
+        async () => await client.call('DeleteRecords', version, { topics, timeoutMs: 15_000 }),
         (one) => !hasRetriable(places, layout, one.topics),
       );
       for (const place of places) {
         const [code, start] = isRefused(place) ? [errorCodes.OFFSET_OUT_OF_RANGE, 0n] : [0, offsetOf(place)];
         const codes = resultsFor(place, layout, answer.topics).map(({ errorCode }) => errorCode);
         expect('DRC-009', codes, `error codes of ${place.label}`).equals([code]);
-        const { offset } = await eventually(
-          client,
+        const { offset } = await client.eventually(
           async () => await client.listOffset(place.topic, place.partition, special.earliest),
           ({ errorCode }) => errorCode === 0,
         );

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { eventually, partitionState } from '../../testkit/cluster/replicas.ts';
+import { partitionState } from '../../testkit/cluster/replicas.ts';
 import {
   entriesOf,
   filledTopics,
@@ -24,17 +24,16 @@ export default defineCase({
       const epochs = new Map<Place, number>();
       for (const place of places) {
         const look = async () => await partitionState(client, place.topic, { partition: place.partition });
-        epochs.set(place, (await eventually(client, look, ({ leader }) => leader >= 0)).leaderEpoch);
+        epochs.set(place, (await client.eventually(look, ({ leader }) => leader >= 0)).leaderEpoch);
         if (epochs.get(place)! < 0) context.untestable('Metadata has no leader epoch');
       }
       const topics = entriesOf(places, layout, (place) => ({
         currentLeaderEpoch: -1,
         leaderEpoch: epochs.get(place)!,
       }));
-      const answer = await eventually(
-        client,
+      const answer = await client.eventually(
         async () =>
-          await client.request('OffsetForLeaderEpoch', Number(axis.version), { replicaId: -1, topics }),
+          await client.call('OffsetForLeaderEpoch', Number(axis.version), { replicaId: -1, topics }),
         (one) => !hasRetriable(places, layout, one.topics),
       );
       for (const place of places) {

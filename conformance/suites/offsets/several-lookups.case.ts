@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { listOffsetsBody } from '../../driver/data-requests.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
 import {
@@ -29,9 +28,8 @@ export default defineCase({
       const topics = entriesOf(places, layout, (place) => ({
         timestamp: asksForStart(place) ? special.earliest : special.latest,
       }));
-      const answer = await eventually(
-        client,
-        async () => await client.request('ListOffsets', version, { ...body, topics }),
+      const answer = await client.eventually(
+        async () => await client.call('ListOffsets', version, { ...body, topics }),
         (one) => !hasRetriable(places, layout, one.topics),
       );
       for (const place of places) {

@@ -23,14 +23,14 @@ export default defineCase({
       { index: 9, records: good },
     ];
     const named = version >= 13 ? { topicId } : { name: topic };
-    const answer = await client.request('Produce', version, {
+    const answer = await client.call('Produce', version, {
       transactionalId: null,
       acks: -1,
       timeoutMs: 15_000,
       topicData: [{ ...named, partitionData }],
     });
 
-    const topics = answer.responses as readonly Tree[];
+    const topics = answer.responses;
     expect('PRD-008', topics.length, 'topics in the answer').equals(1).orStop();
     const partitions = topics[0]?.partitionResponses as readonly Tree[];
     const codes = new Map(partitions.map(({ index, errorCode }) => [index, errorCode]));

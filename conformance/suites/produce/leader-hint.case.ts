@@ -2,7 +2,7 @@ import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
 import { produceBody } from '../../driver/data-requests.ts';
 import { brokerThatKnows, expectLeaderHint } from '../../testkit/cluster/leader-hints.ts';
-import { eventually, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { untilInSync } from '../../testkit/cluster/replicas.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -30,9 +30,8 @@ export default defineCase({
     for (const node of cluster.nodes.filter((id) => id !== state.leader)) {
       const connection = await brokerThatKnows(client, node, topic, state);
       // A broker shows a partition in Metadata a moment before it has its replica.
-      const response = await eventually(
-        client,
-        async () => await connection.request('Produce', version, body),
+      const response = await client.eventually(
+        async () => await connection.call('Produce', version, body),
         (one) => partitionIn(one).errorCode !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
       );
       const partition = partitionIn(response);

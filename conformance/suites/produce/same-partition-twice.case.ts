@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, records } from '../../testkit/records/batches.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'produce/same-partition-twice',
@@ -17,15 +16,13 @@ export default defineCase({
     const entry = (prefix: string) => ({ index: 0, records: batch(records(1, now, prefix)) });
     const [first, second] = [entry('first'), entry('second')];
     const lists = axis.entries === 'in one topic' ? [[first, second]] : [[first], [second]];
-    const answer = await client.request('Produce', client.version('Produce', 12), {
+    const answer = await client.call('Produce', client.version('Produce', 12), {
       transactionalId: null,
       acks: -1,
       timeoutMs: 15_000,
       topicData: lists.map((partitionData) => ({ name: topic, partitionData })),
     });
-    const entries = (answer.responses as readonly Tree[]).flatMap(
-      (one) => one.partitionResponses as readonly Tree[],
-    );
+    const entries = answer.responses.flatMap((one) => one.partitionResponses);
     expect('PRD-028', entries.length, 'entries in the answer').equals(1);
     expect('PRD-028', entries[0]?.errorCode, 'error code').equals(0);
     const values = contents(await client.fetchAll(topic, 0)).map(({ value }) => value);

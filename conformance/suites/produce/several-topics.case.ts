@@ -18,7 +18,7 @@ export default defineCase({
     for (const places of await filledTopics(context)) {
       const topicData = entriesOf(places, asked, ({ bytes }) => ({ records: bytes }));
       const body = { transactionalId: null, acks: -1, timeoutMs: 15_000, topicData };
-      const { responses } = await client.request('Produce', version, body);
+      const { responses } = await client.call('Produce', version, body);
       for (const place of places) {
         const results = resultsFor(place, answered, responses);
         expect('PRD-008', results.length, `results for ${place.label}`).equals(1).orStop();

@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 /** A well-formed topic id that no topic has. */
 const nobodysId = 'S6fzKX5hQ0eYdGkzcnV0dw';
@@ -30,14 +29,14 @@ export default defineCase({
 
     for (const { index, ...name } of targets) {
       const topicData = [{ ...name, partitionData: [{ index, records: bytes }] }];
-      const answer = await client.request('Produce', version, {
+      const answer = await client.call('Produce', version, {
         transactionalId: null,
         acks: 1,
         timeoutMs: 5_000,
         topicData,
       });
-      const [entry] = answer.responses as readonly Tree[];
-      const [partition] = (entry?.partitionResponses ?? []) as readonly Tree[];
+      const [entry] = answer.responses;
+      const [partition] = entry?.partitionResponses ?? [];
       const what = `${Object.values(name)[0]} partition ${index}`;
       const code =
         byId && Object.values(name)[0] === nobodysId ? 'UNKNOWN_TOPIC_ID' : 'UNKNOWN_TOPIC_OR_PARTITION';
@@ -47,8 +46,8 @@ export default defineCase({
     }
     const metadata = client.version('Metadata', 8);
     const everything = { topics: null, ...(metadata >= 4 && { allowAutoTopicCreation: false }) };
-    const all = await client.request('Metadata', metadata, everything);
-    const names = (all.topics as readonly Tree[]).map(({ name }) => name);
+    const all = await client.call('Metadata', metadata, everything);
+    const names = all.topics.map(({ name }) => name);
     expect('PRD-025', names.includes(missing), 'the missing topic was created').equals(false);
     await client.expectAlive();
   },

@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { legacyMessage } from '../../testkit/records/batches.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'produce/versions-below-three',
@@ -15,7 +14,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     const version = Number(axis.version);
-    const advertised = (await client.request('ApiVersions', 0, {})).apiKeys as readonly Tree[];
+    const advertised = (await client.call('ApiVersions', 0, {})).apiKeys;
     const produce = advertised.find(({ apiKey }) => apiKey === 0);
     if (Number(produce?.minVersion) > version)
       untestable(`the subject does not advertise Produce v${version}`);

@@ -2,7 +2,6 @@ import { defineCase } from '../../case.ts';
 import { endOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, concat, records } from '../../testkit/records/batches.ts';
 import type { BatchSpec } from '../../wire/batch.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 interface Row {
   readonly first?: Uint8Array;
@@ -58,10 +57,8 @@ export default defineCase({
         timeoutMs: 15_000,
         topicData: [{ name: topic, partitionData }],
       };
-      const answer = await client.request('Produce', client.version('Produce', 11), body);
-      const results = (answer.responses as readonly Tree[]).flatMap(
-        (one) => one.partitionResponses as readonly Tree[],
-      );
+      const answer = await client.call('Produce', client.version('Produce', 11), body);
+      const results = answer.responses.flatMap((one) => one.partitionResponses);
       const [one, other] = [0, 1].map((index) => results.find((result) => result.index === index)?.errorCode);
       expect('PRD-035', other, `error code for ${what}`).notEquals(0);
       expect('PRD-035', one, `error code of the partition beside ${what}`).equals(failsAll ? other : 0);

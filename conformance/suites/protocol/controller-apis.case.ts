@@ -2,7 +2,6 @@ import { apiKeys } from '../../../spec/protocol/api-keys.ts';
 import { defineCase } from '../../case.ts';
 import { bytesOf, clientId, sendAlone } from '../../testkit/cluster/raw-requests.ts';
 import { encodeRequest } from '../../wire/request.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 const names = [
   'LeaderAndIsr',
@@ -27,9 +26,9 @@ export default defineCase({
 
   async run({ client, expect, evidence, axis }) {
     const key = apiKeys[axis.api as (typeof names)[number]];
-    const advertised = (await client.request('ApiVersions', 0, {})).apiKeys as readonly Tree[];
+    const advertised = (await client.call('ApiVersions', 0, {})).apiKeys;
     const entry = advertised.find((row) => row.apiKey === key);
-    expect('WIRE-017', entry, `entry of ${axis.api} in ApiVersions`).equals(undefined);
+    expect('WIRE-017', entry, `entry of ${axis.api} in ApiVersions`).isAbsent();
 
     const header = { correlationId: 7, clientId, apiKey: key, apiVersion: 0, headerVersion: 2 };
     const payload = bytesOf(encodeRequest('Metadata', 0, { topics: [] }, header), new Uint8Array(60));

@@ -5,7 +5,6 @@ import {
   openOnTopic,
   untilAssigned,
 } from '../../testkit/groups/consumer-member.ts';
-import type { Tree } from '../../wire/tree.ts';
 import { expectFields, inEachVersion, only } from './response-fields.ts';
 
 export default defineCase({
@@ -29,8 +28,8 @@ export default defineCase({
       body,
       expected: { 'groups.groupId': [groupId] },
     });
-    const listed = await client.request('ListGroups', 5, {});
-    const own = (listed.groups as readonly Tree[]).filter((group) => group.groupId === groupId);
+    const listed = await client.call('ListGroups', 5, {});
+    const own = listed.groups.filter((group) => group.groupId === groupId);
     expectFields(
       context,
       'CGP-013',

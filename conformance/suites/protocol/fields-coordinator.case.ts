@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -9,17 +8,16 @@ export default defineCase({
   axes: { version: { api: 'FindCoordinator', to: 3 } },
 
   async run({ client, expect, axis, topicName }) {
-    const found = await eventually(
-      client,
-      async () => await client.request('FindCoordinator', Number(axis.version), { key: topicName('group') }),
+    const found = await client.eventually(
+      async () => await client.call('FindCoordinator', Number(axis.version), { key: topicName('group') }),
       ({ errorCode }) => errorCode === 0,
     );
     if (found.errorCode !== 0) {
       expect('TOP-026', found.errorCode, 'error code').isError('COORDINATOR_NOT_AVAILABLE');
       return;
     }
-    const { brokers } = await client.request('Metadata', client.version('Metadata', 12), { topics: [] });
+    const { brokers } = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
     const addressOf = ({ nodeId, host, port }: Tree): string => `${nodeId} at ${host}:${port}`;
-    expect('TOP-026', addressOf(found), 'the coordinator').oneOf((brokers as readonly Tree[]).map(addressOf));
+    expect('TOP-026', addressOf(found), 'the coordinator').oneOf(brokers.map(addressOf));
   },
 });

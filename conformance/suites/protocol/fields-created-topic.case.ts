@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { expectFields, valuesAt } from './response-fields.ts';
 
@@ -16,13 +15,12 @@ export default defineCase({
     const name = topicName();
     const configs = [{ name: 'retention.ms', value: '123456789' }];
     const topics = [{ name, numPartitions: 3, replicationFactor: 1, configs }];
-    const created = await client.request('CreateTopics', version, { topics, timeoutMs: 30_000 });
+    const created = await client.call('CreateTopics', version, { topics, timeoutMs: 30_000 });
     if (valuesAt(created, 'topics.errorCode')[0] !== 0)
       untestable('the subject creates no topic with one replica');
     const resources = [{ resourceType: 2, resourceName: name, configurationKeys: null }];
-    const described = await eventually(
-      client,
-      async () => await client.request('DescribeConfigs', client.version('DescribeConfigs'), { resources }),
+    const described = await client.eventually(
+      async () => await client.call('DescribeConfigs', { resources }),
       (answer) => valuesAt(answer, 'results.configs.value').includes('123456789'),
     );
     const own = (valuesAt(created, 'topics.configs') as (Tree | null)[]).filter(

@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import type { Tree } from '../../wire/tree.ts';
 import { expectFields, only } from './response-fields.ts';
 
 export default defineCase({
@@ -16,8 +15,8 @@ export default defineCase({
     const [leader, follower] = cluster.nodes as [number, number];
     const topic = topicName();
     await client.createTopic(topic, { replicas: [leader, follower] });
-    const { brokers } = await client.request('Metadata', client.version('Metadata', 12), { topics: [] });
-    const rack = (brokers as readonly Tree[]).find(({ nodeId }) => nodeId === leader)?.rack ?? null;
+    const { brokers } = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
+    const rack = brokers.find(({ nodeId }) => nodeId === leader)?.rack ?? null;
     const expected = { 'nodeEndpoints.rack': only(rack) };
 
     const connection = await client.connect(follower);
@@ -28,7 +27,7 @@ export default defineCase({
       context,
       'RSP-009',
       ['Produce', version],
-      await connection.request('Produce', version, body),
+      await connection.call('Produce', version, body),
       expected,
     );
 
@@ -38,6 +37,6 @@ export default defineCase({
       replicaState: { replicaId: leader, replicaEpoch: -1n },
       topics: [{ topicId: await client.topicId(topic), partitions }],
     };
-    expectFields(context, 'RSP-009', ['Fetch', 16], await connection.request('Fetch', 16, fetch), expected);
+    expectFields(context, 'RSP-009', ['Fetch', 16], await connection.call('Fetch', 16, fetch), expected);
   },
 });

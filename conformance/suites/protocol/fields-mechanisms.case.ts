@@ -13,9 +13,9 @@ export default defineCase({
   async run({ security, expect }) {
     for (const mechanism of known) {
       const connection = await security.connect();
-      const { errorCode, mechanisms } = await connection.request('SaslHandshake', 1, { mechanism });
+      const { errorCode, mechanisms } = await connection.call('SaslHandshake', 1, { mechanism });
       await connection.close();
-      const isListed = (mechanisms as readonly string[]).includes(mechanism);
+      const isListed = mechanisms.includes(mechanism);
       expect('AUN-002', isListed, `whether ${mechanism} is listed`).equals(errorCode === 0);
     }
   },

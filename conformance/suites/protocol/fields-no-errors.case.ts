@@ -45,11 +45,11 @@ export default defineCase({
     const name = topicName();
     // `createTopic` would wait for two of the responses that this case judges.
     const topics = [{ name, numPartitions: 1, replicationFactor: 1 }];
-    const created = await client.request('CreateTopics', client.version('CreateTopics'), {
+    const created = await client.call('CreateTopics', {
       topics,
       timeoutMs,
     });
-    if ((created.topics as readonly Tree[])[0]?.errorCode !== 0) await client.createTopic(name);
+    if (created.topics[0]?.errorCode !== 0) await client.createTopic(name);
     const [body, ...paths] = questions[api]!(name);
     const expected = Object.fromEntries(paths.map((path) => [path, only(0)]));
     if (client.version(api) < (firstWithCode[api] ?? 0))

@@ -14,7 +14,7 @@ export default defineCase({
     const name = topicName();
     await client.createTopic(name);
     const creations = [allow({ principal: `User:${name}` }, 'Read', 'Topic', name)];
-    await client.request('CreateAcls', client.version('CreateAcls'), { creations });
+    await client.call('CreateAcls', { creations });
     const filter = { ...everyAcl, resourceNameFilter: name };
     await inEachVersion(context, 'RSP-002', 'DescribeAcls', {
       from: 1,
@@ -35,7 +35,7 @@ export default defineCase({
     const topics = [{ name }];
     const path = 'topics.topicAuthorizedOperations';
     const asked = { topics, allowAutoTopicCreation: false, includeTopicAuthorizedOperations: true };
-    const metadata = await client.request('Metadata', client.version('Metadata', 9), asked);
+    const metadata = await client.call('Metadata', client.version('Metadata', 9), asked);
     await inEachVersion(context, 'RSP-016', 'DescribeTopicPartitions', {
       body: { topics },
       expected: { [path]: valuesAt(metadata, path) },

@@ -5,7 +5,6 @@ import {
   metadataTopic,
   untilLed,
 } from '../../testkit/cluster/controllers.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { unusedId, uuidOf } from '../../testkit/peers/fake-broker.ts';
 import { patient } from '../../testkit/peers/voters.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -60,8 +59,7 @@ export default defineCase({
     ];
     const atRest = (answer: Tree): unknown[] =>
       [broker, ...cluster.controllers].flatMap(() => valuesAt(answer, 'topics.partitions.highWatermark'));
-    const answer = await eventually(
-      client,
+    const answer = await client.eventually(
       async () => await controller.request('DescribeQuorum', metadataLog),
       (tree) => ends(tree).join() === atRest(tree).join(),
     );

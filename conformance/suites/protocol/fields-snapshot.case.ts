@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { ControllerConnection, metadataTopic, untilLed } from '../../testkit/cluster/controllers.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { addressOf, askController } from './controller-questions.ts';
@@ -23,8 +22,7 @@ export default defineCase({
     for (let count = 0; count < topics; count++) await client.createTopic(topicName(String(count)));
     const { leader, epoch: currentLeaderEpoch } = await untilLed(context);
     const voter = await FakeVoter.open(context, { id: observer, node: leader });
-    const snapshotId = await eventually(
-      client,
+    const snapshotId = await client.eventually(
       async () => (await voter.fetch({ currentLeaderEpoch, fetchOffset: 0n })).partition.snapshotId as Tree,
       (id) => (id?.endOffset as bigint) > 0n,
     );

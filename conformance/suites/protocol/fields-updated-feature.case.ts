@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import type { Tree } from '../../wire/tree.ts';
 import { expectFields, inVersion } from './response-fields.ts';
 
 export default defineCase({
@@ -12,9 +11,9 @@ export default defineCase({
   async run(context) {
     const { client, untestable } = context;
     const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
-    const { finalizedFeatures = [] } = await client.request('ApiVersions', 3, software);
+    const { finalizedFeatures = [] } = await client.call('ApiVersions', 3, software);
     const feature = 'metadata.version';
-    const current = (finalizedFeatures as readonly Tree[]).find(({ name }) => name === feature);
+    const current = finalizedFeatures.find(({ name }) => name === feature);
     const { maxVersionLevel } = current ?? untestable(`the subject has no feature ${feature}`);
     const featureUpdates = [{ feature, maxVersionLevel: maxVersionLevel!, upgradeType: 1 }];
     const answer = await inVersion(context, 'RSP-001', ['UpdateFeatures', 1], {

@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'protocol/null-and-empty-differ',
@@ -11,8 +10,8 @@ export default defineCase({
   async run({ client, expect, evidence, axis, topicName }) {
     const version = Number(axis.version);
     await client.createTopic(topicName());
-    const all = (await client.request('Metadata', version, { topics: null })).topics as readonly Tree[];
-    const none = await client.request('Metadata', version, { topics: [] });
+    const all = (await client.call('Metadata', version, { topics: null })).topics;
+    const none = await client.call('Metadata', version, { topics: [] });
     expect('WIRE-011', all.length, 'number of topics for null').atLeast(1);
     expect('WIRE-011', none.topics, 'topics for an empty list').equals([]);
     evidence('topicsSeen', all.length);

@@ -30,7 +30,7 @@ export interface Question {
   readonly from?: number;
   readonly to?: number;
   /** By default the client, which chooses the broker. */
-  readonly via?: Requester;
+  readonly via?: Pick<Requester, 'request'>;
   /** The request has an effect, so it is not repeated. */
   readonly isOnce?: boolean;
 }

@@ -29,7 +29,7 @@ export default defineCase({
     const topics = [{ name: topic, partitionIndexes: [0] }];
     for (const [at, metadata] of texts.entries()) {
       await storeOffsets(client, groupId, [{ topic, offset: BigInt(at), metadata }], committing);
-      const [found] = rowsOf((await client.request('OffsetFetch', version, { groupId, topics })).topics);
+      const [found] = rowsOf((await client.call('OffsetFetch', version, { groupId, topics })).topics);
       const [partition] = rowsOf(found?.partitions);
       const what = `metadata of ${Buffer.byteLength(metadata)} bytes and ${[...metadata].length} characters`;
       expect('WIRE-022', partition?.metadata, what).equals(metadata);

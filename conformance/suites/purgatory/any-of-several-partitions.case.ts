@@ -17,7 +17,7 @@ export default defineCase({
     await client.createTopic(topic, { partitions: 3 });
     const version = client.version('Fetch', 12);
     const one = fetchBody(version, { topic, id: '', partition: 0, offset: 0n, maxWaitMs: longWaitMs });
-    const [asked] = (one.topics as readonly Tree[])[0]!.partitions as readonly Tree[] as [Tree];
+    const [asked] = one.topics![0]!.partitions! as [Tree];
     const topics = [{ topic, partitions: [0, 1, 2].map((index) => ({ ...asked, partition: index })) }];
     const connection = await client.connect();
     await connection.send('Fetch', version, { ...one, topics });

@@ -4,7 +4,7 @@ import { removalOf, VoterAdministrator } from '../../testkit/admin/voter-adminis
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { ControllerConnection, metadataTopic, untilLed } from '../../testkit/cluster/controllers.ts';
 import { expectNoEffect, type Refusal } from '../../testkit/cluster/no-effect.ts';
-import { eventually, sorted } from '../../testkit/cluster/replicas.ts';
+import { sorted } from '../../testkit/cluster/replicas.ts';
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
 import { followersOf, patient } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -31,7 +31,7 @@ export default defineCase({
       await ControllerConnection.open(context, other),
     ];
     const untilAccepted = async (ask: () => Promise<unknown>): Promise<unknown> =>
-      await eventually(client, ask, (errorCode) => errorCode === 0);
+      await client.eventually(ask, (errorCode) => errorCode === 0);
     if ((await untilAccepted(async () => await administrator.setVersion(1))) !== 0)
       untestable('kraft.version does not become 1 (QUO-069)');
     const topics = [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }];
@@ -51,7 +51,7 @@ export default defineCase({
       listeners: listenersOf(returning),
       ackWhenCommitted: true,
     };
-    const { clusterId } = await client.request('Metadata', client.version('Metadata', 12), { topics: [] });
+    const { clusterId } = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
     const update = {
       ...removalOf(otherKey!),
       clusterId: clusterId!,

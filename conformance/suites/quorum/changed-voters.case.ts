@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { removalOf, VoterAdministrator } from '../../testkit/admin/voter-administrator.ts';
 import { untilLed } from '../../testkit/cluster/controllers.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { followersOf } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -27,8 +26,7 @@ export default defineCase({
     const before = await untilLed(context);
     const [first, second] = followersOf(context, before);
     const administrator = await VoterAdministrator.open(context, before.leader);
-    const upgraded = await eventually(
-      client,
+    const upgraded = await client.eventually(
       async () => await administrator.setVersion(1),
       (errorCode) => errorCode === 0,
     );
@@ -52,8 +50,7 @@ export default defineCase({
     for (const follower of [first, second]) await cluster.pause(follower);
     const waiting = await client.connect(before.leader);
     await waiting.send('RemoveRaftVoter', 0, removalOf(firstKey!));
-    const uncommitted = await eventually(
-      client,
+    const uncommitted = await client.eventually(
       async () => await administrator.voters(),
       (voters) => voters.length === 2,
     );
@@ -75,8 +72,7 @@ export default defineCase({
 
     const own = await administrator.remove(leaderKey!);
     expect('QUO-012', own, 'error code when the leader is removed').equals(0).orStop();
-    const after = await eventually(
-      client,
+    const after = await client.eventually(
       async () => await untilLed(context),
       ({ leader }) => leader === second,
     );

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { metadataTopic } from '../../testkit/cluster/controllers.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -12,13 +11,12 @@ export default defineCase({
   async run({ client, expect }) {
     const describe = async (topicName: string, partitionIndex: number): Promise<Tree> => {
       const topics = [{ topicName, partitions: [{ partitionIndex }] }];
-      const answer = await client.request('DescribeQuorum', client.version('DescribeQuorum'), { topics });
-      const [topic] = answer.topics as readonly Tree[];
+      const answer = await client.call('DescribeQuorum', { topics });
+      const [topic] = answer.topics;
       return (topic?.partitions as readonly Tree[] | undefined)?.[0] ?? {};
     };
     // A new leader knows the high watermark when it has committed a record of its epoch.
-    const quorum = await eventually(
-      client,
+    const quorum = await client.eventually(
       async () => await describe(metadataTopic, 0),
       ({ errorCode, highWatermark }) => errorCode === 0 && (highWatermark as bigint) >= 0n,
     );

@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
 import { ControllerConnection, describeQuorum, untilLed } from '../../testkit/cluster/controllers.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { followersOf } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { listedTopics } from './listed-topics.ts';
@@ -37,8 +36,7 @@ export default defineCase({
     await client.createTopic(next);
     expect('QUO-063', await listedTopics(client, [late, next]), 'topics afterwards').equals([next]);
     const former = await ControllerConnection.open(context, before.leader);
-    const quorum = await eventually(
-      client,
+    const quorum = await client.eventually(
       async () => await untilLed(context),
       ({ voters, highWatermark }) => (voters.get(before.leader) ?? -1n) >= highWatermark,
     );

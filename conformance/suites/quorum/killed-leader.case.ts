@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { leaderAmong, untilLed } from '../../testkit/cluster/controllers.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { listedTopics } from './listed-topics.ts';
 
 const rounds = 3;
@@ -33,8 +32,7 @@ export default defineCase({
       expect('QUO-062', after.highWatermark, 'high watermark after a kill').atLeast(
         before.highWatermark + 1n,
       );
-      const listed = await eventually(
-        client,
+      const listed = await client.eventually(
         async () => await listedTopics(client, topics),
         (found) => found.length === topics.length,
       );
@@ -43,8 +41,7 @@ export default defineCase({
 
       await cluster.start(killed);
       const end = after.highWatermark;
-      before = await eventually(
-        client,
+      before = await client.eventually(
         async () => await untilLed(context),
         ({ voters }) => (voters.get(killed) ?? -1n) >= end,
       );

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { untilLed } from '../../testkit/cluster/controllers.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { voterAt } from '../../testkit/peers/voters.ts';
 
 export default defineCase({
@@ -25,8 +24,7 @@ export default defineCase({
       'error code, vote_granted, epoch and leader for a candidate without records',
     ).equals([0, false, later, -1]);
     evidence('refused');
-    const after = await eventually(
-      client,
+    const after = await client.eventually(
       async () => await untilLed(context),
       (quorum) => quorum.epoch > later,
     );

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { ControllerConnection, untilLed } from '../../testkit/cluster/controllers.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { patient } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -27,8 +26,7 @@ export default defineCase({
         });
       const idsIn = ({ brokers: nodes }: Tree): number[] =>
         (nodes as readonly Tree[]).map(({ brokerId }) => brokerId as number).sort((a, b) => a - b);
-      const answer = await eventually(
-        client,
+      const answer = await client.eventually(
         async () => await describe(controllers),
         (found) => idsIn(found).length === cluster.controllers.length && found.controllerId !== -1,
       );

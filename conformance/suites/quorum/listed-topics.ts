@@ -5,7 +5,7 @@ import { byName, topicsOf } from '../../testkit/cluster/metadata.ts';
 /** Those of the names that exist, in their order. */
 export async function listedTopics(client: Client, names: readonly string[]): Promise<readonly string[]> {
   const version = client.version('Metadata', 9);
-  const topics = topicsOf(await client.request('Metadata', version, byName(version, names)));
+  const topics = topicsOf(await client.call('Metadata', version, byName(version, names)));
   const found = new Set(topics.filter(({ errorCode }) => errorCode === 0).map(({ name }) => name));
   return names.filter((name) => found.has(name));
 }

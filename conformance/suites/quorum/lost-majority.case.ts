@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
 import { ControllerConnection, describeQuorum, untilLed } from '../../testkit/cluster/controllers.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { followersOf } from '../../testkit/peers/voters.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -26,8 +25,7 @@ export default defineCase({
     const [result] = answer.topics as readonly Tree[];
     expect('QUO-064', result?.errorCode, 'error code of CreateTopics without a majority').notEquals(0);
     evidence('unacknowledged');
-    const state = await eventually(
-      client,
+    const state = await client.eventually(
       async () => await describeQuorum(leader),
       (found) => typeof found === 'number',
     );

@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { FakeListeningVoter } from '../../testkit/peers/fake-listening-voter.ts';
 import { patient } from '../../testkit/peers/voters.ts';
 import { parseBatches } from '../../wire/batch.ts';
@@ -45,8 +44,7 @@ export default defineCase({
       .orStop();
     expect('QUO-005', highWatermark, 'high watermark without a record of the new epoch').equals(-1n);
     const committed = end + BigInt(first?.records.length ?? 0);
-    const after = await eventually(
-      client,
+    const after = await client.eventually(
       async () => (await voter.fetch(epoch, committed, epoch)).highWatermark,
       (found) => found !== -1n,
     );
@@ -60,10 +58,8 @@ export default defineCase({
     expect('QUO-006', next?.fetchOffset ?? committed, 'offset of the next Fetch, if there is one')
       .atLeast(committed)
       .orStop();
-    expect(
-      'QUO-006',
-      await eventually(client, hasEnded, (ended) => ended),
-      'the controller has ended',
-    ).equals(true);
+    expect('QUO-006', await client.eventually(hasEnded, (ended) => ended), 'the controller has ended').equals(
+      true,
+    );
   },
 });

@@ -112,7 +112,7 @@ async function follow(context: CaseContext, quorum: FakeQuorum): Promise<void> {
   const [leader, other] = quorum.voters;
   const { currentVoters } = await quorum.describe();
   const directoryId = rowsOf(currentVoters).find(({ replicaId }) => replicaId === node)?.replicaDirectoryId;
-  const { clusterId } = await client.request('Metadata', client.version('Metadata', 12), { topics: [] });
+  const { clusterId } = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
   quorum.highWatermark = log.end.endOffset;
   await quorum.lead(leader);
   await expectStored(context, 'after BeginQuorumEpoch', {

@@ -1,6 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { untilLed } from '../../testkit/cluster/controllers.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
 import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
 import { patient } from '../../testkit/peers/voters.ts';
@@ -30,8 +29,7 @@ export default defineCase({
       await client.createTopic(topicName(String(topics)));
     }
     // The file of a snapshot can be there a moment before the leader uses it.
-    const first = await eventually(
-      client,
+    const first = await client.eventually(
       async () => (await voter.fetch({ currentLeaderEpoch: epoch, fetchOffset: 0n })).partition,
       ({ snapshotId }) => ((snapshotId as Tree).endOffset as bigint) >= 0n,
     );

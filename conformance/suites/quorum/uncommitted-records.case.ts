@@ -7,7 +7,6 @@ import {
   type Quorum,
   untilLed,
 } from '../../testkit/cluster/controllers.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { followersOf, patient } from '../../testkit/peers/voters.ts';
 import { listedTopics } from './listed-topics.ts';
 
@@ -43,7 +42,7 @@ export default defineCase({
       topics: [aTopic(lost, { numPartitions: partitions })],
       timeoutMs: 60_000,
     });
-    await eventually(client, endOf, (end) => end > before + BigInt(partitions));
+    await client.eventually(endOf, (end) => end > before + BigInt(partitions));
 
     await cluster.restart(leader, 'kill');
     const alone = await describeQuorum(await ControllerConnection.open(context, leader));
@@ -63,12 +62,12 @@ export default defineCase({
           })
         ).topics,
       )[0]?.errorCode;
-    await eventually(client, create, (errorCode) => errorCode !== 41);
+    await client.eventually(create, (errorCode) => errorCode !== 41);
     const { highWatermark } = await untilLed(context, followers);
     await cluster.start(leader, quick);
 
     const hasCaughtUp = ({ voters }: Quorum): boolean => (voters.get(leader) ?? -1n) >= highWatermark;
-    const after = await eventually(client, async () => await untilLed(context), hasCaughtUp);
+    const after = await client.eventually(async () => await untilLed(context), hasCaughtUp);
     expect('QUO-073', after.voters.get(leader), 'log end offset of the former leader')
       .atLeast(highWatermark)
       .orStop();
@@ -85,13 +84,12 @@ export default defineCase({
     };
     expect(
       'QUO-073',
-      await eventually(client, knownToFormer, (found) => found.includes(next)),
+      await client.eventually(knownToFormer, (found) => found.includes(next)),
       'topics at the former leader',
     ).equals([kept, next]);
     expect(
       'QUO-073',
-      await eventually(
-        client,
+      await client.eventually(
         async () => await listedTopics(client, names),
         (found) => found.includes(next),
       ),

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import type { Reply } from '../../driver/client.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { alterQuotas, quotaApis, set, setQuotas } from '../../testkit/security/quotas.ts';
 
 export default defineCase({
@@ -15,7 +14,7 @@ export default defineCase({
   async run(context) {
     const { client, expect } = context;
     const open = await client.connect();
-    await open.request('ApiVersions', 0, {});
+    await open.call('ApiVersions', 0, {});
     await setQuotas(context, [set({ ip: null }, { connection_creation_rate: 1 })]);
 
     const connectAndAsk = async (): Promise<Reply> => {
@@ -24,7 +23,7 @@ export default defineCase({
       await connection.close();
       return reply;
     };
-    const last = await eventually(client, connectAndAsk, ({ kind }) => kind !== 'answer');
+    const last = await client.eventually(connectAndAsk, ({ kind }) => kind !== 'answer');
     expect('QTA-021', last, 'a connection above the rate').isClosed();
     expect(
       'QTA-021',
@@ -33,6 +32,6 @@ export default defineCase({
     ).isAnswer();
 
     await alterQuotas(client, [set({ ip: null }, { connection_creation_rate: null })], { over: open });
-    await eventually(client, connectAndAsk, ({ kind }) => kind === 'answer');
+    await client.eventually(connectAndAsk, ({ kind }) => kind === 'answer');
   },
 });

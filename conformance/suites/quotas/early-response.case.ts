@@ -28,7 +28,7 @@ export default defineCase({
     const body = traffic.produceBody(22 * rate);
     for (let tries = 0; tries < 3; tries++) {
       const sent = await client.now();
-      const response = await connection.request('Produce', traffic.produceVersion, body, { clientId });
+      const response = await connection.call('Produce', traffic.produceVersion, body, { clientId });
       const tookMs = (await client.now()).monotonicMs - sent.monotonicMs;
       if (throttleOf(response) < longMs) {
         await client.sleep(throttleOf(response));

@@ -55,7 +55,7 @@ export default defineCase({
         topics: [{ name: trimmed, partitions: [{ partitionIndex: 0, offset }] }],
         timeoutMs: 15_000,
       };
-      const deleted = await client.request('DeleteRecords', client.version('DeleteRecords'), deletion);
+      const deleted = await client.call('DeleteRecords', deletion);
       if (firstPartition({ responses: deleted.topics ?? [] })?.errorCode !== 0)
         untestable('the broker has deleted no records');
       let response = await fetchNext();

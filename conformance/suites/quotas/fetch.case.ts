@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../driver/destinations.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import {
   applyQuotas,
   firstPartition,
@@ -41,7 +40,7 @@ export default defineCase({
       sessionId = Number(response.sessionId ?? 0);
       return response;
     };
-    const throttled = await eventually(client, fetchSome, isThrottled);
+    const throttled = await client.eventually(fetchSome, isThrottled);
     expect('QTA-008', throttleOf(throttled), 'throttle time above the quota').atLeast(1).orStop();
     expect('QTA-008', throttled.errorCode, 'error code of the throttled Fetch').equals(0);
     expect('QTA-008', firstPartition(throttled)?.errorCode ?? 0, 'error code of its partition').equals(0);

@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
 import { expectCopied, migrates, restartWith } from '../../testkit/admin/migration.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { trafficApis } from '../../testkit/security/quota-traffic.ts';
 import { alterQuotas, ofClient, set, setQuotas } from '../../testkit/security/quotas.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -31,12 +30,11 @@ export default defineCase({
     // The controller writes all values of an entity, so the one that is not changed must have been copied.
     const change = async (): Promise<unknown[][]> =>
       await alterQuotas(client, [set(entity, { producer_byte_rate: 3_000_000 })]);
-    const codes = await eventually(client, change, ([found]) => found?.[0] === 0);
+    const codes = await client.eventually(change, ([found]) => found?.[0] === 0);
     expect('QTA-033', codes, 'error codes of a change during the migration')
       .equals([[0]])
       .orStop();
-    const stored = await eventually(
-      client,
+    const stored = await client.eventually(
       async () =>
         (jsonOf(await zookeeper.get(`/config/users/${user}/clients/${clientId}`)).config ?? {}) as Tree,
       (config) => Number(config.producer_byte_rate) === 3_000_000,

@@ -55,7 +55,7 @@ export class Mutations {
 
   async #send(topic: string, api: string, version: number, body: Tree): Promise<Mutated> {
     const { client, cluster } = this.#context;
-    const { controllerId } = await client.request('Metadata', client.version('Metadata', 9), { topics: [] });
+    const { controllerId } = await client.call('Metadata', client.version('Metadata', 9), { topics: [] });
     const connection = await client.connect(cluster.nodes.find((id) => id === controllerId));
     const response = await connection.request(api, version, body, { clientId: this.#clientId });
     await connection.close();

@@ -28,7 +28,7 @@ export default defineCase({
     const first = await traffic.connect();
     const sent = await client.now();
     const throttleMs = throttleOf(await traffic.produce(briefly, 11 * rate, first));
-    await first.request('ApiVersions', 0, {});
+    await first.call('ApiVersions', 0, {});
     const tookMs = (await client.now()).monotonicMs - sent.monotonicMs;
     expect('QTA-003', tookMs, 'milliseconds until the next response').atLeast(throttleMs - roundingMs);
 

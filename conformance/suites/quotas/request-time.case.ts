@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../driver/destinations.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { isThrottled, throttleOf } from '../../testkit/security/quota-traffic.ts';
 import { ofClient, quotaApis, set, setQuotas } from '../../testkit/security/quotas.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -20,7 +19,7 @@ export default defineCase({
 
     const ask = async (): Promise<Tree> => {
       const connection = await client.connect();
-      const response = await connection.request(
+      const response = await connection.call(
         'Metadata',
         client.version('Metadata', 9),
         { topics: [] },
@@ -29,7 +28,7 @@ export default defineCase({
       await connection.close();
       return response;
     };
-    const throttled = await eventually(client, ask, isThrottled);
+    const throttled = await client.eventually(ask, isThrottled);
     expect('QTA-015', throttleOf(throttled), 'throttle time of Metadata').atLeast(1).orStop();
     expect('QTA-015', rowsOf(throttled.brokers).length, 'brokers in the throttled response').atLeast(1);
     expect('QTA-016', throttleOf(throttled), 'throttle time far above the quota').atMost(windowMs);

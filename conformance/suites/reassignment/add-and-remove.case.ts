@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
 import {
-  eventually,
   readUpTo,
   SteadyProducer,
   sorted,
@@ -66,8 +65,7 @@ export default defineCase({
 
     await cluster.resume(third);
     // With ZooKeeper a broker whose session has ended cannot be named before it has registered again.
-    await eventually(
-      client,
+    await client.eventually(
       async () => await reassign([third, first]),
       (errorCode) => errorCode === 0,
     );

@@ -69,7 +69,7 @@ export default defineCase({
       .equals(0)
       .orStop();
     const topics = [{ name: shrunk, partitionIndexes: [0] }];
-    const listed = await client.request('ListPartitionReassignments', 0, { timeoutMs: 30_000, topics });
+    const listed = await client.call('ListPartitionReassignments', 0, { timeoutMs: 30_000, topics });
     const rows: readonly Tree[] = rowsOf(rowsOf(listed.topics)[0]?.partitions);
     expect(
       'RAS-018',

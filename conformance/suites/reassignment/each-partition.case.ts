@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
-import { eventually, partitionState } from '../../testkit/cluster/replicas.ts';
+import { partitionState } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -20,7 +20,7 @@ export default defineCase({
       replicas,
     });
     const reassign = async (topics: readonly Tree[], more: Tree = {}): Promise<unknown> => {
-      const { responses } = await client.request('AlterPartitionReassignments', version, {
+      const { responses } = await client.call('AlterPartitionReassignments', version, {
         timeoutMs: 30_000,
         topics,
         ...more,
@@ -33,8 +33,7 @@ export default defineCase({
     const replicasOf = async (partition: number): Promise<readonly number[]> =>
       (await partitionState(client, topic, { partition })).replicas;
     const untilOn = async (partition: number, broker: number): Promise<unknown> =>
-      await eventually(
-        client,
+      await client.eventually(
         async () => await replicasOf(partition),
         (replicas) => replicas.join() === String(broker),
       );

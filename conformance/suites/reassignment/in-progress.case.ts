@@ -21,7 +21,7 @@ export default defineCase({
     const [old, added, absent] = [await join(), await join(), await absentBroker(context)];
     const [topic, other] = [topicName('a'), topicName('b')];
     const list = async (topics: readonly Tree[]): Promise<unknown> => {
-      const answer = await client.request('ListPartitionReassignments', 0, { timeoutMs: 30_000, topics });
+      const answer = await client.call('ListPartitionReassignments', 0, { timeoutMs: 30_000, topics });
       return rowsOf(answer.topics).flatMap(({ name, partitions }) =>
         rowsOf(partitions).map((row) => [
           name,

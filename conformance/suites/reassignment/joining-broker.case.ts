@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { eventually, listedBrokers, partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { listedBrokers, partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 
 /** How long the cluster gets to move a replica by itself. */
 const watchMs = 3000;
@@ -16,7 +16,7 @@ export default defineCase({
     const [first, second, joining] = cluster.nodes as [number, number, number];
     const comesToBeListed = async (wanted: boolean): Promise<boolean> => {
       const isListed = async (): Promise<boolean> => (await listedBrokers(client)).includes(joining);
-      return (await eventually(client, isListed, (listed) => listed === wanted)) === wanted;
+      return (await client.eventually(isListed, (listed) => listed === wanted)) === wanted;
     };
     await cluster.stop(joining, 'clean');
     if (!(await comesToBeListed(false))) untestable('Metadata still lists the stopped broker');

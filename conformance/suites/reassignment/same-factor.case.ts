@@ -21,7 +21,7 @@ export default defineCase({
     await createOn(context, name, [old]);
     const reassign = async (replicas: readonly number[] | null): Promise<number> =>
       firstErrorIn(
-        await client.request('AlterPartitionReassignments', 1, {
+        await client.call('AlterPartitionReassignments', 1, {
           timeoutMs: 30_000,
           allowReplicationFactorChange: false,
           topics: [{ name, partitions: [{ partitionIndex: 0, replicas }] }],

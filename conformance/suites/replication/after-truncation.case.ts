@@ -1,7 +1,7 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { eventually, SteadyProducer, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { SteadyProducer, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
 import {
   checkpointRows,
@@ -49,8 +49,7 @@ export default defineCase({
     await cluster.start(old);
     await untilInSync(client, topic, [next, old]);
 
-    const starts = await eventually(
-      client,
+    const starts = await client.eventually(
       async () => await epochStarts(disk, topic),
       (offsets) => offsets.every((offset) => offset < 2),
     );

@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import {
   deleteAtLeader,
-  eventually,
   readUpTo,
   SteadyProducer,
   untilInSync,
@@ -27,8 +26,7 @@ export default defineCase({
     await cluster.stop(away, 'clean');
     await producer.write(3, 'b');
     await producer.write(2, 'c');
-    const deleted = await eventually(
-      client,
+    const deleted = await client.eventually(
       async () => await deleteAtLeader(client, topic, 5n),
       ({ errorCode }) => errorCode === 0,
     );

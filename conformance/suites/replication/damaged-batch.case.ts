@@ -1,13 +1,7 @@
 import { defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import {
-  eventually,
-  readUpTo,
-  SteadyProducer,
-  untilInSync,
-  valuesOf,
-} from '../../testkit/cluster/replicas.ts';
+import { readUpTo, SteadyProducer, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { segmentsOf } from '../../testkit/files/partition-directory.ts';
 
 export default defineCase({
@@ -34,7 +28,7 @@ export default defineCase({
     // The follower has the records of the other topic, so it has asked for these as well.
     const hasDirectory = async () =>
       (await cluster.disk(follower).list('')).some(({ name }) => name === `${damaged}-0`);
-    await eventually(client, hasDirectory, (isThere) => isThere);
+    await client.eventually(hasDirectory, (isThere) => isThere);
     await client.sleep(3_000);
     const [stored] = await segmentsOf(cluster.disk(follower), damaged);
     const offsets = stored!.stream.batches.map(({ baseOffset }) => baseOffset);

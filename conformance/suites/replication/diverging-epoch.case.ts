@@ -14,7 +14,7 @@ async function fetchAfter(
 ) {
   const version = Number(axis.version);
   const asked = { topic: topic.name, id: topic.id, partition: 0, offset, maxWaitMs: 0, lastFetchedEpoch };
-  const result = readFetch(await client.request('Fetch', version, fetchBody(version, asked)));
+  const result = readFetch(await client.call('Fetch', version, fetchBody(version, asked)));
   const { epoch, endOffset } = (result.partition.divergingEpoch ?? { epoch: -1, endOffset: -1n }) as Tree;
   return { errorCode: result.errorCode, batches: result.batches.length, diverging: [epoch, endOffset] };
 }

@@ -39,7 +39,7 @@ export default defineCase({
       const epochs = { currentLeaderEpoch: leaderEpoch, lastFetchedEpoch };
       const asked = { topic, id: '', partition: 0, offset, maxWaitMs: 0, ...epochs };
       const body = { ...fetchBody(version, asked), replicaId: away };
-      return readFetch(await connection.request('Fetch', version, body));
+      return readFetch(await connection.call('Fetch', version, body));
     };
     for (const offset of [3n, 4n]) {
       const { errorCode, partition, batches } = await fetchAsReplica(offset, before.leaderEpoch);

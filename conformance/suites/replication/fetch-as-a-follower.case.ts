@@ -28,7 +28,7 @@ export default defineCase({
       const body = fetchBody(version, { topic, id: topicId, partition: 0, offset, maxWaitMs: 0 });
       const replica =
         version <= 14 ? { replicaId: follower } : { replicaState: { replicaId: follower, replicaEpoch } };
-      return readFetch(await connection.request('Fetch', version, { ...body, ...replica }));
+      return readFetch(await connection.call('Fetch', version, { ...body, ...replica }));
     };
 
     const bytes = batch(records(2, await wallClock(client)));

@@ -2,7 +2,6 @@ import { defineCase } from '../../case.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import {
   deleteAtLeader,
-  eventually,
   readUpTo,
   SteadyProducer,
   untilPartition,
@@ -39,8 +38,7 @@ export default defineCase({
     const read = valuesOf(await readUpTo(client, topic, 6n, { connection, from: 3n }));
     expect('REP-006', read.at(-1), 'last record of the new replica').equals('b0');
 
-    const left = await eventually(
-      client,
+    const left = await client.eventually(
       async () => await namesIn(cluster.disk(from), ''),
       (names) => !names.includes(`${topic}-0`),
     );

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { deleteAtLeader, eventually, SteadyProducer, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { deleteAtLeader, SteadyProducer, untilInSync } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'replication/offsets-of-followers',
@@ -19,8 +19,7 @@ export default defineCase({
     await deleteAtLeader(client, topic, 1n);
     for (const node of cluster.nodes.filter((id) => id !== leader)) {
       const connection = await client.connect(node);
-      const known = await eventually(
-        client,
+      const known = await client.eventually(
         async () => await client.fetch(topic, 0, 2n, { connection, maxWaitMs: 0 }),
         ({ highWatermark, logStartOffset }) => highWatermark === 3n && logStartOffset === 1n,
       );

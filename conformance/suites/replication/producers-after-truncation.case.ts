@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
 import {
-  eventually,
   isRetriable,
   readUpTo,
   untilInSync,
@@ -46,8 +45,7 @@ export default defineCase({
     for (const other of others) await cluster.mend(old, other);
     await cluster.start(old);
     await untilInSync(client, topic, cluster.nodes);
-    await eventually(
-      client,
+    await client.eventually(
       async () => await errorOfElection(client, topic, 'preferred'),
       (code) => code === 0 || code === 84,
     );
@@ -58,8 +56,7 @@ export default defineCase({
       ['that it has kept', kept!, 0n],
       ['that it has removed', removed!, 2n],
     ] as const) {
-      const answer = await eventually(
-        client,
+      const answer = await client.eventually(
         async () => await client.produce(topic, 0, bytes),
         ({ errorCode }) => !isRetriable(errorCode),
       );

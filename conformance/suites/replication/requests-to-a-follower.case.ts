@@ -40,13 +40,13 @@ export default defineCase({
 
     const listed = async (replicaId: number, timestamp: bigint) => {
       const body = { ...listOffsetsBody(7, { topic, partition: 0, timestamp }), replicaId };
-      return readListOffset(await connection.request('ListOffsets', 7, body), 7);
+      return readListOffset(await connection.call('ListOffsets', 7, body), 7);
     };
-    const deleted = await connection.request('DeleteRecords', client.version('DeleteRecords'), {
+    const deleted = await connection.call('DeleteRecords', {
       topics: [{ name: topic, partitions: [{ partitionIndex: 0, offset: 1n }] }],
       timeoutMs: 100,
     });
-    const epochEnd = await connection.request('OffsetForLeaderEpoch', 3, {
+    const epochEnd = await connection.call('OffsetForLeaderEpoch', 3, {
       replicaId: consumerId,
       topics: [{ topic, partitions: [{ partition: 0, currentLeaderEpoch: -1, leaderEpoch: 0 }] }],
     });
@@ -57,12 +57,12 @@ export default defineCase({
       'ListOffsets for the start': (await listed(consumerId, special.earliest)).errorCode,
       OffsetForLeaderEpoch: onlyRow(epochEnd.topics)?.errorCode,
       DeleteRecords: onlyRow(deleted.topics)?.errorCode,
-      'the Fetch of a replica': readFetch(await connection.request('Fetch', 12, { ...fetch, replicaId }))
+      'the Fetch of a replica': readFetch(await connection.call('Fetch', 12, { ...fetch, replicaId }))
         .errorCode,
     };
     for (const [what, code] of Object.entries(codes))
       expect('ISR-026', Number(code), `error code of ${what}`).isError('NOT_LEADER_OR_FOLLOWER');
-    const { logStartOffset } = readFetch(await connection.request('Fetch', 12, fetch));
+    const { logStartOffset } = readFetch(await connection.call('Fetch', 12, fetch));
     expect('ISR-026', logStartOffset, 'log start offset after DeleteRecords').equals(0n);
 
     for (const [timestamp, wanted] of [

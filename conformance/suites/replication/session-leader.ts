@@ -62,7 +62,7 @@ export class SessionLeader {
     const brokerIds = [this.#id, cluster.nodes[0]!];
     const assignments = Array.from({ length: count }, (_, partitionIndex) => ({ partitionIndex, brokerIds }));
     const topics = [{ name, numPartitions: -1, replicationFactor: -1, assignments, configs: [] }];
-    await client.request('CreateTopics', client.version('CreateTopics', 7), { topics, timeoutMs: 30_000 });
+    await client.call('CreateTopics', client.version('CreateTopics', 7), { topics, timeoutMs: 30_000 });
     await untilInSync(client, name, brokerIds);
     this.#topics.set(await client.topicId(name), name);
     return assignments.map(({ partitionIndex }) => {

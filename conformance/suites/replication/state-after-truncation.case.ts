@@ -1,5 +1,4 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { snapshotsOf } from '../../testkit/files/exact-files.ts';
 import { expectInspected, inspected } from '../../testkit/files/inspected.ts';
 import { checkpointRows, leaderEpochs, segmentsOf, textOf } from '../../testkit/files/partition-directory.ts';
@@ -53,7 +52,7 @@ async function follow(context: CaseContext, leader: FakeLeader, log: Log, what: 
     const text = await textOf(cluster.disk(cluster.nodes[0]!), `${topic}-0/${leaderEpochs}`);
     return (checkpointRows(text, 2) ?? []).filter(([, start]) => Number(start) >= end);
   };
-  const late = await eventually(client, lateEpochs, ({ length }) => length === 0);
+  const late = await client.eventually(lateEpochs, ({ length }) => length === 0);
   expect('LEC-002', late, `leader epochs behind the end ${what}`).equals([]);
 }
 

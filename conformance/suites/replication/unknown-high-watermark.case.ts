@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import {
-  eventually,
   partitionState,
   readUpTo,
   untilInSync,
@@ -36,8 +35,7 @@ export default defineCase({
     await cluster.cut(first, last);
     await cluster.cut(next, last);
     await cluster.mend(first, next);
-    const { highWatermark } = await eventually(
-      client,
+    const { highWatermark } = await client.eventually(
       async () => await client.fetch(topic, 0, 0n, { maxWaitMs: 0 }),
       (answer) => answer.highWatermark === 1n,
     );
@@ -46,8 +44,7 @@ export default defineCase({
     await cluster.stop(first, 'kill');
     await untilPartition(client, topic, ({ leader }) => leader === next);
     const connection = await client.connect(last);
-    await eventually(
-      client,
+    await client.eventually(
       async () => await partitionState(client, topic, { connection }),
       ({ leader }) => leader === next,
     );

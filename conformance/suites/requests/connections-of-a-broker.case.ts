@@ -41,7 +41,7 @@ export default defineCase({
     const resource = { resourceType: 4, resourceName: String(cluster.nodes[0]) };
     const configs = [{ name: 'max.connections', configOperation: 0, value: '2' }];
     const body = { resources: [{ ...resource, configs }], validateOnly: false };
-    await last.request('IncrementalAlterConfigs', client.version('IncrementalAlterConfigs', 1), body);
+    await last.call('IncrementalAlterConfigs', client.version('IncrementalAlterConfigs', 1), body);
     const gone = await connections[0]!.receiveFrame(patienceMs);
     if (expect('PIPE-010', gone, 'the connection that was idle longest').isClosed().passed)
       evidence('closed');

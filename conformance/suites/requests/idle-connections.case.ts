@@ -17,8 +17,8 @@ export default defineCase({
     const silent = await client.connect();
     const idle = await client.connect();
     const used = await client.connect();
-    await idle.request('ApiVersions', 0, {});
-    await used.request('ApiVersions', 0, {});
+    await idle.call('ApiVersions', 0, {});
+    await used.call('ApiVersions', 0, {});
     const waiting = await client.connect();
     await sendFetch(client, waiting, { topic, maxWaitMs: longWaitMs });
     for (let i = 0; i < 4; i++) {

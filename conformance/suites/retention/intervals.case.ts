@@ -1,5 +1,4 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { namesIn } from '../../testkit/files/partition-directory.ts';
 import { createSegmented, dayMs, earliest, produceAged } from '../../testkit/records/retention.ts';
 
@@ -16,7 +15,7 @@ async function expire(context: CaseContext, topic: string): Promise<{ beforeMs: 
     if (start === 0n) beforeMs = monotonicMs;
     return start;
   };
-  expect('RET-013', await eventually(client, look, (start) => start > 0n), `earliest offset of ${topic}`)
+  expect('RET-013', await client.eventually(look, (start) => start > 0n), `earliest offset of ${topic}`)
     .equals(1n)
     .orStop();
   return { beforeMs, afterMs: (await client.now()).monotonicMs };
@@ -51,7 +50,7 @@ export default defineCase({
       (await namesIn(cluster.disk(cluster.nodes[0]!), '.')).filter((name) => name.startsWith(`${first}-0`));
     expect(
       'LOG-019',
-      await eventually(client, look, ({ length }) => length === 0),
+      await client.eventually(look, ({ length }) => length === 0),
       'directories of the deleted topic',
     ).equals([]);
     const keptMs = (await client.now()).monotonicMs - askedMs;

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import {
   afterRetention,
   batchBytesOf,
@@ -77,8 +76,7 @@ export default defineCase({
     for (const [name, { requirement, start }] of Object.entries(scenarios)) {
       // The order of the rules is free, so a broker may need one check for each.
       if ((await earliest(context, topicName(name))) < start) await afterRetention(context);
-      const found = await eventually(
-        client,
+      const found = await client.eventually(
         async () => await earliest(context, topicName(name)),
         (offset) => offset >= start,
       );

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { eventually, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { untilInSync } from '../../testkit/cluster/replicas.ts';
 import { segmentsOf } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { sizedBatch } from '../../testkit/records/batches.ts';
@@ -39,7 +39,7 @@ export default defineCase({
     evidence('kept');
 
     await cluster.mend(leader, follower);
-    const left = await eventually(client, bases, (offsets) => offsets[0] !== 0n);
+    const left = await client.eventually(bases, (offsets) => offsets[0] !== 0n);
     if (left[0] !== 0n) evidence('deleted');
   },
 });

@@ -67,7 +67,7 @@ export default defineCase({
         timeoutMs: 30_000,
         validateOnly: false,
       };
-      const answer = await client.request('CreatePartitions', client.version('CreatePartitions'), body);
+      const answer = await client.call('CreatePartitions', body);
       expect(
         'TOP-031',
         firstErrorIn(answer),

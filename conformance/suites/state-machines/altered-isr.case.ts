@@ -36,8 +36,8 @@ export default defineCase({
       };
       const topics = [{ topicId, partitions: [partition] }];
       const body = { brokerId: leader, brokerEpoch, topics };
-      const answer = await client.request('AlterPartition', client.version('AlterPartition', 3), body);
-      const [found] = answer.topics as readonly Tree[];
+      const answer = await client.call('AlterPartition', client.version('AlterPartition', 3), body);
+      const [found] = answer.topics;
       return answer.errorCode || (found?.partitions as readonly Tree[] | undefined)?.[0]?.errorCode;
     };
 

@@ -41,7 +41,7 @@ export default defineCase({
       ];
       return (
         onlyRow(
-          (await client.request('AlterPartition', 3, { ...sender, topics: [{ topicId: id, partitions }] }))
+          (await client.call('AlterPartition', 3, { ...sender, topics: [{ topicId: id, partitions }] }))
             .topics,
         ) ?? {}
       );
@@ -74,7 +74,7 @@ export default defineCase({
       expect('STM-018', await alter([leader]), `response to ${what}`).equals(state);
 
     const allocate = async (changed: Tree = {}): Promise<Tree> =>
-      await client.request('AllocateProducerIds', 0, { ...sender, ...changed });
+      await client.call('AllocateProducerIds', 0, { ...sender, ...changed });
     await expectNoEffect(context, async () => (await zookeeper.get('/latest_producer_id_block'))?.version, [
       {
         id: 'STM-019',

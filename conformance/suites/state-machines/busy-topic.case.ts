@@ -37,12 +37,10 @@ export default defineCase({
       (await zookeeper.get(`/brokers/topics/${topic}`))?.data;
     const grow = async (name: string): Promise<unknown> => {
       const body = { topics: [{ name, count: 3, assignments: null }], timeoutMs: 3_000, validateOnly: false };
-      return rowsOf(
-        (await client.request('CreatePartitions', client.version('CreatePartitions'), body)).results,
-      )[0]?.errorCode;
+      return rowsOf((await client.call('CreatePartitions', body)).results)[0]?.errorCode;
     };
     const list = async (...partitionIndexes: readonly number[]): Promise<unknown> => {
-      const { topics } = await client.request('ListPartitionReassignments', 0, {
+      const { topics } = await client.call('ListPartitionReassignments', 0, {
         timeoutMs: 30_000,
         topics: [{ name: moved, partitionIndexes }],
       });
@@ -68,7 +66,7 @@ export default defineCase({
       },
     ]);
 
-    await client.request('DeleteTopics', client.version('DeleteTopics', 5), {
+    await client.call('DeleteTopics', client.version('DeleteTopics', 5), {
       topicNames: [deleted],
       timeoutMs: 1_000,
     });

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { eventually, isRetriable } from '../../testkit/cluster/replicas.ts';
+import { isRetriable } from '../../testkit/cluster/replicas.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -18,8 +18,7 @@ export default defineCase({
     await client.deleteTopic(topic);
     await client.createTopic(topic);
     const bytes = batch(records(10, await wallClock(client), 'record-'));
-    const { errorCode } = await eventually(
-      client,
+    const { errorCode } = await client.eventually(
       async () => await client.produce(topic, 0, bytes),
       (answer) => !isRetriable(answer.errorCode),
     );

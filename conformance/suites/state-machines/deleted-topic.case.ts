@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, goodAnswer, partitionsOf, silence } from '../../testkit/peers/fake-zk-broker.ts';
 
@@ -44,8 +43,7 @@ export default defineCase({
     const path = `/brokers/topics/${topic}`;
     expect('STM-012', (await zookeeper.get(path)) !== undefined, 'the topic has its znode').equals(true);
     await fake.answer(fake.waiting!);
-    const left = await eventually(
-      client,
+    const left = await client.eventually(
       async () => [await zookeeper.get(path), await zookeeper.get(`/admin/delete_topics/${topic}`)],
       (znodes) => znodes.every((znode) => znode === undefined),
     );
@@ -54,12 +52,11 @@ export default defineCase({
     const unknown = `/admin/delete_topics/${topicName('unknown')}`;
     await zookeeper.change({ create: unknown });
     for (const rest of [settings, unknown]) {
-      const znode = await eventually(
-        client,
+      const znode = await client.eventually(
         async () => await zookeeper.get(rest),
         (found) => found === undefined,
       );
-      expect('STM-034', znode, rest).equals(undefined);
+      expect('STM-034', znode, rest).isAbsent();
     }
   },
 });

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { eventually, readUpTo, SteadyProducer, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { readUpTo, SteadyProducer, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { withoutController } from '../../testkit/cluster/zk-controller.ts';
 
 const orders = '/admin/delete_topics';
@@ -22,7 +22,7 @@ export default defineCase({
     await producer.write(1, 'kept');
     const expectIgnored = async (when: string): Promise<void> => {
       const look = async (): Promise<string[]> => await zookeeper.children(orders);
-      const left = await eventually(client, look, ({ length }) => length === 0);
+      const left = await client.eventually(look, ({ length }) => length === 0);
       expect('STM-021', left, `children of ${orders} ${when}`).equals([]).orStop();
       expect('STM-021', await zookeeper.children('/brokers/topics'), `topics ${when}`)
         .holds((names: readonly string[]) => names.includes(topic), 'the topic stays')

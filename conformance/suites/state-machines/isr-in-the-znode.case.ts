@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client.ts';
 import { fetchBody } from '../../driver/data-requests.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
-import { eventually, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { createAssigned, statePath, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, goodAnswer } from '../../testkit/peers/fake-zk-broker.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -61,16 +61,15 @@ export default defineCase({
     });
     expect('STM-023', (await untilInSync(client, topic, [node])).isr, 'ISR in Metadata').equals([node]);
     const look = async (): Promise<string[]> => await zookeeper.children('/isr_change_notification');
-    expect('STM-023', await eventually(client, look, ({ length }) => length === 0), 'notifications').equals(
+    expect('STM-023', await client.eventually(look, ({ length }) => length === 0), 'notifications').equals(
       [],
     );
 
     const toLeader = await client.connect(node);
     const atTheEnd = fetchBody(fetchVersion, { topic, id: '', partition: 0, offset: 1n, maxWaitMs: 0 });
-    const grown = await eventually(
-      client,
+    const grown = await client.eventually(
       async () => {
-        await toLeader.request('Fetch', fetchVersion, { ...atTheEnd, replicaId: follower });
+        await toLeader.call('Fetch', fetchVersion, { ...atTheEnd, replicaId: follower });
         return await storedPartition(zookeeper, topic);
       },
       (state) => state?.isr.length === 2,

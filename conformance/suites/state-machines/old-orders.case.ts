@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { createAssigned, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
@@ -31,8 +30,7 @@ export default defineCase({
     };
 
     await order(reassignments, { replicas: [added, node] });
-    const left = await eventually(
-      client,
+    const left = await client.eventually(
       async () => {
         await fetchAsFollower(context, fake, { node, topic });
         await fake.look();
@@ -40,7 +38,7 @@ export default defineCase({
       },
       (znode) => znode === undefined,
     );
-    expect('STM-014', left, `${reassignments} after the reassignment`).equals(undefined);
+    expect('STM-014', left, `${reassignments} after the reassignment`).isAbsent();
     const { partitions } = jsonOf(await zookeeper.get(`/brokers/topics/${topic}`));
     expect('STM-014', partitions, 'replicas').equals({ 0: [added, node] });
     const before = await storedPartition(zookeeper, topic);
@@ -49,11 +47,10 @@ export default defineCase({
     await order(elections, {});
     const after = await untilStored({ client, zookeeper }, topic, 0, ({ leader }) => leader === added);
     expect('STM-015', after?.leader, 'leader after the election').equals(added);
-    const done = await eventually(
-      client,
+    const done = await client.eventually(
       async () => await zookeeper.get(elections),
       (znode) => znode === undefined,
     );
-    expect('STM-015', done, `${elections} after the election`).equals(undefined);
+    expect('STM-015', done, `${elections} after the election`).isAbsent();
   },
 });

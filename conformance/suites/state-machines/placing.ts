@@ -10,7 +10,7 @@ export async function errorOfPlacement(
 ): Promise<number> {
   const topics = [{ name, numPartitions, replicationFactor, assignments: [], configs: [] }];
   const body = { topics, timeoutMs: 30_000, validateOnly: false };
-  return firstErrorIn(await client.request('CreateTopics', client.version('CreateTopics', 7), body));
+  return firstErrorIn(await client.call('CreateTopics', client.version('CreateTopics', 7), body));
 }
 
 export async function errorOfGrowth(
@@ -20,5 +20,5 @@ export async function errorOfGrowth(
   timeoutMs = 30_000,
 ): Promise<number> {
   const body = { topics: [{ name, count, assignments: null }], timeoutMs, validateOnly: false };
-  return firstErrorIn(await client.request('CreatePartitions', client.version('CreatePartitions'), body));
+  return firstErrorIn(await client.call('CreatePartitions', body));
 }

@@ -50,7 +50,7 @@ export default defineCase({
         brokerEpoch: fake.epoch,
         topics: [{ ...named, partitions: [partition] }],
       };
-      return onlyRow((await client.request('AlterPartition', version, body)).topics) ?? {};
+      return onlyRow((await client.call('AlterPartition', version, body)).topics) ?? {};
     };
 
     for (const version of [0, 1, 2]) {

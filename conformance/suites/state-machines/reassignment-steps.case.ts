@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
 import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
-import { eventually, sorted } from '../../testkit/cluster/replicas.ts';
+import { sorted } from '../../testkit/cluster/replicas.ts';
 import { createAssigned, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
 import { errorOfProposal, isDeleted, isStopped, joined } from '../../testkit/peers/fake-zk-brokers.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -111,8 +111,7 @@ export default defineCase({
     for (const [at, [what, step]] of steps.entries()) {
       await step();
       const wanted = listed.slice(at).sort();
-      const left = await eventually(
-        client,
+      const left = await client.eventually(
         async () =>
           rowsOf(jsonOf(await zookeeper.get(orders)).partitions)
             .map(({ topic }) => String(topic))
@@ -123,7 +122,7 @@ export default defineCase({
     }
 
     const body = { topicNames: [changed], timeoutMs: 500 };
-    await client.request('DeleteTopics', client.version('DeleteTopics', 5), body);
+    await client.call('DeleteTopics', client.version('DeleteTopics', 5), body);
     await inProgress(client, changed);
     // A controller that has begun the deletion at once has taken the leader away.
     if ((await storedPartition(zookeeper, changed))?.leader === a)

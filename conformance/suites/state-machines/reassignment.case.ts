@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
@@ -36,8 +35,7 @@ export default defineCase({
     expect('STM-013', during.adding_replicas, 'adding_replicas before it is in sync').equals({ 0: [added] });
     expect('STM-013', during.partitions, 'replicas before it is in sync').equals({ 0: [node, added] });
 
-    const after = await eventually(
-      client,
+    const after = await client.eventually(
       async () => {
         await fetchAsFollower(context, fake, { node, topic });
         return await stored();

@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, goodAnswer, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 
@@ -55,8 +54,7 @@ export default defineCase({
 
     const partitions = { 0: [node, follower], 1: [node, follower] };
     await zookeeper.change({ set: path, data: JSON.stringify({ ...stored, partitions }) });
-    const kept = await eventually(
-      client,
+    const kept = await client.eventually(
       async () => Object.keys(jsonOf(await zookeeper.get(path)).partitions ?? {}),
       ({ length }) => length < 2,
     );
@@ -64,14 +62,13 @@ export default defineCase({
 
     fake.answerTo = (request) => goodAnswer(request);
     await fake.register(context);
-    const left = await eventually(
-      client,
+    const left = await client.eventually(
       async () => {
         await fake.look();
         return await zookeeper.get(path);
       },
       (znode) => znode === undefined,
     );
-    expect('STM-022', left, 'znode of the topic after the broker has registered again').equals(undefined);
+    expect('STM-022', left, 'znode of the topic after the broker has registered again').isAbsent();
   },
 });

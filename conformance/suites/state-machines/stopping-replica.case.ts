@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { mustSucceed } from '../../testkit/cluster/brokers.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { createAssigned, storedPartition } from '../../testkit/cluster/zk-topics.ts';
 import { errorOfProposal, isStopped, joined } from '../../testkit/peers/fake-zk-brokers.ts';
 
@@ -34,7 +33,7 @@ export default defineCase({
     await joined(context, behind);
 
     const body = { brokerId: stopping, brokerEpoch: fake.epoch };
-    const answer = await client.request('ControlledShutdown', client.version('ControlledShutdown'), body);
+    const answer = await client.call('ControlledShutdown', body);
     mustSucceed('ControlledShutdown', answer.errorCode);
     expect('SHD-002', await stored(led), 'leader and ISR where the next replica is not in sync').equals([
       leader,
@@ -54,7 +53,7 @@ export default defineCase({
     expect('STM-032', await stored(later), 'leader and ISR of a new partition').equals([leader, [leader]]);
 
     await fake.register(context);
-    const errorCode = await eventually(client, propose, (code) => code === 0);
+    const errorCode = await client.eventually(propose, (code) => code === 0);
     expect('STM-032', errorCode, 'error code of AlterPartition after its next registration').isError('NONE');
   },
 });

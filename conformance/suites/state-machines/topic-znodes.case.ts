@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
-import { eventually, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { untilPartition } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
 
 export default defineCase({
@@ -23,8 +23,7 @@ export default defineCase({
     await create(first, good);
     const state = await untilPartition(client, first, ({ leader }) => leader === node);
     expect('STM-010', state.leader, 'leader in Metadata').equals(node);
-    const stored = await eventually(
-      client,
+    const stored = await client.eventually(
       async () => jsonOf(await zookeeper.get(`/brokers/topics/${first}`)),
       ({ topic_id: id }) => id !== undefined,
     );

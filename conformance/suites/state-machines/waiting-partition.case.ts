@@ -28,7 +28,7 @@ export default defineCase({
     await createAssigned({ client, zookeeper }, topic, [[absent], [node]]);
     await untilStored({ client, zookeeper }, topic, 1, ({ leader }) => leader === node);
     const before = await storedPartition(zookeeper, topic);
-    expect('STM-004', before, 'state of the partition without a live replica').equals(undefined);
+    expect('STM-004', before, 'state of the partition without a live replica').isAbsent();
 
     expect('STM-033', await errorOfGrowth(client, topic, 3, 500), 'error code of CreatePartitions').isError(
       'REQUEST_TIMED_OUT',

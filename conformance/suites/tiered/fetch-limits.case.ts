@@ -47,7 +47,7 @@ export default defineCase({
         const asked = order.map((index) => ({ index, offset: 0n, maxBytes: partitionMaxBytes }));
         const fetch = async (): Promise<Uint8Array[]> => {
           const found = partitionsOf(
-            await client.request('Fetch', version, fetchMany(version, named, asked, { maxBytes })),
+            await client.call('Fetch', version, fetchMany(version, named, asked, { maxBytes })),
           );
           return order.map((index) => recordsIn(found.get(index))).filter(({ length }) => length > 0);
         };

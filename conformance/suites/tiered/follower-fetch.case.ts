@@ -24,7 +24,7 @@ export default defineCase({
       for (const offset of [0n, 19n]) {
         const body = fetchBody(version, { topic: topic.name, id: '', partition: 0, offset, maxWaitMs: 0 });
         const { errorCode, records } = readFetch(
-          await connection.request('Fetch', version, { ...body, replicaId: follower }),
+          await connection.call('Fetch', version, { ...body, replicaId: follower }),
         );
         expect('TIR-041', errorCode, `error code of Fetch v${version} at offset ${offset}`).isError(
           'OFFSET_MOVED_TO_TIERED_STORAGE',

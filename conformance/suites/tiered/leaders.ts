@@ -2,7 +2,7 @@
 import type { CaseContext } from '../../case.ts';
 import { electingApis } from '../../testkit/admin/move-leader.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { eventually, isRetriable, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { isRetriable, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { endOfEpoch, special } from '../../testkit/records/list-offsets.ts';
 import type { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
@@ -47,7 +47,7 @@ export async function epochsOf(
   for (const leaderEpoch of new Set(ofBatches)) {
     const ask = async (): ReturnType<typeof endOfEpoch> =>
       await endOfEpoch(client, version, { topic: topic.name, leaderEpoch });
-    ends.push(await eventually(client, ask, ({ errorCode }) => !isRetriable(errorCode)));
+    ends.push(await client.eventually(ask, ({ errorCode }) => !isRetriable(errorCode)));
   }
   const ofEarliest = (await topic.listOffset(special.earliest))?.leaderEpoch;
   return { ofBatches, ofLookups, ofEarliest, ends };

@@ -36,7 +36,7 @@ async function expectOthersServed(
   const asked = [7n, 0n].map((offset, index) => ({ index, offset }));
   const body = fetchMany(version, { name: topic.name, id: await client.topicId(topic.name) }, asked);
   const fetch = async (): Promise<Map<number, Tree>> =>
-    partitionsOf(await client.request('Fetch', version, body));
+    partitionsOf(await client.call('Fetch', version, body));
   const found = await untilTiered(context, fetch, (each) => each.get(0)?.errorCode !== 0, 5_000);
   expect('TIR-036', found.get(0)?.errorCode, 'error code of the partition without its object').notEquals(0);
   const records = (found.get(1)?.records ?? new Uint8Array(0)) as Uint8Array;

@@ -3,7 +3,6 @@ import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import type { Configs } from '../../testkit/tiered/tier.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export type Trial = readonly [configs: Configs, error: 'NONE' | 'INVALID_CONFIG'];
 
@@ -18,12 +17,12 @@ export async function expectTrials(
     const entries = Object.entries(settings);
     const text = entries.map(([name, value]) => `${name}=${value}`).join(', ');
     const configs = entries.map(([name, value]) => ({ name, value }));
-    const created = await client.request('CreateTopics', client.version('CreateTopics', 4), {
+    const created = await client.call('CreateTopics', client.version('CreateTopics', 4), {
       topics: [{ name: topicName('new'), numPartitions: 1, replicationFactor: 1, assignments: [], configs }],
       timeoutMs: 30_000,
       validateOnly: true,
     });
-    expect(id, (created.topics as readonly Tree[])[0]?.errorCode, `CreateTopics with ${text}`).isError(error);
+    expect(id, created.topics[0]?.errorCode, `CreateTopics with ${text}`).isError(error);
     const changes = entries.map(([name, value]) => [name, SET, value] as const);
     const [changed] = await errorsOf(client, [[TOPIC, topic, changes]], { validateOnly: true });
     expect(id, changed, `IncrementalAlterConfigs with ${text}`).isError(error);

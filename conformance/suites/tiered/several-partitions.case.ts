@@ -24,7 +24,7 @@ export default defineCase({
     const asked = [1n, 11n, 7n].map((offset, index) => ({ index, offset, maxBytes: 5 * topic.batchBytes }));
     const body = fetchMany(version, { name: topic.name, id: await client.topicId(topic.name) }, asked);
     const firstRows = async (): Promise<unknown[]> => {
-      const found = partitionsOf(await client.request('Fetch', version, body));
+      const found = partitionsOf(await client.call('Fetch', version, body));
       const recordsOf = (index: number): Uint8Array =>
         (found.get(index)?.records ?? new Uint8Array(0)) as Uint8Array;
       return asked.map(({ index }) => rowsOf(parseBatches(recordsOf(index), { tolerant: true }))[0]);

@@ -2,7 +2,7 @@ import { errorName, errorRow } from '../../../spec/protocol/errors.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { produceBody } from '../../driver/data-requests.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
-import { eventually, listedBrokers, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { listedBrokers, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { findGroup } from '../../testkit/groups/classic-member.ts';
 import { groupOffsetApis, stableOffset } from '../../testkit/producers/transactional-offsets.ts';
 import {
@@ -121,27 +121,24 @@ async function writeWithoutCoordinator(context: CaseContext): Promise<void> {
   };
   await cluster.stop(coordinator, 'kill');
   await askBoth('right after the kill');
-  await eventually(
-    client,
+  await client.eventually(
     async () => await listedBrokers(client),
     (ids) => !ids.includes(coordinator),
   );
   await askBoth('when Metadata no longer lists the coordinator');
   await cluster.start(coordinator);
 
-  const written = await eventually(
-    client,
+  const written = await client.eventually(
     async () => await client.produce(topic, 0, bytes, { version, transactionalId }),
     ({ errorCode }) => errorRow(errorCode)?.retriable !== true,
   );
   expect('TXN-042', written.errorCode, 'error code of Produce when the coordinator is back')
     .equals(0)
     .orStop();
-  const committed = await eventually(
-    client,
+  const committed = await client.eventually(
     async () =>
       firstErrorIn(
-        await client.request(
+        await client.call(
           'TxnOffsetCommit',
           client.version('TxnOffsetCommit', classic.TxnOffsetCommit),
           commit,
@@ -152,11 +149,10 @@ async function writeWithoutCoordinator(context: CaseContext): Promise<void> {
   expect('TXN-042', committed, 'error code of TxnOffsetCommit when the coordinator is back')
     .equals(0)
     .orStop();
-  const ended = await eventually(
-    client,
+  const ended = await client.eventually(
     async () =>
       firstErrorIn(
-        await client.request('EndTxn', client.version('EndTxn', classic.EndTxn), {
+        await client.call('EndTxn', client.version('EndTxn', classic.EndTxn), {
           transactionalId,
           producerId,
           producerEpoch,

@@ -4,15 +4,15 @@ import type { Tree } from '../../wire/tree.ts';
 
 async function described({ client }: CaseContext, transactionalId: string): Promise<Tree> {
   const body = { transactionalIds: [transactionalId] };
-  const answer = await client.request('DescribeTransactions', 0, body);
-  return (answer.transactionStates as readonly Tree[])[0]!;
+  const answer = await client.call('DescribeTransactions', 0, body);
+  return answer.transactionStates[0]!;
 }
 
 /** The listed transactional ids among these, sorted. */
 async function listed({ client }: CaseContext, ids: readonly string[], filters: Tree): Promise<unknown> {
   const body = { stateFilters: [], producerIdFilters: [], ...filters };
-  const answer = await client.request('ListTransactions', 0, body);
-  const found = (answer.transactionStates as readonly Tree[]).map((one) => one.transactionalId as string);
+  const answer = await client.call('ListTransactions', 0, body);
+  const found = answer.transactionStates.map((one) => one.transactionalId);
   return ids.filter((id) => found.includes(id));
 }
 

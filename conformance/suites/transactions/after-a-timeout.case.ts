@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { requireRaisedEpochs } from '../../testkit/admin/features.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import {
   type Initialized,
   openProducer,
@@ -42,7 +41,7 @@ export default defineCase({
       untestable('the transaction is not aborted (TXN-010)');
 
     const settled = async (ask: () => Promise<Initialized>): Promise<Initialized> =>
-      await eventually(client, ask, ({ errorCode }) => errorCode !== 51);
+      await client.eventually(ask, ({ errorCode }) => errorCode !== 51);
     const committed = await settled(async () => await slow.tryEnd(true, endVersion));
     expect('TXN-021', committed.errorCode, 'error code of the late commit').isError('INVALID_TXN_STATE');
     const next = await settled(async () =>
@@ -53,8 +52,7 @@ export default defineCase({
     const wanted = { errorCode: 0, producerId: slow.producerId, producerEpoch: slow.producerEpoch + 1 };
     expect('TXN-021', next, `response to ${axis.goesOnWith}`).equals(wanted).orStop();
     slow.take(next);
-    const written = await eventually(
-      client,
+    const written = await client.eventually(
       async () => await slow.tryWrite(topic, 'again ', { version: produceVersion }),
       ({ errorCode }) => errorCode !== 51,
     );

@@ -40,7 +40,7 @@ export default defineCase({
       );
       const { transactionalId, producerId, producerEpoch } = one;
       const body = { transactionalId, producerId, producerEpoch, groupId: topic };
-      const offsets = await one.connection.request(
+      const offsets = await one.connection.call(
         'AddOffsetsToTxn',
         client.version('AddOffsetsToTxn', 3),
         body,

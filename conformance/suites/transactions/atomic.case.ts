@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { openProducer, transactionApis, untilDone } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 
@@ -30,8 +29,7 @@ export default defineCase({
       for (const partition of partitions) await producer.write(topic, value, { partition });
       await untilDone(client, 'EndTxn', async () => await producer.tryEnd(isCommitted));
       const repeated = new Set<number>();
-      await eventually(
-        client,
+      await client.eventually(
         async () => {
           const { errorCode } = await producer.tryEnd(isCommitted);
           repeated.add(errorCode);

@@ -25,7 +25,7 @@ export default defineCase({
       const other = cluster.nodes.find((node) => node !== found)!;
       const stray = new Producer(client, await client.connect(other), id, 60_000);
       stray.take({ producerId: 1n, producerEpoch: 0 });
-      const addOffsets = await stray.connection.request(
+      const addOffsets = await stray.connection.call(
         'AddOffsetsToTxn',
         client.version('AddOffsetsToTxn', 3),
         {

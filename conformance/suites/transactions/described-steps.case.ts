@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
 import { openProducer, Producer, transactionApis, untilDone } from '../../testkit/producers/transactions.ts';
 
@@ -24,8 +23,7 @@ export default defineCase({
     const { transactionalId, connection } = producer;
     /** Checks the description, with the partitions if a transaction is open, and returns its start time. */
     const startAfter = async (step: string, state: string, ...partitions: number[]): Promise<bigint> => {
-      const row = await eventually(
-        client,
+      const row = await client.eventually(
         async () => await describeTransaction(client, transactionalId),
         ({ transactionState }) => !String(transactionState).startsWith('Prepare'),
       );
@@ -78,7 +76,7 @@ export default defineCase({
 
 async function hasRaisedEpochs(client: Client): Promise<boolean> {
   const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
-  const { finalizedFeatures } = await client.request('ApiVersions', 3, software);
+  const { finalizedFeatures } = await client.call('ApiVersions', 3, software);
   return rowsOf(finalizedFeatures).some(
     ({ name, maxVersionLevel }) => name === 'transaction.version' && Number(maxVersionLevel) >= 2,
   );

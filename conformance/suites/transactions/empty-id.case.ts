@@ -23,7 +23,7 @@ export default defineCase({
       EndTxn: (await nameless.tryEnd(false)).errorCode,
     };
     if (client.versions('DescribeTransactions')) {
-      const described: Tree = await connection.request('DescribeTransactions', 0, { transactionalIds: [''] });
+      const described: Tree = await connection.call('DescribeTransactions', 0, { transactionalIds: [''] });
       codes.DescribeTransactions = firstErrorIn(described);
     }
     for (const [api, code] of Object.entries(codes))

@@ -53,7 +53,7 @@ export default defineCase({
     refused('AddPartitionsToTxn', Object.values(added)[0]);
     const { transactionalId, producerId, producerEpoch } = old;
     const offsets: Tree = { transactionalId, producerId, producerEpoch, groupId: topic };
-    const answer = await old.connection.request('AddOffsetsToTxn', supported('AddOffsetsToTxn'), offsets);
+    const answer = await old.connection.call('AddOffsetsToTxn', supported('AddOffsetsToTxn'), offsets);
     refused('AddOffsetsToTxn', answer.errorCode);
     refused('EndTxn', (await old.tryEnd(true, supported('EndTxn'))).errorCode);
 

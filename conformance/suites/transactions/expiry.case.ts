@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { openProducer, transactionApis, untilDone } from '../../testkit/producers/transactions.ts';
 
 const expirationMs = 2_000;
@@ -28,12 +27,11 @@ export default defineCase({
     const initializedMs = await nowMs();
     const unused = await openProducer(context, { name: 'unused' });
     const errorOf = async (transactionalId: string): Promise<unknown> => {
-      const answer = await client.request('DescribeTransactions', 0, { transactionalIds: [transactionalId] });
+      const answer = await client.call('DescribeTransactions', 0, { transactionalIds: [transactionalId] });
       return (answer.transactionStates as readonly { errorCode: number }[])[0]!.errorCode;
     };
     const expectExpiry = async (transactionalId: string, usedMs: number, what: string): Promise<void> => {
-      const gone = await eventually(
-        client,
+      const gone = await client.eventually(
         async () => await errorOf(transactionalId),
         (code) => code !== 0,
       );

@@ -34,7 +34,7 @@ async function storeEpoch({ client, untestable }: CaseContext, id: string, epoch
   const records = batch([{ key: stored.key, value, timestamp: await wallClock(client) }]);
   const version = client.version('Produce', 12);
   const body = produceBody(version, { topic: internal, id: '', partition, records });
-  const answer = await client.request('Produce', version, body, { clientId: '__admin_client' });
+  const answer = await client.call('Produce', version, body, { clientId: '__admin_client' });
   if (readProduce(answer).errorCode !== 0) untestable(`the subject takes no record for ${internal}`);
 }
 

@@ -27,7 +27,7 @@ export default defineCase({
     await client.sleep(1_100);
     const version = client.version('ListTransactions');
     const list = async (filters: Tree): Promise<Tree> =>
-      await client.request('ListTransactions', version, {
+      await client.call('ListTransactions', version, {
         stateFilters: [],
         producerIdFilters: [],
         ...filters,

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { eventually, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { untilPartition } from '../../testkit/cluster/replicas.ts';
 import {
   findCoordinator,
   fixedCoordinator,
@@ -8,7 +8,6 @@ import {
   untilDone,
 } from '../../testkit/producers/transactions.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'transactions/lost-leader',
@@ -38,10 +37,10 @@ export default defineCase({
 
     const stateNow = async (): Promise<unknown> => {
       const body = { transactionalIds: [producer.transactionalId] };
-      const answer = await producer.connection.request('DescribeTransactions', 0, body);
-      return (answer.transactionStates as readonly Tree[])[0]!.transactionState;
+      const answer = await producer.connection.call('DescribeTransactions', 0, body);
+      return answer.transactionStates[0]!.transactionState;
     };
-    const state = await eventually(client, stateNow, (now) => now === 'CompleteCommit');
+    const state = await client.eventually(stateNow, (now) => now === 'CompleteCommit');
     expect('TXN-020', state, 'state of the transaction').equals('CompleteCommit');
     const values = (await committedIn(client, topic)).map(({ value }) => value);
     expect('TXN-020', values, 'committed records once the partition had a leader again').equals(['a0']);

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { findGroup } from '../../testkit/groups/classic-member.ts';
 import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { groupOffsetApis } from '../../testkit/producers/transactional-offsets.ts';
@@ -52,7 +51,7 @@ export default defineCase({
         groupId,
         topics: [{ name: topic, partitions }],
       };
-      const answer = await client.request(
+      const answer = await client.call(
         'TxnOffsetCommit',
         client.version('TxnOffsetCommit', classic.TxnOffsetCommit),
         body,
@@ -70,7 +69,7 @@ export default defineCase({
     });
     const fetch = async (): Promise<readonly Tree[]> => {
       const body = { groupId, topics: [{ name: topic, partitionIndexes: all }], requireStable: true };
-      const rows = rowsOf(rowsOf((await client.request('OffsetFetch', 7, body)).topics)[0]?.partitions);
+      const rows = rowsOf(rowsOf((await client.call('OffsetFetch', 7, body)).topics)[0]?.partitions);
       return all.map((partition) => rows.find(({ partitionIndex }) => partitionIndex === partition) ?? {});
     };
     const offsets = async (): Promise<unknown[]> =>
@@ -78,7 +77,7 @@ export default defineCase({
         errorCode === 0 ? committedOffset : `error ${errorCode}`,
       );
     const untilStable = async (partition: number): Promise<unknown[]> =>
-      await eventually(client, offsets, (found) => found[partition] !== unstable);
+      await client.eventually(offsets, (found) => found[partition] !== unstable);
 
     const codes = await send(
       first,

@@ -41,12 +41,12 @@ export default defineCase({
       ];
       const body = { transactionalId, producerId, producerEpoch, groupId, topics, ...changes };
       return onlyRow(
-        (await client.request('TxnOffsetCommit', client.version('TxnOffsetCommit', atMost), body)).topics,
+        (await client.call('TxnOffsetCommit', client.version('TxnOffsetCommit', atMost), body)).topics,
       )?.errorCode;
     };
     const look = async (): Promise<unknown> => {
       const body = { groupId, topics: [{ name: topic, partitionIndexes: [0] }], requireStable: true };
-      return onlyRow((await client.request('OffsetFetch', 7, body)).topics);
+      return onlyRow((await client.call('OffsetFetch', 7, body)).topics);
     };
 
     await expectNoEffect(context, look, [

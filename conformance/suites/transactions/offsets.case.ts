@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import {
@@ -31,9 +30,9 @@ export default defineCase({
     const producer = await openProducer(context);
     const stable = async (): Promise<unknown> => {
       const topics = [{ name: topic, partitionIndexes: [0] }];
-      const answer = await client.request('OffsetFetch', 7, { groupId: id, topics, requireStable: true });
-      const [found] = answer.topics as readonly Tree[];
-      return (found!.partitions as readonly Tree[])[0]!.errorCode;
+      const answer = await client.call('OffsetFetch', 7, { groupId: id, topics, requireStable: true });
+      const [found] = answer.topics!;
+      return found!.partitions[0]!.errorCode;
     };
     for (const [committed, offset, wanted] of [
       [false, 9n, 5n],
@@ -46,7 +45,7 @@ export default defineCase({
       expect('TXN-012', await stable(), 'error code with require_stable').isError('UNSTABLE_OFFSET_COMMIT');
       evidence('pending');
       await producer.finish(committed);
-      await eventually(client, stable, (errorCode) => errorCode === 0);
+      await client.eventually(stable, (errorCode) => errorCode === 0);
       const after = await fetchOffset(client, id, topic);
       const end = committed ? 'committed' : 'aborted';
       expect('TXN-012', after.committedOffset, `offset after the transaction was ${end}`).equals(wanted);

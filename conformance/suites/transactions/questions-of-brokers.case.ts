@@ -30,7 +30,7 @@ export default defineCase({
     const transactions = [entry(asking, true), entry(adding, false)];
     /** Each coordinator gets both entries, and answers for its own. */
     const codesOf = async ({ connection, transactionalId }: Producer): Promise<unknown[]> => {
-      const answer = await connection.request('AddPartitionsToTxn', client.version('AddPartitionsToTxn'), {
+      const answer = await connection.call('AddPartitionsToTxn', {
         transactions,
       });
       const result = rowsOf(answer.resultsByTransaction).find(

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { raiseTransactionVersion } from '../../testkit/admin/features.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import {
   type Initialized,
   openProducer,
@@ -42,8 +41,7 @@ export default defineCase({
       const { producerId, producerEpoch } = producer;
       const next = { errorCode: 0, producerId, producerEpoch: producerEpoch + 1 };
       expect('TXN-015', await end(producer, committed), 'response to EndTxn').equals(next);
-      const again = await eventually(
-        client,
+      const again = await client.eventually(
         async () => await producer.tryEnd(committed, endVersion),
         ({ errorCode }) => errorCode !== 51,
       );

@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { newProducer, openProducer, settled, transactionApis } from '../../testkit/producers/transactions.ts';
 
 export default defineCase({
@@ -15,8 +14,7 @@ export default defineCase({
     const producer = await openProducer(context);
     const { producerId, producerEpoch } = producer;
     const ask = async (epoch: number) =>
-      await eventually(
-        client,
+      await client.eventually(
         async () => await producer.tryInit(version, { producerId, producerEpoch: epoch }),
         ({ errorCode }) => errorCode !== 51,
       );

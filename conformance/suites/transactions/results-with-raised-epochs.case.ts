@@ -2,7 +2,6 @@ import { defineCase } from '../../case.ts';
 import { requireRaisedEpochs } from '../../testkit/admin/features.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { findGroup } from '../../testkit/groups/classic-member.ts';
 import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
 import { stableOffset } from '../../testkit/producers/transactional-offsets.ts';
@@ -43,8 +42,7 @@ export default defineCase({
     const producer = await openProducer(context);
     const { transactionalId, producerId, producerEpoch } = producer;
     const end = async (one: Producer, result: boolean): Promise<Initialized> =>
-      await eventually(
-        client,
+      await client.eventually(
         async () => await one.tryEnd(result, endVersion),
         ({ errorCode }) => errorCode !== 51,
       );
@@ -52,7 +50,7 @@ export default defineCase({
     const topics = [
       { name: topic, partitions: [{ partitionIndex: 0, committedOffset: 8n, committedMetadata: '' }] },
     ];
-    const answer = await client.request('TxnOffsetCommit', 5, {
+    const answer = await client.call('TxnOffsetCommit', 5, {
       transactionalId,
       producerId,
       producerEpoch,

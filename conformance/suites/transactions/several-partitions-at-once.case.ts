@@ -31,7 +31,7 @@ export default defineCase({
       timeoutMs: 15_000,
       topicData: [{ name: topic, partitionData }],
     };
-    const { responses } = await client.request('Produce', client.version('Produce', classic.Produce), body);
+    const { responses } = await client.call('Produce', client.version('Produce', classic.Produce), body);
 
     const rows = rowsOf(rowsOf(responses)[0]?.partitionResponses);
     const [first, unadded, last] = [0, 1, 2].map(

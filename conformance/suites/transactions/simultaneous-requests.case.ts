@@ -3,7 +3,6 @@ import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
 import { unexpected } from '../../driver/endings.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { markersIn } from '../../testkit/producers/describe-transactions.ts';
 import {
   classic,
@@ -84,8 +83,7 @@ export default defineCase({
     for (const partition of partitions) {
       const row = onlyRow(added[partition]?.resultsByTopicV3AndBelow, 'resultsByPartition');
       if (row?.partitionErrorCode !== 0) await producer.add(topic, partition);
-      const { errorCode } = await eventually(
-        client,
+      const { errorCode } = await client.eventually(
         async () => await producer.tryWrite(topic, 'a', { partition }),
         (answer) => errorRow(answer.errorCode)?.retriable !== true,
       );

@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { fetchOffset } from '../../testkit/groups/committed-offsets.ts';
 import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
 import {
@@ -98,7 +97,7 @@ export default defineCase({
 
     const look = async (): Promise<unknown> =>
       (await describeTransaction(client, late.transactionalId)).transactionState;
-    const state = await eventually(client, look, (found) => found !== 'Ongoing');
+    const state = await client.eventually(look, (found) => found !== 'Ongoing');
     expect('TXN-010', state, 'state of a transaction beyond its timeout').notEquals('Ongoing');
   },
 });

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { partitionOfKey, partitionsOf, versionOf } from '../../testkit/cluster/internal-topics.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 
 const internal = '__transaction_state';
@@ -34,7 +33,7 @@ export default defineCase({
       );
       return own.map(({ value }) => value![stateAt]);
     };
-    const states = await eventually(client, look, (found) => found.length >= 7);
+    const states = await client.eventually(look, (found) => found.length >= 7);
     const wanted = [0, 1, 2, 4, 1, 3, 5];
     expect('TXN-018', states, 'states in the records of the transactional id').equals(wanted);
   },

@@ -18,7 +18,7 @@ export default defineCase({
     await producer.write(topic, 'a');
     const errorWith = async (transactionTimeoutMs: number): Promise<unknown> => {
       const body = { transactionalId: producer.transactionalId, transactionTimeoutMs };
-      return (await client.request('InitProducerId', client.version('InitProducerId', 5), body)).errorCode;
+      return (await client.call('InitProducerId', client.version('InitProducerId', 5), body)).errorCode;
     };
 
     const limitMs = Number(await brokerSetting(context, 'transaction.max.timeout.ms'));

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
-import { eventually, partitionState, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { partitionState, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { describeTransaction, markersIn } from '../../testkit/producers/describe-transactions.ts';
 import {
   newProducer,
@@ -66,8 +66,7 @@ export default defineCase({
     await replaced.add(topic, 1);
     const stop = async (node: number, of: string): Promise<void> => {
       await cluster.stop(node, 'clean');
-      await eventually(
-        client,
+      await client.eventually(
         async () => await partitionState(client, of, { connection: open.connection }),
         ({ isr }) => !isr.includes(node),
       );
@@ -91,8 +90,7 @@ export default defineCase({
     });
     for (const [what, producer] of starting) {
       // A broker may still have to get producer ids.
-      const { errorCode } = await eventually(
-        client,
+      const { errorCode } = await client.eventually(
         async () => await producer.tryInit(),
         (answer) => answer.errorCode !== 14,
       );
@@ -114,7 +112,7 @@ export default defineCase({
     }
     const look = async (): Promise<unknown> =>
       (await describeTransaction(client, ending.transactionalId)).transactionState;
-    const state = await eventually(client, look, (found) => found === 'CompleteCommit');
+    const state = await client.eventually(look, (found) => found === 'CompleteCommit');
     expect(id, state, 'state of the transaction that has got its marker meanwhile').equals('CompleteCommit');
   },
 });

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
@@ -51,8 +50,7 @@ export default defineCase({
     await untilDone(client, 'EndTxn', async () => await producer.tryEnd(true));
 
     // The follower confirms the record, and not the marker behind it.
-    await eventually(
-      client,
+    await client.eventually(
       async () => await confirm(1n),
       (batches) => batches > 0,
     );

@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, records } from '../../testkit/records/batches.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'validation/leader-fields',
@@ -14,11 +13,11 @@ export default defineCase({
   async run({ client, expect, axis, evidence, topicName }) {
     const topic = topicName();
     await client.createTopic(topic);
-    const metadata = await client.request('Metadata', client.version('Metadata', 9), {
+    const metadata = await client.call('Metadata', client.version('Metadata', 9), {
       topics: [{ name: topic }],
     });
-    const [entry] = metadata.topics as readonly Tree[];
-    const leaderEpoch = ((entry?.partitions ?? []) as readonly Tree[])[0]?.leaderEpoch;
+    const [entry] = metadata.topics;
+    const leaderEpoch = (entry?.partitions ?? [])[0]?.leaderEpoch;
     const now = await wallClock(client);
     const answered: bigint[] = [];
     for (const count of [2, 1, 3]) {

@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -20,7 +19,7 @@ export default defineCase({
     const registration = await fake.registration(cluster.nodes[0]!);
     const listed = async (): Promise<Tree | undefined> => {
       await fake.look();
-      const { brokers } = await client.request('Metadata', client.version('Metadata', 12), { topics: [] });
+      const { brokers } = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
       return rowsOf(brokers).find(({ nodeId }) => nodeId === id);
     };
 
@@ -35,7 +34,7 @@ export default defineCase({
         await fake.zookeeper.change({ set: fake.path, data });
         return await listed();
       };
-      const found = await eventually(client, writeAndLook, (broker) => broker?.port === port);
+      const found = await client.eventually(writeAndLook, (broker) => broker?.port === port);
 
       expect('MEM-013', found?.port, 'port of the broker in Metadata').equals(port).orStop();
     }

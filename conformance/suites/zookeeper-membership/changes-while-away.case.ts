@@ -1,6 +1,5 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records, sizedBatch } from '../../testkit/records/batches.ts';
 
@@ -29,8 +28,7 @@ export default defineCase({
       );
     };
     const refusalOf = async (bytes: number): Promise<number> =>
-      await eventually(
-        client,
+      await client.eventually(
         async () => (await client.produce(topic, 0, sizedBatch(bytes, await wallClock(client)))).errorCode,
         (errorCode) => errorCode === messageTooLarge,
       );
@@ -45,11 +43,11 @@ export default defineCase({
     await cluster.cut(server, node);
     const registered = async (): Promise<boolean> =>
       (await zookeeper.get(`/brokers/ids/${node}`)) !== undefined;
-    await eventually(client, registered, (is) => !is);
+    await client.eventually(registered, (is) => !is);
     await limit(200, { version: 2, entity_path: `topics/${topic}` });
     await cluster.mend(node, server);
     await cluster.mend(server, node);
-    await eventually(client, registered, (is) => is);
+    await client.eventually(registered, (is) => is);
     expect('MEM-014', await refusalOf(300), 'error code after a change during its absence').isError(
       'MESSAGE_TOO_LARGE',
     );

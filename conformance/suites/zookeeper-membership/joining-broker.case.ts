@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { eventually, listedBrokers } from '../../testkit/cluster/replicas.ts';
+import { listedBrokers } from '../../testkit/cluster/replicas.ts';
 import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -38,8 +38,7 @@ export default defineCase({
     expect('MEM-008', indexes(leaderAndIsr), 'partitions in LeaderAndIsr').equals([1]);
 
     const listed = async (ids: readonly number[]): Promise<number[]> =>
-      await eventually(
-        client,
+      await client.eventually(
         async () => await listedBrokers(client),
         (found) => found.join() === ids.join(),
       );

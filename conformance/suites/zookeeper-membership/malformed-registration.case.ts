@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { eventually, listedBrokers } from '../../testkit/cluster/replicas.ts';
+import { listedBrokers } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
 import { createAssigned, untilStored } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
@@ -29,8 +29,7 @@ export default defineCase({
       await zookeeper.change({ delete: path });
     }
     await fake.register(context);
-    const listed = await eventually(
-      client,
+    const listed = await client.eventually(
       async () => await listedBrokers(client),
       (ids) => ids.includes(joining),
     );

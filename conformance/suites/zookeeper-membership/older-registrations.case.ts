@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { eventually } from '../../testkit/cluster/replicas.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -29,11 +28,10 @@ export default defineCase({
       const fields = Object.entries(whole).filter(([name]) => known.includes(name));
       await fake.register(context, Object.fromEntries(fields));
 
-      const listed = await eventually(
-        client,
+      const listed = await client.eventually(
         async () => {
-          const body = await client.request('Metadata', client.version('Metadata', 12), { topics: [] });
-          return (body.brokers as readonly Tree[]).find(({ nodeId }) => nodeId === fake.id);
+          const body = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
+          return body.brokers.find(({ nodeId }) => nodeId === fake.id);
         },
         (broker) => broker !== undefined,
       );

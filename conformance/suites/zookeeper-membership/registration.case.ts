@@ -11,12 +11,12 @@ export default defineCase({
   async run(context) {
     const { client, expect } = context;
     const zookeeper = await ZooKeeper.open(context);
-    const metadata = await client.request('Metadata', client.version('Metadata', 12), { topics: [] });
+    const metadata = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
     const identity = jsonOf(await zookeeper.get('/cluster/id'));
     expect('MEM-001', identity.version, 'version in /cluster/id').equals('1');
     expect('MEM-001', metadata.clusterId, 'cluster id in Metadata').equals(identity.id);
 
-    for (const { nodeId, host, port } of metadata.brokers as readonly Tree[]) {
+    for (const { nodeId, host, port } of metadata.brokers) {
       const znode = await zookeeper.get(`/brokers/ids/${nodeId}`);
       expect('MEM-003', znode?.ephemeralOwner, `session of /brokers/ids/${nodeId}`).notEquals(0n);
       const registration = jsonOf(znode);

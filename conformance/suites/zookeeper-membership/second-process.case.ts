@@ -15,7 +15,7 @@ export default defineCase({
     const path = `/brokers/ids/${node}`;
     const zookeeper = await ZooKeeper.open(context);
     await cluster.stop(node, 'clean');
-    expect('MEM-005', await zookeeper.get(path), `${path} after the broker has stopped`).equals(undefined);
+    expect('MEM-005', await zookeeper.get(path), `${path} after the broker has stopped`).isAbsent();
 
     const data = JSON.stringify({ version: 1, host: '127.0.0.1', port: 1, jmx_port: -1, timestamp: '0' });
     await zookeeper.change({ create: path, data, isEphemeral: true });

@@ -1,13 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import {
-  eventually,
-  readUpTo,
-  SteadyProducer,
-  sorted,
-  untilInSync,
-  valuesOf,
-} from '../../testkit/cluster/replicas.ts';
+import { readUpTo, SteadyProducer, sorted, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { errorOfCreation, untilStored } from '../../testkit/cluster/zk-topics.ts';
 
 const sessionTimeoutMs = 6_000;
@@ -39,16 +32,14 @@ export default defineCase({
 
     await cluster.start(cluster.zookeeper!);
     const zookeeper = await ZooKeeper.open(context);
-    const registered = await eventually(
-      client,
+    const registered = await client.eventually(
       async () => await zookeeper.children('/brokers/ids'),
       (ids) => ids.length === 2,
     );
     expect('MEM-012', sorted(registered.map(Number)), 'registered brokers when it is back').equals(
       sorted(cluster.nodes),
     );
-    await eventually(
-      client,
+    await client.eventually(
       async () => await errorOfCreation(client, later, [[second, first]]),
       (errorCode) => errorCode === 0 || errorCode === 36,
     );

@@ -74,7 +74,7 @@ export async function describeAll(
   options: { version?: number; includeSynonyms?: boolean; includeDocumentation?: boolean } = {},
 ): Promise<readonly Tree[]> {
   const version = options.version ?? client.version('DescribeConfigs', 4);
-  const answer = await client.request('DescribeConfigs', version, {
+  const answer = await client.call('DescribeConfigs', version, {
     resources: resources.map(([resourceType, resourceName, keys]) => ({
       resourceType,
       resourceName,
@@ -83,7 +83,7 @@ export async function describeAll(
     ...(version >= 1 ? { includeSynonyms: options.includeSynonyms ?? false } : {}),
     ...(version >= 3 ? { includeDocumentation: options.includeDocumentation ?? false } : {}),
   });
-  return answer.results as readonly Tree[];
+  return answer.results;
 }
 
 /** The entries of one resource, by name. */

@@ -15,20 +15,16 @@ export async function growResults(
   topics: readonly Growth[],
   options: { version?: number; validateOnly?: boolean; timeoutMs?: number } = {},
 ): Promise<readonly Tree[]> {
-  const answer = await client.request(
-    'CreatePartitions',
-    options.version ?? client.version('CreatePartitions'),
-    {
-      topics: topics.map(([name, count, assignments]) => ({
-        name,
-        count,
-        assignments: assignments?.map((brokerIds) => ({ brokerIds })) ?? null,
-      })),
-      timeoutMs: options.timeoutMs ?? 15_000,
-      validateOnly: options.validateOnly ?? false,
-    },
-  );
-  return answer.results as readonly Tree[];
+  const answer = await client.call('CreatePartitions', {
+    topics: topics.map(([name, count, assignments]) => ({
+      name,
+      count,
+      assignments: assignments?.map((brokerIds) => ({ brokerIds })) ?? null,
+    })),
+    timeoutMs: options.timeoutMs ?? 15_000,
+    validateOnly: options.validateOnly ?? false,
+  });
+  return answer.results;
 }
 
 /** Error codes by topic. */
@@ -53,6 +49,6 @@ export async function grown(client: Client, name: string, partitions: number): P
 
 /** The number of partitions in Metadata. */
 export async function partitionsOf(client: Client, name: string): Promise<number> {
-  const body = await client.request('Metadata', client.version('Metadata', 8), { topics: [{ name }] });
+  const body = await client.call('Metadata', client.version('Metadata', 8), { topics: [{ name }] });
   return ((topicNamed(body, name)?.partitions ?? []) as readonly Tree[]).length;
 }

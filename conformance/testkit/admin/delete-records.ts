@@ -4,7 +4,6 @@
  * Units   offsets are bigint.
  */
 import type { Client } from '../../driver/client.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 /** The result for one partition. */
 export interface Deleted {
@@ -19,11 +18,11 @@ export async function deleteRecords(
   offset: bigint,
   { partition = 0, version = client.version('DeleteRecords', 2) } = {},
 ): Promise<Deleted> {
-  const body = await client.request('DeleteRecords', version, {
+  const body = await client.call('DeleteRecords', version, {
     topics: [{ name: topic, partitions: [{ partitionIndex: partition, offset }] }],
     timeoutMs: 30_000,
   });
-  const [answered] = body.topics as readonly Tree[];
-  const [row] = (answered?.partitions ?? []) as readonly Tree[];
-  return { errorCode: Number(row?.errorCode ?? -1), lowWatermark: (row?.lowWatermark ?? -2n) as bigint };
+  const [answered] = body.topics;
+  const [row] = answered?.partitions ?? [];
+  return { errorCode: Number(row?.errorCode ?? -1), lowWatermark: row?.lowWatermark ?? -2n };
 }

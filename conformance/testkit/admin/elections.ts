@@ -12,18 +12,18 @@ export async function errorOfElection(
   topic: string,
   type: keyof typeof electionTypes,
 ): Promise<unknown> {
-  const answer = await client.request('ElectLeaders', client.version('ElectLeaders'), {
+  const answer = await client.call('ElectLeaders', {
     electionType: electionTypes[type],
     topicPartitions: [{ topic, partitions: [0] }],
     timeoutMs: 30_000,
   });
-  const [found] = answer.replicaElectionResults as readonly Tree[];
+  const [found] = answer.replicaElectionResults;
   return (found?.partitionResult as readonly Tree[] | undefined)?.[0]?.errorCode;
 }
 
 /** Names the same replicas in another order, which changes the preferred leader. */
 export async function reorder(client: Client, topic: string, replicas: readonly number[]): Promise<void> {
-  await client.request('AlterPartitionReassignments', client.version('AlterPartitionReassignments'), {
+  await client.call('AlterPartitionReassignments', {
     timeoutMs: 30_000,
     topics: [{ name: topic, partitions: [{ partitionIndex: 0, replicas: [...replicas] }] }],
   });

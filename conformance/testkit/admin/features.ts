@@ -1,22 +1,19 @@
 /** Features of the cluster that a case needs. */
 import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 /** Enables transaction version 2, because a new cluster may have a lower one. */
 export async function raiseTransactionVersion(client: Client): Promise<void> {
   const update = { feature: 'transaction.version', maxVersionLevel: 2, upgradeType: 1 };
   const version = client.version('UpdateFeatures', 1);
-  await client.request('UpdateFeatures', version, { timeoutMs: 30_000, featureUpdates: [update] });
+  await client.call('UpdateFeatures', version, { timeoutMs: 30_000, featureUpdates: [update] });
 }
 
 /** Ends the case as untestable on a cluster below transaction version 2. */
 export async function requireRaisedEpochs({ client, untestable }: CaseContext): Promise<void> {
   const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
-  const { finalizedFeatures } = await client.request('ApiVersions', 3, software);
-  const feature = ((finalizedFeatures ?? []) as readonly Tree[]).find(
-    ({ name }) => name === 'transaction.version',
-  );
+  const { finalizedFeatures } = await client.call('ApiVersions', 3, software);
+  const feature = (finalizedFeatures ?? []).find(({ name }) => name === 'transaction.version');
   if (Number(feature?.maxVersionLevel ?? 0) < 2)
     untestable('the feature transaction.version is below level 2');
 }

@@ -7,7 +7,6 @@
  */
 import type { CaseContext } from '../../case.ts';
 import { jsonOf, type ZooKeeper } from '../../driver/zookeeper.ts';
-import { eventually } from '../cluster/replicas.ts';
 import { type StoredController, storedController } from '../cluster/zk-controller.ts';
 
 /** For controllers, and for brokers in ZooKeeper mode. */
@@ -50,7 +49,7 @@ export async function expectCopied(
   after = -1,
 ): Promise<Migration> {
   const isCopied = ({ kraftEpoch, offset }: Migration): boolean => kraftEpoch > after && offset > 0;
-  const found = await eventually(client, async () => await migrationIn(zookeeper), isCopied);
+  const found = await client.eventually(async () => await migrationIn(zookeeper), isCopied);
   const { kraftEpoch, offset } = found;
   expect(
     'MIG-023',

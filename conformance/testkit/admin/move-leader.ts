@@ -1,6 +1,6 @@
 /** Gives the leadership of a partition to another replica while all brokers run. */
 import type { CaseContext } from '../../case.ts';
-import { eventually, partitionState } from '../cluster/replicas.ts';
+import { partitionState } from '../cluster/replicas.ts';
 import { errorOfElection, reorder } from './elections.ts';
 
 export const electingApis = { AlterPartitionReassignments: 0, ElectLeaders: 0 };
@@ -20,6 +20,6 @@ export async function moveLeader(
     await errorOfElection(client, name, 'preferred');
     return (await partitionState(client, name)).leader;
   };
-  if ((await eventually(client, elect, (leader) => leader === node)) !== node)
+  if ((await client.eventually(elect, (leader) => leader === node)) !== node)
     untestable(`broker ${node} was not elected`);
 }

@@ -8,26 +8,18 @@ export async function errorOfReassignment(
   topic: string,
   replicas: readonly number[] | null,
 ): Promise<unknown> {
-  const answer = await client.request(
-    'AlterPartitionReassignments',
-    client.version('AlterPartitionReassignments'),
-    {
-      timeoutMs: 30_000,
-      topics: [{ name: topic, partitions: [{ partitionIndex: 0, replicas: replicas && [...replicas] }] }],
-    },
-  );
-  const [found] = answer.responses as readonly Tree[];
+  const answer = await client.call('AlterPartitionReassignments', {
+    timeoutMs: 30_000,
+    topics: [{ name: topic, partitions: [{ partitionIndex: 0, replicas: replicas && [...replicas] }] }],
+  });
+  const [found] = answer.responses;
   return answer.errorCode || (found?.partitions as readonly Tree[] | undefined)?.[0]?.errorCode;
 }
 
 /** The replicas of partition 0 in ListPartitionReassignments, sorted; none if it is not listed. */
 export async function inProgress(client: Client, topic: string): Promise<unknown> {
-  const answer = await client.request(
-    'ListPartitionReassignments',
-    client.version('ListPartitionReassignments'),
-    { timeoutMs: 30_000, topics: null },
-  );
-  const found = (answer.topics as readonly Tree[]).find(({ name }) => name === topic);
-  const [partition] = (found?.partitions ?? []) as readonly Tree[];
-  return [...((partition?.replicas ?? []) as readonly number[])].sort((a, b) => a - b);
+  const answer = await client.call('ListPartitionReassignments', { timeoutMs: 30_000, topics: null });
+  const found = answer.topics.find(({ name }) => name === topic);
+  const [partition] = found?.partitions ?? [];
+  return [...(partition?.replicas ?? [])].sort((a, b) => a - b);
 }

@@ -29,8 +29,8 @@ export async function createResults(
   topics: readonly Tree[],
   fields: Tree = {},
 ): Promise<readonly Tree[]> {
-  const answer = await client.request('CreateTopics', version, { topics, timeoutMs: 15_000, ...fields });
-  return answer.topics as readonly Tree[];
+  const answer = await client.call('CreateTopics', version, { topics, timeoutMs: 15_000, ...fields });
+  return answer.topics;
 }
 
 /** The results of a CreateTopics request, by name. */
@@ -51,8 +51,8 @@ export async function deleteByName(
   names: readonly string[],
 ): Promise<readonly Tree[]> {
   const body = version >= 6 ? { topics: names.map((name) => ({ name })) } : { topicNames: names };
-  const answer = await client.request('DeleteTopics', version, { ...body, timeoutMs: 15_000 });
-  return answer.responses as readonly Tree[];
+  const answer = await client.call('DeleteTopics', version, { ...body, timeoutMs: 15_000 });
+  return answer.responses;
 }
 
 /** Those of the names that Metadata lists. Waits at most 20 seconds until there are as many as wanted. */
@@ -64,10 +64,8 @@ export async function existing(
   const version = client.version('Metadata', 8);
   let found: readonly string[] = [];
   for (let attempt = 0; attempt < 400; attempt++) {
-    const answer = await client.request('Metadata', version, { topics: version === 0 ? [] : null });
-    const all = new Set(
-      (answer.topics as readonly Tree[]).filter((row) => row.errorCode === 0).map((row) => row.name),
-    );
+    const answer = await client.call('Metadata', version, { topics: version === 0 ? [] : null });
+    const all = new Set(answer.topics.filter((row) => row.errorCode === 0).map((row) => row.name));
     found = names.filter((name) => all.has(name));
     if (found.length === wanted) break;
     await client.sleep(50);

@@ -62,7 +62,7 @@ export class VoterAdministrator {
     const featureUpdates = [{ feature, maxVersionLevel: level, upgradeType }];
     const body = { timeoutMs: 30_000, featureUpdates, validateOnly: false };
     const version = this.#client.version('UpdateFeatures', 2);
-    return Number((await this.#client.request('UpdateFeatures', version, body)).errorCode);
+    return Number((await this.#client.call('UpdateFeatures', version, body)).errorCode);
   }
 }
 

@@ -99,7 +99,7 @@ export class Brokers {
     const connections: Connection[] = [];
     while (connections.length < count) {
       const connection = await this.client.connect(node);
-      await connection.request('ApiVersions', 0, {});
+      await connection.call('ApiVersions', 0, {});
       connections.push(connection);
     }
     return connections;

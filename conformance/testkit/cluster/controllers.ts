@@ -12,7 +12,6 @@ import type { Connection, RequestOptions } from '../../driver/client.ts';
 import { unexpected } from '../../driver/endings.ts';
 import { apiNameOf, commonRange, specifiedRange } from '../../driver/ranges.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually } from './replicas.ts';
 
 type Surroundings = Pick<CaseContext, 'client' | 'cluster' | 'untestable'>;
 
@@ -38,12 +37,12 @@ export class ControllerConnection {
 
   static async open({ client }: Pick<Surroundings, 'client'>, node: number): Promise<ControllerConnection> {
     const connection = await client.connect(node);
-    const { apiKeys } = await connection.request('ApiVersions', 3, software);
+    const { apiKeys } = await connection.call('ApiVersions', 3, software);
     const versions = new Map<string, number>();
-    for (const { apiKey, minVersion, maxVersion } of apiKeys as readonly Tree[]) {
-      const name = apiNameOf(apiKey as number);
+    for (const { apiKey, minVersion, maxVersion } of apiKeys) {
+      const name = apiNameOf(apiKey);
       if (name === undefined) continue;
-      const offered = { min: minVersion as number, max: maxVersion as number };
+      const offered = { min: minVersion, max: maxVersion };
       const common = commonRange(offered, specifiedRange(name, release));
       if (common) versions.set(name, common.max);
     }
@@ -139,7 +138,7 @@ export async function leaderAmong(
     }
     return undefined;
   };
-  return await eventually(client, look, (quorum) => quorum !== undefined);
+  return await client.eventually(look, (quorum) => quorum !== undefined);
 }
 
 /** The quorum when one of these controllers, by default all, leads it. */

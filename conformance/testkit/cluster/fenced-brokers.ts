@@ -1,6 +1,5 @@
 /** Brokers that are registered but do not serve, as DescribeCluster v2 shows them. */
 import type { Client } from '../../driver/client.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 /** The state of one broker in a DescribeCluster response. */
 export async function describedState(
@@ -8,8 +7,8 @@ export async function describedState(
   node: number,
   includeFencedBrokers: boolean,
 ): Promise<'serving' | 'fenced' | 'not listed'> {
-  const { brokers } = await client.request('DescribeCluster', 2, { includeFencedBrokers });
-  const found = (brokers as readonly Tree[]).find(({ brokerId }) => brokerId === node);
+  const { brokers } = await client.call('DescribeCluster', 2, { includeFencedBrokers });
+  const found = brokers.find(({ brokerId }) => brokerId === node);
   if (found === undefined) return 'not listed';
   return found.isFenced ? 'fenced' : 'serving';
 }

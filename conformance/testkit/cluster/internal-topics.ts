@@ -14,11 +14,11 @@ export function partitionOfKey(key: string, partitions: number): number {
 }
 
 export async function partitionsOf(client: Client, topic: string): Promise<readonly Tree[]> {
-  const metadata = await client.request('Metadata', client.version('Metadata', 8), {
+  const metadata = await client.call('Metadata', client.version('Metadata', 8), {
     topics: [{ name: topic }],
   });
-  const [described] = metadata.topics as readonly Tree[];
-  return (described?.partitions ?? []) as readonly Tree[];
+  const [described] = metadata.topics;
+  return described?.partitions ?? [];
 }
 
 /** The version with which a key or value of these topics begins. */

@@ -4,7 +4,7 @@ import type { CaseContext } from '../../case.ts';
 import type { Client, Connection } from '../../driver/client.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { brokersOf } from './metadata.ts';
-import { eventually, type PartitionState, partitionState } from './replicas.ts';
+import { type PartitionState, partitionState } from './replicas.ts';
 
 /** A connection to a broker, as soon as its Metadata has this leader of partition 0. */
 export async function brokerThatKnows(
@@ -15,7 +15,7 @@ export async function brokerThatKnows(
 ): Promise<Connection> {
   const connection = await client.connect(node);
   const look = async () => await partitionState(client, topic, { connection });
-  await eventually(client, look, (state) => state.leader === leader && state.leaderEpoch === leaderEpoch);
+  await client.eventually(look, (state) => state.leader === leader && state.leaderEpoch === leaderEpoch);
   return connection;
 }
 
@@ -37,13 +37,13 @@ export async function expectLeaderHint(
   const endpoints = (response.nodeEndpoints ?? []) as readonly Tree[];
   const endpoint = endpoints.find(({ nodeId }) => nodeId === named.leaderId);
   expect(given, named.leaderId, `current_leader from ${from}`).notEquals(-1);
-  expect(given, endpoint, `entry of the leader in node_endpoints from ${from}`).notEquals(undefined);
+  expect(given, endpoint, `entry of the leader in node_endpoints from ${from}`).isPresent();
   if (named.leaderId !== -1) {
     expect(right, named.leaderId, `leader id from ${from}`).equals(leader);
     expect(right, named.leaderEpoch, `leader epoch from ${from}`).equals(leaderEpoch);
     evidence('hints');
   }
-  const brokers = brokersOf(await client.request('Metadata', client.version('Metadata', 12), { topics: [] }));
+  const brokers = brokersOf(await client.call('Metadata', client.version('Metadata', 12), { topics: [] }));
   const addressOf = (broker: Tree | undefined): string => `${broker?.host}:${broker?.port}`;
   for (const one of endpoints) {
     const listed = brokers.find(({ nodeId }) => nodeId === one.nodeId);

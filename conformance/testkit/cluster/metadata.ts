@@ -33,10 +33,10 @@ export async function metadataUntil(
   body: Tree,
   wanted: (answer: Tree) => boolean,
 ): Promise<Tree> {
-  let answer = await client.request('Metadata', version, body);
+  let answer = await client.call('Metadata', version, body);
   for (let attempt = 0; attempt < 400 && !wanted(answer); attempt++) {
     await client.sleep(50);
-    answer = await client.request('Metadata', version, body);
+    answer = await client.call('Metadata', version, body);
   }
   return answer;
 }

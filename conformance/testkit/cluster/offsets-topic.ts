@@ -2,7 +2,6 @@
  * The internal topic `__consumer_offsets`, which clients can neither write to nor delete records from.
  */
 import type { CaseContext } from '../../case.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export const internal = '__consumer_offsets';
 
@@ -15,17 +14,15 @@ export async function ensureInternalTopic({ client, topicName, untestable }: Cas
   for (let attempt = 0; attempt < 50; attempt++) {
     if (client.versions('FindCoordinator')) {
       const version = client.version('FindCoordinator', 3);
-      await client.request('FindCoordinator', version, { key: topicName('group') });
+      await client.call('FindCoordinator', version, { key: topicName('group') });
     }
     const create = attempt >= 25;
-    const answer = await client.request('Metadata', metadata, {
+    const answer = await client.call('Metadata', metadata, {
       topics: [{ name: internal }],
       ...(metadata >= 4 ? { allowAutoTopicCreation: create } : {}),
     });
-    const topic = (answer.topics as readonly Tree[])[0];
-    const partition = ((topic?.partitions ?? []) as readonly Tree[]).find(
-      ({ partitionIndex }) => partitionIndex === 0,
-    );
+    const topic = answer.topics[0];
+    const partition = (topic?.partitions ?? []).find(({ partitionIndex }) => partitionIndex === 0);
     if (topic?.errorCode === 0 && partition?.errorCode === 0 && topic.isInternal === true) return;
     await client.sleep(100);
   }

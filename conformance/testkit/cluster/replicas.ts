@@ -13,21 +13,6 @@ import { batch, contents, records } from '../records/batches.ts';
 import { byName, topicNamed } from './metadata.ts';
 
 const mostLooks = 900;
-const betweenLooksMs = 100;
-
-/** Looks again until the value is as wanted, and returns the last one. */
-export async function eventually<Value>(
-  client: Client,
-  look: () => Promise<Value>,
-  isWanted: (value: Value) => boolean,
-): Promise<Value> {
-  let value = await look();
-  for (let looks = 1; looks < mostLooks && !isWanted(value); looks++) {
-    await client.sleep(betweenLooksMs);
-    value = await look();
-  }
-  return value;
-}
 
 /** A partition in a Metadata response. Lists of brokers are sorted, except `replicas`. */
 export interface PartitionState {
@@ -46,10 +31,10 @@ export const sorted = (ids: unknown): number[] => [...(ids as readonly number[])
 export async function partitionState(
   client: Client,
   topic: string,
-  { partition = 0, connection = client as Pick<Connection, 'request'> } = {},
+  { partition = 0, connection = client as Pick<Connection, 'call' | 'request'> } = {},
 ): Promise<PartitionState> {
   const version = client.version('Metadata', 12);
-  const found = topicNamed(await connection.request('Metadata', version, byName(version, [topic])), topic);
+  const found = topicNamed(await connection.call('Metadata', version, byName(version, [topic])), topic);
   const rows = (found?.partitions ?? []) as readonly Tree[];
   const row = rows.find(({ partitionIndex }) => partitionIndex === partition);
   if (!row) return { errorCode: 3, leader: -1, leaderEpoch: -1, replicas: [], isr: [], offline: [] };
@@ -65,8 +50,8 @@ export async function partitionState(
 
 /** The ids of the brokers in Metadata, sorted. */
 export async function listedBrokers(client: Client): Promise<number[]> {
-  const body = await client.request('Metadata', client.version('Metadata', 12), { topics: [] });
-  return sorted((body.brokers as readonly Tree[]).map(({ nodeId }) => nodeId));
+  const body = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
+  return sorted(body.brokers.map(({ nodeId }) => nodeId));
 }
 
 /** Waits for a state of partition 0, and returns the last one. */
@@ -75,7 +60,7 @@ export const untilPartition = async (
   topic: string,
   isWanted: (state: PartitionState) => boolean,
 ): Promise<PartitionState> =>
-  await eventually(client, async () => await partitionState(client, topic), isWanted);
+  await client.eventually(async () => await partitionState(client, topic), isWanted);
 
 /** Waits until exactly these brokers are in the ISR. */
 export const untilInSync = async (
@@ -129,8 +114,7 @@ export class SteadyProducer {
   async write(count: number, prefix: string): Promise<ProduceResult> {
     const content = records(count, await wallClock(this.#client), prefix);
     const bytes = batch(content, { ...this.#producer, baseSequence: this.#sequence });
-    const answer = await eventually(
-      this.#client,
+    const answer = await this.#client.eventually(
       async () => await this.#client.produce(this.#topic, 0, bytes),
       ({ errorCode }) => !isRetriable(errorCode),
     );
@@ -174,14 +158,14 @@ export async function deleteAtLeader(
   const connection = await client.connect(leader);
   const topics = [{ name: topic, partitions: [{ partitionIndex: 0, offset }] }];
   const version = client.version('DeleteRecords');
-  const answer = await connection.request(
+  const answer = await connection.call(
     'DeleteRecords',
     version,
     { topics, timeoutMs },
     { timeoutMs: 60_000 },
   );
-  const [partition] = (answer.topics as readonly Tree[])[0]!.partitions as readonly Tree[];
-  return { errorCode: partition!.errorCode as number, lowWatermark: partition!.lowWatermark as bigint };
+  const [partition] = answer.topics[0]!.partitions;
+  return { errorCode: partition!.errorCode, lowWatermark: partition!.lowWatermark };
 }
 
 /** The values of records, in order. */

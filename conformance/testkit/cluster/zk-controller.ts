@@ -1,7 +1,6 @@
 /** The znodes of the controller election. */
 import type { Client } from '../../driver/client.ts';
 import { jsonOf, type Znode, type ZooKeeper } from '../../driver/zookeeper.ts';
-import { eventually } from './replicas.ts';
 import { errorOfCreation } from './zk-topics.ts';
 
 /** The controller as ZooKeeper has it. */
@@ -23,8 +22,7 @@ export const untilElected = async (
   { client, zookeeper }: { readonly client: Client; readonly zookeeper: ZooKeeper },
   before: StoredController,
 ): Promise<StoredController | undefined> =>
-  await eventually(
-    client,
+  await client.eventually(
     async () => await storedController(zookeeper),
     (now) => now !== undefined && now.znode.czxid > before.znode.czxid,
   );
@@ -47,8 +45,7 @@ export async function withoutController(
   data = absentController,
 ): Promise<number> {
   await zookeeper.change({ set: '/controller', data });
-  return await eventually(
-    client,
+  return await client.eventually(
     async () => await errorOfCreation(client, 'ktck-never-created', [[node!]], true),
     (errorCode) => errorCode !== 0,
   );

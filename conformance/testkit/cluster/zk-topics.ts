@@ -1,8 +1,7 @@
 /** Topics of a cluster in ZooKeeper mode: their creation with any replicas, and the znodes of their partitions. */
 import type { Client } from '../../driver/client.ts';
 import { jsonOf, type ZooKeeper } from '../../driver/zookeeper.ts';
-import type { Tree } from '../../wire/tree.ts';
-import { eventually, partitionState } from './replicas.ts';
+import { partitionState } from './replicas.ts';
 
 interface Both {
   readonly client: Client;
@@ -22,8 +21,7 @@ export async function createAssigned(
   await zookeeper.change({ create: `/brokers/topics/${topic}`, data });
   const live = await zookeeper.children('/brokers/ids');
   const partition = replicas.findIndex((ids) => ids.some((id) => live.includes(String(id))));
-  await eventually(
-    client,
+  await client.eventually(
     async () => await partitionState(client, topic, { partition }),
     ({ leader }) => leader !== -1,
   );
@@ -42,8 +40,8 @@ export async function errorOfCreation(
   }));
   const topic = { name, numPartitions: -1, replicationFactor: -1, assignments, configs: [] };
   const body = { topics: [topic], timeoutMs: 3_000, validateOnly };
-  const answer = await client.request('CreateTopics', client.version('CreateTopics', 7), body);
-  return (answer.topics as readonly Tree[])[0]!.errorCode as number;
+  const answer = await client.call('CreateTopics', client.version('CreateTopics', 7), body);
+  return answer.topics[0]!.errorCode;
 }
 
 /** A partition as its state znode has it. */
@@ -84,8 +82,7 @@ export const untilStored = async (
   partition: number,
   isWanted: (state: StoredPartition) => boolean,
 ): Promise<StoredPartition | undefined> =>
-  await eventually(
-    client,
+  await client.eventually(
     async () => await storedPartition(zookeeper, topic, partition),
     (state) => state !== undefined && isWanted(state),
   );

@@ -9,7 +9,6 @@ import { type CaseContext, type CaseDefinition, defineCase } from '../../case.ts
 import type { Cluster, NodeDisk } from '../../driver/cluster.ts';
 import { CaseEnded, OperationFailed } from '../../driver/endings.ts';
 import { byName, topicNamed } from '../cluster/metadata.ts';
-import { eventually } from '../cluster/replicas.ts';
 import {
   checkpointBytes,
   filesOf,
@@ -148,7 +147,7 @@ async function endsBeforeServing(
   } catch (error) {
     // Its connections close before the process has ended.
     const isAlive = async (): Promise<boolean> => await cluster.isAlive(node);
-    if (await eventually(client, isAlive, (alive) => !alive)) throw error;
+    if (await client.eventually(isAlive, (alive) => !alive)) throw error;
     return true;
   }
 }
@@ -191,7 +190,7 @@ async function expectForgotten(context: CaseContext, image: Image, log: BaseLog)
   const { client, expect, evidence } = context;
   const { requirement: id } = image;
   const version = client.version('Metadata', 4);
-  const answer = await client.request('Metadata', version, byName(version, [log.topic]));
+  const answer = await client.call('Metadata', version, byName(version, [log.topic]));
   expect(id, topicNamed(answer, log.topic)?.errorCode, `[${image.id}] error code of the topic`).isError(
     'UNKNOWN_TOPIC_OR_PARTITION',
   );
@@ -211,7 +210,7 @@ async function expectIdentity({ client, cluster, expect }: CaseContext, image: I
   const { id, requirement, expected } = image;
   if (expected.clusterId !== undefined) {
     const version = client.version('Metadata', 4);
-    const { clusterId } = await client.request('Metadata', version, byName(version, []));
+    const { clusterId } = await client.call('Metadata', version, byName(version, []));
     expect(requirement, clusterId, `[${id}] the id of the cluster`).equals(expected.clusterId);
   }
   if (expected.epochs === undefined) return;
@@ -296,8 +295,7 @@ async function expectSoundFiles(
   const { gone } = image.expected;
   if (gone === undefined) return;
   // What the completed replacement has made superfluous goes a moment after the start.
-  const left = await eventually(
-    client,
+  const left = await client.eventually(
     async () => (await filesOf(disk, topic)).filter((name) => gone.test(name)),
     ({ length }) => length === 0,
   );

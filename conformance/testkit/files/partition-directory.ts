@@ -13,7 +13,6 @@ import { OperationFailed } from '../../driver/endings.ts';
 import { offsetEntries as indexEntries, timeEntries } from '../../inspect/index-entries.ts';
 import { readCheckpoint } from '../../inspect/text-files.ts';
 import { type BatchStream, readBatches } from '../../wire/batch.ts';
-import { eventually } from '../cluster/replicas.ts';
 import { segmentSetting } from '../records/segments.ts';
 
 export { indexEntries, timeEntries };
@@ -87,7 +86,7 @@ export async function untilStored(
     if (!(await namesIn(disk, '')).includes(`${topic}-0`)) return 0;
     return (await segmentsOf(disk, topic))[0]?.stream.batches.length ?? 0;
   };
-  await eventually(client, stored, (count) => count >= batches);
+  await client.eventually(stored, (count) => count >= batches);
 }
 
 /** The same with their indexes. After a kill those of the last segment are 10 MiB each. */
@@ -150,8 +149,7 @@ export const epochRows = async (
   topic: string,
   epoch: number,
 ): Promise<string[][] | undefined> =>
-  await eventually(
-    client,
+  await client.eventually(
     async () =>
       checkpointRows(await textOf(cluster.disk(cluster.nodes[0]!), `${topic}-0/${leaderEpochs}`), 2),
     (rows) => rows?.some(([found]) => Number(found) === epoch) ?? false,

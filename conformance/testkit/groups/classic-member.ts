@@ -295,9 +295,9 @@ export class Group {
   async describe(): Promise<Tree> {
     const version = this.#client.version('DescribeGroups');
     const connection = await this.#client.connect(this.#node);
-    const answer = await connection.request('DescribeGroups', version, { groups: [this.id] });
+    const answer = await connection.call('DescribeGroups', version, { groups: [this.id] });
     await connection.close();
-    return (answer.groups as readonly Tree[])[0]!;
+    return answer.groups[0]!;
   }
 }
 
@@ -321,13 +321,10 @@ export async function findGroup(
 ): Promise<Group> {
   const id = topicName(suffix);
   for (let attempt = 0; attempt < 300; attempt++) {
-    const { errorCode, nodeId } = await client.request(
-      'FindCoordinator',
-      client.version('FindCoordinator', 3),
-      { key: id },
-    );
-    if (errorCode === 0 && (await isReady(client, id, nodeId as number)))
-      return new Group(client, id, nodeId as number);
+    const { errorCode, nodeId } = await client.call('FindCoordinator', client.version('FindCoordinator', 3), {
+      key: id,
+    });
+    if (errorCode === 0 && (await isReady(client, id, nodeId!))) return new Group(client, id, nodeId!);
     await client.sleep(100);
   }
   return untestable('no coordinator can be found');
@@ -338,9 +335,9 @@ async function isReady(client: Client, groupId: string, node: number): Promise<b
   const version = client.version('OffsetFetch', 7);
   // Any topic will do, if the account may ask for it.
   const topics = [{ name: groupId, partitionIndexes: [0] }];
-  const answer = await connection.request('OffsetFetch', version, { groupId, topics });
+  const answer = await connection.call('OffsetFetch', version, { groupId, topics });
   await connection.close();
-  const [topic] = answer.topics as readonly Tree[];
-  const [partition] = (topic?.partitions ?? []) as readonly Tree[];
+  const [topic] = answer.topics!;
+  const [partition] = topic?.partitions ?? [];
   return !notReady.has(version >= 2 ? answer.errorCode : partition?.errorCode);
 }

@@ -35,10 +35,10 @@ export async function commit(
     topics.push({ ...name, partitions });
   }
   const body = { groupId, generationIdOrMemberEpoch: -1, memberId: '', topics, ...changes };
-  const answers = (await client.request('OffsetCommit', version, body)).topics as readonly Tree[];
+  const answers = (await client.call('OffsetCommit', version, body)).topics;
   const codes = new Map<string, unknown>();
   for (const { name, partitions } of answers) {
-    for (const { partitionIndex, errorCode } of partitions as readonly Tree[])
+    for (const { partitionIndex, errorCode } of partitions)
       codes.set(version >= 10 ? `${partitionIndex}` : `${partitionIndex} ${name}`, errorCode);
   }
   return offsets.map(({ topic, partition = 0 }) =>
@@ -59,7 +59,7 @@ function entry({ partition = 0, offset, metadata = '', leaderEpoch = -1 }: Offse
 export async function fetchOffset(client: Client, groupId: string, topic: string): Promise<Tree> {
   const version = client.version('OffsetFetch', lastWithOneGroup);
   const topics = [{ name: topic, partitionIndexes: [0] }];
-  const answer = await client.request('OffsetFetch', version, { groupId, topics });
-  const [found] = answer.topics as readonly Tree[];
-  return ((found?.partitions ?? []) as readonly Tree[])[0] ?? {};
+  const answer = await client.call('OffsetFetch', version, { groupId, topics });
+  const [found] = answer.topics!;
+  return (found?.partitions ?? [])[0] ?? {};
 }

@@ -64,7 +64,7 @@ export class Consumer {
   async beat(changes: Tree = {}): Promise<Tree> {
     const version = this.#client.version('ConsumerGroupHeartbeat');
     const { topics = [], expression, instanceId, assignor, rebalanceTimeoutMs = 60_000 } = this.options;
-    const answer = await this.connection.request('ConsumerGroupHeartbeat', version, {
+    const answer = await this.connection.call('ConsumerGroupHeartbeat', version, {
       groupId: this.groupId,
       memberId: this.id,
       memberEpoch: this.epoch,

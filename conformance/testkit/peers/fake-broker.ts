@@ -9,7 +9,7 @@ import type { CaseContext } from '../../case.ts';
 import { digest } from '../../driver/chance.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { ControllerConnection, metadataFetch, untilLed } from '../cluster/controllers.ts';
-import { eventually, type PartitionState, untilInSync } from '../cluster/replicas.ts';
+import { type PartitionState, untilInSync } from '../cluster/replicas.ts';
 
 /** A UUID in Kafka's notation, always the same for the same text. */
 export const uuidOf = (text: string): string =>
@@ -56,8 +56,7 @@ export class FakeBroker {
   static async join(context: CaseContext, id: number, address?: Address): Promise<FakeBroker> {
     const broker = await FakeBroker.open(context, id, address);
     await broker.register('first');
-    await eventually(
-      context.client,
+    await context.client.eventually(
       async () => await broker.heartbeat(),
       ({ isFenced }) => !isFenced,
     );
@@ -177,25 +176,22 @@ const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
 
 async function surroundingsOf({ client, cluster }: CaseContext): Promise<Surroundings> {
   // A broker answers a moment before it learns that it may serve.
-  const metadata = await eventually(
-    client,
-    async () => await client.request('Metadata', client.version('Metadata', 12), { topics: [] }),
-    ({ brokers }) => (brokers as readonly Tree[]).length > 0,
+  const metadata = await client.eventually(
+    async () => await client.call('Metadata', client.version('Metadata', 12), { topics: [] }),
+    ({ brokers }) => brokers.length > 0,
   );
   // The list also has the played brokers of other cases, whose ports must not get the requests for this one.
-  const listed = metadata.brokers as readonly Tree[];
-  const broker = listed.find(({ nodeId }) => cluster.nodes.includes(nodeId as number)) ?? listed[0];
-  const versions = await client.request('ApiVersions', client.version('ApiVersions', 4), software);
+  const listed = metadata.brokers;
+  const broker = listed.find(({ nodeId }) => cluster.nodes.includes(nodeId)) ?? listed[0];
+  const versions = await client.call('ApiVersions', client.version('ApiVersions', 4), software);
   return {
-    clusterId: metadata.clusterId as string,
-    address: { host: broker!.host as string, port: broker!.port as number },
-    features: ((versions.supportedFeatures ?? []) as readonly Tree[]).map(
-      ({ name, minVersion, maxVersion }) => ({
-        name: name!,
-        minSupportedVersion: minVersion!,
-        maxSupportedVersion: maxVersion!,
-      }),
-    ),
+    clusterId: metadata.clusterId!,
+    address: { host: broker!.host, port: broker!.port },
+    features: (versions.supportedFeatures ?? []).map(({ name, minVersion, maxVersion }) => ({
+      name: name!,
+      minSupportedVersion: minVersion!,
+      maxSupportedVersion: maxVersion!,
+    })),
   };
 }
 
@@ -219,9 +215,9 @@ export async function createOn(
     configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
   };
   const version = client.version('CreateTopics', 7);
-  await client.request('CreateTopics', version, { topics: [wanted], timeoutMs: 30_000 });
+  await client.call('CreateTopics', version, { topics: [wanted], timeoutMs: 30_000 });
   const created = await untilInSync(client, name, inSync);
   const look = async () => await client.listOffset(name, 0, -1n);
-  if (cluster.nodes.includes(created.leader)) await eventually(client, look, (one) => one.errorCode === 0);
+  if (cluster.nodes.includes(created.leader)) await client.eventually(look, (one) => one.errorCode === 0);
   return created;
 }

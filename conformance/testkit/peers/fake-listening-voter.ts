@@ -13,7 +13,6 @@ import type { Tree } from '../../wire/tree.ts';
 import { removalOf, VoterAdministrator, type VoterKey } from '../admin/voter-administrator.ts';
 import { onlyRow, rowsOf } from '../cluster/brokers.ts';
 import { ControllerConnection, metadataTopic, untilLed } from '../cluster/controllers.ts';
-import { eventually } from '../cluster/replicas.ts';
 import { FakeVoter } from './fake-voter.ts';
 import { followersOf } from './voters.ts';
 
@@ -50,7 +49,7 @@ export class FakeListeningVoter {
     const [replaced, other] = followersOf(context, { leader: node });
     const administrator = await VoterAdministrator.open(context, node);
     const accepted = async (what: string, ask: () => Promise<unknown>): Promise<void> => {
-      if ((await eventually(client, ask, (errorCode) => errorCode === 0)) !== 0)
+      if ((await client.eventually(ask, (errorCode) => errorCode === 0)) !== 0)
         untestable(`the leader refuses ${what}`);
     };
     await accepted('kraft.version 1', async () => await administrator.setVersion(1));
@@ -59,7 +58,7 @@ export class FakeListeningVoter {
 
     const listener = await client.listen();
     const controller = await ControllerConnection.open(context, node);
-    const { clusterId } = await client.request('Metadata', client.version('Metadata', 12), { topics: [] });
+    const { clusterId } = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
     const update = {
       ...removalOf(key),
       clusterId: clusterId!,
@@ -72,12 +71,11 @@ export class FakeListeningVoter {
       async () => (await controller.request('UpdateRaftVoter', update)).errorCode,
     );
     const end = (await untilLed(context, [node])).voters.get(node) ?? 0n;
-    await eventually(
-      client,
+    await client.eventually(
       async () => await untilLed(context, [node]),
       ({ highWatermark }) => highWatermark >= end,
     );
-    const { apiKeys } = await (await client.connect(node)).request('ApiVersions', 3, software);
+    const { apiKeys } = await (await client.connect(node)).call('ApiVersions', 3, software);
 
     await cluster.stop(other, 'kill');
     await cluster.restart(node, 'kill');

@@ -14,7 +14,7 @@ import type { Tree } from '../../wire/tree.ts';
 import { removalOf, VoterAdministrator } from '../admin/voter-administrator.ts';
 import { onlyRow, rowsOf } from '../cluster/brokers.ts';
 import { ControllerConnection, metadataTopic, untilLed } from '../cluster/controllers.ts';
-import { eventually, sorted } from '../cluster/replicas.ts';
+import { sorted } from '../cluster/replicas.ts';
 import { fakeBrokerConfig } from './fake-broker.ts';
 import { FakeMetadataLog } from './fake-metadata-log.ts';
 import { type Answer, electionAnswer, FakeQuorumMember, type Received } from './fake-quorum-member.ts';
@@ -83,16 +83,14 @@ export class FakeQuorum {
     const { leader: node, epoch } = await untilLed(context);
     const administrator = await VoterAdministrator.open(context, node);
     const upgrade = async (): Promise<number> => await administrator.setVersion(1);
-    if ((await eventually(client, upgrade, (errorCode) => errorCode === 0)) !== 0)
+    if ((await client.eventually(upgrade, (errorCode) => errorCode === 0)) !== 0)
       untestable('kraft.version does not become 1 (QUO-069)');
     const voters = [
       await FakeQuorumMember.open(context, 72, node),
       await FakeQuorumMember.open(context, 71, node),
     ] as const;
     const quorum = new FakeQuorum(context, await ControllerConnection.open(context, node), voters, epoch);
-    quorum.#apiKeys = rowsOf(
-      (await (await client.connect(node)).request('ApiVersions', 3, software)).apiKeys,
-    );
+    quorum.#apiKeys = rowsOf((await (await client.connect(node)).call('ApiVersions', 3, software)).apiKeys);
     return quorum;
   }
 

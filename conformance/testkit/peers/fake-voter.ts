@@ -37,8 +37,8 @@ export class FakeVoter {
     { client }: Pick<CaseContext, 'client'>,
     { id, node }: { readonly id: number; readonly node: number },
   ): Promise<FakeVoter> {
-    const { clusterId } = await client.request('Metadata', client.version('Metadata', 12), { topics: [] });
-    return new FakeVoter(id, await ControllerConnection.open({ client }, node), clusterId as string);
+    const { clusterId } = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
+    return new FakeVoter(id, await ControllerConnection.open({ client }, node), clusterId!);
   }
 
   /** Whether the controller knows pre-votes (KIP-996). */

@@ -3,7 +3,7 @@ import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
 import { jsonOf, type ZooKeeper } from '../../driver/zookeeper.ts';
 import { onlyRow } from '../cluster/brokers.ts';
-import { eventually, listedBrokers } from '../cluster/replicas.ts';
+import { listedBrokers } from '../cluster/replicas.ts';
 import { storedPartition } from '../cluster/zk-topics.ts';
 import { FakeZkBroker, partitionsOf } from './fake-zk-broker.ts';
 
@@ -17,8 +17,7 @@ export async function joined(
   const fake = await FakeZkBroker.open(context, id);
   const registration = await fake.registration(cluster.nodes[0]!);
   await fake.register(context, rack === undefined ? registration : { ...registration, rack });
-  await eventually(
-    client,
+  await client.eventually(
     async () => await listedBrokers(client),
     (ids) => ids.includes(id),
   );
@@ -41,7 +40,7 @@ export async function errorOfProposal(
     leaderRecoveryState: 0,
   };
   const topics = [{ topicId: await client.topicId(topic), partitions: [partition] }];
-  const answer = await client.request('AlterPartition', 3, {
+  const answer = await client.call('AlterPartition', 3, {
     brokerId: leader.id,
     brokerEpoch: leader.epoch,
     topics,
@@ -76,7 +75,7 @@ export async function isDeleted(
     }
     return (await fakes[0]!.zookeeper.get(`/brokers/topics/${topic}`)) === undefined;
   };
-  return await eventually(client, look, (isGone) => isGone);
+  return await client.eventually(look, (isGone) => isGone);
 }
 
 /** The replicas of each partition in the znode of the topic. */

@@ -77,7 +77,7 @@ export class FakeZkController {
   }
 
   async stopReplica(topic: string, partitions: Tree | readonly Tree[], changed: Tree = {}): Promise<Verdict> {
-    const states = [partitions].flat() as readonly Tree[];
+    const states = [partitions].flat();
     const partitionStates = states.map((state) => ({
       partitionIndex: 0,
       leaderEpoch: -1,
@@ -140,7 +140,7 @@ export class FakeZkController {
     fieldsOf: (partitionEpoch: number) => Tree,
   ): Promise<Tree[]> {
     return await Promise.all(
-      ([states].flat() as readonly Tree[]).map(async (changed) => {
+      [states].flat().map(async (changed) => {
         const [state, partitionEpoch] = await this.stateOf(topic, Number(changed.partitionIndex ?? 0));
         return { ...state, ...fieldsOf(partitionEpoch), ...changed };
       }),

@@ -23,7 +23,7 @@ export async function fetchAsFollower(
   const id = await client.topicId(asked.topic);
   const body = fetchBody(version, { ...asked, id, partition: 0, offset, maxWaitMs: 0 });
   const connection = await client.connect(node);
-  const answer = await connection.request('Fetch', version, {
+  const answer = await connection.call('Fetch', version, {
     ...body,
     replicaState: { replicaId, replicaEpoch },
   });

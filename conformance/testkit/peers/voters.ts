@@ -2,7 +2,6 @@
 import type { CaseContext } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { ControllerConnection, type Quorum, untilLed } from '../cluster/controllers.ts';
-import { eventually } from '../cluster/replicas.ts';
 import { FakeVoter } from './fake-voter.ts';
 
 /** The timeouts of a quorum that a busy machine must not disturb. */
@@ -36,14 +35,12 @@ export async function quorumAtRest(context: CaseContext): Promise<Quorum> {
   const controller = await ControllerConnection.open(context, leader);
   const body = { includeClusterAuthorizedOperations: false, endpointType: 2, includeFencedBrokers: false };
   if (controller.version('DescribeCluster') > 0)
-    await eventually(
-      client,
+    await client.eventually(
       async () => await controller.request('DescribeCluster', body),
       ({ brokers }) => (brokers as readonly Tree[]).length === cluster.controllers.length,
     );
   await controller.close();
-  return await eventually(
-    client,
+  return await client.eventually(
     async () => await untilLed(context),
     ({ voters, highWatermark }) => [...voters.values()].every((end) => end === highWatermark),
   );

@@ -2,11 +2,11 @@
 import type { Client } from '../../driver/client.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { rowsOf } from '../cluster/brokers.ts';
-import { eventually, sorted } from '../cluster/replicas.ts';
+import { sorted } from '../cluster/replicas.ts';
 
 /** The row of the id, with its partitions as sorted texts such as `orders-0`. */
 export async function describeTransaction(client: Client, transactionalId: string): Promise<Tree> {
-  const answer = await client.request('DescribeTransactions', 0, { transactionalIds: [transactionalId] });
+  const answer = await client.call('DescribeTransactions', 0, { transactionalIds: [transactionalId] });
   const { topics, ...row } = rowsOf(answer.transactionStates)[0] ?? {};
   const partitions = rowsOf(topics).flatMap(({ topic, partitions: numbers }) =>
     sorted(numbers ?? []).map((number) => `${topic}-${number}`),
@@ -25,5 +25,5 @@ export async function markersIn(
     (await client.fetchAll(topic, partition))
       .filter(({ control, transactional }) => control && transactional)
       .map(({ records }) => (records[0]?.key?.[3] === 1 ? 'COMMIT' : 'ABORT'));
-  return await eventually(client, look, ({ length }) => length >= least);
+  return await client.eventually(look, ({ length }) => length >= least);
 }

@@ -37,7 +37,7 @@ export async function writeMarkers(
   markers: readonly Marker[],
   version = client.version('WriteTxnMarkers', 1),
 ): Promise<Record<string, number>> {
-  const body = await client.request('WriteTxnMarkers', version, {
+  const body = await client.call('WriteTxnMarkers', version, {
     markers: markers.map((marker) => ({
       producerId: marker.producerId,
       producerEpoch: marker.producerEpoch,
@@ -48,9 +48,9 @@ export async function writeMarkers(
     })),
   });
   const codes: Record<string, number> = {};
-  for (const marker of body.markers as readonly Tree[]) {
-    for (const topic of marker.topics as readonly Tree[]) {
-      for (const { partitionIndex, errorCode } of topic.partitions as readonly Tree[]) {
+  for (const marker of body.markers) {
+    for (const topic of marker.topics) {
+      for (const { partitionIndex, errorCode } of topic.partitions) {
         const place = `${marker.producerId} ${topic.name}-${partitionIndex}`;
         codes[place in codes ? `${place} again` : place] = errorCode as number;
       }

@@ -1,7 +1,6 @@
 /** Offsets of a group inside a transaction, for partition 0 of a topic. */
 import type { Client } from '../../driver/client.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually } from '../cluster/replicas.ts';
 import { classic, type Producer, untilDone } from './transactions.ts';
 
 export const groupOffsetApis = { AddOffsetsToTxn: 0, TxnOffsetCommit: 3, OffsetFetch: 7 };
@@ -25,16 +24,16 @@ export async function tryCommitOffset(
 ): Promise<{ readonly errorCode: number }> {
   const identity = { transactionalId, producerId, producerEpoch, groupId };
   await untilDone(client, 'AddOffsetsToTxn', async () => {
-    const { errorCode } = await client.request(
+    const { errorCode } = await client.call(
       'AddOffsetsToTxn',
       client.version('AddOffsetsToTxn', 3),
       identity,
     );
-    return { errorCode: errorCode as number };
+    return { errorCode: errorCode };
   });
   const partitions = [{ partitionIndex: 0, committedOffset: offset, committedMetadata: '' }];
   const body = { ...identity, ...member, topics: [{ name: topic, partitions }] };
-  const answer = await client.request(
+  const answer = await client.call(
     'TxnOffsetCommit',
     client.version('TxnOffsetCommit', classic.TxnOffsetCommit),
     body,
@@ -51,7 +50,7 @@ export async function commitOffset(...asked: Parameters<typeof tryCommitOffset>)
 export async function stableOffset(client: Client, groupId: string, topic: string): Promise<unknown> {
   const body = { groupId, topics: [{ name: topic, partitionIndexes: [0] }], requireStable: true };
   const look = async (): Promise<Tree | undefined> =>
-    firstPartitionOf(await client.request('OffsetFetch', 7, body));
-  const found = await eventually(client, look, (partition) => partition?.errorCode === 0);
+    firstPartitionOf(await client.call('OffsetFetch', 7, body));
+  const found = await client.eventually(look, (partition) => partition?.errorCode === 0);
   return found?.errorCode === 0 ? found.committedOffset : `error ${found?.errorCode}`;
 }

@@ -15,7 +15,6 @@ import type { CaseContext } from '../../case.ts';
 import type { Client, Connection, ProduceResult } from '../../driver/client.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually } from '../cluster/replicas.ts';
 import { wallClock } from '../records/appends.ts';
 import { batch, records } from '../records/batches.ts';
 
@@ -56,17 +55,17 @@ export async function untilDone<Answer extends { readonly errorCode: number }>(
 export const settled = async <Answer extends { readonly errorCode: number }>(
   client: Client,
   ask: () => Promise<Answer>,
-): Promise<Answer> => await eventually(client, ask, ({ errorCode }) => !passing.has(errorCode));
+): Promise<Answer> => await client.eventually(ask, ({ errorCode }) => !passing.has(errorCode));
 
 /** The coordinator of a transactional id, once there is one. */
 export async function findCoordinator(client: Client, transactionalId: string): Promise<number> {
   const version = client.version('FindCoordinator', 3);
   const found = await untilDone(client, 'FindCoordinator for a transactional id', async () => {
-    const { errorCode, nodeId } = await client.request('FindCoordinator', version, {
+    const { errorCode, nodeId } = await client.call('FindCoordinator', version, {
       key: transactionalId,
       keyType: 1,
     });
-    return { errorCode: errorCode as number, nodeId: nodeId as number };
+    return { errorCode: errorCode!, nodeId: nodeId! };
   });
   return found.nodeId;
 }
@@ -110,11 +109,11 @@ export class Producer implements Identity {
       transactionTimeoutMs: this.#timeoutMs,
       ...(known ? { producerId: known.producerId, producerEpoch: known.producerEpoch } : {}),
     };
-    const answer = await this.connection.request('InitProducerId', version, body);
+    const answer = await this.connection.call('InitProducerId', version, body);
     return {
-      errorCode: answer.errorCode as number,
-      producerId: answer.producerId as bigint,
-      producerEpoch: answer.producerEpoch as number,
+      errorCode: answer.errorCode,
+      producerId: answer.producerId,
+      producerEpoch: answer.producerEpoch,
     };
   }
 
@@ -147,14 +146,14 @@ export class Producer implements Identity {
       name,
       partitions: partitions.filter(([topic]) => topic === name).map(([, partition]) => partition),
     }));
-    const answer = await this.connection.request('AddPartitionsToTxn', version, {
+    const answer = await this.connection.call('AddPartitionsToTxn', version, {
       v3AndBelowTransactionalId: this.transactionalId,
       v3AndBelowProducerId: this.producerId,
       v3AndBelowProducerEpoch: this.producerEpoch,
       v3AndBelowTopics: topics,
       ...changes,
     });
-    return codesOf(answer.resultsByTopicV3AndBelow as readonly Tree[]);
+    return codesOf(answer.resultsByTopicV3AndBelow!);
   }
 
   /** The error code of AddPartitionsToTxn for one partition. */
@@ -175,7 +174,7 @@ export class Producer implements Identity {
     const { transactionalId, producerId, producerEpoch } = this;
     const body = { transactionalId, producerId, producerEpoch, groupId };
     const version = this.#client.version('AddOffsetsToTxn', 3);
-    return (await this.connection.request('AddOffsetsToTxn', version, body)).errorCode as number;
+    return (await this.connection.call('AddOffsetsToTxn', version, body)).errorCode;
   }
 
   /** A producer with this transactional id and connection that has another producer id or epoch. */
@@ -214,11 +213,11 @@ export class Producer implements Identity {
   ): Promise<Initialized> {
     const { transactionalId, producerId, producerEpoch } = this;
     const body = { transactionalId, producerId, producerEpoch, committed };
-    const answer = await this.connection.request('EndTxn', version, body);
+    const answer = await this.connection.call('EndTxn', version, body);
     return {
-      errorCode: answer.errorCode as number,
-      producerId: (answer.producerId ?? -1n) as bigint,
-      producerEpoch: (answer.producerEpoch ?? -1) as number,
+      errorCode: answer.errorCode,
+      producerId: answer.producerId ?? -1n,
+      producerEpoch: answer.producerEpoch ?? -1,
     };
   }
 

@@ -9,7 +9,6 @@ import type { CaseContext } from '../../case.ts';
 import type { ProduceResult } from '../../driver/client.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import type { ParsedBatch, RecordSpec } from '../../wire/batch.ts';
-import { eventually } from '../cluster/replicas.ts';
 import { endOffset, wallClock } from '../records/appends.ts';
 import { batch, records } from '../records/batches.ts';
 import { type Ends, endsOf } from './markers.ts';
@@ -105,8 +104,7 @@ export class TxnWriter {
     const { client } = this.#context;
     const from = await endOffset(client, this.#topic);
     await this.askToEnd(committed);
-    const marker = await eventually(
-      client,
+    const marker = await client.eventually(
       async () =>
         (await client.fetch(this.#topic, 0, from)).batches.find(
           ({ control, producerId }) => control && producerId === this.id,

@@ -3,7 +3,6 @@ import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
 import { lastOffset } from '../../wire/batch.ts';
-import type { Tree } from '../../wire/tree.ts';
 import { readCommitted } from '../producers/markers.ts';
 import { endOfEpoch } from './list-offsets.ts';
 import { endOf, type Log, replayed } from './log-scripts.ts';
@@ -71,11 +70,11 @@ export async function expectProducers(
   id: RequirementId,
   { topic, log, what, connection }: Replica,
 ): Promise<void> {
-  const answer = await connection.request('DescribeProducers', 0, {
+  const answer = await connection.call('DescribeProducers', 0, {
     topics: [{ name: topic, partitionIndexes: [0] }],
   });
-  const [partition] = ((answer.topics as readonly Tree[])[0]?.partitions ?? []) as readonly Tree[];
-  const found = ((partition?.activeProducers ?? []) as readonly Tree[]).map((one) =>
+  const [partition] = answer.topics[0]?.partitions ?? [];
+  const found = (partition?.activeProducers ?? []).map((one) =>
     [
       one.producerId,
       one.producerEpoch,

@@ -61,9 +61,9 @@ export async function sessionBody(
   const topics = new Map<string, Tree>();
   for (const { topic, partition = 0, ...rest } of request.read ?? []) {
     const body = fetchBody(version, { topic, id: await idOf(topic), partition, ...rest });
-    const [entry] = body.topics as readonly Tree[];
+    const [entry] = body.topics!;
     const before = (topics.get(topic)?.partitions ?? []) as readonly Tree[];
-    topics.set(topic, { ...entry!, partitions: [...before, ...(entry!.partitions as readonly Tree[])] });
+    topics.set(topic, { ...entry!, partitions: [...before, ...entry!.partitions!] });
   }
   const forgottenTopicsData: Tree[] = [];
   for (const { topic, partition = 0 } of request.forget ?? []) {
@@ -85,7 +85,7 @@ export async function fetchWith(
   client: Client,
   session: SessionEpoch,
   request: SessionRequest,
-  connection: Pick<Connection, 'request'> = client,
+  connection: Pick<Connection, 'call' | 'request'> = client,
 ): Promise<SessionResponse> {
   const version = request.version ?? defaultVersion(client);
   const names = new Map<string, string>();
@@ -93,7 +93,7 @@ export async function fetchWith(
     for (const { topic } of request.read ?? []) names.set(await client.topicId(topic), topic);
   }
   const body = await sessionBody(client, session, request);
-  return readResponse(await connection.request('Fetch', version, body), names);
+  return readResponse(await connection.call('Fetch', version, body), names);
 }
 
 export function readResponse(body: Tree, names: ReadonlyMap<string, string> = new Map()): SessionResponse {
@@ -133,7 +133,7 @@ export class ClientSession {
 
   async fetch(
     request: SessionRequest = {},
-    connection?: Pick<Connection, 'request'>,
+    connection?: Pick<Connection, 'call' | 'request'>,
   ): Promise<SessionResponse> {
     const { id, epoch } = this;
     const whole = { version: this.#version, ...request };

@@ -62,8 +62,8 @@ export function fetchMany(
   limits: { maxWaitMs?: number; minBytes?: number; maxBytes?: number } = {},
 ): Tree {
   const one = fetchBody(version, { topic: topic.name, id: topic.id, partition: 0, offset: 0n, ...limits });
-  const [first] = one.topics as readonly Tree[];
-  const [template] = first!.partitions as readonly Tree[];
+  const [first] = one.topics!;
+  const [template] = first!.partitions!;
   const all = partitions.map(({ index, offset, maxBytes }) => ({
     ...template!,
     partition: index,

@@ -46,14 +46,14 @@ export async function listMany(
         ...(version >= 4 ? { currentLeaderEpoch: -1 } : {}),
       })),
   }));
-  const body = await client.request('ListOffsets', version, {
+  const body = await client.call('ListOffsets', version, {
     replicaId: -1,
     ...(version >= 2 ? { isolationLevel: 0 } : {}),
     topics,
     ...(version >= 10 ? { timeoutMs: 15_000 } : {}),
   });
   return wanted.map(({ topic, partition }) => {
-    const found = (body.topics as readonly Tree[]).find(({ name }) => name === topic);
+    const found = body.topics.find(({ name }) => name === topic);
     return (found?.partitions as readonly Tree[] | undefined)?.find(
       (one) => one.partitionIndex === partition,
     );
@@ -69,15 +69,15 @@ export async function endOfEpoch(
   const { topic, partition = 0, leaderEpoch, currentLeaderEpoch = -1 } = asked;
   const one = { partition, leaderEpoch, ...(version >= 2 ? { currentLeaderEpoch } : {}) };
   const topics = [{ topic, partitions: [one] }];
-  const body = await client.request('OffsetForLeaderEpoch', version, {
+  const body = await client.call('OffsetForLeaderEpoch', version, {
     ...(version >= 3 ? { replicaId: -1 } : {}),
     topics,
   });
-  const [row] = ((body.topics as readonly Tree[])[0]?.partitions ?? []) as readonly Tree[];
+  const [row] = body.topics[0]?.partitions ?? [];
   return {
-    errorCode: (row?.errorCode ?? -1) as number,
-    epoch: (row?.leaderEpoch ?? -1) as number,
-    endOffset: (row?.endOffset ?? -1n) as bigint,
+    errorCode: row?.errorCode ?? -1,
+    epoch: row?.leaderEpoch ?? -1,
+    endOffset: row?.endOffset ?? -1n,
   };
 }
 
@@ -112,7 +112,7 @@ export function firstAtOrAfter(
 /** In ZooKeeper mode a broker can lead a partition before it has the metadata, without which it refuses Produce. */
 async function isKnown(client: Client, topic: string): Promise<boolean> {
   const version = client.version('Metadata', 12);
-  const metadata = await client.request('Metadata', version, byName(version, [topic]));
+  const metadata = await client.call('Metadata', version, byName(version, [topic]));
   return topicNamed(metadata, topic)?.errorCode === 0;
 }
 

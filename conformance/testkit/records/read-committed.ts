@@ -3,7 +3,6 @@ import type { Client } from '../../driver/client.ts';
 import { unexpected } from '../../driver/endings.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually } from '../cluster/replicas.ts';
 import { type Content, contents } from './batches.ts';
 
 interface Reading {
@@ -45,8 +44,7 @@ export const committedValues = async (
   least: number,
   partition = 0,
 ): Promise<(string | null)[]> =>
-  await eventually(
-    client,
+  await client.eventually(
     async () => (await committedIn(client, topic, partition)).map(({ value }) => value),
     ({ length }) => length >= least,
   );

@@ -36,12 +36,12 @@ export async function segmentSetting(
 }
 
 async function errorOfValidation(client: Client, name: string, config: Tree): Promise<unknown> {
-  const answer = await client.request('CreateTopics', client.version('CreateTopics', 4), {
+  const answer = await client.call('CreateTopics', client.version('CreateTopics', 4), {
     topics: [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [config] }],
     timeoutMs: 30_000,
     validateOnly: true,
   });
-  return (answer.topics as readonly Tree[])[0]?.errorCode;
+  return answer.topics[0]?.errorCode;
 }
 
 /** Creates a topic with segments of the wanted size, or else of the regular one. Returns the size. */

@@ -13,7 +13,6 @@ import { rowsOf } from '../../driver/destinations.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import { byName, topicNamed } from '../cluster/metadata.ts';
-import { eventually } from '../cluster/replicas.ts';
 
 export const aclApis = { CreateAcls: 1, DeleteAcls: 1, DescribeAcls: 1 };
 
@@ -104,7 +103,7 @@ export function valuesAt(body: Tree, path: string): Value[] {
 /** The error code of the topic in Metadata, which needs Describe. */
 export async function describeError(client: Client, topic: string): Promise<Value | undefined> {
   const version = client.version('Metadata', 9);
-  return topicNamed(await client.request('Metadata', version, byName(version, [topic])), topic)?.errorCode;
+  return topicNamed(await client.call('Metadata', version, byName(version, [topic])), topic)?.errorCode;
 }
 
 /** A node may list an ACL a moment before it, or the controller, enforces it. */
@@ -134,7 +133,7 @@ export class Acls {
       const isListed = (listed: readonly string[]): boolean =>
         textsOf(acls).every((text) => listed.includes(text)) &&
         !textsOf(gone).some((text) => listed.includes(text));
-      const listed = await eventually(client, async () => await this.listed({}, connection), isListed);
+      const listed = await client.eventually(async () => await this.listed({}, connection), isListed);
       await connection.close();
       if (!isListed(listed)) inconclusive(`broker ${node} does not list the ACLs that the case has set`);
     }
@@ -144,7 +143,7 @@ export class Acls {
   /** The ACLs that match the filter, as `textsOf`. */
   async listed(filter: Tree, asked: Requester = this.#context.client): Promise<string[]> {
     const version = this.#context.client.version('DescribeAcls');
-    return textsOf(aclsIn(await asked.request('DescribeAcls', version, { ...everyAcl, ...filter })));
+    return textsOf(aclsIn(await asked.call('DescribeAcls', version, { ...everyAcl, ...filter })));
   }
 
   /** Asks again for a short time after a change, until the answer is as wanted. Returns the last one. */

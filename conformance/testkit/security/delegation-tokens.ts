@@ -5,7 +5,6 @@ import type { Account } from '../../driver/operations.ts';
 import type { Mechanism } from '../../driver/sasl/mechanism.ts';
 import { type ScramName, scram } from '../../driver/sasl/scram.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually } from '../cluster/replicas.ts';
 import { type Context, saslApis } from './logins.ts';
 
 export const tokenApis = {
@@ -28,7 +27,7 @@ export const principalOf = ({ principal }: Account): Tree => ({
 /** The response, unless the subject has delegation tokens switched off. */
 export async function askForToken(requester: Requester, changes: Tree = {}, version = 1): Promise<Tree> {
   const body = { renewers: [], maxLifetimeMs: lifetimeMs, ...changes };
-  const response = await requester.request('CreateDelegationToken', version, body);
+  const response = await requester.call('CreateDelegationToken', version, body);
   if (response.errorCode === AUTH_DISABLED)
     untestable('declined', 'the subject has delegation tokens switched off');
   return response;
@@ -61,7 +60,7 @@ export const expire = (requester: Requester, { hmac }: Tree, expiryTimePeriodMs:
 
 /** The node that decides may learn of a new token a moment after its creation. */
 export const whenKnown = ({ client }: Context, ask: () => Promise<Tree>): Promise<Tree> =>
-  eventually(client, ask, ({ errorCode }) => errorCode !== NOT_FOUND);
+  client.eventually(ask, ({ errorCode }) => errorCode !== NOT_FOUND);
 
 /** The entries of DescribeDelegationToken for these tokens, in their order. `undefined` for one that is not listed. */
 export async function entriesFor(
@@ -69,14 +68,14 @@ export async function entriesFor(
   wanted: readonly Tree[],
   owners: readonly Tree[] | null = null,
 ): Promise<(Tree | undefined)[]> {
-  const { tokens } = await requester.request('DescribeDelegationToken', 1, { owners });
-  return wanted.map(({ tokenId }) => (tokens as readonly Tree[]).find((entry) => entry.tokenId === tokenId));
+  const { tokens } = await requester.call('DescribeDelegationToken', 1, { owners });
+  return wanted.map(({ tokenId }) => tokens.find((entry) => entry.tokenId === tokenId));
 }
 
 /** Also a refused request names the client. A renewer that is no user makes sure that no token is created. */
 export async function principalOn(connection: Connection): Promise<string> {
   const renewers = [{ principalType: 'Group', principalName: 'ktck' }];
-  const { principalType, principalName } = await connection.request('CreateDelegationToken', 1, {
+  const { principalType, principalName } = await connection.call('CreateDelegationToken', 1, {
     renewers,
     maxLifetimeMs: 1n,
   });

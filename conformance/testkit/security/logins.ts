@@ -72,7 +72,7 @@ export async function onAllBrokers(
 /** A new connection after its handshake. */
 export async function afterHandshake({ security }: Context, mechanism: string): Promise<Connection> {
   const connection = await security.connect();
-  await connection.request('SaslHandshake', 1, { mechanism });
+  await connection.call('SaslHandshake', 1, { mechanism });
   return connection;
 }
 

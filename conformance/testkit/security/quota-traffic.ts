@@ -9,7 +9,6 @@ import type { Client, Connection } from '../../driver/client.ts';
 import { type FetchAsked, fetchBody, produceBody } from '../../driver/data-requests.ts';
 import { rowsOf } from '../../driver/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually } from '../cluster/replicas.ts';
 import { wallClock } from '../records/appends.ts';
 import { sizedBatch } from '../records/batches.ts';
 import { ofClient, quotaApis, set, setQuotas } from './quotas.ts';
@@ -109,8 +108,7 @@ export class Traffic {
 
   /** Produces until a response is throttled, and returns the last one. */
   async overdraw(clientId: string, over?: Connection): Promise<Tree> {
-    return await eventually(
-      this.#client,
+    return await this.#client.eventually(
       async () => await this.produce(clientId, burstBytes, over),
       isThrottled,
     );
@@ -119,7 +117,7 @@ export class Traffic {
   /** Produces a little until a response is not throttled, and returns the last one. */
   async untilFree(clientId: string, sizeBytes = smallBytes): Promise<Tree> {
     const produce = async (): Promise<Tree> => await this.produce(clientId, sizeBytes);
-    return await eventually(this.#client, produce, (response) => !isThrottled(response));
+    return await this.#client.eventually(produce, (response) => !isThrottled(response));
   }
 }
 

@@ -9,7 +9,6 @@ import type { CaseContext } from '../../case.ts';
 import type { Client, Requester } from '../../driver/client.ts';
 import { rowsOf } from '../../driver/destinations.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { eventually } from '../cluster/replicas.ts';
 
 export const quotaApis = { AlterClientQuotas: 0, DescribeClientQuotas: 0 };
 
@@ -44,7 +43,7 @@ export async function alterQuotas(
   { validateOnly = false, over = client as Requester } = {},
 ): Promise<unknown[][]> {
   const body = { entries, validateOnly };
-  const response = await over.request('AlterClientQuotas', client.version('AlterClientQuotas'), body);
+  const response = await over.call('AlterClientQuotas', body);
   return entries.map((entry) =>
     rowsOf(response.entries)
       .filter((row) => textOf(row) === textOf(entry))
@@ -74,8 +73,7 @@ export const describeQuotas = async (
   client: Client,
   components: readonly Tree[],
   { strict = true, over = client as Requester } = {},
-): Promise<Tree> =>
-  await over.request('DescribeClientQuotas', client.version('DescribeClientQuotas'), { components, strict });
+): Promise<Tree> => await over.call('DescribeClientQuotas', { components, strict });
 
 /** The entities of a response, sorted. */
 export const entitiesIn = ({ entries }: Tree): string[] => rowsOf(entries).map(textOf).sort();
@@ -113,8 +111,7 @@ export async function untilDescribed(
   const filter = Object.entries(entity).map(([type, name]) =>
     component(type, name === null ? byDefault : byName, name),
   );
-  const found = await eventually(
-    client,
+  const found = await client.eventually(
     async () => described(await describeQuotas(client, filter, { over })),
     (lines) => lines.join('\n') === wanted.join('\n'),
   );

@@ -13,7 +13,7 @@ const salt = utf8('the salt of a ktck case');
 /** A SCRAM mechanism that the subject offers; otherwise the case is untestable. */
 export async function offeredScram({ security }: Context): Promise<ScramName> {
   const connection = await security.connect();
-  const { mechanisms } = await connection.request('SaslHandshake', 1, { mechanism: 'SCRAM-SHA-256' });
+  const { mechanisms } = await connection.call('SaslHandshake', 1, { mechanism: 'SCRAM-SHA-256' });
   await connection.close();
   const name = (mechanisms as string[]).includes('SCRAM-SHA-256') ? 'SCRAM-SHA-256' : 'SCRAM-SHA-512';
   if (!(mechanisms as string[]).includes(name))
@@ -50,8 +50,8 @@ export async function alter(
   upsertions: readonly Tree[],
   deletions: readonly Tree[] = [],
 ): Promise<Record<string, unknown[]>> {
-  return codesByUser(await client.request('AlterUserScramCredentials', 0, { upsertions, deletions }));
+  return codesByUser(await client.call('AlterUserScramCredentials', 0, { upsertions, deletions }));
 }
 
 export const describe = (client: Client, names: readonly string[] | null): Promise<Tree> =>
-  client.request('DescribeUserScramCredentials', 0, { users: names?.map((name) => ({ name })) ?? null });
+  client.call('DescribeUserScramCredentials', 0, { users: names?.map((name) => ({ name })) ?? null });

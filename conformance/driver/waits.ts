@@ -1,0 +1,143 @@
+/**
+ * Waiting for a state of the subject, on the subject's clock. Each wait says what its timeout means.
+ *
+ * Units   milliseconds. A wait counts its pauses, not the time that its requests take, so that a busy machine gets more time.
+ * Errors  a promised state that does not come fails its requirement, unless the subject has stopped answering; a preparation that does not
+ *         finish makes the case inconclusive.
+ */
+import type { RequirementId } from '../../spec/requirements/index.ts';
+import type { OwnRequirementId } from '../../spec/requirements/own.ts';
+import { CaseEnded, type Ending } from './endings.ts';
+import { show } from './expectations.ts';
+
+/** The state that a case waits for, as a noun phrase such as `a new leader`, and why it should come. */
+export interface Awaited {
+  readonly what: string;
+  readonly promisedBy?: RequirementId | OwnRequirementId;
+}
+
+/** A state that the requirement promises. The case need not declare the requirement. */
+export const promised = (promisedBy: RequirementId | OwnRequirementId, what: string): Awaited => ({
+  promisedBy,
+  what,
+});
+
+/** A state that the case needs and that no requirement promises. */
+export const preparation = (what: string): Awaited => ({ what });
+
+export interface WaitLimits {
+  /** By default 90 seconds. */
+  readonly timeoutMs?: number;
+  /** The pause between two reads, by default 100 ms. */
+  readonly intervalMs?: number;
+  /** A running total of other time that counts, such as that of unanswered requests. */
+  readonly spentMs?: () => number;
+}
+
+type Read<Value> = () => Promise<Value>;
+
+export interface Waiter {
+  /** Reads until there is a value that `isDone` accepts, by default any but `undefined`. A timeout ends the case as `awaited` says. */
+  waitFor<Value>(
+    awaited: Awaited,
+    read: Read<Value | undefined>,
+    isDone?: (value: Value) => boolean,
+    limits?: WaitLimits,
+  ): Promise<Value>;
+  /** Returns the last value after a timeout, for a check that must then fail. If none fails, the case is inconclusive. */
+  eventually<Value>(
+    read: Read<Value>,
+    isDone: (value: Value) => boolean,
+    limits?: WaitLimits,
+  ): Promise<Value>;
+  /** For a state that need not come: returns the last value after this time. */
+  within<Value>(
+    timeoutMs: number,
+    read: Read<Value>,
+    isDone: (value: Value) => boolean,
+    limits?: Omit<WaitLimits, 'timeoutMs'>,
+  ): Promise<Value>;
+}
+
+const defaultTimeoutMs = 90_000;
+const defaultIntervalMs = 100;
+
+/** The loop of all waits. */
+export async function poll<Value>(
+  sleep: (ms: number) => Promise<unknown>,
+  read: Read<Value>,
+  isDone: (value: Value) => boolean,
+  { timeoutMs = defaultTimeoutMs, intervalMs = defaultIntervalMs, spentMs = () => 0 }: WaitLimits = {},
+): Promise<{ readonly value: Value; readonly timedOut: boolean }> {
+  const spentBeforeMs = spentMs();
+  for (let pausedMs = 0; ; pausedMs += intervalMs) {
+    const value = await read();
+    if (isDone(value)) return { value, timedOut: false };
+    if (pausedMs + spentMs() - spentBeforeMs >= timeoutMs) return { value, timedOut: true };
+    await sleep(intervalMs);
+  }
+}
+
+/** The waits of one case. */
+export class CaseWaits implements Waiter {
+  readonly #sleep: (ms: number) => Promise<unknown>;
+  readonly #scaled: (ms: number) => number;
+  /** The ending of the case if none of its checks fails although `eventually` has timed out. */
+  unchecked: Ending | undefined;
+
+  constructor(sleep: (ms: number) => Promise<unknown>, scaled: (ms: number) => number) {
+    this.#sleep = sleep;
+    this.#scaled = scaled;
+  }
+
+  readonly waitFor: Waiter['waitFor'] = async (awaited, read, isDone = () => true, limits = {}) => {
+    const { value, timeout } = await this.#poll(read, (seen) => seen !== undefined && isDone(seen), limits);
+    if (timeout === undefined) return value!;
+    const message = `timed out waiting for ${awaited.what} ${timeout}`;
+    const requirement = awaited.promisedBy as RequirementId | undefined;
+    throw new CaseEnded(
+      requirement === undefined
+        ? { kind: 'inconclusive', reason: message }
+        : { kind: 'unexpected', diagnosis: 'timed-out', message, requirement },
+    );
+  };
+
+  readonly eventually: Waiter['eventually'] = async (read, isDone, limits = {}) => {
+    const { value, timeout } = await this.#poll(read, isDone, limits);
+    if (timeout !== undefined)
+      this.unchecked ??= { kind: 'inconclusive', reason: `a wait timed out ${timeout}` };
+    return value;
+  };
+
+  readonly within: Waiter['within'] = async (timeoutMs, read, isDone, limits = {}) =>
+    (await poll(this.#sleep, read, isDone, { ...limits, timeoutMs })).value;
+
+  /** `--timeout-scale` makes a limit longer, never shorter. */
+  async #poll<Value>(
+    read: Read<Value>,
+    isDone: (value: Value) => boolean,
+    { timeoutMs: statedMs = defaultTimeoutMs, ...limits }: WaitLimits,
+  ): Promise<{ readonly value: Value; readonly timeout?: string }> {
+    const timeoutMs = Math.max(statedMs, this.#scaled(statedMs));
+    const { value, timedOut } = await poll(this.#sleep, read, isDone, { ...limits, timeoutMs });
+    if (!timedOut) return { value };
+    const last = value === undefined ? '' : `; the last value was ${show(value)}`;
+    return { value, timeout: `after ${Math.round(timeoutMs / 1000)} s${last}` };
+  }
+}
+
+/** Waits in real time, for what is outside a subject's clock: client programs, tests and benchmarks. Throws after the timeout. */
+export async function waitInRealTime<Value>(
+  what: string,
+  read: () => Promise<Value | undefined | false> | Value | undefined | false,
+  { timeoutMs = defaultTimeoutMs, intervalMs = 20 }: Omit<WaitLimits, 'spentMs'> = {},
+): Promise<Value> {
+  const { value, timedOut } = await poll(
+    (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
+    async () => await read(),
+    (seen) => seen !== undefined && seen !== false,
+    { timeoutMs, intervalMs },
+  );
+  if (timedOut) throw new Error(`timed out waiting for ${what} after ${timeoutMs / 1000} s`);
+  return value as Value;
+}

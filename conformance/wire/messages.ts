@@ -1,0 +1,20 @@
+/**
+ * Typed requests and responses. The types are generated from spec/protocol, and each of them is also a `Tree`.
+ *
+ * Shape   `ResponseOf<'Fetch'>` is a decoded response; `RequestOf<'Fetch'>` is a request whose omitted fields take their defaults.
+ */
+import type { Requests, Responses } from '../../spec/protocol/generated/message-types.ts';
+
+export type Api = keyof Requests;
+
+/** A message or a part of one, in which any field may be omitted. */
+export type Draft<Part> = Part extends Uint8Array
+  ? Part
+  : Part extends readonly (infer Element)[]
+    ? readonly Draft<Element>[]
+    : Part extends object
+      ? { readonly [Field in keyof Part]?: Draft<Part[Field]> }
+      : Part;
+
+export type RequestOf<Name extends Api> = Draft<Requests[Name]>;
+export type ResponseOf<Name extends Api> = Responses[Name];

@@ -1,0 +1,52 @@
+/**
+ * The text of the generated modules that give names to messages and errors.
+ *
+ * Shape   one type for each message, with its structs in a namespace of the same name. int64 is a bigint. A field that some versions lack is
+ *         optional, and one that some version allows to be null includes null.
+ */
+import type { FieldSchema, MessageSchema } from './messages.ts';
+
+const scalars: Readonly<Record<string, string>> = {
+  bool: 'boolean',
+  int64: 'bigint',
+  uuid: 'string',
+  string: 'string',
+  bytes: 'Uint8Array',
+  records: 'Uint8Array',
+};
+
+function typesOf({ name, validVersions, fields }: MessageSchema): string {
+  const structs = new Map<string, string>();
+  const bodyOf = (members: readonly FieldSchema[], versions: string, parent: string): string =>
+    `{ ${members.map((field) => memberOf(field, versions, parent)).join(' ')} }`;
+  const memberOf = (field: FieldSchema, versions: string, parent: string): string => {
+    const key = field.name.charAt(0).toLowerCase() + field.name.slice(1);
+    const element = elementOf(field, parent);
+    const type = field.type.startsWith('[]') ? `readonly ${element}[]` : element;
+    return `readonly ${key}${field.versions === versions ? '' : '?'}: ${type}${field.nullableVersions ? ' | null' : ''};`;
+  };
+  const elementOf = (field: FieldSchema, parent: string): string => {
+    const type = field.type.replace('[]', '');
+    if (field.fields === undefined) return scalars[type] ?? 'number';
+    const body = bodyOf(field.fields, field.versions, type);
+    // A message can have two structs of one name, with different fields.
+    const own = (structs.get(type) ?? body) === body ? type : `${type}Of${parent}`;
+    structs.set(own, body);
+    return `${name}.${own}`;
+  };
+  const message = `export type ${name} = ${bodyOf(fields, validVersions, name)};\n`;
+  const inner = [...structs].map(([struct, body]) => `  type ${struct} = ${body};\n`).join('');
+  return inner === '' ? message : `${message}export declare namespace ${name} {\n${inner}}\n`;
+}
+
+export function messageTypes(schemas: readonly MessageSchema[]): string {
+  const apis = schemas
+    .filter(({ type }) => type === 'request')
+    .map(({ name }) => name.replace(/Request$/, ''));
+  const byApi = (kind: string): string =>
+    `export interface ${kind}s {\n${apis.map((api) => `  ${api}: ${api}${kind};\n`).join('')}}\n`;
+  return [...schemas.map(typesOf), byApi('Request'), byApi('Response')].join('\n');
+}
+
+export const errorConstants = (errors: readonly { name: string; code: number }[]): string =>
+  errors.map(({ name, code }) => `export const ${name} = ${code};\n`).join('');
