@@ -24,5 +24,9 @@ async function check(text: string): Promise<unknown> {
 test('empty lines may end a history', async () =>
   expect(await check(`${poll}\n \n`)).toContain('No anomaly'));
 
-test('an empty line before an operation is refused', async () =>
-  await expect(check(`${poll}\n${poll}`)).rejects.toThrow('has an empty line 2'));
+test('an empty line between operations is skipped, and counts in line numbers', async () => {
+  const text = await check(`${poll}\n${poll.replace('"a"', '"b"')}`).finally(() => {
+    process.exitCode = 0;
+  });
+  expect(text).toMatch(/^line 3 .*\n2 operations/ms);
+});

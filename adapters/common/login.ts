@@ -14,6 +14,7 @@ import {
 import type { Mechanism } from '../../conformance/driver/sasl/mechanism.ts';
 import { withoutSecrets } from '../../conformance/driver/secrets.ts';
 import { framed } from '../../conformance/driver/session.ts';
+import { harmless } from '../../conformance/wire/harmless.ts';
 import { decodeResponse, encodeRequest } from '../../conformance/wire/request.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { WireError } from '../../conformance/wire/wire-error.ts';
@@ -51,7 +52,10 @@ export async function logInOn(
     const versions = known.versions ?? (await versionsOf(connection, where));
     const outcome = await logIn(connection, mechanism, versions);
     if (outcome.kind === 'accepted') return { versions, lifetimeMs: outcome.sessionLifetimeMs };
-    throw new Refused(codes[outcome.kind], withoutSecrets(`${where} ${explained(outcome, mechanism.name)}`));
+    throw new Refused(
+      codes[outcome.kind],
+      harmless(withoutSecrets(`${where} ${explained(outcome, mechanism.name)}`)),
+    );
   } catch (error) {
     if (!(error instanceof WireError)) throw error;
     throw new Refused('LOGIN_REFUSED', `${where} answered the login with bytes that cannot be read`);

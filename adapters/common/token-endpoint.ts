@@ -1,14 +1,19 @@
 /**
  * Gets OAuth tokens with the grant `client_credentials` (RFC 6749, section 4.4).
  *
- * Shape   a token serves for half of its life, so that no connection begins with one that ends soon.
+ * Shape   a token serves for half of its life, so that no connection begins with one that ends soon. Transient errors are retried.
  * Errors  `LOGIN_REFUSED`, without the body of the answer. Redirects are not followed: they would take the secret to another host.
  */
+import http, { type IncomingMessage } from 'node:http';
+import https from 'node:https';
+import type { ConnectionOptions } from 'node:tls';
 import { keepSecret } from '../../conformance/driver/secrets.ts';
+import { isTransientStatus, retried, TransientError } from '../../reference/hosts/node/retries.ts';
 import { Refused } from './subject.ts';
 
 export interface TokenEndpoint {
   readonly url: URL;
+  readonly tls: ConnectionOptions | undefined;
   readonly clientId: string;
   readonly clientSecret: string;
   readonly scope: string | undefined;
@@ -19,6 +24,7 @@ interface Token {
   readonly renewAtMs: number;
 }
 
+/** For all attempts together. */
 const timeoutMs = 30_000;
 /** Where the answer does not say it. */
 const assumedLifeSeconds = 120;
@@ -36,36 +42,58 @@ export function tokensFrom(endpoint: TokenEndpoint): () => Promise<string> {
   };
 }
 
-async function requestToken({ url, clientId, clientSecret, scope }: TokenEndpoint): Promise<Token> {
+async function requestToken(endpoint: TokenEndpoint): Promise<Token> {
+  const { origin, pathname } = endpoint.url;
   const refusal = (why: string): Refused =>
-    new Refused('LOGIN_REFUSED', `the token endpoint ${url.origin}${url.pathname} ${why}`);
-  const unreachable = (error: Error): never => {
-    throw refusal(
-      `cannot be reached: ${(error.cause as NodeJS.ErrnoException | undefined)?.code ?? error.name}`,
-    );
-  };
-  const response = await fetch(url, {
-    method: 'POST',
-    headers: {
-      accept: 'application/json',
-      authorization: `Basic ${Buffer.from(`${clientId}:${clientSecret}`).toString('base64')}`,
-    },
-    body: new URLSearchParams({ grant_type: 'client_credentials', ...(scope && { scope }) }),
-    redirect: 'manual',
-    signal: AbortSignal.timeout(timeoutMs),
-  }).catch(unreachable);
-  const { access_token: value, expires_in: lifeSeconds } = await jsonOf(response).catch(unreachable);
-  if (!response.ok) throw refusal(`answered ${response.status}: check the URL, the client id and the secret`);
+    new Refused('LOGIN_REFUSED', `the token endpoint ${origin}${pathname} ${why}`);
+  const signal = AbortSignal.timeout(timeoutMs);
+  const { status, json } = await retried(() => post(endpoint, signal), signal).catch((error: Error) => {
+    throw refusal(signal.aborted ? `gave no token within ${timeoutMs / 1000} s` : whyFailed(error));
+  });
+  const { access_token: value, expires_in: lifeSeconds } = json;
+  if (status >= 300) throw refusal(`answered ${status}: check the URL, the client id and the secret`);
   if (typeof value !== 'string' || value === '') throw refusal('answered without an access_token');
   keepSecret(value);
   return { value, renewAtMs: performance.now() + ((Number(lifeSeconds) || assumedLifeSeconds) * 1000) / 2 };
 }
 
+function whyFailed(error: NodeJS.ErrnoException): string {
+  if (error instanceof TransientError) return error.message;
+  const isUntrusted = /SELF_SIGNED|UNABLE_TO_/.test(error.code ?? '');
+  const advice = isUntrusted
+    ? '. Name its authority with the option ssl.truststore.location in sasl.jaas.config'
+    : '';
+  return `cannot be reached: ${error.code ?? error.name}${advice}`;
+}
+
+/** Not with `fetch`, which takes no TLS options. */
+async function post(
+  { url, tls, clientId, clientSecret, scope }: TokenEndpoint,
+  signal: AbortSignal,
+): Promise<{ readonly status: number; readonly json: Record<string, unknown> }> {
+  const headers = {
+    accept: 'application/json',
+    authorization: `Basic ${Buffer.from(`${clientId}:${clientSecret}`).toString('base64')}`,
+    'content-type': 'application/x-www-form-urlencoded',
+  };
+  const form = new URLSearchParams({ grant_type: 'client_credentials', ...(scope && { scope }) });
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    (url.protocol === 'https:' ? https : http)
+      .request(url, { ...tls, method: 'POST', headers, agent: false, signal }, resolve)
+      .on('error', reject)
+      .end(String(form));
+  });
+  const [status, json] = [response.statusCode!, await jsonOf(response)];
+  if (isTransientStatus(status))
+    throw new TransientError(`keeps answering ${status}`, response.headers['retry-after']);
+  return { status, json };
+}
+
 /** Empty for an answer that is no JSON object, or too long. */
-async function jsonOf({ body }: Response): Promise<Record<string, unknown>> {
+async function jsonOf(body: AsyncIterable<Uint8Array>): Promise<Record<string, unknown>> {
   const chunks: Uint8Array[] = [];
   let bytes = 0;
-  for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array>) {
+  for await (const chunk of body) {
     bytes += chunk.byteLength;
     if (bytes > mostBytes) return {};
     chunks.push(chunk);

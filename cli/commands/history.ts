@@ -66,19 +66,14 @@ async function checkFile(path: string): Promise<HistoryVerdict> {
   const validators = validatorsOfOperations();
   const checker = new HistoryChecker();
   let number = 0;
-  /** Empty lines may end the file; before an operation they would shift the line numbers of the verdict. */
-  let emptyLine: number | undefined;
   try {
     for await (const line of textLines(path === '-' ? process.stdin : createReadStream(path), name)) {
       number++;
-      if (line.trim() === '') {
-        emptyLine ??= number;
-        continue;
-      }
-      if (emptyLine !== undefined) throw refuse(`has an empty line ${emptyLine}`);
-      checker.take(
-        operationIn(line, validators, (why) => refuse(`has no operation in line ${number}: ${why}`)),
+      if (line.trim() === '') continue;
+      const operation = operationIn(line, validators, (why) =>
+        refuse(`has no operation in line ${number}: ${why}`),
       );
+      checker.take(operation, number);
     }
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;

@@ -3,6 +3,8 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Command } from 'commander';
+import { freePort } from '../../reference/hosts/node/launch/free-port.ts';
+import { withProvidedValues } from '../../reference/hosts/node/launch/settings.ts';
 import { type RefusalKind, StartRefused } from '../../reference/hosts/node/launch/start-refused.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { helpText } from '../help.ts';
@@ -141,7 +143,9 @@ export function referenceCommand(): Command {
     )
     .option('--config <k=v>', 'broker configuration of Kafka (repeatable)', setting, {})
     .addHelpText('after', helpText(examples))
-    .action(referenceAction);
+    .action((file: string | undefined, asked: AskedFlags, command: Command) =>
+      referenceAction(file, asked, command).catch(refused),
+    );
 }
 
 /** The options of the file, and over them those of the command line. */
@@ -158,11 +162,17 @@ async function withFile(path: string, asked: AskedFlags, command: Command): Prom
       exitCodes.usage,
       'The directory is new, and all nodes of a cluster need one cluster id: add --cluster-id with 22 characters of base64url.',
     );
-  return flags;
+  // To the node, 0 means the port in its listeners.
+  const isBroker = flags.combined || !flags.controller?.some(({ id }) => id === flags.nodeId);
+  const takesFreePort = isBroker && flags.port === 0 && command.getOptionValueSource('port') === 'cli';
+  return takesFreePort ? { ...flags, port: await freePort('127.0.0.1') } : flags;
 }
 
 async function referenceAction(file: string | undefined, asked: AskedFlags, command: Command): Promise<void> {
-  const { data, ...flags } = file === undefined ? asked : await withFile(file, asked, command);
+  const { data, ...flags } =
+    file === undefined
+      ? { ...asked, config: withProvidedValues(asked.config) }
+      : await withFile(file, asked, command);
   if (data !== undefined) return await runAsAsked({ ...flags, data });
   const temporary = mkdtempSync(join(tmpdir(), 'ktck-reference-'));
   try {
@@ -180,9 +190,12 @@ async function runAsAsked(flags: ReferenceFlags): Promise<void> {
     const end = await runNodes(flags);
     if ('failed' in end) throw failure(end.failed);
   } catch (error) {
-    if (error instanceof StartRefused) throw new CommandError(EXIT_CODES[error.kind], error.message);
     throw error instanceof Error ? failure(error) : error; // The last flush of an orderly stop can fail, too.
   }
+}
+
+function refused(error: unknown): never {
+  throw error instanceof StartRefused ? new CommandError(EXIT_CODES[error.kind], error.message) : error;
 }
 
 /** The node ended by itself: a failed disk is reported as unavailable, everything else is a bug. */

@@ -22,13 +22,19 @@ export function readBaseline(path: string): Baseline {
   if (!existsSync(path)) throw new CommandError(exitCodes.badData, `${path} does not exist: ${expected}.`);
   if (statSync(path).isDirectory())
     throw new CommandError(exitCodes.badData, `${path} is a folder: ${expected}.`);
-  const { document } = parseYaml(path, readText(path, 'The baseline'));
+  const text = readText(path, 'The baseline');
+  if (text.trim() === '') return emptyBaseline;
+  const { document } = parseYaml(path, text);
   const refuse = (why: string): CommandError =>
     new CommandError(exitCodes.badData, `${path} is no baseline of this version of ktck: ${why}.`);
-
+  const content = contentOf(() => document.toJS(), refuse) as { failures?: unknown } | null;
+  // As people write a list without entries: only comments, or `failures:` without a value.
+  if (content === null) return emptyBaseline;
+  const hasNone =
+    content.failures === null || (Array.isArray(content.failures) && content.failures.length === 0);
   return checked<Baseline>(
     baselineSchema,
-    contentOf(() => document.toJS(), refuse),
+    hasNone ? { ...emptyBaseline, ...content, failures: [] } : content,
     refuse,
   );
 }

@@ -2,13 +2,13 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, test, vi } from 'vitest';
 import { optionsOfFile } from './server-properties.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ktck-properties-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-function read(text: string, overrides = {}) {
+function read(text: string | Buffer, overrides = {}) {
   const path = join(directory, 'server.properties');
   writeFileSync(path, text, 'latin1');
   return optionsOfFile(path, overrides);
@@ -66,9 +66,64 @@ test.each([
 
 test.each([
   ['listeners=9092', /no listener/],
+  ['', /has no setting of a Kafka broker/],
+  ['{"node.id": 1}', /has no setting of a Kafka broker/],
+  ['node.id=1\nl\0i\0s\0t\0', /UTF-16 without a byte-order mark/],
+  ['log.dirs=C:\\users', /four hexadecimal digits/],
   ['node.id=one', /whole number/],
   ['process.roles=broker\nnode.id=1', /needs controller.quorum.voters/],
   [`${KRAFT}process.roles=broker\ncontroller.quorum.voters=1@localhost:9093`, /only then/],
 ])('refuses %j', (text, reason) => {
   expect(() => read(text)).toThrow(reason);
+});
+
+test.each([
+  ['UTF-8', Buffer.from(`\ufeff${COMBINED}`)],
+  ['UTF-16', Buffer.from(`\ufeff${COMBINED}`, 'utf16le')],
+  ['UTF-16BE', Buffer.from(`\ufeff${COMBINED}`, 'utf16le').swap16()],
+  ['two files in UTF-8', Buffer.from(`# a\n\ufeff${COMBINED}`)],
+])('reads %s with a byte-order mark', (_, bytes) => {
+  expect(read(bytes)).toEqual(read(COMBINED));
+});
+
+const variable = (text: string): string => `\${${text}}`;
+const PROVIDERS = `config.providers=env,file,dir\n${Object.entries({
+  env: 'EnvVar',
+  file: 'File',
+  dir: 'Directory',
+})
+  .map(
+    ([name, kind]) =>
+      `config.providers.${name}.class=org.apache.kafka.common.config.provider.${kind}ConfigProvider\n`,
+  )
+  .join('')}`;
+
+test('replaces the variables of the three config providers before it reads any setting', () => {
+  vi.stubEnv('KTCK_TEST_DATA', '/data');
+  writeFileSync(join(directory, 'rack.id'), 'zürich');
+  writeFileSync(join(directory, 'more'), 'id=7\nport=9099');
+  const [id, port] = ['id', 'port'].map((key) => variable(`file:${directory}/more:${key}`));
+  const text = `${PROVIDERS}log.dirs=${variable('env:KTCK_TEST_DATA')}/a\nnode.id=${id}\nlisteners=A://:${port}`;
+  expect(read(text, { 'broker.rack': variable(`dir:${directory}:rack.id`) })).toEqual({
+    data: ['/data/a'],
+    nodeId: 7,
+    config: { listeners: 'A://:9099', 'broker.rack': 'zürich' },
+  });
+});
+
+test.each([
+  ['env:KTCK_TEST_UNSET', PROVIDERS, /super.users has the variable .* is not set/],
+  ['env:PATH', 'node.id=1\n', /config.providers does not list env/],
+  ['evn:PATH', PROVIDERS, /does not list evn/],
+  ['env:PATH', 'config.providers=env\n', /config.providers.env.class must be/],
+  ['env:PATH', `${PROVIDERS}config.providers.env.param.allowlist.pattern=PA\n`, /does not allow it/],
+  [
+    `dir:${directory}:server.properties`,
+    `${PROVIDERS}config.providers.dir.param.allowed.paths=${directory.slice(0, -1)}\n`,
+    /does not allow it/,
+  ],
+  [`dir:${directory}:none`, PROVIDERS, /has no such file/],
+  [`file:${directory}/server.properties:none`, PROVIDERS, /has no such key/],
+])('refuses a variable that cannot be replaced (%#)', (name, providers, reason) => {
+  expect(() => read(`${providers}super.users=${variable(name)}`)).toThrow(reason);
 });

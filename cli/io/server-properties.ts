@@ -2,15 +2,16 @@
  * Kafka's `server.properties` as options of `ktck reference`.
  *
  * Shape   settings that say where a node stands become options; all others stay settings, the listeners among them.
- * Errors  `CommandError` (64) for a file that cannot be read or honoured.
+ * Errors  `CommandError` (64) or `StartRefused` for a file that cannot be read or honoured.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/Kafka.scala#getPropsFromArgs, server/KafkaConfig.scala#listeners
  */
-import { readFileSync, statSync } from 'node:fs';
 import { VoterSet } from '../../reference/cluster/quorum/voter-set.ts';
+import { brokerDefinition } from '../../reference/core/config/definitions.ts';
 import { type Listener, parseListeners } from '../../reference/core/config/listeners.ts';
-import { reasonOf } from '../../reference/hosts/node/launch/start-refused.ts';
+import { asUtf8, latin1Note, readPropertiesFile } from '../../reference/hosts/node/formats/settings-file.ts';
+import { warnOnce, withProvidedValues } from '../../reference/hosts/node/launch/settings.ts';
 import type { ControllerAddress } from '../../reference/node/broker/node.ts';
-import { parseProperties } from '../../reference/storage/directories/properties-file.ts';
+import { InvalidSetting } from '../../reference/security/authentication/settings/invalid-setting.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { BOOTSTRAP_SERVERS, MIGRATION } from '../reference/flags.ts';
 
@@ -68,7 +69,7 @@ const itemsOf = (list = ''): string[] =>
 
 /** `overrides` are those of `--config`, which count before the file as Kafka's `--override` does. */
 export function optionsOfFile(path: string, overrides: Readonly<Record<string, string>>): FileOptions {
-  const settings = new Settings([...parseProperties(readFile(path)), ...Object.entries(overrides)]);
+  const settings = new Settings(Object.entries(withProvidedValues({ ...readFile(path), ...overrides })));
   const roles = settings.takeList('process.roles');
   if (roles.some((role) => role !== 'broker' && role !== 'controller'))
     refuse(`process.roles can have broker and controller, not ${roles.join(',')}.`);
@@ -91,13 +92,18 @@ export function optionsOfFile(path: string, overrides: Readonly<Record<string, s
   };
 }
 
-function readFile(path: string): string {
+function readFile(path: string): Record<string, string> {
   try {
-    if (statSync(path).isCharacterDevice()) throw new Error('it is a device');
-    return readFileSync(path, 'latin1'); // As Java reads it: other characters are written as \uXXXX.
+    const settings = readPropertiesFile(path, 'latin1');
+    const isKnown = (name: string): boolean =>
+      Boolean(brokerDefinition(name) ?? brokerDefinition(name, '3.9.2'));
+    if (![...settings.keys()].some(isKnown))
+      refuse(`${path} has no setting of a Kafka broker: name a server.properties, or leave the file out.`);
+    for (const [name, value] of settings) if (asUtf8(value) !== value) warnOnce(latin1Note(name));
+    return Object.fromEntries(settings);
   } catch (error) {
-    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    return refuse(`${path} cannot be read: ${isMissing ? 'there is no such file' : reasonOf(error)}.`);
+    if (error instanceof InvalidSetting) refuse(`${error.message}.`);
+    throw error;
   }
 }
 

@@ -1,12 +1,14 @@
 /** The OAUTHBEARER settings of a client configuration: a token from an endpoint (KIP-768) or a file, or an unsecured one (KIP-255). */
 import { readFileSync } from 'node:fs';
+import type { ConnectionOptions } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { Refused } from '../../adapters/common/subject.ts';
 import { tokensFrom } from '../../adapters/common/token-endpoint.ts';
 import { isPermitted } from '../../adapters/tcp/tcp-address.ts';
 import { unsecuredToken } from '../../conformance/driver/sasl/oauth-bearer.ts';
 import { keepSecret } from '../../conformance/driver/secrets.ts';
-import type { ClientSettings } from './client-settings.ts';
+import { ClientSettings } from './client-settings.ts';
+import { tlsOf } from './tls-settings.ts';
 
 type JaasOptions = ReadonlyMap<string, string>;
 
@@ -15,6 +17,7 @@ export interface Bearer {
   readonly extensions: Readonly<Record<string, string>>;
   /** The subject of an unsecured token. */
   readonly user?: string;
+  readonly unusedOptions: readonly string[];
 }
 
 const endpoint = 'sasl.oauthbearer.token.endpoint.url';
@@ -37,11 +40,11 @@ const pairsIn = (text: string | undefined, separator: RegExp): Map<string, strin
       .map((pair) => [pair.slice(0, pair.indexOf('=')), pair.slice(pair.indexOf('=') + 1)]),
   );
 
-export function bearerOf(
+export async function bearerOf(
   settings: ClientSettings,
   jaas: JaasOptions,
   allowRemote: readonly string[],
-): Bearer {
+): Promise<Bearer> {
   if (!/^$|\.OAuthBearer(Unsecured)?LoginCallbackHandler$/.test(settings.get(handler) ?? ''))
     settings.refuse(
       `ktck cannot run the class in ${handler}: write the token to a file, and name it as ${endpoint}=file:/PATH`,
@@ -56,9 +59,20 @@ export function bearerOf(
   if (!/^(https?|file):/i.test(url) || !URL.canParse(url))
     settings.refuse(`${endpoint} must be a URL that begins with https:, http: or file:`);
   const parsed = new URL(url);
+  // The endpoint has TLS settings of its own, among the options of the login module.
+  const ofTls = new ClientSettings(
+    settings.path,
+    new Map([...jaas].filter(([name]) => name.startsWith('ssl.'))),
+  );
+  const tls = parsed.protocol === 'https:' ? await tlsOf(ofTls) : undefined;
   const token =
-    parsed.protocol === 'file:' ? inFile(parsed) : ofEndpoint(settings, jaas, parsed, allowRemote);
-  return { token, extensions };
+    parsed.protocol === 'file:'
+      ? inFile(parsed)
+      : ofEndpoint(settings, jaas, { url: parsed, tls }, allowRemote);
+  const unknown = [...jaas.keys()].filter(
+    (name) => !/^(clientId$|clientSecret$|scope$|extension_|ssl\.)/.test(name),
+  );
+  return { token, extensions, unusedOptions: [...unknown, ...ofTls.unused] };
 }
 
 /** Reads the file for each login, because another program may renew it. */
@@ -78,7 +92,7 @@ const inFile = (url: URL) => async (): Promise<string> => {
 function ofEndpoint(
   settings: ClientSettings,
   jaas: JaasOptions,
-  url: URL,
+  { url, tls }: { readonly url: URL; readonly tls: ConnectionOptions | undefined },
   allowRemote: readonly string[],
 ): Bearer['token'] {
   const host = url.hostname.replace(/^\[|\]$/g, '');
@@ -97,7 +111,7 @@ function ofEndpoint(
   const isEncoded = settings.oneOf(['true', 'false'], 'sasl.oauthbearer.header.urlencode') === 'true';
   const encoded = (text: string): string => (isEncoded ? encodeURIComponent(text) : text);
   const scope = settings.get('sasl.oauthbearer.scope') ?? jaas.get('scope');
-  return tokensFrom({ url, clientId: encoded(clientId), clientSecret: encoded(clientSecret), scope });
+  return tokensFrom({ url, tls, clientId: encoded(clientId), clientSecret: encoded(clientSecret), scope });
 }
 
 function unsecured(settings: ClientSettings, jaas: JaasOptions): Bearer {
@@ -132,6 +146,7 @@ function unsecured(settings: ClientSettings, jaas: JaasOptions): Bearer {
   return {
     token,
     user,
+    unusedOptions: [...jaas.keys()].filter((name) => !name.startsWith('unsecuredLogin')),
     extensions: { ...withPrefix(jaas, 'unsecuredLoginExtension_'), ...withPrefix(own, 'extension_') },
   };
 }

@@ -24,18 +24,23 @@ async function read(content: string | Buffer) {
 const sasl = 'security.protocol=SASL_PLAINTEXT\n';
 const plain = (options: string) =>
   `${sasl}sasl.mechanism=PLAIN\nsasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required ${options}\n`;
-const usual = plain('username="ann" password="sécret";');
+const inUtf8 = plain('username="ann" password="sécret";');
+const usual = inUtf8.replace('é', '\\u00e9');
 const bearer = `${sasl}sasl.mechanism=OAUTHBEARER\n`;
 
 describe('a user and a password', () => {
   it.each([
-    ['UTF-8', usual],
-    ['Latin-1', Buffer.from(usual, 'latin1')],
-    ['an escape of Java', usual.replace('é', '\\u00e9')],
-    ['a byte-order mark and CRLF', `\ufeff${usual.replaceAll('\n', '\r\n')}`],
-    ['UTF-16', Buffer.from(`\ufeff${usual}`, 'utf16le')],
+    ['Latin-1', Buffer.from(inUtf8, 'latin1')],
+    ['an escape of Java', usual],
+    ['an octal escape of JAAS', inUtf8.replace('é', '\\\\351')],
+    ['a byte-order mark and CRLF', `\ufeff${inUtf8.replaceAll('\n', '\r\n')}`],
+    ['UTF-16', Buffer.from(`\ufeff${inUtf8}`, 'utf16le')],
+    [
+      'comments and a name in quotes',
+      usual.replace('username', '/* a; */ "username"').replace(/;\n$/, '; // b'),
+    ],
     ['blanks and colons', usual.replaceAll('\n', '  \n').replace('protocol=', 'protocol : ')],
-    ['continued lines and apostrophes', plain("\\\n  username='ann' \\\n  password = 'sécret' ;")],
+    ['continued lines and apostrophes', plain("\\\n  username='ann' \\\n  password = 's\\u00e9cret' ;")],
     [
       'the names of librdkafka',
       'security.protocol=sasl_plaintext\nsasl.mechanisms=PLAIN\nsasl.username=ann\nsasl.password=sécret',
@@ -43,6 +48,12 @@ describe('a user and a password', () => {
   ])('are read from a file with %s', async (_, content) => {
     const { firstMessage, notes } = await read(content);
     expect([await firstMessage(), notes]).toEqual(['\0ann\0sécret', []]);
+  });
+
+  it('are Latin-1 in a file of the Java client, with a note if they look like UTF-8', async () => {
+    const { firstMessage, notes } = await read(inUtf8);
+    expect(await firstMessage()).toBe('\0ann\0sÃ©cret');
+    expect(notes).toEqual([expect.stringContaining('sasl.jaas.config looks like UTF-8')]);
   });
 
   it('keep quotes, semicolons and backslashes', async () => {
@@ -70,11 +81,18 @@ it('names the settings without effect, but no line that may be a secret', async 
   expect(notes).toEqual([expect.stringMatching(/: client.dns.lookup, 1 other line.$/)]);
 });
 
+it('names the options of the login module without effect', async () => {
+  const { notes } = await read(usual.replace('required', 'required tokenAuth=true'));
+  expect(notes).toEqual([expect.stringMatching(/: tokenAuth in sasl.jaas.config.$/)]);
+});
+
 it.each([
   ['no protocol', usual.replace(sasl, ''), /security.protocol is missing/],
   ['a protocol in quotes', 'security.protocol="SSL"', /must be one of PLAINTEXT, SSL/],
+  ['a misspelt name', usual.replace('mechanism', 'mechansim'), /misspelling of sasl.mechanism\?/],
+  ['a variable without a provider', plain(`password="\${env:X}";`), /does not list env/],
   ['no mechanism', sasl, /no Kerberos/],
-  ['no semicolon', plain('username="ann" password="sécret"'), /must have the form/],
+  ['no semicolon', plain('username="ann" password="sécret"'), /with the semicolon/],
   ['no password', plain('username="ann";'), /needs a user and a password/],
   ['a module of another vendor', usual.replace('plain.Plain', 'Other'), /cannot run .*OtherLoginModule/],
   [
@@ -104,6 +122,7 @@ describe('TLS', () => {
 
   it.each([
     ['', true, false],
+    ['ssl.protocol=SSL', true, false],
     ['ssl.endpoint.identification.algorithm=https', true, false],
     ['ssl.endpoint.identification.algorithm=', true, true],
     ['ssl.endpoint.identification.algorithm=none', true, true],
@@ -115,6 +134,12 @@ describe('TLS', () => {
       expect([tls!.rejectUnauthorized, 'checkServerIdentity' in tls!]).toEqual([verifies, takesAny]);
     },
   );
+
+  it('opens a key store whose password is UTF-8, as librdkafka does', async () => {
+    const store = join(import.meta.dirname, '../../reference/hosts/node/formats/fixtures/openssl.p12');
+    const { tls } = await read(`${ssl}ssl.keystore.location=${store}\nssl.keystore.password=geheimnüss`);
+    expect(tls!.key).toContain('PRIVATE KEY');
+  });
 
   it('takes PEM texts whose lines the file has joined, and refuses a key of another certificate', async () => {
     const authority = await makeAuthority();
@@ -139,6 +164,31 @@ describe('OAUTHBEARER', () => {
     endpoint.close();
     expect(new Set(messages)).toEqual(new Set(['n,,\x01auth=Bearer the.token\x01cluster=c1\x01\x01']));
     expect(endpoint.requests).toEqual(['grant_type=client_credentials&scope=a+b']);
+  });
+
+  it('asks again after a transient error, five times at most', async () => {
+    const endpoint = await tokenEndpoint('app:app-secret', 'the.token');
+    endpoint.failures.push(503, 429, 500, 502, 504, 503);
+    const { firstMessage } = await read(settings(endpoint.url, 'app-secret'));
+    await expect(firstMessage()).rejects.toThrow('keeps answering 504');
+    expect(await firstMessage()).toContain('the.token');
+    endpoint.close();
+  });
+
+  it('trusts the authority that the login module names for the endpoint', async () => {
+    const authority = await makeAuthority();
+    const endpoint = await tokenEndpoint(
+      'app:app-secret',
+      'the.token',
+      60,
+      await authority.issue('CN=127.0.0.1', { hosts: ['127.0.0.1'] }),
+    );
+    writeFileSync(join(folder, 'ca.pem'), authority.cert);
+    const file = settings(endpoint.url, 'app-secret');
+    const jaas = 'sasl.jaas.config=a.OAuthBearerLoginModule required ssl.truststore.location="ca.pem";';
+    await expect((await read(file)).firstMessage()).rejects.toThrow(/UNABLE_TO_VERIFY.*in sasl.jaas.config/);
+    expect(await (await read(`${file}\n${jaas}`)).firstMessage()).toContain('the.token');
+    endpoint.close();
   });
 
   it('asks again when the token is old, and shows nothing of a refusal', async () => {

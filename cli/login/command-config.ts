@@ -4,11 +4,13 @@
  * Errors  `CommandError` 65 for a file that cannot be honoured, before any connection is made.
  */
 import type { Login } from '../../conformance/driver/access.ts';
+import { InvalidSetting } from '../../reference/security/authentication/settings/invalid-setting.ts';
+import { CommandError, exitCodes } from '../exit.ts';
 import { ClientSettings } from './client-settings.ts';
 import { type SaslLogin, saslOf } from './sasl-settings.ts';
 import { tlsOf } from './tls-settings.ts';
 
-export interface CommandConfig extends Omit<SaslLogin, 'sasl'> {
+export interface CommandConfig extends Omit<SaslLogin, 'sasl' | 'unusedOptions'> {
   readonly login: Login;
 }
 
@@ -19,19 +21,31 @@ interface Surroundings {
 
 const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
 
-export async function readCommandConfig(
-  path: string,
+export async function readCommandConfig(path: string, surroundings: Surroundings): Promise<CommandConfig> {
+  try {
+    return await configOf(new ClientSettings(path), surroundings);
+  } catch (error) {
+    if (!(error instanceof InvalidSetting)) throw error;
+    const where = error.message.startsWith(path) ? 'The client configuration' : `${path}:`;
+    throw new CommandError(exitCodes.badData, `${where} ${error.message}.`);
+  }
+}
+
+async function configOf(
+  settings: ClientSettings,
   { allowRemote, progress }: Surroundings,
 ): Promise<CommandConfig> {
-  const settings = new ClientSettings(path);
   const protocol = settings.oneOf(protocols, 'security.protocol');
   if (protocol === undefined && settings.unused.some((name) => /^(ssl|sasl)\./.test(name)))
     settings.refuse(`security.protocol is missing: set it to one of ${protocols.join(', ')}`);
   const tls = protocol?.endsWith('SSL') ? await tlsOf(settings) : undefined;
-  const { sasl, ...account } = protocol?.startsWith('SASL')
-    ? saslOf(settings, allowRemote)
-    : { sasl: undefined };
-  const { unused } = settings;
-  if (unused.length > 0) progress(`Not used from ${path}: ${unused.join(', ')}.`);
+  const {
+    sasl,
+    unusedOptions = [],
+    ...account
+  } = protocol?.startsWith('SASL') ? await saslOf(settings, allowRemote) : { sasl: undefined };
+  const unused = [...settings.unused, ...unusedOptions.map((name) => `${name} in sasl.jaas.config`)];
+  if (unused.length > 0) progress(`Not used from ${settings.path}: ${unused.join(', ')}.`);
+  for (const hint of settings.hints) progress(`${settings.path}: ${hint}`);
   return { ...account, login: { ...(tls && { tls }), ...(sasl && { sasl }) } };
 }

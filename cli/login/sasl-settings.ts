@@ -6,9 +6,9 @@ import { oauthBearer } from '../../conformance/driver/sasl/oauth-bearer.ts';
 import { plain } from '../../conformance/driver/sasl/plain.ts';
 import { scram } from '../../conformance/driver/sasl/scram.ts';
 import { keepSecret } from '../../conformance/driver/secrets.ts';
+import { parseJaas } from '../../reference/security/authentication/settings/jaas.ts';
 import { bearerOf } from './bearer-settings.ts';
 import type { ClientSettings } from './client-settings.ts';
-import { type JaasEntry, parseJaas } from './jaas.ts';
 
 export interface SaslLogin {
   readonly sasl: NonNullable<Login['sasl']>;
@@ -16,22 +16,25 @@ export interface SaslLogin {
   readonly password?: string;
   /** Absent where only the adapter can log in: with a delegation token, or a token of an endpoint. */
   readonly mechanism?: MechanismName;
+  /** Of the login module. */
+  readonly unusedOptions: readonly string[];
 }
 
 const names = ['sasl.mechanism', 'sasl.mechanisms'];
 const example =
   'org.apache.kafka.common.security.plain.PlainLoginModule required username="NAME" password="PASSWORD";';
 
-export function saslOf(settings: ClientSettings, allowRemote: readonly string[]): SaslLogin {
+export async function saslOf(settings: ClientSettings, allowRemote: readonly string[]): Promise<SaslLogin> {
   if (/^(GSSAPI|)$/i.test(settings.get(...names) ?? ''))
     settings.refuse(
       `ktck has no Kerberos (GSSAPI), the default of sasl.mechanism: set it to one of ${mechanismNames.join(', ')}`,
     );
   const mechanism = settings.oneOf(mechanismNames, ...names)!;
-  const options = jaasOf(settings)?.options ?? new Map<string, string>();
+  const options = loginOptions(settings);
   if (mechanism === 'OAUTHBEARER') {
-    const { token, extensions, user } = bearerOf(settings, options, allowRemote);
+    const { token, extensions, user, unusedOptions } = await bearerOf(settings, options, allowRemote);
     return {
+      unusedOptions,
       sasl: async () => oauthBearer(await token(), { extensions }),
       ...(user !== undefined && { user, mechanism }),
     };
@@ -42,27 +45,26 @@ export function saslOf(settings: ClientSettings, allowRemote: readonly string[])
     settings.refuse(
       `${mechanism} needs a user and a password: set sasl.jaas.config=${example} or sasl.username and sasl.password`,
     );
-  if (mechanism === 'PLAIN') return { sasl: async () => plain(user, password), user, password, mechanism };
+  const unusedOptions = [...options.keys()].filter((name) => !/^(username|password|tokenauth)$/.test(name));
+  if (mechanism === 'PLAIN')
+    return { sasl: async () => plain(user, password), user, password, mechanism, unusedOptions };
   const isToken = options.get('tokenauth')?.toLowerCase() === 'true';
   const login = { name: mechanism, user, password, ...(isToken && { extensions: { tokenauth: 'true' } }) };
   return {
+    unusedOptions,
     sasl: async () => scram({ ...login, nonce: randomUUID() }),
     ...(!isToken && { user, password, mechanism }),
   };
 }
 
-function jaasOf(settings: ClientSettings): JaasEntry | undefined {
+function loginOptions(settings: ClientSettings): ReadonlyMap<string, string> {
   const text = settings.get('sasl.jaas.config');
-  if (!text) return undefined;
-  const entry =
-    parseJaas(text) ??
+  if (!text) return new Map();
+  const { className, options } = parseJaas('sasl.jaas.config', text);
+  for (const [name, value] of options) if (/password|secret/i.test(name)) keepSecret(value);
+  if (!/\.(Plain|Scram|OAuthBearer)LoginModule$/.test(className))
     settings.refuse(
-      `sasl.jaas.config must have the form ${example} (with the semicolon, and a backslash at the end of a line that goes on)`,
+      `ktck cannot run ${className}: it knows Kafka's PlainLoginModule, ScramLoginModule and OAuthBearerLoginModule`,
     );
-  for (const [name, value] of entry.options) if (/password|secret/i.test(name)) keepSecret(value);
-  if (!/\.(Plain|Scram|OAuthBearer)LoginModule$/.test(entry.module))
-    settings.refuse(
-      `ktck cannot run ${entry.module}: it knows Kafka's PlainLoginModule, ScramLoginModule and OAuthBearerLoginModule`,
-    );
-  return entry;
+  return options;
 }

@@ -12,11 +12,11 @@ import {
   type StatedSecurity,
 } from '../../conformance/driver/access.ts';
 import type { AdapterOptions } from '../../conformance/driver/operations.ts';
+import { readKeyStore } from '../../reference/hosts/node/formats/key-stores.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { readBytes } from '../io/text-input.ts';
 import type { SecurityKeys, SubjectFile, UserKeys } from '../subjects/subject-keys.ts';
 import { type CommandConfig, readCommandConfig } from './command-config.ts';
-import { readStore } from './key-stores.ts';
 
 export interface AccessChoice {
   /** The file of `--command-config`, which wins over that of the subject file. */
@@ -112,10 +112,10 @@ const nameInCertificate = (cert: string | undefined): string =>
   cert === undefined ? 'ANONYMOUS' : new X509Certificate(cert).subject.split('\n').toReversed().join(',');
 
 async function authorityAt(path: string): Promise<NonNullable<StatedSecurity['authority']>> {
-  const store = await readStore(Buffer.from(readBytes(path, 'The certificate authority')), {});
-  const found = typeof store === 'string' ? undefined : store.keys.find(({ cert }) => cert !== '');
-  return (
-    found ??
-    refuse(path, 'a certificate authority needs its certificate and its key, not encrypted, in one PEM file')
+  const found = await readKeyStore(Buffer.from(readBytes(path, 'The certificate authority')), {});
+  if (typeof found !== 'string') return found;
+  return refuse(
+    path,
+    'a certificate authority needs its certificate and its key, not encrypted, in one PEM file',
   );
 }

@@ -3,8 +3,9 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
 import { keepSecret } from '../../conformance/driver/secrets.ts';
+import { type OwnKey, readKeyStore, readTrustStore } from '../../reference/hosts/node/formats/key-stores.ts';
+import { asUtf8 } from '../../reference/hosts/node/formats/settings-file.ts';
 import type { ClientSettings } from './client-settings.ts';
-import { readStore, type Store } from './key-stores.ts';
 
 const storeTypes = ['JKS', 'PKCS12', 'PEM'];
 const versions = ['TLSv1.2', 'TLSv1.3'] as const;
@@ -29,7 +30,8 @@ export async function tlsOf(settings: ClientSettings): Promise<ConnectionOptions
   const checksName =
     settings.get(identification) !== '' && settings.oneOf(['https', 'none'], identification) !== 'none';
   return {
-    ...(ca.length > 0 && { ca }),
+    // Java trusts every certificate of a trust store, also one that is no root.
+    ...(ca.length > 0 && { ca, allowPartialTrustChain: true }),
     ...(await identityOf(settings)),
     ...versionsOf(settings),
     rejectUnauthorized: settings.oneOf(['true', 'false'], 'enable.ssl.certificate.verification') !== 'false',
@@ -40,7 +42,7 @@ export async function tlsOf(settings: ClientSettings): Promise<ConnectionOptions
 /** None means the authorities of Node.js. */
 async function trustedOf(settings: ClientSettings): Promise<string[]> {
   settings.oneOf(storeTypes, 'ssl.truststore.type');
-  const passwords = { store: settings.secret('ssl.truststore.password') };
+  const password = settings.secret('ssl.truststore.password');
   const location =
     settings.get('ssl.ca.location') === 'probe' ? undefined : settings.location('ssl.ca.location');
   const isFolder = location !== undefined && statSync(location).isDirectory();
@@ -52,10 +54,9 @@ async function trustedOf(settings: ClientSettings): Promise<string[]> {
   if (isFolder) contents.push(['ssl.ca.location', certificatesIn(location)]);
   const trusted: string[] = [];
   for (const [name, content] of contents) {
-    const store = await readStore(content, passwords);
-    if (typeof store === 'string') settings.refuse(`${name} ${store}`);
-    if (store.certificates.length === 0) settings.refuse(`${name} has no certificate`);
-    trusted.push(...store.certificates);
+    const certificates = await readTrustStore(content, password);
+    if (typeof certificates === 'string') settings.refuse(`${name} ${certificates}`);
+    trusted.push(...certificates);
   }
   return trusted;
 }
@@ -68,7 +69,7 @@ const certificatesIn = (folder: string): Buffer =>
       .map((path) => readFileSync(path)),
   );
 
-async function identityOf(settings: ClientSettings): Promise<Store['keys'][number] | undefined> {
+async function identityOf(settings: ClientSettings): Promise<OwnKey | undefined> {
   settings.oneOf(storeTypes, 'ssl.keystore.type');
   const passwords = {
     store: settings.secret('ssl.keystore.password'),
@@ -81,17 +82,21 @@ async function identityOf(settings: ClientSettings): Promise<Store['keys'][numbe
   );
   if (contents.length === 0) return undefined;
   const name = contents.map(([each]) => each).join(' with ');
-  const store = await readStore(Buffer.concat(contents.map(([, content]) => content)), passwords);
-  if (typeof store === 'string') settings.refuse(`${name} ${store}`);
-  const identity = store.keys.find(({ cert }) => cert !== '');
-  if (!identity) settings.refuse(`${name} has no private key with its certificate`);
+  const content = Buffer.concat(contents.map(([, each]) => each));
+  let identity = await readKeyStore(content, passwords);
+  // A file for librdkafka can have only names that Java knows too, and was then read as Latin-1.
+  const { store, key } = passwords;
+  if (typeof identity === 'string')
+    identity = await readKeyStore(content, { store: store && asUtf8(store), key: key && asUtf8(key) });
+  if (typeof identity === 'string') settings.refuse(`${name} ${identity}`);
   for (const line of identity.key.split('\n').filter((each) => /^[^-]{32}/.test(each))) keepSecret(line);
   return identity;
 }
 
 function versionsOf(settings: ClientSettings): ConnectionOptions {
   const listed = settings.get('ssl.enabled.protocols')?.split(/\s*,\s*/) ?? versions;
-  const newest = settings.oneOf(['TLS', ...versions], 'ssl.protocol');
+  // In Java the names SSL and TLS both stand for all versions.
+  const newest = settings.oneOf(['TLS', 'SSL', ...versions], 'ssl.protocol');
   const enabled = versions.filter(
     (each) => listed.includes(each) && (each !== 'TLSv1.3' || newest !== 'TLSv1.2'),
   );

@@ -5,6 +5,7 @@
  * Source  observed on Apache Kafka 4.3.1 with StandardAuthorizer.
  */
 import { errorName } from '../../spec/protocol/errors.ts';
+import { harmless } from '../wire/harmless.ts';
 import type { Tree, Value } from '../wire/tree.ts';
 import { rowsOf } from './destinations.ts';
 
@@ -85,7 +86,7 @@ export function refusalIn({ api, version, body: request }: Sent, response: Tree)
   const answered = `${api} answered ${errorName(found.code)}`;
   const resource = resources.get(found.code);
   if (resource === undefined)
-    return `${policyForbids}: ${answered}${found.row.errorMessage ? ` (${found.row.errorMessage})` : ''}`;
+    return `${policyForbids}: ${answered}${found.row.errorMessage ? ` (${harmless(String(found.row.errorMessage))})` : ''}`;
   // Every account gets this for transactional records without a transactional id.
   if (resource === 'transactional id' && api === 'Produce' && (request.transactionalId ?? null) === null)
     return undefined;

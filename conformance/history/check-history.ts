@@ -38,11 +38,12 @@ export class HistoryChecker {
   readonly #transactions = new Transactions(this.#report);
   readonly #groups = new Groups(this.#report);
   readonly #records = { sent: 0, acknowledged: 0, read: 0 };
-  #line = 0;
+  #operations = 0;
   #hasFinalRead = false;
 
-  take(operation: Operation): void {
-    const line = ++this.#line;
+  /** `line` is given for a file, which can have empty lines. */
+  take(operation: Operation, line: number = this.#operations + 1): void {
+    this.#operations++;
     switch (operation.op) {
       case 'send':
         this.#records.sent += operation.values.length;
@@ -77,7 +78,7 @@ export class HistoryChecker {
     for (const partition of this.#partitions.values()) partition.end(this.#transactions.endOf);
     this.#transactions.end();
     return {
-      operations: this.#line,
+      operations: this.#operations,
       records: this.#records,
       anomalies: this.#anomalies.toSorted((one, other) => one.line - other.line),
       counts: this.#counts,

@@ -1,6 +1,7 @@
 /** What tests of logins share. */
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, type RequestListener } from 'node:http';
+import { createServer as createTlsServer, type ServerOptions } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -8,6 +9,8 @@ export interface TokenServer {
   readonly url: string;
   /** The body of each request. */
   readonly requests: readonly string[];
+  /** The statuses with which the next requests fail. */
+  readonly failures: number[];
   close(): void;
 }
 
@@ -16,22 +19,26 @@ export async function tokenEndpoint(
   credentials: string,
   token: string,
   lifeSeconds = 3600,
+  tls?: ServerOptions,
 ): Promise<TokenServer> {
   const requests: string[] = [];
-  const server = createServer(async (request, response) => {
+  const failures: number[] = [];
+  const answer: RequestListener = async (request, response) => {
     requests.push((await request.toArray()).join(''));
     const isKnown = request.headers.authorization === `Basic ${Buffer.from(credentials).toString('base64')}`;
-    response.writeHead(isKnown ? 200 : 401, { connection: 'close' });
+    response.writeHead(failures.shift() ?? (isKnown ? 200 : 401), { connection: 'close' });
     response.end(
       JSON.stringify(
         isKnown ? { access_token: token, expires_in: lifeSeconds } : { error: request.headers.authorization },
       ),
     );
-  });
+  };
+  const server = tls ? createTlsServer(tls, answer) : createServer(answer);
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return {
-    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/token`,
+    url: `${tls ? 'https' : 'http'}://127.0.0.1:${(server.address() as AddressInfo).port}/token`,
     requests,
+    failures,
     close: () => void server.close(),
   };
 }

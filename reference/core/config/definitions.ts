@@ -7,6 +7,7 @@
  */
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
 import { type ConfigDefinition, configDefinitions } from '../../../spec/protocol/configs.ts';
+import { similarName } from '../../../spec/protocol/similar-name.ts';
 import { assert } from '../base/assert.ts';
 
 /** The default release of the reference broker. */
@@ -54,28 +55,5 @@ export function topicDefinitions(
 }
 
 /** The broker configuration that a misspelt name was probably meant to be, or `undefined`. */
-export function similarBrokerName(name: string, release?: ReleaseName): string | undefined {
-  const mostEdits = Math.min(3, Math.floor(name.length / 5));
-  let nearest: string | undefined;
-  let fewest = mostEdits + 1;
-  for (const known of brokerConfigNames(release)) {
-    if (Math.abs(known.length - name.length) >= fewest) continue;
-    const edits = editDistance(name, known);
-    if (edits < fewest) [nearest, fewest] = [known, edits];
-  }
-  return nearest;
-}
-
-/** How many characters must be added, removed or replaced to get from one text to the other. */
-function editDistance(from: string, to: string): number {
-  let above = Array.from({ length: to.length + 1 }, (_, at) => at);
-  for (let row = 1; row <= from.length; row++) {
-    const current = [row];
-    for (let at = 1; at <= to.length; at++) {
-      const replaced = above[at - 1]! + (from[row - 1] === to[at - 1] ? 0 : 1);
-      current.push(Math.min(above[at]! + 1, current[at - 1]! + 1, replaced));
-    }
-    above = current;
-  }
-  return above[to.length]!;
-}
+export const similarBrokerName = (name: string, release?: ReleaseName): string | undefined =>
+  similarName(name, brokerConfigNames(release));

@@ -34,7 +34,7 @@ const WITHOUT_EFFECT: readonly RegExp[] = [
   /^(sasl\.kerberos|zookeeper\.ssl|password\.encoder)\./,
   /^ssl\.(allow\.|keymanager\.|trustmanager\.|secure\.random\.|provider$|protocol$)/,
   /^sasl\.login\.(connect|read|refresh|retry)\./,
-  /^sasl\.oauthbearer\.(assertion|client|scope|token|header|jwt\.retriever|jwks\.endpoint\.retry)\b/,
+  /^sasl\.oauthbearer\.(assertion|client|scope$|token|header|jwt\.retriever|jwks\.endpoint\.retry)\b/,
   /^(security\.providers|config\.providers|client\.quota\.callback\.class)$/,
   /^alter\.config\.policy\.kraft\./,
   // Tiered storage: no class is loaded, metadata take the way of replication, and a failed task runs again at its interval.

@@ -8,6 +8,9 @@ export type HashName = 'sha256' | 'sha512';
 /** A public key as in RFC 7517. */
 export type WebKey = Readonly<Record<string, unknown>>;
 
+/** By the algorithm of the signature (RFC 7518 §3.4). */
+export const CURVES: Readonly<Record<string, string>> = { ES256: 'P-256', ES384: 'P-384', ES512: 'P-521' };
+
 export interface Cryptography {
   hash(name: HashName, bytes: Uint8Array): Uint8Array;
   hmac(name: HashName, key: Uint8Array, bytes: Uint8Array): Uint8Array;

@@ -5,7 +5,9 @@
  */
 import { inspect } from 'node:util';
 import { type ReleaseName, releasesByName } from '../../../../spec/protocol/api-keys.ts';
+import { unknownOption } from '../../../../spec/protocol/similar-name.ts';
 import { withRemote } from '../remote/remote-settings.ts';
+import { withProvidedValues } from './settings.ts';
 import { StartRefused } from './start-refused.ts';
 import type { ClusterOptions } from './started-cluster.ts';
 
@@ -21,11 +23,29 @@ export interface CheckedOptions extends ClusterOptions {
 /** More do not help to test a client. */
 const MOST_NODES = 9;
 
+/** The type of each option. Those without one have a check of their own. */
+const TYPES: Readonly<Record<keyof ClusterOptions, 'string' | 'number' | 'object' | undefined>> = {
+  acls: undefined,
+  brokers: undefined,
+  clusterId: 'string',
+  config: 'object',
+  controllers: undefined,
+  dataDirectory: undefined,
+  host: 'string',
+  nodeId: 'number',
+  port: undefined,
+  release: undefined,
+  remote: undefined,
+  tls: undefined,
+  users: undefined,
+};
+
 function refuse(sentence: string): never {
   throw new StartRefused('config', sentence);
 }
 
 export function checkedOptions(options: ClusterOptions): CheckedOptions {
+  checkNames(options);
   const { host = '127.0.0.1', port = 0, brokers = 1, controllers = 1, release = '4.3' } = options;
   for (const [what, count] of Object.entries({ brokers, controllers }))
     if (!Number.isSafeInteger(count) || count < 1 || count > MOST_NODES)
@@ -37,11 +57,29 @@ export function checkedOptions(options: ClusterOptions): CheckedOptions {
     port,
     brokers,
     controllers,
-    config: withRemote(Object.fromEntries(settings), options.remote, brokers),
+    config: withRemote(withProvidedValues(Object.fromEntries(settings)), options.remote, brokers),
     release:
       releasesByName.get(String(release)) ??
       refuse(`The release must be '4.3' or '3.9', not ${inspect(release)}.`),
   };
+}
+
+function checkNames(options: ClusterOptions): void {
+  if (typeof options !== 'object' || options === null) refuse('startCluster takes an object with options.');
+  const unknown = unknownOption('startCluster', options, Object.keys(TYPES));
+  if (unknown !== undefined) refuse(unknown);
+  for (const [name, type] of Object.entries(TYPES)) {
+    const value: unknown = options[name as keyof ClusterOptions];
+    if (type !== undefined && value !== undefined && typeof value !== type)
+      refuse(`The option ${name} must be of the type ${type}, not ${typeof value}.`);
+  }
+  // The entries of a Map are no properties, and would count as none.
+  for (const [name, what] of [
+    ['config', 'values'],
+    ['users', 'passwords'],
+  ] as const)
+    if (Symbol.iterator in Object(options[name]))
+      refuse(`The option ${name} must be a plain object with ${what} by name.`);
 }
 
 const textOf = (name: string, value: unknown): string =>

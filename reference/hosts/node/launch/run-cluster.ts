@@ -9,12 +9,14 @@ import type { ChildProcess } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { addressText } from '../../../core/config/listeners.ts';
 import type { ClusterLayout } from '../../cluster-layout.ts';
+import { LoadedKeySets } from '../ports/key-sets.ts';
 import { awaitReady } from './await-ready.ts';
 import { commandAgain, endChild, startChild } from './child-node.ts';
 import { planListeners } from './listeners.ts';
 import { type ClusterPlace, type NodePlace, placeNodes } from './place-nodes.ts';
 import { lastSessionsEnded, SESSION_TIMEOUT } from './run-zookeeper.ts';
 import { type SecuredNode, secureNode } from './secure-node.ts';
+import { warnOnce } from './settings.ts';
 import { startTogether } from './start-together.ts';
 import type { StartedNode } from './started-cluster.ts';
 import { type End, type Ready, readyLine, untilAsked } from './until-asked.ts';
@@ -42,12 +44,14 @@ export const runCluster = (
 ): Promise<End> =>
   untilAsked(async (signal) => {
     const { host, command, shared, config } = options;
-    const secured = await secureNode(config, {
+    const roles = {
       listeners: planListeners(config, { host, port: 0 }).bound.map(({ name }) => name),
       isController: false,
       reachesBrokers: true,
       reachesControllers: layout.controllers.length > 0,
-    });
+    };
+    const keySets = new LoadedKeySets(warnOnce); // Only to check them: this process accepts no login.
+    const secured = await secureNode(config, roles, keySets).finally(() => keySets.close());
     const places = await placeNodes(layout, options);
     const needsServer = layout.zookeeper !== undefined && options.zookeeper === undefined;
     const server = needsServer

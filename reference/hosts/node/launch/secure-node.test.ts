@@ -31,12 +31,12 @@ async function started(config) {
 
 test.each([
   [{ 'security.inter.broker.protocol': 'SSL' }, /SSL needs a key/],
-  [{ ...tls, 'ssl.keystore.certificate.chain': '' }, /a private key and its certificate/],
-  [{ ...tls, 'ssl.keystore.key': other.key }, /cannot be used: .*mismatch/],
+  [{ ...tls, 'ssl.keystore.certificate.chain': '' }, /no private key with its certificate/],
+  [{ ...tls, 'ssl.keystore.key': other.key }, /no private key with its certificate/],
   [{ ...tls, 'ssl.truststore.location': import.meta.dirname }, /ssl.truststore.location is no file/],
   [
     { ...tls, 'ssl.truststore.location': import.meta.filename, 'ssl.truststore.type': 'PEM' },
-    /has no certificate/,
+    /trust store .* is neither PEM, JKS nor PKCS12/,
   ],
   [{ ...tls, 'ssl.enabled.protocols': 'TLSv1.1' }, /neither TLSv1.2 nor TLSv1.3/],
 ])('refuses the TLS settings %#', async (config, reason) => {

@@ -14,10 +14,9 @@ import {
   nodeSecurity,
 } from '../../../security/authentication/settings/node-security.ts';
 import { nodeCryptography } from '../ports/cryptography.ts';
-import { LoadedKeySets } from '../ports/key-sets.ts';
+import type { LoadedKeySets } from '../ports/key-sets.ts';
 import { nodeRandom } from '../ports/node-random.ts';
 import type { TlsEnd } from '../ports/sockets.ts';
-import { warnOnce } from './settings.ts';
 import { StartRefused } from './start-refused.ts';
 
 export interface SecuredNode {
@@ -26,8 +25,11 @@ export interface SecuredNode {
   readonly tls: ReadonlyMap<string, TlsEnd>;
 }
 
-export async function secureNode(config: BrokerConfig, roles: NodeRoles): Promise<SecuredNode> {
-  const keySets = new LoadedKeySets(warnOnce);
+export async function secureNode(
+  config: BrokerConfig,
+  roles: NodeRoles,
+  keySets: LoadedKeySets,
+): Promise<SecuredNode> {
   const security = nodeSecurity(config, roles, {
     cryptography: nodeCryptography,
     random: nodeRandom(),

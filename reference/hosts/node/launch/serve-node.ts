@@ -10,6 +10,7 @@ import type { MonotonicMs } from '../../../core/base/ids.ts';
 import { type Lifecycle, NodeUnavailable } from '../../../node/broker/node.ts';
 import { EventLoop } from '../ports/event-loop.ts';
 import type { HostClock } from '../ports/host-clock.ts';
+import type { LoadedKeySets } from '../ports/key-sets.ts';
 import type { NodeNetwork } from '../ports/sockets.ts';
 import type { HostedRemoteStore } from '../remote/hosted-remote-store.ts';
 
@@ -35,6 +36,7 @@ export interface ServeOptions {
   /** Of the controller's listener, if the node has one beside that for clients. */
   readonly controllerNetwork?: NodeNetwork | undefined;
   readonly remoteStore?: HostedRemoteStore | undefined;
+  readonly keySets?: LoadedKeySets | undefined;
   /** Stops a node that does not serve yet. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -43,10 +45,11 @@ export async function serveNode(
   node: ServedNode,
   network: NodeNetwork,
   clock: HostClock,
-  { controllerNetwork, remoteStore, signal }: ServeOptions = {},
+  { controllerNetwork, remoteStore, keySets, signal }: ServeOptions = {},
 ): Promise<Serving> {
   const networks = controllerNetwork === undefined ? [network] : [network, controllerNetwork];
   const shutdown = async (): Promise<void> => {
+    keySets?.close();
     const closed = remoteStore?.close();
     for (const one of networks) await one.shutdown();
     await closed;

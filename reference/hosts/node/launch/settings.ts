@@ -7,6 +7,8 @@
 import type { ReleaseName } from '../../../../spec/protocol/api-keys.ts';
 import { type BrokerConfig, parseBrokerConfig } from '../../../core/config/broker-config.ts';
 import { isConfigError } from '../../../core/config/config-value.ts';
+import { InvalidSetting } from '../../../security/authentication/settings/invalid-setting.ts';
+import { withoutVariables } from '../formats/config-providers.ts';
 import { withoutCredentials } from '../remote/remote-settings.ts';
 import { StartRefused, sentence } from './start-refused.ts';
 
@@ -19,6 +21,15 @@ const OPTIONS_OF_THEIR_OWN = new Map([
   ['broker.id', 'the node id'],
   ['process.roles', 'the mode'],
 ]);
+
+/** Replaces the variables of config providers. It comes before anything else reads the settings. */
+export function withProvidedValues(texts: Readonly<Record<string, string>>): Record<string, string> {
+  try {
+    return withoutVariables(texts);
+  } catch (error) {
+    throw error instanceof InvalidSetting ? new StartRefused('config', `${error.message}.`) : error;
+  }
+}
 
 export function parseConfig(texts: Readonly<Record<string, string>>, release?: ReleaseName): BrokerConfig {
   for (const name of Object.keys(texts)) {

@@ -28,6 +28,7 @@ import { loadZstd } from '../ports/compression-zstd.ts';
 import { nodeDigest } from '../ports/digest.ts';
 import { nodeExpressions } from '../ports/expressions.ts';
 import { HostClock } from '../ports/host-clock.ts';
+import { LoadedKeySets } from '../ports/key-sets.ts';
 import { nodeDisk } from '../ports/node-disk.ts';
 import { nodeRandom } from '../ports/node-random.ts';
 import { NodeNetwork } from '../ports/sockets.ts';
@@ -102,17 +103,19 @@ export async function startNode(options: HostedNodeOptions): Promise<HostedNode>
   const network = new NodeNetwork();
   const controllerNetwork = isController && isBroker ? new NodeNetwork() : undefined;
   const remoteStore = isBroker ? await remoteStoreOf(options, config) : undefined;
+  const keySets = new LoadedKeySets(warnOnce);
   try {
     checkClusterId(options, config);
     const plan = planListeners(config, { host: options.host ?? HOST, port: options.port ?? 0 });
-    const secured = await secureNode(config, {
+    const roles = {
       listeners: isBroker ? plan.bound.map(({ name }) => name) : [],
       isController,
       reachesBrokers:
         options.zookeeper !== undefined ||
         (isBroker && (controllers !== undefined || options.isAsked === true)),
       reachesControllers: controllers !== undefined,
-    });
+    };
+    const secured = await secureNode(config, roles, keySets);
     for (const one of [network, controllerNetwork]) one?.secure(secured.tls);
     const listeners = await listen(
       options,
@@ -134,7 +137,7 @@ export async function startNode(options: HostedNodeOptions): Promise<HostedNode>
     if ('refused' in core)
       throw new StartRefused(core.unavailable ? 'unavailable' : 'data', sentence(core.refused));
     return {
-      ...(await serveNode(core, network, clock, { controllerNetwork, remoteStore, signal })),
+      ...(await serveNode(core, network, clock, { controllerNetwork, remoteStore, keySets, signal })),
       nodeId: core.brokerId ?? nodeId,
       clusterId: core.clusterId!,
       isBroker,
@@ -149,6 +152,7 @@ export async function startNode(options: HostedNodeOptions): Promise<HostedNode>
     await network.shutdown();
     await controllerNetwork?.shutdown();
     await remoteStore?.close();
+    keySets.close();
     throw refusalOf(error);
   }
 }

@@ -13,12 +13,11 @@ import {
   timingSafeEqual,
   verify,
 } from 'node:crypto';
-import type { Cryptography, HashName, WebKey } from '../../../core/ports/cryptography.ts';
+import { type Cryptography, CURVES, type HashName, type WebKey } from '../../../core/ports/cryptography.ts';
 
 const HASH_BYTES: Readonly<Record<HashName, number>> = { sha256: 32, sha512: 64 };
 /** RFC 7518 §3.3 */
 const FEWEST_RSA_BITS = 2048;
-const CURVES: Readonly<Record<string, string>> = { ES256: 'P-256', ES384: 'P-384', ES512: 'P-521' };
 
 const hash = (name: HashName, bytes: Uint8Array): Uint8Array => createHash(name).update(bytes).digest();
 

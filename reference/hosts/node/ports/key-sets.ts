@@ -1,8 +1,8 @@
 /**
  * The keys of the issuers of signed tokens, from a file or over HTTP(S).
  *
- * Shape   `load` at the start. Later a login that finds a set out of date has it loaded again in the background, and the old keys count
- *         until then.
+ * Shape   `load` at the start. Until `close` a set is loaded again at its interval, and when a token names a key that it lacks. The old
+ *         keys count until new ones have come.
  * Units   milliseconds.
  * Errors  `InvalidSetting` at the start; later a warning.
  * Source  kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/oauthbearer/internals/secured/RefreshingHttpsJwks.java
@@ -10,20 +10,26 @@
 import { readFile } from 'node:fs/promises';
 import type { KeySets, WebKey } from '../../../core/ports/cryptography.ts';
 import { refuse } from '../../../security/authentication/settings/invalid-setting.ts';
+import { isTransientStatus, retried, TransientError } from '../retries.ts';
 
+/** For all attempts together. */
 const TIMEOUT_MS = 10_000;
-/** Clients cannot make the node ask the issuer more often. */
+/** Clients cannot make the node ask the issuer more often. After a failure it waits no longer. */
 const LEAST_MS_BETWEEN_MISSES = 60_000;
+const [SHORTEST_REFRESH_MS, LONGEST_TIMER_MS] = [100, 2 ** 31 - 1];
+const MOST_BYTES = 1024 * 1024;
 
 interface KeySet {
   keys: readonly WebKey[];
-  askedAt: number;
   missedAt: number;
+  /** Absent while the set is being loaded. */
+  timer?: NodeJS.Timeout | undefined;
   readonly refreshMs: number;
 }
 
 export class LoadedKeySets implements KeySets {
   readonly #sets = new Map<string, KeySet>();
+  readonly #closed = new AbortController();
   readonly #warn: (sentence: string) => void;
 
   constructor(warn: (sentence: string) => void) {
@@ -31,46 +37,80 @@ export class LoadedKeySets implements KeySets {
   }
 
   async load(url: string, refreshMs: number): Promise<void> {
-    const keys = await keysFrom(url).catch((error: Error) => refuse(faultOf(url, error)));
-    this.#sets.set(url, { keys, askedAt: performance.now(), missedAt: Number.NEGATIVE_INFINITY, refreshMs });
+    const keys = await keysFrom(url, this.#closed.signal).catch((error: Error) =>
+      refuse(faultOf(url, error)),
+    );
+    const set = { keys, missedAt: Number.NEGATIVE_INFINITY, refreshMs };
+    this.#sets.set(url, set);
+    this.#plan(url, set, refreshMs);
   }
 
   keysAt(url: string): readonly WebKey[] {
-    const set = this.#sets.get(url);
-    if (set !== undefined && performance.now() - set.askedAt >= set.refreshMs) this.#loadAgain(url, set);
-    return set?.keys ?? [];
+    return this.#sets.get(url)?.keys ?? [];
   }
 
   missed(url: string): void {
     const set = this.#sets.get(url);
-    if (set === undefined || performance.now() - set.missedAt < LEAST_MS_BETWEEN_MISSES) return;
+    if (set?.timer === undefined || performance.now() - set.missedAt < LEAST_MS_BETWEEN_MISSES) return;
     set.missedAt = performance.now();
-    this.#loadAgain(url, set);
+    void this.#loadAgain(url, set);
   }
 
-  #loadAgain(url: string, set: KeySet): void {
-    set.askedAt = performance.now();
-    keysFrom(url).then(
-      (keys) => {
-        set.keys = keys;
-      },
-      (error: Error) => this.#warn(faultOf(url, error)),
-    );
+  close(): void {
+    this.#closed.abort();
+    for (const { timer } of this.#sets.values()) clearTimeout(timer);
+  }
+
+  #plan(url: string, set: KeySet, afterMs: number): void {
+    if (this.#closed.signal.aborted) return;
+    const delayMs = Math.min(Math.max(afterMs, SHORTEST_REFRESH_MS), LONGEST_TIMER_MS);
+    set.timer = setTimeout(() => this.#loadAgain(url, set), delayMs).unref();
+  }
+
+  async #loadAgain(url: string, set: KeySet): Promise<void> {
+    clearTimeout(set.timer);
+    set.timer = undefined;
+    try {
+      set.keys = await keysFrom(url, this.#closed.signal);
+      this.#plan(url, set, set.refreshMs);
+    } catch (error) {
+      if (!this.#closed.signal.aborted) this.#warn(faultOf(url, error as Error));
+      this.#plan(url, set, Math.min(set.refreshMs, LEAST_MS_BETWEEN_MISSES));
+    }
   }
 }
 
 const faultOf = (url: string, error: Error): string =>
-  `The keys at ${url} (sasl.oauthbearer.jwks.endpoint.url) cannot be loaded: ${error instanceof SyntaxError ? 'they are no JSON' : error.message}`;
+  `The keys at ${url} (sasl.oauthbearer.jwks.endpoint.url) cannot be loaded: ${error instanceof SyntaxError ? 'they are no JSON' : reasonOf(error)}`;
 
-async function keysFrom(url: string): Promise<readonly WebKey[]> {
-  const { keys } = JSON.parse(await textAt(new URL(url))) ?? {};
+/** `fetch` says only that it has failed. */
+const reasonOf = ({ cause, message }: Error): string =>
+  (cause as NodeJS.ErrnoException | undefined)?.code ?? message;
+
+async function keysFrom(url: string, closed: AbortSignal): Promise<readonly WebKey[]> {
+  const timeout = new AbortController();
+  const timer = setTimeout(
+    () => timeout.abort(new Error(`no answer within ${TIMEOUT_MS / 1000} seconds`)),
+    TIMEOUT_MS,
+  );
+  const signal = AbortSignal.any([closed, timeout.signal]);
+  const bytes = await retried(() => bytesAt(new URL(url), signal), signal).finally(() => clearTimeout(timer));
+  const { keys } = JSON.parse(new TextDecoder().decode(bytes)) ?? {};
   if (!Array.isArray(keys)) throw new Error('they have no list "keys"');
   return keys.filter((key) => typeof key === 'object' && key !== null);
 }
 
-async function textAt(url: URL): Promise<string> {
-  if (url.protocol === 'file:') return await readFile(url, 'utf8');
-  const response = await fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
-  if (!response.ok) throw new Error(`the status is ${response.status}`);
-  return await response.text();
+async function bytesAt(url: URL, signal: AbortSignal): Promise<Uint8Array> {
+  if (url.protocol === 'file:') return await readFile(url);
+  const { ok, status, headers, body } = await fetch(url, { signal });
+  const chunks: Uint8Array[] = [];
+  let sizeBytes = 0;
+  for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array>) {
+    sizeBytes += chunk.length;
+    if (sizeBytes > MOST_BYTES) throw new Error('the answer is larger than 1 MiB');
+    chunks.push(chunk);
+  }
+  if (ok) return Buffer.concat(chunks);
+  const words = `the status is ${status}`;
+  throw isTransientStatus(status) ? new TransientError(words, headers.get('retry-after')) : new Error(words);
 }

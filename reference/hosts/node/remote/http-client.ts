@@ -7,6 +7,7 @@
  */
 import http, { type ClientRequest, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import https from 'node:https';
+import { TransientError } from '../retries.ts';
 import type { Content } from './content.ts';
 
 /** The bytes of `content` from `start` to before `end`. */
@@ -69,7 +70,7 @@ export class HttpClient {
       url.protocol === 'https:'
         ? https.request(url, { ...options, agent: this.#secure })
         : http.request(url, { ...options, agent: this.#plain });
-    request.on('timeout', () => request.destroy(new Error(`${url.host} was silent for a minute`)));
+    request.on('timeout', () => request.destroy(new TransientError(`${url.host} was silent for a minute`)));
     return request;
   }
 }

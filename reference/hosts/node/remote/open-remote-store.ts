@@ -72,6 +72,10 @@ async function tryOnce(objects: ObjectStore, signal: AbortSignal): Promise<void>
   } finally {
     await objects.remove(key, signal);
   }
+  await objects.get(key, undefined, signal).catch((error: unknown) => {
+    if (error instanceof StoreRefusal)
+      warnOnce(`The remote tier does not show that an object is missing: ${error.message}`);
+  });
 }
 
 function warnOfUnused(texts: Readonly<Record<string, string>>, location: RemoteLocation | undefined): void {

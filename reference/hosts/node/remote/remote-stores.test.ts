@@ -154,6 +154,19 @@ describe.each(Object.entries({ S3: imitateS3, WebHDFS: imitateWebHdfs }))('%s', 
     expect(await calls.put(key, one)).toEqual({ kind: 'done' });
   });
 
+  test('repeats each call after transient errors, five times at most', async () => {
+    const { calls, server } = await served(imitate);
+    const failures: number[] = [];
+    server.intercept = (_, response) =>
+      failures.length > 0 && Boolean(response.writeHead(failures.pop()!).end());
+    for (const call of [() => calls.put(key, one), () => calls.get(key), () => calls.remove(key)]) {
+      failures.push(503, 429);
+      expect((await call()).kind).toBe('done');
+    }
+    failures.push(...Array(6).fill(500));
+    expect([(await calls.remove(key)).kind, failures]).toEqual(['failed', [500]]);
+  });
+
   test('closes the connection of a cancelled call', async () => {
     const { store, server } = await served(imitate);
     const call = store.get(key, undefined, () => undefined);
@@ -187,6 +200,43 @@ describe('S3', () => {
       Boolean(response.writeHead(status).end('<Error><Code>InternalError</Code></Error>'));
     expect((await calls.put(key, new Uint8Array(9 * 1024 * 1024))).kind).toBe('failed');
     expect([server.uploads.size, server.objects.size]).toEqual([0, 0]);
+  });
+
+  test.each([
+    ['a part', 'partNumber=2', 503],
+    ['the completion', '?uploadId', 200],
+  ])('repeats only %s of a multipart upload', async (_, query, status) => {
+    const { calls, server } = await served(imitateS3);
+    const urls: string[] = [];
+    server.intercept = ({ url }, response) => {
+      const fails = url!.includes(query) && !urls.includes(url!);
+      urls.push(url!);
+      return fails && Boolean(response.writeHead(status).end('<Error><Code>InternalError</Code></Error>'));
+    };
+    const bytes = Buffer.alloc(9 * 1024 * 1024, 'abc');
+    expect([(await calls.put(key, bytes)).kind, urls.length]).toEqual(['done', 5]);
+    expect([...server.objects.values()][0]!.equals(bytes)).toBe(true);
+  });
+
+  test('warns of an upload that stays open', async () => {
+    const { calls, server } = await served(imitateS3);
+    server.intercept = ({ url, method }, response) =>
+      url!.includes('uploadId') && Boolean(response.writeHead(method === 'DELETE' ? 503 : 400).end());
+    expect((await calls.put(key, new Uint8Array(9 * 1024 * 1024))).kind).toBe('failed');
+    expect(warnings).toEqual([expect.stringContaining('could not be aborted')]);
+  });
+
+  test('starts after a temporary redirect, and warns of credentials without s3:ListBucket', async () => {
+    const server = await imitateS3();
+    ends.push(() => server.close());
+    let count = 0;
+    server.intercept = ({ url, method }, response) => {
+      const [status, code] = count++ === 0 ? [307, 'TemporaryRedirect'] : [403, 'AccessDenied'];
+      const fails = status === 307 || (method === 'GET' && !server.objects.has(url!));
+      return fails && Boolean(response.writeHead(status).end(`<Error><Code>${code}</Code></Error>`));
+    };
+    await opened(server.settings);
+    expect(warnings).toEqual([expect.stringContaining('s3:ListBucket')]);
   });
 
   test('fails a read if the server ignores the range', async () => {

@@ -2,13 +2,15 @@
  * A bucket of S3, or of a server with its API, as remote tier: `<prefix>/<key>`.
  *
  * Shape   aws4fetch signs the requests. An object above 8 MiB is a multipart upload, whose parts are streamed one
- *         after another.
+ *         after another. Each request is repeated alone after a transient error.
  * Errors  of an error answer only the status and the code are kept: its text can repeat the credentials.
  * Source  Amazon S3 API Reference: PutObject, GetObject, DeleteObject, CreateMultipartUpload, UploadPart,
  *         CompleteMultipartUpload, AbortMultipartUpload
  */
 import { AwsV4Signer } from 'aws4fetch';
 import type { ByteRange } from '../../../core/ports/remote-store.ts';
+import { warnOnce } from '../launch/settings.ts';
+import { isTransientStatus, retried, TransientError } from '../retries.ts';
 import { Content } from './content.ts';
 import {
   type HttpAnswer,
@@ -29,6 +31,9 @@ type S3Request = Omit<HttpRequest, 'url'> & {
 const PART_BYTES = 8 * 1024 * 1024;
 const ABORT_TIMEOUT_MS = 2_000;
 
+/** Those with a status below 500. A redirect is not followed, since the request is signed for its host; S3 sends it for a new bucket. */
+const TRANSIENT_CODES = ['RequestTimeout', 'OperationAborted', 'TemporaryRedirect'];
+
 const WRONG_REGION = 'the bucket is in another region';
 /** By the code of the error. */
 const EXPLANATIONS = new Map([
@@ -39,6 +44,8 @@ const EXPLANATIONS = new Map([
   ['ExpiredToken', 'the credentials have expired'],
   ['AccessDenied', 'the credentials are wrong, or lack a permission'],
   ['RequestTimeTooSkewed', 'the clocks of this machine and of the server differ too much'],
+  ['SlowDown', 'the server asks for fewer requests'],
+  ['TemporaryRedirect', 'the bucket is new, or in another region'],
   ['PermanentRedirect', WRONG_REGION],
   ['AuthorizationHeaderMalformed', WRONG_REGION],
 ]);
@@ -65,6 +72,10 @@ export class S3Store implements ObjectStore {
     const answer = await this.#ask({ method: 'GET', key, headers, limitBytes, signal });
     if (isMissing(answer)) return undefined;
     if (answer.status === 416) return new Uint8Array();
+    if (answer.status === 403 && element(answer, 'Code') === 'AccessDenied')
+      throw new StoreRefusal(
+        'the credentials lack s3:GetObject, or the object is missing and they lack s3:ListBucket (HTTP 403 AccessDenied)',
+      );
     const { bytes } = checked(answer);
     if (range === undefined) return bytes;
     const position = Number(/^bytes (\d+)-/.exec(answer.headers['content-range'] ?? '')?.[1] ?? 0);
@@ -95,18 +106,39 @@ export class S3Store implements ObjectStore {
       }
       const list = Buffer.from(`<CompleteMultipartUpload>${parts.join('')}</CompleteMultipartUpload>`);
       const body = wholeBody(new Content([list]));
-      const answer = checked(await this.#ask({ method: 'POST', key, query: { uploadId }, body, signal }));
-      // The status of this call is sent before its outcome is known.
-      if (!textOf(answer).includes('<CompleteMultipartUploadResult')) throw errorOf(answer);
+      checked(await this.#ask({ method: 'POST', key, query: { uploadId }, body, signal }));
     } catch (error) {
-      // The parts of an upload that is neither completed nor aborted stay, and cost money.
-      const soon = AbortSignal.timeout(ABORT_TIMEOUT_MS);
-      await this.#ask({ method: 'DELETE', key, query: { uploadId }, signal: soon }).catch(() => undefined);
+      await this.#abort(key, uploadId);
       throw error;
     }
   }
 
-  async #ask({ key, query = {}, ...request }: S3Request): Promise<HttpAnswer> {
+  /** The parts of an upload that is neither completed nor aborted stay, and cost money. */
+  async #abort(key: string, uploadId: string): Promise<void> {
+    const signal = AbortSignal.timeout(ABORT_TIMEOUT_MS);
+    const answer = await this.#ask({ method: 'DELETE', key, query: { uploadId }, signal }).catch(
+      () => undefined,
+    );
+    if (answer === undefined || !(isSuccess(answer) || answer.status === 404))
+      warnOnce(
+        `The multipart upload of ${key} could not be aborted: its parts stay until a lifecycle rule of the bucket removes them`,
+      );
+  }
+
+  #ask(request: S3Request): Promise<HttpAnswer> {
+    return retried(async () => {
+      const answer = await this.#askOnce(request);
+      // The status of a completion is sent before its outcome is known.
+      const isCompletion = request.method === 'POST' && request.body !== undefined;
+      const isDone =
+        isSuccess(answer) && (!isCompletion || textOf(answer).includes('<CompleteMultipartUploadResult'));
+      if (!isDone && isTransient(answer))
+        throw new TransientError(wordsOf(answer), answer.headers['retry-after']);
+      return answer;
+    }, request.signal);
+  }
+
+  async #askOnce({ key, query = {}, ...request }: S3Request): Promise<HttpAnswer> {
     const { base, region, credentials } = this.#location;
     const address = new URL(`${base}/${key}`);
     address.search = Object.entries(query)
@@ -133,14 +165,18 @@ const isMissing = (answer: HttpAnswer): boolean =>
 
 function checked(answer: HttpAnswer): HttpAnswer {
   if (isSuccess(answer)) return answer;
-  throw errorOf(answer);
+  throw new StoreRefusal(wordsOf(answer));
 }
 
-function errorOf(answer: HttpAnswer): Error {
+/** Of an answer that reports an error, which can have the status 200. */
+const isTransient = (answer: HttpAnswer): boolean =>
+  isSuccess(answer) ||
+  isTransientStatus(answer.status) ||
+  TRANSIENT_CODES.includes(element(answer, 'Code') ?? '');
+
+function wordsOf(answer: HttpAnswer): string {
   const { status } = answer;
   const code = element(answer, 'Code')?.match(/^\w{1,64}$/)?.[0];
   const words = EXPLANATIONS.get(code ?? '') ?? 'the server answered with an error';
-  const message = `${words} (HTTP ${status}${code === undefined ? '' : ` ${code}`})`;
-  const isTemporary = status >= 500 || status === 408 || status === 429 || code === 'RequestTimeout';
-  return isTemporary ? new Error(message) : new StoreRefusal(message);
+  return `${words} (HTTP ${status}${code === undefined ? '' : ` ${code}`})`;
 }

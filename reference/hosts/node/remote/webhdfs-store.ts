@@ -2,11 +2,12 @@
  * A directory of HDFS as remote tier, through its REST API: `<path>/<key>`.
  *
  * Shape   the name node answers a read or a write with the address of a data node, which has or takes the bytes. The
- *         user is only named (`user.name`): there is no Kerberos.
+ *         user is only named (`user.name`): there is no Kerberos. After a transient error a call begins again at the name node.
  * Errors  the class and the first line of Hadoop's exception.
  * Source  Apache Hadoop 3.4, WebHDFS REST API: CREATE, OPEN, GETFILESTATUS, DELETE
  */
 import type { ByteRange } from '../../../core/ports/remote-store.ts';
+import { isTransientStatus, retried, TransientError } from '../retries.ts';
 import type { Content } from './content.ts';
 import {
   type HttpAnswer,
@@ -37,7 +38,24 @@ export class WebHdfsStore implements ObjectStore {
     this.#location = location;
   }
 
-  async put(key: string, content: Content, signal: AbortSignal): Promise<void> {
+  put(key: string, content: Content, signal: AbortSignal): Promise<void> {
+    return retried(() => this.#create(key, content, signal), signal);
+  }
+
+  get(key: string, range: ByteRange | undefined, signal: AbortSignal): Promise<Uint8Array | undefined> {
+    return retried(() => this.#open(key, range, signal), signal);
+  }
+
+  remove(key: string, signal: AbortSignal): Promise<void> {
+    const url = this.#url(key, { op: 'DELETE' });
+    return retried(async () => checked(await this.#http.exchange({ method: 'DELETE', url, signal })), signal);
+  }
+
+  close(): void {
+    this.#http.close();
+  }
+
+  async #create(key: string, content: Content, signal: AbortSignal): Promise<void> {
     const url = this.#url(key, { op: 'CREATE', overwrite: 'true' });
     const named = await this.#http.exchange({ method: 'PUT', url, signal });
     if (named.status !== REDIRECT) throw errorOf(named);
@@ -46,7 +64,11 @@ export class WebHdfsStore implements ObjectStore {
     checked(await this.#http.exchange({ method: 'PUT', url: dataNode(named), headers, body, signal }));
   }
 
-  async get(key: string, range: ByteRange | undefined, signal: AbortSignal): Promise<Uint8Array | undefined> {
+  async #open(
+    key: string,
+    range: ByteRange | undefined,
+    signal: AbortSignal,
+  ): Promise<Uint8Array | undefined> {
     const query = range && { offset: String(range.position), length: String(range.length) };
     const url = this.#url(key, { op: 'OPEN', ...query });
     const request: HttpRequest = {
@@ -63,14 +85,6 @@ export class WebHdfsStore implements ObjectStore {
     if (jsonOf(answer).RemoteException?.exception === 'FileNotFoundException') return undefined;
     if (range !== undefined && (await this.#endsBefore(key, range.position, signal))) return new Uint8Array();
     throw errorOf(answer);
-  }
-
-  async remove(key: string, signal: AbortSignal): Promise<void> {
-    checked(await this.#http.exchange({ method: 'DELETE', url: this.#url(key, { op: 'DELETE' }), signal }));
-  }
-
-  close(): void {
-    this.#http.close();
   }
 
   /** A read from the end on is an error without a class of its own. */
@@ -104,13 +118,17 @@ function checked(answer: HttpAnswer): void {
 }
 
 function errorOf(answer: HttpAnswer): Error {
-  const { status } = answer;
+  const { status, headers } = answer;
   const { exception, message } = jsonOf(answer).RemoteException ?? {};
   if (status === 401) return new StoreRefusal('the server asks for a login such as Kerberos (HTTP 401)');
   if (exception === undefined) {
     const words = `the server does not answer as WebHDFS does (HTTP ${status})`;
-    return status >= 500 ? new Error(words) : new StoreRefusal(words);
+    return isTransientStatus(status)
+      ? new TransientError(words, headers['retry-after'])
+      : new StoreRefusal(words);
   }
+  if (exception === 'StandbyException')
+    return new TransientError('the name node is a standby: name the active one, or an HttpFS gateway');
   const words = `${String(message).split('\n')[0]!.slice(0, 300)} (HTTP ${status} ${exception})`;
-  return REFUSALS.test(exception) ? new StoreRefusal(words) : new Error(words);
+  return REFUSALS.test(exception) ? new StoreRefusal(words) : new TransientError(words);
 }

@@ -13,12 +13,13 @@ const keys = Object.entries({ rsa, ec }).map(([kid, pair]) => ({
 }));
 const valid = { sub: 'ann', iss: 'issuer', aud: ['other', 'kafka'], iat: NOW_S, exp: NOW_S + 60 };
 
-const validate = (token: string, audiences = ['kafka']) =>
+const validate = (token: string, audiences = ['kafka'], issued: readonly Record<string, unknown>[] = keys) =>
   signedValidator({
     cryptography: nodeCryptography,
-    keySets: { keysAt: () => keys, missed: () => undefined },
+    keySets: { keysAt: () => issued, missed: () => undefined },
     keysUrl: '',
     userClaim: 'sub',
+    scopeClaim: 'scope',
     issuer: 'issuer',
     audiences,
     clockSkewMs: 30_000,
@@ -36,6 +37,7 @@ test('accepts tokens with ES256 and RS256', () => {
   const accepted = { user: 'ann', expiresAtWallMs: (NOW_S + 60) * 1000 };
   expect(validate(signed(valid))).toEqual(accepted);
   expect(validate(signed(valid, { alg: 'RS256', kid: 'rsa' }, rsa.privateKey))).toEqual(accepted);
+  expect(validate(signed({ ...valid, sub: ' ann ', nbf: null }, { alg: 'ES256' }))).toEqual(accepted);
 });
 
 const withHmac = unsigned({ alg: 'HS256', kid: 'rsa' }, valid);
@@ -60,9 +62,23 @@ test.each([
   ['an expiry that is a text', signed({ ...valid, exp: String(NOW_S + 60) })],
   ['a beginning after the clock skew', signed({ ...valid, nbf: NOW_S + 31 })],
   ['a subject that is no text', signed({ ...valid, sub: 1 })],
+  ['a number among its audiences', signed({ ...valid, aud: ['kafka', 1] })],
+  ['an empty scope', signed({ ...valid, scope: '' })],
+  ['a scope twice', signed({ ...valid, scope: ['a', ' a'] })],
   ['half a character in its subject', signed({ ...valid, sub: '\ud800' })],
 ])('refuses a token with %s', (_, token) => {
   expect(validate(token)).toEqual({ status: 'invalid_token' });
+});
+
+test.each([
+  ['is for encryption', [{ ...keys[1], key_ops: ['encrypt'] }]],
+  ['has another thumbprint', [{ ...keys[1], x5t: 'other' }]],
+  ['names another algorithm', [{ ...keys[1], alg: 'ES384' }]],
+  ['is not the first that fits', [foreign!.publicKey.export({ format: 'jwk' }), keys[1]!]],
+])('refuses a token whose key %s', (_, issued) => {
+  const token = signed(valid, { alg: 'ES256', x5t: 'own' });
+  expect(validate(token)).toHaveProperty('user', 'ann');
+  expect(validate(token, ['kafka'], issued)).toEqual({ status: 'invalid_token' });
 });
 
 test('a broker that expects no audience refuses a token for one', () => {

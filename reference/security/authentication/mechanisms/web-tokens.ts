@@ -6,7 +6,7 @@
  * Source  RFC 7519; kafka@1eb7644:clients/src/main/java/org/apache/kafka/common/security/oauthbearer/internals/unsecured,
  *         internals/secured/ValidatorAccessTokenValidator.java; KIP-255, KIP-768
  */
-import type { Cryptography, KeySets, WebKey } from '../../../core/ports/cryptography.ts';
+import { type Cryptography, CURVES, type KeySets, type WebKey } from '../../../core/ports/cryptography.ts';
 import { bytesOf, fromBase64Url, textOf, toBase64Url } from '../encodings.ts';
 
 export type Claims = Readonly<Record<string, unknown>>;
@@ -93,6 +93,7 @@ export interface SignedOptions {
   readonly keySets: KeySets;
   readonly keysUrl: string;
   readonly userClaim: string;
+  readonly scopeClaim: string;
   readonly issuer: string | undefined;
   readonly audiences: readonly string[];
   readonly clockSkewMs: number;
@@ -102,24 +103,60 @@ export interface SignedOptions {
 export const signedValidator =
   (options: SignedOptions): TokenValidator =>
   (text, wallMs) => {
-    const { userClaim, issuer, audiences, clockSkewMs } = options;
+    const { userClaim, scopeClaim, issuer, audiences, clockSkewMs } = options;
     const token = parseToken(text);
     if (token === undefined || !isSignedByIssuer(token, options)) return INVALID;
-    const { iss, aud, iat, nbf = 0 } = token.claims;
+    const { iss, aud, iat, nbf, [scopeClaim]: scope } = token.claims;
+    if (!isWellFormed(token.claims) || !areScopes(scope)) return INVALID;
     if (issuer !== undefined && iss !== issuer) return INVALID;
     // A token for a named audience is not for a broker that expects none.
     const isForBroker =
       audiences.length === 0 ? aud === undefined : audiences.some((one) => [aud].flat().includes(one));
-    const hasBegun = typeof iat === 'number' && millisecondsOf(nbf) <= wallMs + clockSkewMs;
-    return isForBroker && hasBegun ? accepted(token.claims, userClaim, wallMs - clockSkewMs) : INVALID;
+    const hasBegun = millisecondsOf(iat) >= 0 && millisecondsOf(nbf ?? 0) <= wallMs + clockSkewMs;
+    if (!isForBroker || !hasBegun) return INVALID;
+    const verdict = accepted(token.claims, userClaim, wallMs - clockSkewMs);
+    if ('status' in verdict || trimmed(verdict.user) === '') return INVALID;
+    return { ...verdict, user: trimmed(verdict.user) };
   };
 
+/** As `String.trim` of Java, which removes control characters and no wide blanks. */
+function trimmed(text: string): string {
+  let [start, end] = [0, text.length];
+  while (start < end && text[start]! <= ' ') start++;
+  while (start < end && text[end - 1]! <= ' ') end--;
+  return text.slice(start, end);
+}
+
+const isText = (claim: unknown): claim is string => typeof claim === 'string';
+
+const isWellFormed = ({ iss, sub, jti, aud }: Claims): boolean =>
+  [iss ?? '', sub ?? '', jti ?? '', ...[aud ?? []].flat()].every(isText);
+
+/** No scope is blank or repeated. A claim that is neither a text nor a list does not count. */
+function areScopes(claim: unknown): boolean {
+  if (!isText(claim) && !Array.isArray(claim)) return true;
+  const scopes = [claim].flat().map((scope) => (isText(scope) ? trimmed(scope) : ''));
+  return !scopes.includes('') && new Set(scopes).size === scopes.length;
+}
+
+const KEY_TYPES: Readonly<Record<string, string>> = { RS: 'RSA', PS: 'RSA', ES: 'EC', Ed: 'OKP' };
+
+/** Only the first key that fits the header is tried. */
 function isSignedByIssuer({ header, signed, signature }: WebToken, options: SignedOptions): boolean {
   const { cryptography, keySets, keysUrl } = options;
   const { alg, kid, crit } = header;
   if (typeof alg !== 'string' || crit !== undefined) return false;
   const named = keySets.keysAt(keysUrl).filter((key) => kid === undefined || key.kid === kid);
   if (named.length === 0) keySets.missed(keysUrl);
-  const isMeant = (key: WebKey): boolean => (key.use ?? 'sig') === 'sig' && (key.alg ?? alg) === alg;
-  return named.some((key) => isMeant(key) && cryptography.verifies(key, alg, signed, signature));
+  const key = named.find((one) => fits(one, header, alg));
+  return key !== undefined && cryptography.verifies(key, alg, signed, signature);
+}
+
+/** OURS: a key that names an algorithm verifies no other (RFC 8725 §3.1). Kafka looks at it only to choose among several keys. */
+function fits(key: WebKey, header: Claims, alg: string): boolean {
+  const agrees = (member: string): boolean =>
+    (key[member] ?? header[member]) === (header[member] ?? key[member]);
+  const isForSignatures = (key.use ?? 'sig') === 'sig' && [key.key_ops ?? 'verify'].flat().includes('verify');
+  const hasType = key.kty === KEY_TYPES[alg.slice(0, 2)] && key.crv === (CURVES[alg] ?? key.crv);
+  return hasType && isForSignatures && ['alg', 'x5t', 'x5t#S256'].every(agrees);
 }

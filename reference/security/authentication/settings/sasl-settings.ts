@@ -107,6 +107,7 @@ function validatorOf(
     keysUrl,
     keySets: keySetsWith(keysUrl, settings.number('sasl.oauthbearer.jwks.endpoint.refresh.ms')),
     userClaim: settings.text('sasl.oauthbearer.sub.claim.name') ?? 'sub',
+    scopeClaim: settings.text('sasl.oauthbearer.scope.claim.name') ?? 'scope',
     issuer: settings.text('sasl.oauthbearer.expected.issuer'),
     audiences: settings.list('sasl.oauthbearer.expected.audience'),
     clockSkewMs: settings.number('sasl.oauthbearer.clock.skew.seconds') * 1000,

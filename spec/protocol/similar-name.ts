@@ -1,0 +1,39 @@
+/** Finds the name that a misspelt one was meant to be, for messages about settings and options. */
+
+/** The nearest of the known names, if few edits lead to it. Letter case does not count. */
+export function similarName(name: string, known: Iterable<string>): string | undefined {
+  const mostEdits = Math.min(3, Math.max(1, Math.floor(name.length / 5)));
+  let nearest: string | undefined;
+  let fewest = mostEdits + 1;
+  for (const candidate of known) {
+    if (Math.abs(candidate.length - name.length) >= fewest) continue;
+    const edits = editDistance(name.toLowerCase(), candidate.toLowerCase());
+    if (edits < fewest) [nearest, fewest] = [candidate, edits];
+  }
+  return nearest;
+}
+
+/** A sentence about the first option that is not known, or `undefined`. `owner` is the function that takes them. */
+export function unknownOption(owner: string, options: object, known: readonly string[]): string | undefined {
+  const name = Object.keys(options).find((given) => !known.includes(given));
+  if (name === undefined) return undefined;
+  const similar = similarName(name, known) ?? known.find((one) => one.startsWith(name));
+  const hint = similar === undefined ? `It has ${known.join(', ')}.` : `Did you mean ${similar}?`;
+  return `${owner} has no option ${name}. ${hint}`;
+}
+
+/** How many characters must be added, removed, replaced or swapped with the next to get from one text to the other. */
+function editDistance(from: string, to: string): number {
+  const rows = [Array.from({ length: to.length + 1 }, (_, at) => at)];
+  for (let row = 1; row <= from.length; row++) {
+    const [above, current] = [rows[row - 1]!, [row]];
+    for (let at = 1; at <= to.length; at++) {
+      const replaced = above[at - 1]! + (from[row - 1] === to[at - 1] ? 0 : 1);
+      const isSwapped = row > 1 && at > 1 && from[row - 1] === to[at - 2] && from[row - 2] === to[at - 1];
+      const swapped = isSwapped ? rows[row - 2]![at - 2]! + 1 : replaced;
+      current.push(Math.min(above[at]! + 1, current[at - 1]! + 1, replaced, swapped));
+    }
+    rows.push(current);
+  }
+  return rows.at(-1)![to.length]!;
+}
