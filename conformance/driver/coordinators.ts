@@ -5,19 +5,19 @@
  *         On one broker FindCoordinator is sent only after an error.
  * Errors  after `mostAttempts` the case gets the last response with its error, and later requests about that id are not repeated.
  */
+
 import type { Tree, Value } from '../wire/tree.ts';
 import type { Answered, Reply } from './client.ts';
 import type { Connections } from './connections.ts';
 import { type Batch, hasError, type KeyType, keyOf, rowsOf } from './destinations.ts';
 import { perform } from './perform.ts';
 import { versionUpTo } from './ranges.ts';
+import { coordinatorErrors } from './retriable-errors.ts';
 import { runningNodes, type Session } from './session.ts';
 
 /** Sends a body to one broker; without a node to the first that runs. */
 export type Exchange = (node: number | undefined, body: Tree) => Promise<Reply>;
 
-/** COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR. */
-const notReady: ReadonlySet<unknown> = new Set([14, 15, 16]);
 /** Attempts are counted, not time, so that a busy machine gets more of it. */
 const mostAttempts = 600;
 const betweenMs = 100;
@@ -49,7 +49,7 @@ export class Coordinators {
       const { errorCode, nodeId } = rowsOf(answer.coordinators)[0] ?? answer;
       if (errorCode === 0 && !this.#session.isStopped?.(nodeId as number))
         return this.#session.nodes.find(({ id }) => id === nodeId)?.id;
-      if (errorCode !== 0 && !notReady.has(errorCode)) return undefined;
+      if (errorCode !== 0 && !coordinatorErrors.has(errorCode)) return undefined;
     } while (await this.#waited(`${keyType} ${key}`));
     return undefined;
   }
@@ -92,7 +92,11 @@ export class Coordinators {
     const replies: Answered[] = [];
     for (const { id } of runningNodes(this.#session)) {
       let reply = await exchange(id, body);
-      while (reply.kind === 'answer' && notReady.has(reply.body.errorCode) && (await this.#waited(listsKey)))
+      while (
+        reply.kind === 'answer' &&
+        coordinatorErrors.has(reply.body.errorCode) &&
+        (await this.#waited(listsKey))
+      )
         reply = await exchange(id, body);
       if (reply.kind !== 'answer' || reply.body.errorCode !== 0) return reply;
       replies.push(reply);
@@ -130,7 +134,7 @@ export class Coordinators {
   /** Whether the request has to be sent again after this response. Waits before it says so. */
   async #repeats(keyType: KeyType, key: string, answer: Tree): Promise<boolean> {
     const name = `${keyType} ${key}`;
-    if (!hasError(answer, notReady)) return false;
+    if (!hasError(answer, coordinatorErrors)) return false;
     this.#known.delete(name);
     return await this.#waited(name);
   }

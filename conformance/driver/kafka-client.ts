@@ -4,6 +4,7 @@
  * Shape   `dispose()` closes all connections.
  * Errors  see connection.ts; a missing API ends the case as inapplicable.
  */
+
 import { errorName } from '../../spec/protocol/errors.ts';
 import type { ParsedBatch } from '../wire/batch.ts';
 import type { Tree } from '../wire/tree.ts';
@@ -39,6 +40,7 @@ import type { ListenerChoice } from './operations.ts';
 import { perform } from './perform.ts';
 import { type VersionRange, versionUpTo } from './ranges.ts';
 import type { Restrictions } from './restrictions.ts';
+import { leaderErrors, type RetriableErrors } from './retriable-errors.ts';
 import { Router } from './router.ts';
 import { probe, probeAll, runningNodes, type Session } from './session.ts';
 import { createTopic, isOnOneNode, noTopic, topicIdOf, zeroTopicId } from './topics.ts';
@@ -54,15 +56,6 @@ type OffsetAnswer = Awaited<ReturnType<Client['listOffset']>>;
 const maxEmptyResponses = 10;
 /** How often a new partition is asked for until it has a leader. */
 const mostAttempts = 1_200;
-
-/** Errors that pass when the partition has a leader that serves it. Nothing was appended. */
-const withoutLeader: ReadonlySet<string> = new Set([
-  'UNKNOWN_TOPIC_OR_PARTITION',
-  'LEADER_NOT_AVAILABLE',
-  'NOT_LEADER_OR_FOLLOWER',
-  'UNKNOWN_TOPIC_ID',
-  'OFFSET_NOT_AVAILABLE',
-]);
 
 /** How often a broker is asked until it knows of a new topic. One that a case has cut off never does. */
 const mostQuestions = 200;
@@ -244,7 +237,7 @@ export class KafkaClient implements Client {
     return await this.#whenLed(
       `the records that the case needs were not stored in ${topic}-${partition}`,
       async () => await this.produce(topic, partition, records, options),
-      (error) => withoutLeader.has(error),
+      leaderErrors,
     );
   }
 
@@ -400,21 +393,21 @@ export class KafkaClient implements Client {
       await this.#whenLed(
         `${noTopic}: it gets no leader`,
         async () => await this.listOffset(topic, partition, -1n),
-        () => true,
+        { has: () => true },
       );
   }
 
-  /** Asks again after errors that may pass; another one ends the case as inconclusive, with this reason. */
+  /** Sends the request again after retriable errors; another error ends the case as inconclusive, with this reason. */
   async #whenLed<Answer extends { readonly errorCode: number }>(
     reason: string,
     ask: () => Promise<Answer>,
-    mayPass: (error: string) => boolean,
+    retriableErrors: RetriableErrors,
   ): Promise<Answer> {
     for (let attempt = 0; ; attempt++) {
       const answer = await ask();
       if (answer.errorCode === 0) return answer;
       const error = errorName(answer.errorCode) ?? String(answer.errorCode);
-      if (attempt === mostAttempts || !mayPass(error))
+      if (attempt === mostAttempts || !retriableErrors.has(answer.errorCode))
         throw new CaseEnded({ kind: 'inconclusive', reason: `${reason}: ${error}` });
       await this.sleep(50);
     }

@@ -5,8 +5,10 @@
  *         value N at offset N, and any other content is a problem.
  * Source  OURS; the anomalies are those of Jepsen's workload for Kafka.
  */
-import { errorCodes, errorName, errorRow } from '../../../spec/protocol/errors.ts';
+
+import { errorCodes, errorName } from '../../../spec/protocol/errors.ts';
 import { produceBody, readProduce } from '../../driver/data-requests.ts';
+import { protocolRetriableErrors } from '../../driver/retriable-errors.ts';
 import { buildBatch } from '../../wire/batch.ts';
 import type { EnduringClient } from './enduring-client.ts';
 import type { History } from './history.ts';
@@ -17,7 +19,7 @@ const mostInBatch = 100;
 const pauseMs = 10;
 /** After these errors the same request succeeds later. A sound batch never gets CORRUPT_MESSAGE. */
 const passes = (errorCode: number): boolean =>
-  errorCode !== errorCodes.CORRUPT_MESSAGE && (errorRow(errorCode)?.retriable ?? false);
+  errorCode !== errorCodes.CORRUPT_MESSAGE && protocolRetriableErrors.has(errorCode);
 
 /** A partition and what its load needs. */
 export interface Target {

@@ -4,10 +4,12 @@
  *
  * Shape   a partition is `<number of its topic>-<its number>`.
  */
+
 import type { RequirementId } from '../../../spec/requirements/index.ts';
+import { coordinatorErrors } from '../../driver/retriable-errors.ts';
 import { growResults } from '../../testkit/admin/create-partitions.ts';
 import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
-import { findGroup, notReady } from '../../testkit/groups/classic-member.ts';
+import { findGroup } from '../../testkit/groups/classic-member.ts';
 import { offsetsOf } from '../../testkit/groups/commits.ts';
 import { consumerApis, consumersSince } from '../../testkit/groups/consumer-member.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -166,7 +168,7 @@ const beatAtOnce = stepKind(6, { says: listOf(says, 3, 3) }, async (state: State
     await sendAtOnce(stage, await stage.client.coordinatorOf('group', groupId), requests),
   );
   for (const [at, answer] of answers.entries())
-    if (!notReady.has(answer.errorCode)) take(state, all[at]!, answer, 'CGP-003');
+    if (!coordinatorErrors.has(answer.errorCode)) take(state, all[at]!, answer, 'CGP-003');
 });
 
 /** A request with an epoch that the member does not have yet, or of an unknown member, is refused. */

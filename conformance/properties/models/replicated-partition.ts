@@ -5,9 +5,11 @@
  * Shape   each record has a value of its own. One that got an error or no answer may be in the log or not.
  * Units   a place in a partition is thousandths of its known records.
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { fetchBody, produceBody } from '../../driver/data-requests.ts';
+import { isRetriable } from '../../driver/retriable-errors.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
 import {
@@ -16,7 +18,6 @@ import {
   producedRow,
   succeeded,
 } from '../../testkit/cluster/partition-requests.ts';
-import { isRetriable } from '../../testkit/cluster/replicas.ts';
 import { type ProducerId, producerIdFrom } from '../../testkit/producers/producer-ids.ts';
 import { missingIn, recordsOf, type StoredRecord, Traffic } from '../../testkit/records/traffic.ts';
 import type { Tree } from '../../wire/tree.ts';

@@ -4,9 +4,10 @@
  * Errors  a coordinator that refuses a transaction which was open during a restart violates TXN-011. One that never completes a
  *         transaction violates TXN-005. Other refusals make the case inconclusive.
  */
+
 import { produceBody, readProduce } from '../../driver/data-requests.ts';
+import { isRetriable, transactionErrors } from '../../driver/retriable-errors.ts';
 import { mustSucceed, onlyRow } from '../../testkit/cluster/brokers.ts';
-import { isRetriable } from '../../testkit/cluster/replicas.ts';
 import { classic, type Identity } from '../../testkit/producers/transactions.ts';
 import { batch } from '../../testkit/records/batches.ts';
 import type { RecordSpec } from '../../wire/batch.ts';
@@ -21,8 +22,6 @@ export const endVersion = between(0, classic.EndTxn);
 /** Longer than any restart. */
 const transactionTimeoutMs = 600_000;
 export const concurrentTransactions = 51;
-/** Besides the errors that a producer retries: the coordinator is loading or elsewhere, or is completing the transaction before. */
-const passing: ReadonlySet<unknown> = new Set([14, 15, 16, concurrentTransactions]);
 
 export interface Transaction {
   result: 'open' | 'committed' | 'aborted';
@@ -148,7 +147,7 @@ export class TransactionalWriter {
   async ask(request: Request, errorOf: ErrorOf = ({ errorCode }) => errorCode): Promise<Tree> {
     const { client, eventually } = this.#stage;
     const isFinal = (answer: Tree): boolean =>
-      !passing.has(errorOf(answer)) && !isRetriable(Number(errorOf(answer)));
+      !transactionErrors.has(errorOf(answer)) && !isRetriable(Number(errorOf(answer)));
     return await eventually(async () => await client.request(...request), isFinal);
   }
 

@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
-import { findGroup, groupApis, notReady, text } from '../../testkit/groups/classic-member.ts';
+import { coordinatorErrors } from '../../driver/retriable-errors.ts';
+import { findGroup, groupApis, text } from '../../testkit/groups/classic-member.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 
 const retriable = ['COORDINATOR_LOAD_IN_PROGRESS', 'COORDINATOR_NOT_AVAILABLE', 'NOT_COORDINATOR'];
@@ -61,7 +62,7 @@ export default defineCase({
       if (!codes.has(0)) await client.sleep(50);
     }
     const found = await fetchOffset(client, simple.id, topic);
-    const others = [...codes].filter((code) => code !== 0 && !notReady.has(code));
+    const others = [...codes].filter((code) => code !== 0 && !coordinatorErrors.has(code));
     expect(
       'GRP-002',
       others,

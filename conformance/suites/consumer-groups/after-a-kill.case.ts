@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { findGroup, notReady } from '../../testkit/groups/classic-member.ts';
+import { coordinatorErrors } from '../../driver/retriable-errors.ts';
+import { findGroup } from '../../testkit/groups/classic-member.ts';
 import { fetchOffset, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import {
   type Consumer,
@@ -69,7 +70,7 @@ export default defineCase({
     const unconfirmed = async (): Promise<unknown> => (await slow.beat({ topicPartitions: null })).errorCode;
     expect(
       'CGP-007',
-      await client.eventually(unconfirmed, (code) => code !== 0 && !notReady.has(code)),
+      await client.eventually(unconfirmed, (code) => code !== 0 && !coordinatorErrors.has(code)),
       'heartbeat of a member that has kept its partitions since before the restart',
     ).isError('UNKNOWN_MEMBER_ID');
   },

@@ -1,8 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { coordinatorErrors } from '../../driver/retriable-errors.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import { createDurableTopic, topicApis } from '../../testkit/cluster/durable-topics.ts';
-import { notReady } from '../../testkit/groups/classic-member.ts';
 import {
   type Consumer,
   consumerApis,
@@ -48,7 +48,7 @@ export default defineCase({
         consumer.connection = await client.connect(await coordinator.node());
         const { errorCode } = await consumer.beat();
         await consumer.connection.close();
-        return notReady.has(errorCode) ? undefined : errorCode;
+        return coordinatorErrors.has(errorCode) ? undefined : errorCode;
       });
 
     // The members have not been told to give up anything.

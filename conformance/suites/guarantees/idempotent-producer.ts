@@ -1,7 +1,8 @@
 /** An idempotent producer of one partition that keeps its batches, so that it can send each of them again. */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { isRetriable } from '../../driver/retriable-errors.ts';
 import type { Partition } from '../../testkit/cluster/partition-requests.ts';
-import { isRetriable } from '../../testkit/cluster/replicas.ts';
 import type { ProducerId } from '../../testkit/producers/producer-ids.ts';
 
 export class IdempotentProducer {

@@ -1,9 +1,9 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
+import { isRetriable } from '../../driver/retriable-errors.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
-import { isRetriable } from '../../testkit/cluster/replicas.ts';
 import { Traffic } from '../../testkit/records/traffic.ts';
 
 export default defineCase({

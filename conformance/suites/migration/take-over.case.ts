@@ -1,8 +1,9 @@
 import { defineCase } from '../../case.ts';
+import { isRetriable } from '../../driver/retriable-errors.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
 import { expectCopied, migrates, migrationIn, restartWith } from '../../testkit/admin/migration.ts';
 import { ControllerConnection } from '../../testkit/cluster/controllers.ts';
-import { isRetriable, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { untilInSync } from '../../testkit/cluster/replicas.ts';
 import { errorOfCreation, untilStored } from '../../testkit/cluster/zk-topics.ts';
 import { FakeBroker } from '../../testkit/peers/fake-broker.ts';
 import { wallClock } from '../../testkit/records/appends.ts';

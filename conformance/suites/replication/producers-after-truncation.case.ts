@@ -1,12 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { isRetriable } from '../../driver/retriable-errors.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
-import {
-  isRetriable,
-  readUpTo,
-  untilInSync,
-  untilPartition,
-  valuesOf,
-} from '../../testkit/cluster/replicas.ts';
+import { readUpTo, untilInSync, untilPartition, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { isRetriable } from '../../testkit/cluster/replicas.ts';
+import { isRetriable } from '../../driver/retriable-errors.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 

@@ -1,8 +1,10 @@
 /** Moves the replicas of a tiered partition, and reads its leader epochs. */
+
 import type { CaseContext } from '../../case.ts';
+import { isRetriable } from '../../driver/retriable-errors.ts';
 import { electingApis } from '../../testkit/admin/move-leader.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { isRetriable, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { untilPartition } from '../../testkit/cluster/replicas.ts';
 import { endOfEpoch, special } from '../../testkit/records/list-offsets.ts';
 import type { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 

@@ -3,9 +3,10 @@
  *
  * Errors  a cluster that keeps the state of its coordinators on one broker has promised no failover: the case is untestable.
  */
-import { errorCodes } from '../../../spec/protocol/errors.ts';
+
 import type { CaseContext } from '../../case.ts';
 import { untestable } from '../../driver/endings.ts';
+import { coordinatorFailoverErrors } from '../../driver/retriable-errors.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { Brokers } from './brokers.ts';
 import { isInSync, viewOf } from './durable-topics.ts';
@@ -27,14 +28,6 @@ export const elsewhere = [
   'COORDINATOR_NOT_AVAILABLE',
   'NOT_COORDINATOR',
 ] as const;
-
-/** Also: a write was not replicated in time, the broker does not know a new topic yet, or the transaction before is still ending. */
-const passing: ReadonlySet<unknown> = new Set([
-  ...elsewhere.map((name) => errorCodes[name]),
-  errorCodes.REQUEST_TIMED_OUT,
-  errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
-  errorCodes.CONCURRENT_TRANSACTIONS,
-]);
 
 /** With three brokers, all of so many keys have other coordinators only if a broker coordinates nothing. */
 const mostKeys = 40;
@@ -83,7 +76,7 @@ export class Coordinator {
   async tryAsk(request: Request, errorOf: ErrorOf = ({ errorCode }) => errorCode): Promise<Tree | undefined> {
     const node = await this.find();
     const answer = node === undefined ? undefined : await this.brokers.ask(node, ...request);
-    return answer && !passing.has(errorOf(answer)) ? answer : undefined;
+    return answer && !coordinatorFailoverErrors.has(errorOf(answer)) ? answer : undefined;
   }
 
   /** Repeats the request until it succeeds or gets an error that does not pass. */

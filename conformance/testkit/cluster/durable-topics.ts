@@ -3,8 +3,10 @@
  *
  * Errors  a cluster that refuses the replication factor has promised nothing: the case is untestable.
  */
+
 import { errorCodes, errorName } from '../../../spec/protocol/errors.ts';
 import { CaseEnded, untestable } from '../../driver/endings.ts';
+import { controllerErrors } from '../../driver/retriable-errors.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { type Brokers, rowsOf } from './brokers.ts';
 import { byName } from './metadata.ts';
@@ -16,9 +18,6 @@ type Configs = Readonly<Record<string, string>>;
 /** A cluster that replicates in another way may not know these settings. */
 const durability: Configs = { 'min.insync.replicas': '2', 'unclean.leader.election.enable': 'false' };
 const timeoutMs = 5_000;
-
-/** The controller is elsewhere or busy. After a timeout the request may still have had its effect. */
-const passing: ReadonlySet<unknown> = new Set([errorCodes.NOT_CONTROLLER, errorCodes.REQUEST_TIMED_OUT]);
 
 export interface PartitionView {
   readonly partition: number;
@@ -130,7 +129,7 @@ async function errorOfCreation(brokers: Brokers, topic: NewTopic, validateOnly: 
   return await brokers.needed('an answer to CreateTopics', async () => {
     const answer = await askController(brokers, 'CreateTopics', version, { topics, timeoutMs, validateOnly });
     const errorCode = rowsOf(answer?.topics)[0]?.errorCode as number | undefined;
-    return passing.has(errorCode) ? undefined : errorCode;
+    return controllerErrors.has(errorCode) ? undefined : errorCode;
   });
 }
 

@@ -3,9 +3,11 @@
  *
  * Errors  waits count answered requests, not time, so that a busy machine gets more of it. They return the last state, which the case checks.
  */
+
 import { errorName } from '../../../spec/protocol/errors.ts';
 import type { Client, Connection, ProduceResult } from '../../driver/client.ts';
 import { unexpected } from '../../driver/endings.ts';
+import { isRetriable } from '../../driver/retriable-errors.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { wallClock } from '../records/appends.ts';
@@ -69,22 +71,6 @@ export const untilInSync = async (
   brokers: readonly number[],
 ): Promise<PartitionState> =>
   await untilPartition(client, topic, ({ isr }) => isr.join() === sorted(brokers).join());
-
-/** Errors after which a client asks again, because the cluster is about to change or has changed. */
-const retriable = new Set([
-  'UNKNOWN_TOPIC_OR_PARTITION',
-  'LEADER_NOT_AVAILABLE',
-  'NOT_LEADER_OR_FOLLOWER',
-  'REQUEST_TIMED_OUT',
-  'NETWORK_EXCEPTION',
-  'NOT_ENOUGH_REPLICAS',
-  'NOT_ENOUGH_REPLICAS_AFTER_APPEND',
-  'FENCED_LEADER_EPOCH',
-  'UNKNOWN_LEADER_EPOCH',
-  'UNKNOWN_TOPIC_ID',
-  'OFFSET_NOT_AVAILABLE',
-]);
-export const isRetriable = (errorCode: number): boolean => retriable.has(errorName(errorCode) ?? '');
 
 interface ProducerId {
   readonly producerId: bigint;

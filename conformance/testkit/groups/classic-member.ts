@@ -10,14 +10,14 @@
  * Units   milliseconds.
  * Errors  a broker without group APIs ends the case as inapplicable; a coordinator that does not come as inconclusive.
  */
+
 import { errorName } from '../../../spec/protocol/errors.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, Connection } from '../../driver/client.ts';
 import { CaseEnded, unexpected, untestable } from '../../driver/endings.ts';
+import { coordinatorErrors } from '../../driver/retriable-errors.ts';
 import type { Tree } from '../../wire/tree.ts';
 
-/** COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR. */
-export const notReady: ReadonlySet<unknown> = new Set([14, 15, 16]);
 export const groupApis = {
   FindCoordinator: 0,
   JoinGroup: 0,
@@ -43,7 +43,7 @@ export async function untilCommitted(
   for (let attempt = 0; ; attempt++) {
     const refused = (await commit()).find((code) => code !== 0);
     if (refused === undefined) return;
-    if (attempt === mostCommits || !notReady.has(refused)) {
+    if (attempt === mostCommits || !coordinatorErrors.has(refused)) {
       const reason = `the offsets that the case needs were not committed: ${errorName(Number(refused)) ?? refused}`;
       throw new CaseEnded({ kind: 'inconclusive', reason });
     }
@@ -339,5 +339,5 @@ async function isReady(client: Client, groupId: string, node: number): Promise<b
   await connection.close();
   const [topic] = answer.topics!;
   const [partition] = topic?.partitions ?? [];
-  return !notReady.has(version >= 2 ? answer.errorCode : partition?.errorCode);
+  return !coordinatorErrors.has(version >= 2 ? answer.errorCode : partition?.errorCode);
 }

@@ -10,10 +10,12 @@
  *         case is inconclusive if that does not end. Up to `classic` a producer adds partitions itself, and its epoch stays.
  * Errors  a broker without transactions ends the case as inapplicable or untestable.
  */
+
 import { errorName } from '../../../spec/protocol/errors.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, Connection, ProduceResult } from '../../driver/client.ts';
 import { CaseEnded } from '../../driver/endings.ts';
+import { transactionErrors } from '../../driver/retriable-errors.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { wallClock } from '../records/appends.ts';
 import { batch, records } from '../records/batches.ts';
@@ -29,8 +31,6 @@ export const fixedCoordinator = {
   'transaction.state.log.min.isr': '1',
 };
 
-/** The coordinator is loading or elsewhere, does not know a new topic yet, or is still completing the transaction before. */
-const passing: ReadonlySet<number> = new Set([3, 14, 15, 16, 51]);
 const mostAttempts = 600;
 const betweenMs = 50;
 
@@ -43,7 +43,7 @@ export async function untilDone<Answer extends { readonly errorCode: number }>(
   for (let attempt = 0; ; attempt++) {
     const answer = await ask();
     if (answer.errorCode === 0) return answer;
-    if (attempt === mostAttempts || !passing.has(answer.errorCode)) {
+    if (attempt === mostAttempts || !transactionErrors.has(answer.errorCode)) {
       const error = errorName(answer.errorCode) ?? answer.errorCode;
       throw new CaseEnded({ kind: 'inconclusive', reason: `${what} was answered with ${error}` });
     }
@@ -55,7 +55,7 @@ export async function untilDone<Answer extends { readonly errorCode: number }>(
 export const settled = async <Answer extends { readonly errorCode: number }>(
   client: Client,
   ask: () => Promise<Answer>,
-): Promise<Answer> => await client.eventually(ask, ({ errorCode }) => !passing.has(errorCode));
+): Promise<Answer> => await client.eventually(ask, ({ errorCode }) => !transactionErrors.has(errorCode));
 
 /** The coordinator of a transactional id, once there is one. */
 export async function findCoordinator(client: Client, transactionalId: string): Promise<number> {

@@ -1,9 +1,9 @@
 /** Two topics with two partitions each, for requests that name several of them. No two partitions have the same number of records. */
 
 import type { CaseContext } from '../../case.ts';
+import { isRetriable } from '../../driver/retriable-errors.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { rowsOf } from '../cluster/brokers.ts';
-import { isRetriable } from '../cluster/replicas.ts';
 import { wallClock } from './appends.ts';
 import { batch, records } from './batches.ts';
 
