@@ -9,30 +9,24 @@ import type { ClientCase } from '../client/client-case.ts';
 import { BrokerProxy } from '../client/proxy/proxy.ts';
 import { RunningClient } from '../client/running-client.ts';
 import type { ClientSubject } from '../driver/client-adapter.ts';
-import { Permits } from '../driver/permits.ts';
 import type { Session } from '../driver/session.ts';
-import { caseResult, refusedResult } from './case-result.ts';
+import { caseResult } from './case-result.ts';
 import { clientEvidence } from './client-evidence.ts';
 import type { FrameStore } from './evidence.ts';
 import { execute } from './execute.ts';
-import { type AxisValues, parsePattern } from './plan.ts';
+import type { AxisValues } from './plan.ts';
 import type { CaseResult } from './result.ts';
 import type { RunOutcome } from './run.ts';
-import { axesOf } from './run-library.ts';
+import { type EachOptions, runEach } from './run-each.ts';
 import type { RunOptions } from './run-options.ts';
-import { stopReason } from './run-record.ts';
 import { judge, type Trace } from './verdicts.ts';
 
 const caseLimitMs = 180_000;
 
-export interface ClientRunOptions
-  extends Pick<RunOptions, 'select' | 'claims' | 'seed' | 'jobs' | 'timeoutScale' | 'failFast' | 'signal'> {
+export interface ClientRunOptions extends EachOptions<ClientCase>, Pick<RunOptions, 'jobs' | 'timeoutScale'> {
   readonly subject: ClientSubject;
   /** Three brokers. */
   readonly session: Session;
-  readonly cases: readonly ClientCase[];
-  readonly started: (definition: ClientCase, axis: AxisValues) => void;
-  readonly judged: (result: CaseResult) => void;
   readonly store: FrameStore;
   readonly keepEveryFrame: boolean;
 }
@@ -40,38 +34,17 @@ export interface ClientRunOptions
 export const lackingOperations = ({ operations }: ClientCase, subject: ClientSubject): string[] =>
   [...operations, 'events'].filter((operation) => !subject.operations.has(operation));
 
-export async function runClient(options: ClientRunOptions): Promise<RunOutcome> {
-  const beganMs = performance.now();
-  const elapsedMs = (): number => Math.round(performance.now() - beganMs);
-  const permits = new Permits(options.jobs);
-  const results: CaseResult[] = [];
-  let stoppedEarly: string | undefined;
-  const runOnce = async (definition: ClientCase, axis: AxisValues): Promise<void> => {
-    if (options.signal?.aborted) stoppedEarly ??= stopReason(options.signal);
-    if (stoppedEarly !== undefined) return;
-    const lacking = lackingOperations(definition, options.subject);
-    const refusal = {
-      verdict: 'inapplicable',
-      reason: `the adapter does not offer ${lacking.join(', ')}`,
-    } as const;
-    const found =
-      lacking.length > 0
-        ? refusedResult(definition, axis, refusal, elapsedMs(), options)
-        : await resultOf(definition, axis, options, elapsedMs);
-    const result: CaseResult = { ...found, surface: 'client' };
-    results.push(result);
-    options.judged(result);
-    if (options.failFast && ['fail', 'harness-fault', 'kit-fault'].includes(result.verdict))
-      stoppedEarly = 'the first failure (--fail-fast)';
-  };
-  const patterns = options.select.map(parsePattern);
-  await Promise.all(
-    options.cases.flatMap((definition) =>
-      axesOf(definition, patterns).map((axis) => permits.use(() => runOnce(definition, axis))),
-    ),
-  );
-  return { results, leftovers: [], ...(stoppedEarly === undefined ? {} : { stoppedEarly }) };
-}
+export const runClient = async (options: ClientRunOptions): Promise<RunOutcome> =>
+  await runEach(options, {
+    surface: 'client',
+    jobs: options.jobs,
+    refusalOf(definition) {
+      const lacking = lackingOperations(definition, options.subject);
+      const reason = `the adapter does not offer ${lacking.join(', ')}`;
+      return lacking.length > 0 ? { verdict: 'inapplicable', reason } : undefined;
+    },
+    resultOf: (definition, axis, elapsedMs) => resultOf(definition, axis, options, elapsedMs),
+  });
 
 async function resultOf(
   definition: ClientCase,
@@ -80,7 +53,6 @@ async function resultOf(
   elapsedMs: () => number,
 ): Promise<CaseResult> {
   const { session, seed, timeoutScale, keepEveryFrame } = options;
-  options.started(definition, axis);
   const startedAt = elapsedMs();
   const proxy = await BrokerProxy.open(session.nodes);
   const subject = new RunningClient(options.subject, proxy, timeoutScale);

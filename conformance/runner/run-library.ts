@@ -9,66 +9,31 @@ import { join } from 'node:path';
 import type { LibrarySubject } from '../driver/library/subject.ts';
 import { appliesTo } from '../driver/releases.ts';
 import type { LibraryCase } from '../library/library-case.ts';
-import { caseResult, refusedResult } from './case-result.ts';
+import { caseResult } from './case-result.ts';
 import { type Exchange, performCase } from './perform-case.ts';
-import { type Pattern, parsePattern, type Refusal, wantsAxis } from './plan.ts';
+import type { Refusal } from './plan.ts';
 import type { CaseResult, Evidence } from './result.ts';
 import type { RunOutcome } from './run.ts';
-import type { RunOptions } from './run-options.ts';
-import { stopReason } from './run-record.ts';
+import { type Axis, type EachOptions, runEach } from './run-each.ts';
 import { judge } from './verdicts.ts';
 
 const mostFaults = 10;
 const shownExchanges = 5;
 
-export interface LibraryRunOptions
-  extends Pick<RunOptions, 'select' | 'claims' | 'seed' | 'failFast' | 'signal'> {
+export interface LibraryRunOptions extends EachOptions<LibraryCase> {
   readonly subject: LibrarySubject;
-  readonly cases: readonly LibraryCase[];
   readonly workDirectory: string;
-  readonly started: (definition: LibraryCase, axis: Readonly<Record<string, string>>) => void;
-  readonly judged: (result: CaseResult) => void;
   readonly store: (bytes: Uint8Array) => { path: string; sha256: string };
 }
 
-type Axis = Readonly<Record<string, string>>;
-
-/** Runs the cases and returns their results. */
-export async function runLibrary(options: LibraryRunOptions): Promise<RunOutcome> {
-  const beganMs = performance.now();
-  const elapsedMs = (): number => Math.round(performance.now() - beganMs);
-  const results: CaseResult[] = [];
-  let faults = 0;
-  let stoppedEarly: string | undefined;
-  const patterns = options.select.map(parsePattern);
-  for (const definition of options.cases) {
-    const isOffered = lackingFor(definition, options.subject).length === 0;
-    for (const axis of isOffered ? axesOf(definition, patterns) : [{}]) {
-      if (options.signal?.aborted) stoppedEarly = stopReason(options.signal);
-      if (stoppedEarly !== undefined) break;
-      const refusal = refusalOf(definition, options, faults);
-      if (!refusal) options.started(definition, axis);
-      const result = refusal
-        ? refusedResult(definition, axis, refusal, elapsedMs(), options)
-        : await resultOf(definition, axis, options, elapsedMs);
-      if (result.verdict === 'harness-fault') faults++;
-      const told: CaseResult = { ...result, surface: 'library' };
-      results.push(told);
-      options.judged(told);
-      if (options.failFast && ['fail', 'harness-fault', 'kit-fault'].includes(result.verdict))
-        stoppedEarly = 'the first failure (--fail-fast)';
-    }
-  }
-  return { results, leftovers: [], ...(stoppedEarly === undefined ? {} : { stoppedEarly }) };
-}
-
-/** All combinations of the axis values that the patterns select. */
-export function axesOf(definition: Pick<LibraryCase, 'id' | 'axes'>, patterns: readonly Pattern[]): Axis[] {
-  let product: Axis[] = [{}];
-  for (const [name, values] of Object.entries(definition.axes ?? {}))
-    product = product.flatMap((point) => values.map((value) => ({ ...point, [name]: value })));
-  return patterns.length === 0 ? product : product.filter((axis) => wantsAxis(patterns, definition.id, axis));
-}
+export const runLibrary = async (options: LibraryRunOptions): Promise<RunOutcome> =>
+  await runEach(options, {
+    surface: 'library',
+    jobs: 1,
+    skipsAxes: (definition) => lackingFor(definition, options.subject).length > 0,
+    refusalOf: (definition, earlier) => refusalOf(definition, options, earlier),
+    resultOf: (definition, axis, elapsedMs) => resultOf(definition, axis, options, elapsedMs),
+  });
 
 /** The operations of the case that the library does not offer. */
 export const lackingFor = ({ operations }: LibraryCase, subject: LibrarySubject): string[] =>
@@ -78,7 +43,7 @@ export const lackingFor = ({ operations }: LibraryCase, subject: LibrarySubject)
 function refusalOf(
   definition: LibraryCase,
   { subject, claims }: LibraryRunOptions,
-  faults: number,
+  earlier: readonly CaseResult[],
 ): Refusal | undefined {
   const lacking = lackingFor(definition, subject);
   if (lacking.length > 0)
@@ -93,7 +58,7 @@ function refusalOf(
     const reason = `${subject.source} runs in the process of ktck, which cannot kill it`;
     return { verdict: 'untestable', cause: 'capability', reason };
   }
-  if (faults < mostFaults) return undefined;
+  if (earlier.filter(({ verdict }) => verdict === 'harness-fault').length < mostFaults) return undefined;
   const reason = `${subject.source} broke the contract ${mostFaults} times`;
   return { verdict: 'untestable', cause: 'subject-gone', reason };
 }

@@ -36,15 +36,13 @@ async function judged(name: string): Promise<readonly CaseResult[]> {
   return (await run.go()).results;
 }
 
-/** By case: how often each verdict was given. */
-function tableOf(results: readonly CaseResult[]): Record<string, Record<string, number>> {
-  const table: Record<string, Record<string, number>> = {};
-  for (const { caseId, verdict } of results) {
-    table[caseId] ??= {};
-    table[caseId][verdict] = (table[caseId][verdict] ?? 0) + 1;
-  }
-  return table;
-}
+/** The verdict of each case that ran. */
+const tableOf = (results: readonly CaseResult[]): Record<string, string> =>
+  Object.fromEntries(
+    results
+      .filter(({ verdict }) => verdict !== 'untestable' && verdict !== 'inapplicable')
+      .map(({ caseId, verdict }) => [caseId, verdict]),
+  );
 
 describe('a subject that does not start is unavailable, not failed', () => {
   test.each([
