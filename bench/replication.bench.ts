@@ -6,9 +6,11 @@
  * Units   in each row.
  * Errors  exit code 64 for invalid flags, 69 for a missing tool.
  */
+
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { waitInRealTime } from '../conformance/driver/waits.ts';
 import { RawClient } from '../conformance/wire/raw-client.ts';
 import type { Tree } from '../conformance/wire/tree.ts';
 import { flagsOf } from '../tools/flags.ts';
@@ -131,10 +133,10 @@ async function failover(cluster: BenchCluster, topic: string): Promise<number> {
 /** Waits until the brokers of the cluster know this one again. */
 async function untilListed({ ports }: BenchCluster, id: number): Promise<void> {
   const client = await RawClient.connect(`127.0.0.1:${ports.at(-1)}`);
-  for (let isListed = false; !isListed; await sleep(20)) {
+  await waitInRealTime(`broker ${id} in Metadata`, async () => {
     const { brokers } = await client.call('Metadata', 5, { topics: [], allowAutoTopicCreation: false });
-    isListed = (brokers as readonly Tree[]).some(({ nodeId }) => nodeId === id);
-  }
+    return (brokers as readonly Tree[]).some(({ nodeId }) => nodeId === id);
+  });
   client.close();
 }
 

@@ -3,7 +3,9 @@
  *
  * Units   milliseconds since the signal was sent.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
+import { waitInRealTime } from '../../conformance/driver/waits.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import type { TakeSent, ZkBenchCluster } from './zk-clusters.ts';
@@ -44,14 +46,12 @@ async function view(client: RawClient): Promise<View> {
   };
 }
 
-/** Looks again until the cluster is as wanted. */
-async function until(client: RawClient, isWanted: (seen: View) => boolean): Promise<View> {
-  for (;;) {
-    const seen = await view(client);
-    if (isWanted(seen)) return seen;
-    await sleep(5);
-  }
-}
+/** Waits until Metadata shows this state. */
+const until = (client: RawClient, isDone: (seen: View) => boolean): Promise<View> =>
+  waitInRealTime('a state in Metadata', () => view(client).then((seen) => isDone(seen) && seen), {
+    timeoutMs: 300_000,
+    intervalMs: 5,
+  });
 
 /** The id of the next broker; the first one follows the last. */
 const after = ({ ports }: ZkBenchCluster, id: number): number => (id % ports.length) + 1;

@@ -7,11 +7,12 @@
  * Units   bytes copied for a byte produced or fetched.
  * Errors  a process that ends early is an error with its last words.
  */
+
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { ManagedProcess } from '../../adapters/common/processes.ts';
+import { waitInRealTime } from '../../conformance/driver/waits.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import { acknowledged, produceFrame } from '../lib/frames.ts';
@@ -65,10 +66,10 @@ export async function copies(): Promise<Copies> {
 async function counted(node: ManagedProcess, file: string): Promise<number> {
   rmSync(file, { force: true });
   node.child.kill('SIGUSR2');
-  while (!existsSync(file) || !readFileSync(file, 'utf8').endsWith('\n')) {
+  await waitInRealTime('the counters', () => {
     if (node.exit !== undefined) throw new Error(`the reference ${node.exit}: ${node.tail}`);
-    await pause(5);
-  }
+    return existsSync(file) && readFileSync(file, 'utf8').endsWith('\n');
+  });
   return Number(readFileSync(file, 'utf8'));
 }
 

@@ -4,9 +4,10 @@
  * Shape   a batch has 64 records of 1,000 bytes.
  * Errors  a refused request, or a step that takes over two minutes, ends the benchmark.
  */
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
+import { waitInRealTime } from '../../conformance/driver/waits.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 import type { BenchBroker } from '../lib/brokers.ts';
@@ -80,16 +81,17 @@ export class TieredTopic {
   async #untilPositive(timestamp: bigint, meanwhile = (): void => undefined): Promise<number> {
     const partitions = [{ partitionIndex: 0, currentLeaderEpoch: -1, timestamp }];
     const body = { replicaId: -1, isolationLevel: 0, topics: [{ name: this.name, partitions }] };
+    const read = async (): Promise<number | false> => {
+      const { topics } = await this.#client.call('ListOffsets', 9, body);
+      const offset = Number(((topics as Tree[])[0]!.partitions as Tree[])[0]!.offset);
+      return offset > 0 && offset;
+    };
     const sampling = setInterval(meanwhile, 20);
     try {
-      for (const deadline = performance.now() + STEP_MS; performance.now() < deadline; await pause(250)) {
-        const { topics } = await this.#client.call('ListOffsets', 9, body);
-        const offset = Number(((topics as Tree[])[0]!.partitions as Tree[])[0]!.offset);
-        if (offset > 0) return offset;
-      }
+      const what = `a positive offset for ${timestamp} in ${this.name}`;
+      return await waitInRealTime(what, read, { timeoutMs: STEP_MS, intervalMs: 250 });
     } finally {
       clearInterval(sampling);
     }
-    throw new Error(`ListOffsets ${timestamp} of ${this.name} has not risen`);
   }
 }

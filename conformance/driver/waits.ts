@@ -126,18 +126,33 @@ export class CaseWaits implements Waiter {
   }
 }
 
-/** Waits in real time, for what is outside a subject's clock: client programs, tests and benchmarks. Throws after the timeout. */
+/** Like `poll` in real time, for what is outside a subject's clock: processes, tests and benchmarks. The time of the reads counts. */
+export function pollInRealTime<Value>(
+  read: () => Value | Promise<Value>,
+  isDone: (value: Value) => boolean,
+  { timeoutMs = defaultTimeoutMs, intervalMs = 20 }: Omit<WaitLimits, 'spentMs'> = {},
+): Promise<{ readonly value: Value; readonly timedOut: boolean }> {
+  const sleep = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, intervalMs));
+  // The clock includes the pauses.
+  return poll(sleep, async () => await read(), isDone, {
+    timeoutMs,
+    intervalMs: 0,
+    spentMs: () => performance.now(),
+  });
+}
+
+/** Waits in real time for a value other than `undefined` and `false`. Throws after the timeout. */
 export async function waitInRealTime<Value>(
   what: string,
   read: () => Promise<Value | undefined | false> | Value | undefined | false,
-  { timeoutMs = defaultTimeoutMs, intervalMs = 20 }: Omit<WaitLimits, 'spentMs'> = {},
+  limits: Omit<WaitLimits, 'spentMs'> = {},
 ): Promise<Value> {
-  const { value, timedOut } = await poll(
-    (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
-    async () => await read(),
+  const { value, timedOut } = await pollInRealTime(
+    read,
     (seen) => seen !== undefined && seen !== false,
-    { timeoutMs, intervalMs },
+    limits,
   );
-  if (timedOut) throw new Error(`timed out waiting for ${what} after ${timeoutMs / 1000} s`);
+  if (timedOut)
+    throw new Error(`timed out waiting for ${what} after ${(limits.timeoutMs ?? defaultTimeoutMs) / 1000} s`);
   return value as Value;
 }

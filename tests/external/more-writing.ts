@@ -10,6 +10,7 @@
 import type { Partner, Stop } from '../../cli/exchange/partner.ts';
 import { produceBody } from '../../conformance/driver/data-requests.ts';
 import type { KafkaClient } from '../../conformance/driver/kafka-client.ts';
+import { waitInRealTime } from '../../conformance/driver/waits.ts';
 import {
   checkpointRows,
   createInSmallSegments,
@@ -100,7 +101,7 @@ async function untilCleaned(partner: Partner, topic: string): Promise<void> {
       insistOnSuccess(topic, await client.produce(topic, 0, bytes));
     }
     const last = before;
-    before = await until(client, `${topic} is cleaned`, async () => {
+    before = await until(`${topic} is cleaned`, async () => {
       const rows = checkpointRows(await textOf(disk, cleanerOffsets).catch(() => undefined), 3);
       const offset = rows?.find(([name]) => name === topic)?.[2];
       return offset === last ? undefined : offset;
@@ -108,19 +109,8 @@ async function untilCleaned(partner: Partner, topic: string): Promise<void> {
   }
 }
 
-async function until<Found>(
-  client: KafkaClient,
-  what: string,
-  find: () => Promise<Found | undefined>,
-): Promise<Found> {
-  const deadline = performance.now() + withinMs;
-  while (performance.now() < deadline) {
-    const found = await find();
-    if (found !== undefined) return found;
-    await client.sleep(50);
-  }
-  throw new Error(`waited ${withinMs / 1_000} s in vain until ${what}`);
-}
+const until = <Found>(what: string, find: () => Promise<Found | undefined>): Promise<Found> =>
+  waitInRealTime(`the moment when ${what}`, find, { timeoutMs: withinMs, intervalMs: 50 });
 
 /** Much more than a broker can append before it is killed, on several connections. */
 async function leaveUnderLoad(client: KafkaClient, topic: string): Promise<void> {

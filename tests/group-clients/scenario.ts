@@ -5,6 +5,7 @@
  * Errors  a step that does not succeed in time is the sentence in its result; the steps after it are not tried.
  */
 
+import { pollInRealTime } from '../../conformance/driver/waits.ts';
 import { buildBatch } from '../../conformance/wire/batch.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
@@ -51,12 +52,13 @@ class Rounds {
 }
 
 async function until(what: string, members: readonly RunningMember[], isTrue: () => boolean): Promise<void> {
-  const deadline = performance.now() + patienceMs;
-  while (!isTrue()) {
+  const read = (): boolean => {
+    if (isTrue()) return true;
     for (const member of members) member.check();
-    if (performance.now() > deadline) throw new Error(`${what}: not within ${patienceMs / 1_000} s`);
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
+    return false;
+  };
+  const { timedOut } = await pollInRealTime(read, Boolean, { timeoutMs: patienceMs });
+  if (timedOut) throw new Error(`${what}: not within ${patienceMs / 1_000} s`);
 }
 
 const hasAll = (values: readonly string[], ...members: readonly RunningMember[]): boolean =>

@@ -5,25 +5,19 @@
  * Errors  what kafkajs throws; what a broker never shows within five seconds is told as it was last seen.
  * Source  kafkajs 2.2.4: AlterConfigs to version 1, DescribeConfigs to version 2, CreatePartitions to version 1.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
+
 import type { Admin } from 'kafkajs';
+import { pollInRealTime } from '../../conformance/driver/waits.ts';
 
 const topic = 'kafkajs-configured';
 /** `ConfigResourceTypes.TOPIC`, which kafkajs numbers as the wire does. */
 const TOPIC = 2;
 
 /** Asks until the answer is as wanted: a broker's own copy of the metadata lags by milliseconds. */
-async function until<Answer>(
+const until = async <Answer>(
   ask: () => Promise<Answer>,
   wanted: (answer: Answer) => boolean,
-): Promise<Answer> {
-  let answer = await ask();
-  for (let attempt = 0; attempt < 100 && !wanted(answer); attempt++) {
-    await sleep(50);
-    answer = await ask();
-  }
-  return answer;
-}
+): Promise<Answer> => (await pollInRealTime(ask, wanted, { timeoutMs: 10_000, intervalMs: 50 })).value;
 
 /** The topic's configuration as kafkajs tells it. */
 async function configuration(admin: Admin, configNames?: string[]) {

@@ -5,10 +5,12 @@
  *         takes minutes, so that the commands meet it.
  * Errors  a command that fails has its message as text, so that two clusters can be compared.
  */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { NodeAddress } from '../../conformance/driver/operations.ts';
+import { waitInRealTime } from '../../conformance/driver/waits.ts';
 import { buildBatch } from '../../conformance/wire/batch.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
@@ -220,5 +222,5 @@ class Session {
 }
 
 async function until(isDone: () => Promise<boolean>): Promise<void> {
-  while (!(await isDone())) await new Promise((resolve) => setTimeout(resolve, 100));
+  await waitInRealTime('the end of the reassignment', isDone, { timeoutMs: 300_000, intervalMs: 100 });
 }

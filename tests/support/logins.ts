@@ -1,9 +1,10 @@
 /** What tests of logins share. */
+
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import { createServer as createTlsServer, type ServerOptions } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { waitInRealTime } from '../../conformance/driver/waits.ts';
 
 export interface TokenServer {
   readonly url: string;
@@ -45,8 +46,5 @@ export async function tokenEndpoint(
 
 /** Waits until a broker shows a change. */
 export async function eventually(holds: () => Promise<boolean>): Promise<void> {
-  for (let attempt = 0; !(await holds()); attempt++) {
-    if (attempt === 600) throw new Error('the broker does not show the change');
-    await sleep(100);
-  }
+  await waitInRealTime('the change at the broker', holds, { intervalMs: 100 });
 }

@@ -5,8 +5,10 @@
  * Units   offsets are bigint, times milliseconds.
  * Errors  what a broker refuses is an error. What has not happened in time, such as a cleaning, is left to the counts of `states.ts`.
  */
+
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { pollInRealTime } from '../../../conformance/driver/waits.ts';
 import { buildBatch, type RecordSpec } from '../../../conformance/wire/batch.ts';
 import { codecNames } from '../../../conformance/wire/compression.ts';
 import type { Tree } from '../../../conformance/wire/tree.ts';
@@ -221,7 +223,7 @@ async function compact(scene: Scene): Promise<void> {
 async function fillAndClean(scene: Scene, topic: string): Promise<void> {
   const before = cleanerRows(scene, topic);
   await fill(scene, topic, 14);
-  await until(scene, () => cleanerRows(scene, topic) !== before);
+  await until(() => cleanerRows(scene, topic) !== before);
 }
 
 /** What the checkpoints of the cleaners say of a topic. */
@@ -232,14 +234,8 @@ function cleanerRows({ nodes }: Scene, topic: string): string {
 }
 
 /** Waits a while; what has not come by then is not an error. */
-async function until({ clients }: Scene, isSo: () => boolean | Promise<boolean>): Promise<boolean> {
-  const deadline = performance.now() + softWaitMs;
-  while (performance.now() < deadline) {
-    if (await isSo()) return true;
-    await clients.to().sleep(50);
-  }
-  return false;
-}
+const until = async (isSo: () => boolean | Promise<boolean>): Promise<boolean> =>
+  (await pollInRealTime(isSo, Boolean, { timeoutMs: softWaitMs, intervalMs: 50 })).value;
 
 /** A second broker copies a compacted log, with its gaps. */
 async function copyReplica(scene: Scene): Promise<void> {
@@ -249,7 +245,7 @@ async function copyReplica(scene: Scene): Promise<void> {
   const partitions = [{ partitionIndex: 0, replicas: [1, 2] }];
   const body = { timeoutMs: 30_000, topics: [{ name: topic, partitions }] };
   await clients.ask(clients.to(), 'AlterPartitionReassignments', 0, body);
-  await until(scene, async () => (await isrOf(scene, topic)).length === 2);
+  await until(async () => (await isrOf(scene, topic)).length === 2);
 }
 
 async function isrOf({ clients }: Scene, name: string): Promise<readonly number[]> {
@@ -282,7 +278,7 @@ async function outlive(scene: Scene): Promise<void> {
   for (const topic of [bySize, byTime]) await fill(scene, topic, 20);
   const client = await clients.leading(byTime);
   const { offset: end } = await client.listOffset(byTime, 0, -1n);
-  await until(scene, async () => (await client.listOffset(byTime, 0, -2n)).offset === end);
+  await until(async () => (await client.listOffset(byTime, 0, -2n)).offset === end);
 }
 
 /** A transactional producer is idle until the broker forgets it, and comes back. */
@@ -294,7 +290,7 @@ async function expire(scene: Scene): Promise<void> {
   await transaction.end(draw(2) === 0);
   const client = await clients.leading(topic);
   const partitions = [{ name: topic, partitionIndexes: [0] }];
-  await until(scene, async () => {
+  await until(async () => {
     const answer = await client.request('DescribeProducers', 0, { topics: partitions });
     const [row] = (answer.topics as readonly Tree[])[0]!.partitions as readonly Tree[];
     return (row!.activeProducers as readonly Tree[]).length === 0;
@@ -336,7 +332,7 @@ async function moveReplica(scene: Scene): Promise<void> {
   await clients.ask(clients.to(1), 'AlterReplicaLogDirs', 2, {
     dirs: [{ path, topics: [{ name: topic, partitions: [0] }] }],
   });
-  await until(scene, () => existsSync(join(path, `${topic}-0`)));
+  await until(() => existsSync(join(path, `${topic}-0`)));
 }
 
 /** A topic is deleted: its directories are renamed, and removed later. */
@@ -353,7 +349,7 @@ async function moveToRemoteStorage(scene: Scene): Promise<void> {
   const topic = await topicOf(scene, 'tiered', { configs });
   await fill(scene, topic, 14);
   const client = await scene.clients.leading(topic);
-  await until(scene, async () => (await client.listOffset(topic, 0, -4n)).offset > 0n);
+  await until(async () => (await client.listOffset(topic, 0, -4n)).offset > 0n);
 }
 
 /** Releases from 4.0 on have transactions in which every end raises the epoch of the producer (KIP-890). */
