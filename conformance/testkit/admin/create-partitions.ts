@@ -15,7 +15,8 @@ export async function growResults(
   topics: readonly Growth[],
   options: { version?: number; validateOnly?: boolean; timeoutMs?: number } = {},
 ): Promise<readonly Tree[]> {
-  const answer = await client.call('CreatePartitions', {
+  const version = options.version ?? client.version('CreatePartitions');
+  const answer = await client.call('CreatePartitions', version, {
     topics: topics.map(([name, count, assignments]) => ({
       name,
       count,
