@@ -3,6 +3,7 @@
  *
  * Errors  `SubjectUnavailable` if the subject lacks a capability or does not start; other errors are those of cases.
  */
+
 import type { Client } from '../../driver/client.ts';
 import type { Cluster } from '../../driver/cluster.ts';
 import { KafkaClient } from '../../driver/kafka-client.ts';
@@ -13,8 +14,9 @@ import type { Session } from '../../driver/session.ts';
 import { Transcript } from '../../driver/transcript.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
 import { startCluster } from '../../runner/cluster-host.ts';
-import { SteadyProducer, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { untilInSync } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import type { Exchange } from './exchange.ts';
 import { exchangesOf } from './exchanges.ts';
 import { type Scenario, scenarios } from './scenarios.ts';
@@ -70,7 +72,7 @@ async function recorded(session: Session, client: KafkaClient, scenario: Scenari
   const replicas = cluster.nodes.slice(0, count);
   const configs = { 'min.insync.replicas': String(count - 1) };
   await client.createTopic(topic, { replicas, configs });
-  const producer = await SteadyProducer.open(client, topic);
+  const producer = await IdempotentProducer.open(client, topic);
   await producer.write(1, 'a');
   await untilInSync(client, topic, replicas);
 

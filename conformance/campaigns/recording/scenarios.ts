@@ -3,6 +3,7 @@
  *
  * Shape   `run` happens during the recording. `step` says what the scenario does next, `note` what it sees.
  */
+
 import type { Client } from '../../driver/client.ts';
 import type { Cluster } from '../../driver/cluster.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
@@ -10,10 +11,10 @@ import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import {
   deleteAtLeader,
   listedBrokers,
-  type SteadyProducer,
   untilInSync,
   untilPartition,
 } from '../../testkit/cluster/replicas.ts';
+import type { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -31,7 +32,7 @@ export interface Scenario {
   readonly config?: Readonly<Record<string, string>>;
   /** How many of the brokers have the topic, by default all. */
   readonly replicas?: number;
-  readonly run: (stage: Stage, producer: SteadyProducer) => Promise<void>;
+  readonly run: (stage: Stage, producer: IdempotentProducer) => Promise<void>;
 }
 
 /** The first replica becomes the leader again only when a client asks for it. */
@@ -268,7 +269,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
 /** Leaves a partition without a leader: only a broker runs that lacks the last record. */
 async function loseInSyncReplicas(
   { client, cluster, topic, step }: Stage,
-  producer: SteadyProducer,
+  producer: IdempotentProducer,
 ): Promise<void> {
   const [last, eligible, outdated] = cluster.nodes as [number, number, number];
   const stop = async (broker: number): Promise<void> => {

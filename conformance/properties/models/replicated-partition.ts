@@ -18,7 +18,8 @@ import {
   producedRow,
   succeeded,
 } from '../../testkit/cluster/partition-requests.ts';
-import { type ProducerId, producerIdFrom } from '../../testkit/producers/producer-ids.ts';
+import type { ProducerId } from '../../testkit/producers/idempotent-producer.ts';
+import { producerIdFrom } from '../../testkit/producers/producer-ids.ts';
 import { missingIn, recordsOf, type StoredRecord, Traffic } from '../../testkit/records/traffic.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { answersIfAny, type Request, type Sent, sendAtOnce } from '../scenarios/concurrent-requests.ts';

@@ -1,9 +1,10 @@
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { readUpTo, SteadyProducer, sorted, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { readUpTo, sorted, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
 import { untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -39,7 +40,7 @@ export default defineCase({
     const others = cluster.nodes.filter((node) => node !== old);
     const topic = topicName();
     await client.createTopic(topic, { replicas: [old, ...others] });
-    const producer = await SteadyProducer.open(client, topic);
+    const producer = await IdempotentProducer.open(client, topic);
     await producer.write(1, 'before');
     await untilInSync(client, topic, cluster.nodes);
 

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { anotherThan, expectMoved, move, placeOf, threeDirectories } from '../../testkit/admin/log-dirs.ts';
 import { createInSmallSegments } from '../../testkit/files/partition-directory.ts';
-import { Producer } from '../../testkit/producers/idempotent-producer.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { endOffset, expectAppended } from '../../testkit/records/appends.ts';
 import { endOfEpoch } from '../../testkit/records/list-offsets.ts';
 import { served } from '../../testkit/records/log-contents.ts';
@@ -19,7 +19,7 @@ export default defineCase({
     const { client, expect, axis, topicName } = context;
     const topic = topicName();
     await createInSmallSegments(context, topic, 2_048);
-    const producer = await Producer.init(client, topic);
+    const producer = await IdempotentProducer.openManual(client, topic);
     for (let i = 0; i < 6; i++)
       await expectAppended(context, 'DIR-014', topic, producer.bytes(i), { what: `batch ${i}` });
     const version = client.version('OffsetForLeaderEpoch', 4);

@@ -3,12 +3,12 @@ import {
   listedBrokers,
   type PartitionState,
   readUpTo,
-  SteadyProducer,
   sorted,
   untilInSync,
   untilPartition,
   valuesOf,
 } from '../../testkit/cluster/replicas.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 export default defineCase({
   id: 'election/killed-leader',
@@ -24,7 +24,7 @@ export default defineCase({
     const topic = topicName();
     const configs = { 'min.insync.replicas': '2' };
     await client.createTopic(topic, { replicas: [first, third, second], configs });
-    const producer = await SteadyProducer.open(client, topic);
+    const producer = await IdempotentProducer.open(client, topic);
     await producer.write(3, 'a');
     await untilInSync(client, topic, cluster.nodes);
 

@@ -3,11 +3,11 @@ import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import {
   listedBrokers,
   readUpTo,
-  SteadyProducer,
   untilInSync,
   untilPartition,
   valuesOf,
 } from '../../testkit/cluster/replicas.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 export default defineCase({
   id: 'election/lower-minimum',
@@ -23,7 +23,7 @@ export default defineCase({
     const topic = topicName();
     const configs = { 'min.insync.replicas': '2', 'unclean.leader.election.enable': 'false' };
     await client.createTopic(topic, { replicas: [last, behind], configs });
-    const producer = await SteadyProducer.open(client, topic);
+    const producer = await IdempotentProducer.open(client, topic);
     await producer.write(1, 'a');
     await cluster.stop(behind, 'clean');
     await untilInSync(client, topic, [last]);
@@ -41,7 +41,7 @@ export default defineCase({
     await cluster.start(last);
     await untilInSync(client, topic, [last, behind]);
     // A new producer, because a leader without the records would refuse the sequence of the first one.
-    const later = await SteadyProducer.open(client, topic);
+    const later = await IdempotentProducer.open(client, topic);
     const { baseOffset } = await later.write(1, 'c');
     const read = valuesOf(await readUpTo(client, topic, baseOffset + 1n));
     expect('ELE-017', read, 'records after both replicas returned').equals([

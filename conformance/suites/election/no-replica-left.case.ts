@@ -2,11 +2,11 @@ import { defineCase } from '../../case.ts';
 import {
   listedBrokers,
   readUpTo,
-  SteadyProducer,
   untilInSync,
   untilPartition,
   valuesOf,
 } from '../../testkit/cluster/replicas.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 export default defineCase({
   id: 'election/no-replica-left',
@@ -21,7 +21,7 @@ export default defineCase({
     const [, behind, last] = cluster.nodes as [number, number, number];
     const topic = topicName();
     await client.createTopic(topic, { replicas: [last, behind], configs: { 'min.insync.replicas': '1' } });
-    const producer = await SteadyProducer.open(client, topic);
+    const producer = await IdempotentProducer.open(client, topic);
     await producer.write(1, 'a');
     await cluster.stop(behind, 'clean');
     await untilInSync(client, topic, [last]);

@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { errorOfElection, reorder } from '../../testkit/admin/elections.ts';
-import { SteadyProducer, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 export default defineCase({
   id: 'election/preferred-leader',
@@ -17,7 +18,7 @@ export default defineCase({
     const [first, second, third] = cluster.nodes as [number, number, number];
     const topic = topicName();
     await client.createTopic(topic, { replicas: [first, second, third] });
-    const producer = await SteadyProducer.open(client, topic);
+    const producer = await IdempotentProducer.open(client, topic);
     await producer.write(1, 'a');
     await untilInSync(client, topic, cluster.nodes);
     const elect = async (): Promise<unknown> => {

@@ -1,11 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
-import {
-  listedBrokers,
-  SteadyProducer,
-  untilInSync,
-  untilPartition,
-} from '../../testkit/cluster/replicas.ts';
+import { listedBrokers, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 export default defineCase({
   id: 'election/unclean-allowed-later',
@@ -21,7 +17,7 @@ export default defineCase({
     const [, behind, last] = cluster.nodes as [number, number, number];
     const topic = topicName();
     await client.createTopic(topic, { replicas: [last, behind], configs: { 'min.insync.replicas': '1' } });
-    const producer = await SteadyProducer.open(client, topic);
+    const producer = await IdempotentProducer.open(client, topic);
     await cluster.stop(behind, 'clean');
     await untilInSync(client, topic, [last]);
     await producer.write(1, 'lost');

@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { brokersOf } from '../../testkit/cluster/metadata.ts';
-import { SteadyProducer, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 /** Two of the brokers are in the same rack. */
 const racks = ['a', 'b', 'a'];
@@ -32,7 +33,7 @@ export default defineCase({
     const [leader, follower] = cluster.nodes as [number, number, number];
     const topic = topicName();
     await client.createTopic(topic, { replicas: cluster.nodes });
-    const producer = await SteadyProducer.open(client, topic);
+    const producer = await IdempotentProducer.open(client, topic);
     await producer.write(3, 'a');
     await untilInSync(client, topic, cluster.nodes);
     const { leader: elected } = await untilPartition(client, topic, (state) => state.leader === leader);

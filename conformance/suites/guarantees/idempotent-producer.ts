@@ -3,7 +3,7 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { isRetriable } from '../../driver/retriable-errors.ts';
 import type { Partition } from '../../testkit/cluster/partition-requests.ts';
-import type { ProducerId } from '../../testkit/producers/producer-ids.ts';
+import type { ProducerId } from '../../testkit/producers/idempotent-producer.ts';
 
 export class IdempotentProducer {
   /** The batch with sequence n has one record, `values[n]`. */

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { Producer } from '../../testkit/producers/idempotent-producer.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { expectAppended, expectRefused } from '../../testkit/records/appends.ts';
 
 export default defineCase({
@@ -13,8 +13,11 @@ export default defineCase({
     const { client, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic, { partitions: 2 });
-    const [one, other] = [await Producer.init(client, topic), await Producer.init(client, topic)];
-    const append = async (who: Producer, sequence: number, partition: number) => {
+    const [one, other] = [
+      await IdempotentProducer.openManual(client, topic),
+      await IdempotentProducer.openManual(client, topic),
+    ];
+    const append = async (who: IdempotentProducer, sequence: number, partition: number) => {
       const what = `producer ${who.producerId}, partition ${partition}, sequence ${sequence}`;
       await expectAppended(context, 'IDM-017', topic, who.bytes(sequence), { what, partition });
     };

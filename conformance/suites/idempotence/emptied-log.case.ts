@@ -1,6 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
-import { Producer } from '../../testkit/producers/idempotent-producer.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { expectAppended } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
@@ -28,10 +28,10 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, topicName } = context;
     const [emptied, kept, old] = [topicName('emptied'), topicName('kept'), topicName('old')];
-    const producers = new Map<string, Producer>();
+    const producers = new Map<string, IdempotentProducer>();
     for (const topic of [emptied, kept, old]) {
       await client.createTopic(topic);
-      producers.set(topic, await Producer.init(client, topic));
+      producers.set(topic, await IdempotentProducer.openManual(client, topic));
     }
     for (const topic of [emptied, kept]) {
       for (const sequence of [0, 1]) {

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { Producer } from '../../testkit/producers/idempotent-producer.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { expectAppended, expectRefused } from '../../testkit/records/appends.ts';
 
 export default defineCase({
@@ -13,7 +13,7 @@ export default defineCase({
     const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
-    const producer = await Producer.init(client, topic);
+    const producer = await IdempotentProducer.openManual(client, topic);
     const first = { epoch: producer.epoch(0) };
     const second = { epoch: producer.epoch(1) };
     await expectAppended(context, 'IDM-004', topic, producer.bytes(0, first), {

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { Producer } from '../../testkit/producers/idempotent-producer.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { expectAppended, expectRefused } from '../../testkit/records/appends.ts';
 
 export default defineCase({
@@ -14,7 +14,7 @@ export default defineCase({
     const { client, expect, axis, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
-    const producer = await Producer.init(client, topic);
+    const producer = await IdempotentProducer.openManual(client, topic);
     const negative = producer.bytes(0, { epoch: Number(axis.epoch) });
     const refuse = async (what: string): Promise<void> => {
       const { errorCode } = await expectRefused(context, 'IDM-019', topic, negative, { what });

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { Producer } from '../../testkit/producers/idempotent-producer.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { expectRefused } from '../../testkit/records/appends.ts';
 
 export default defineCase({
@@ -13,7 +13,7 @@ export default defineCase({
     const { client, expect, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
-    const producer = await Producer.init(client, topic);
+    const producer = await IdempotentProducer.openManual(client, topic);
     for (let i = 0; i < 7; i++) {
       const { errorCode } = await producer.send(i * 3, { count: 3 });
       expect('IDM-014', errorCode, `error code of batch ${i}`).equals(0).orStop();

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { Producer } from '../../testkit/producers/idempotent-producer.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { expectAppended } from '../../testkit/records/appends.ts';
 import { batch, flipBit, records } from '../../testkit/records/batches.ts';
 
@@ -16,7 +16,7 @@ export default defineCase({
     const topic = topicName();
     const bounded = { configs: { 'message.timestamp.before.max.ms': '3600000' } };
     await client.createTopic(topic, axis.wrong === 'timestamp' ? bounded : {});
-    const producer = await Producer.init(client, topic);
+    const producer = await IdempotentProducer.openManual(client, topic);
     const good = producer.bytes(1);
     const { producerId, newest } = producer;
     const header = { producerId, producerEpoch: producer.epoch(0), baseSequence: 1 };

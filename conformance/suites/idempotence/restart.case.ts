@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { Producer } from '../../testkit/producers/idempotent-producer.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { endOffset, expectAppended, expectRefused } from '../../testkit/records/appends.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 
@@ -12,7 +12,7 @@ interface Sent {
 
 interface Written {
   readonly name: string;
-  readonly producer: Producer;
+  readonly producer: IdempotentProducer;
   readonly last: Sent;
   readonly baseOffset: bigint;
 }
@@ -32,7 +32,7 @@ const histories: Readonly<Record<string, readonly Sent[]>> = {
   'a producer whose batch passes the greatest sequence': [{ sequence: sequences - 2, count: 4 }],
 };
 
-const bytesOf = (producer: Producer, { sequence, count, raised = 0 }: Sent): Uint8Array =>
+const bytesOf = (producer: IdempotentProducer, { sequence, count, raised = 0 }: Sent): Uint8Array =>
   producer.bytes(sequence, { count, epoch: producer.epoch(raised) });
 
 export default defineCase({
@@ -52,7 +52,7 @@ export default defineCase({
     await client.createTopic(topic, { configs: { 'flush.messages': '1' } });
     const written: Written[] = [];
     for (const [name, batches] of Object.entries(histories)) {
-      const producer = await Producer.init(client, topic);
+      const producer = await IdempotentProducer.openManual(client, topic);
       let baseOffset = -1n;
       for (const [at, last] of batches.entries()) {
         const bytes = bytesOf(producer, last);

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { Producer } from '../../testkit/producers/idempotent-producer.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { endOffset } from '../../testkit/records/appends.ts';
 
 /** The number of records and the base sequence of each batch. */
@@ -17,7 +17,7 @@ export default defineCase({
   async run({ client, expect, axis, evidence, topicName }) {
     const topic = topicName();
     await client.createTopic(topic);
-    const producer = await Producer.init(client, topic);
+    const producer = await IdempotentProducer.openManual(client, topic);
     const send = (i: number) =>
       producer.send(firsts[i]!, { count: counts[i]!, version: Number(axis.version) });
     const offsets: bigint[] = [];

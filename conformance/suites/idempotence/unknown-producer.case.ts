@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { Producer } from '../../testkit/producers/idempotent-producer.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { expectAppended, expectRefused } from '../../testkit/records/appends.ts';
 
 export default defineCase({
@@ -14,7 +14,7 @@ export default defineCase({
     const { client, axis, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
-    const producer = await Producer.init(client, topic);
+    const producer = await IdempotentProducer.openManual(client, topic);
     const sequence = Number(axis.sequence);
     const next = sequence === 2_147_483_647 ? 0 : sequence + 1;
     await expectAppended(context, 'IDM-005', topic, producer.bytes(sequence), {

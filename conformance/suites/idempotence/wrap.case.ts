@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { Producer } from '../../testkit/producers/idempotent-producer.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { expectAppended, expectRefused } from '../../testkit/records/appends.ts';
 
 /** Each step: sequence and number of records. */
@@ -29,7 +29,7 @@ export default defineCase({
     const { client, expect, axis, evidence, topicName, untestable } = context;
     const topic = topicName();
     await client.createTopic(topic);
-    const producer = await Producer.init(client, topic);
+    const producer = await IdempotentProducer.openManual(client, topic);
     const steps = ways[String(axis.way)]!;
     const [[sequence, count], ...others] = steps as [readonly [number, number], ...(typeof steps)[number][]];
     const first = await producer.send(sequence, { count });

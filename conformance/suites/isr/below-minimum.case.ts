@@ -1,6 +1,7 @@
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
-import { readUpTo, SteadyProducer, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -18,7 +19,7 @@ export default defineCase({
     const [leader, ...followers] = cluster.nodes as [number, number, number];
     const topic = topicName();
     await client.createTopic(topic, { replicas: cluster.nodes, configs: { 'min.insync.replicas': '2' } });
-    const producer = await SteadyProducer.open(client, topic);
+    const producer = await IdempotentProducer.open(client, topic);
     await producer.write(2, 'a');
     const send = async (value: string, acks: number, timeoutMs: number) =>
       await client.produce(topic, 0, batch(records(1, await wallClock(client), value)), { acks, timeoutMs });

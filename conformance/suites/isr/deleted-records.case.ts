@@ -3,10 +3,10 @@ import {
   deleteAtLeader,
   partitionState,
   readUpTo,
-  SteadyProducer,
   untilInSync,
   valuesOf,
 } from '../../testkit/cluster/replicas.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 export default defineCase({
   id: 'isr/deleted-records',
@@ -23,7 +23,7 @@ export default defineCase({
     const [leader, , slow] = cluster.nodes as [number, number, number];
     const topic = topicName();
     await client.createTopic(topic, { replicas: cluster.nodes });
-    const producer = await SteadyProducer.open(client, topic);
+    const producer = await IdempotentProducer.open(client, topic);
     for (const prefix of ['a', 'b', 'c']) await producer.write(1, prefix);
     await untilInSync(client, topic, cluster.nodes);
 

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { partitionState, SteadyProducer, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -13,7 +14,7 @@ export default defineCase({
   async run({ client, cluster, expect, evidence, topicName }) {
     const topic = topicName();
     await client.createTopic(topic, { replicas: cluster.nodes });
-    const producer = await SteadyProducer.open(client, topic);
+    const producer = await IdempotentProducer.open(client, topic);
     await producer.write(1, 'a');
     await untilInSync(client, topic, cluster.nodes);
     for (const node of cluster.nodes) {

@@ -1,11 +1,6 @@
 import { defineCase } from '../../case.ts';
-import {
-  partitionState,
-  readUpTo,
-  SteadyProducer,
-  untilInSync,
-  valuesOf,
-} from '../../testkit/cluster/replicas.ts';
+import { partitionState, readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 export default defineCase({
   id: 'isr/read-from-follower',
@@ -18,7 +13,7 @@ export default defineCase({
   async run({ client, cluster, expect, evidence, topicName }) {
     const topic = topicName();
     await client.createTopic(topic, { replicas: cluster.nodes });
-    const producer = await SteadyProducer.open(client, topic);
+    const producer = await IdempotentProducer.open(client, topic);
     await producer.write(3, 'a');
     await untilInSync(client, topic, cluster.nodes);
     for (const node of cluster.nodes) {

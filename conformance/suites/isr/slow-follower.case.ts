@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { SteadyProducer, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -20,7 +21,7 @@ export default defineCase({
       replicas: [leader, follower, slow],
       configs: { 'min.insync.replicas': '2' },
     });
-    const producer = await SteadyProducer.open(client, topic);
+    const producer = await IdempotentProducer.open(client, topic);
     const write = async (prefix: string): Promise<void> => {
       await producer.write(1, prefix);
       evidence('acknowledged');

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { SteadyProducer, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { untilInSync } from '../../testkit/cluster/replicas.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -21,7 +22,7 @@ export default defineCase({
     const [leader, follower, slow] = cluster.nodes as [number, number, number];
     const topic = topicName();
     await client.createTopic(topic, { replicas: cluster.nodes, configs: { 'min.insync.replicas': '2' } });
-    const producer = await SteadyProducer.open(client, topic);
+    const producer = await IdempotentProducer.open(client, topic);
     await producer.write(1, 'a');
     await untilInSync(client, topic, cluster.nodes);
 

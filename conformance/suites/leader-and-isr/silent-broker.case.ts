@@ -1,8 +1,9 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { partitionState, SteadyProducer, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
 import { errorOfCreation, storedPartition } from '../../testkit/cluster/zk-topics.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 export default defineCase({
   id: 'leader-and-isr/silent-broker',
@@ -26,7 +27,7 @@ export default defineCase({
     };
     await client.createTopic(led, { replicas: [silent, other] });
     await untilInSync(client, led, [silent, other]);
-    const producer = await SteadyProducer.open(client, led);
+    const producer = await IdempotentProducer.open(client, led);
     await producer.write(1, 'a');
     const before = await storedPartition(zookeeper, led);
 

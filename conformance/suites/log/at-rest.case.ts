@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { expectInspected, inspected } from '../../testkit/files/inspected.ts';
 import { createInSmallSegments } from '../../testkit/files/partition-directory.ts';
-import { Producer } from '../../testkit/producers/idempotent-producer.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, codecs, records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
@@ -20,7 +20,7 @@ export default defineCase({
     const [topic, node] = [topicName(), cluster.nodes[0]!];
     const configs = { 'index.interval.bytes': '256', 'segment.index.bytes': '8192' };
     await createInSmallSegments(context, topic, 2_048, { partitions: 2, configs });
-    const producer = await Producer.init(client, topic);
+    const producer = await IdempotentProducer.openManual(client, topic);
     let sequence = 0;
     const write = async (): Promise<void> => {
       const now = await wallClock(client);

@@ -8,7 +8,7 @@ import {
   highWatermarks,
   textOf,
 } from '../../testkit/files/partition-directory.ts';
-import { Producer } from '../../testkit/producers/idempotent-producer.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { expectRefused } from '../../testkit/records/appends.ts';
 import { flipBit } from '../../testkit/records/batches.ts';
 import { fill } from '../../testkit/records/fetches.ts';
@@ -66,9 +66,9 @@ export default defineCase({
       await fill(client, topic, { batches: 4, recordsEach: 2 });
     // The early producer is in the first snapshots and in the log, but not in the records after the
     // last snapshot.
-    const early = await Producer.init(client, topics.sequenced);
+    const early = await IdempotentProducer.openManual(client, topics.sequenced);
     for (let i = 0; i < 3; i++) await early.send(i);
-    const late = await Producer.init(client, topics.sequenced);
+    const late = await IdempotentProducer.openManual(client, topics.sequenced);
     for (let i = 0; i < 30; i++) await late.send(i);
     const ahead = await served(context, topics.ahead);
     const sequenced = await served(context, topics.sequenced);

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
 import { coordinatorEpochOf } from '../../inspect/stored-records.ts';
-import { SteadyProducer } from '../../testkit/cluster/replicas.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { TxnWriter } from '../../testkit/producers/writers.ts';
 
@@ -37,7 +37,7 @@ export default defineCase({
       await TxnWriter.open(context, topic, 'ended'),
       await TxnWriter.open(context, topic, 'fenced'),
     ];
-    await (await SteadyProducer.open(client, topic)).write(3, 'plain');
+    await (await IdempotentProducer.open(client, topic)).write(3, 'plain');
     await open.add(1);
     await open.end(false);
     const first = await open.add(2);

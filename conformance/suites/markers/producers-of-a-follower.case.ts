@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
-import { SteadyProducer, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { untilInSync } from '../../testkit/cluster/replicas.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -13,7 +14,7 @@ export default defineCase({
   async run({ client, cluster, expect, topicName }) {
     const topic = topicName();
     await client.createTopic(topic, { replicas: cluster.nodes });
-    const producer = await SteadyProducer.open(client, topic);
+    const producer = await IdempotentProducer.open(client, topic);
     await producer.write(2, 'a');
     const { leader } = await untilInSync(client, topic, cluster.nodes);
     const follower = cluster.nodes.find((node) => node !== leader)!;

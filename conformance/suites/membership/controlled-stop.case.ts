@@ -1,11 +1,6 @@
 import { defineCase } from '../../case.ts';
-import {
-  readUpTo,
-  SteadyProducer,
-  untilInSync,
-  untilPartition,
-  valuesOf,
-} from '../../testkit/cluster/replicas.ts';
+import { readUpTo, untilInSync, untilPartition, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 export default defineCase({
   id: 'membership/controlled-stop',
@@ -21,7 +16,7 @@ export default defineCase({
     const [stopping, ...others] = cluster.nodes as [number, number, number];
     const topic = topicName();
     await client.createTopic(topic, { replicas: cluster.nodes, configs: { 'min.insync.replicas': '2' } });
-    const producer = await SteadyProducer.open(client, topic);
+    const producer = await IdempotentProducer.open(client, topic);
     await producer.write(2, 'a');
     const before = await untilInSync(client, topic, cluster.nodes);
 

@@ -10,8 +10,9 @@ import {
   restartWith,
 } from '../../testkit/admin/migration.ts';
 import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
-import { readUpTo, SteadyProducer, sorted, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { readUpTo, sorted, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { askForProducerId } from './producer-id.ts';
 
@@ -49,7 +50,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic, { replicas: nodes, configs: { 'retention.ms': retentionMs } });
     const topicId = await client.topicId(topic);
-    const producer = await SteadyProducer.open(client, topic);
+    const producer = await IdempotentProducer.open(client, topic);
     await producer.write(3, 'before-');
     await askForProducerId(client);
     const lastId = Number(jsonOf(await zookeeper.get('/latest_producer_id_block')).block_end);

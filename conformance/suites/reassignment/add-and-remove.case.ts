@@ -1,13 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
-import {
-  readUpTo,
-  SteadyProducer,
-  sorted,
-  untilInSync,
-  untilPartition,
-  valuesOf,
-} from '../../testkit/cluster/replicas.ts';
+import { readUpTo, sorted, untilInSync, untilPartition, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 export default defineCase({
   id: 'reassignment/add-and-remove',
@@ -23,7 +17,7 @@ export default defineCase({
     const [first, second, third] = cluster.nodes as [number, number, number];
     const topic = topicName();
     await client.createTopic(topic, { replicas: [first, second] });
-    const producer = await SteadyProducer.open(client, topic);
+    const producer = await IdempotentProducer.open(client, topic);
     await producer.write(3, 'a');
     const placed = await untilInSync(client, topic, [first, second]);
     if (placed.replicas.length !== 2) untestable('Metadata does not show the replicas that were assigned');

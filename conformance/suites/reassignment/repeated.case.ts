@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
-import { SteadyProducer, sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 export default defineCase({
   id: 'reassignment/repeated',
@@ -15,7 +16,7 @@ export default defineCase({
     const [old, , added] = cluster.nodes as [number, number, number];
     const topic = topicName();
     await client.createTopic(topic, { replicas: [old] });
-    await (await SteadyProducer.open(client, topic)).write(1, 'a');
+    await (await IdempotentProducer.open(client, topic)).write(1, 'a');
     await cluster.pause(added); // The new replica gets no records, so the reassignment cannot end.
     if ((await errorOfReassignment(client, topic, [old, added])) !== 0)
       untestable('the reassignment was refused');

@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { BROKER, errorsOf, SET } from '../../testkit/admin/configs.ts';
-import { partitionState, SteadyProducer, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { partitionState, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 const mostMs = 8_000;
 
@@ -25,9 +26,9 @@ export default defineCase({
     await client.createTopic(other, { replicas: cluster.nodes });
     await untilInSync(client, topic, cluster.nodes);
     await untilInSync(client, other, cluster.nodes);
-    const producer = await SteadyProducer.open(client, topic);
-    const toOther = await SteadyProducer.open(client, other);
-    const writeMs = async (to: SteadyProducer, value: string): Promise<number> => {
+    const producer = await IdempotentProducer.open(client, topic);
+    const toOther = await IdempotentProducer.open(client, other);
+    const writeMs = async (to: IdempotentProducer, value: string): Promise<number> => {
       const { monotonicMs } = await client.now();
       await to.write(1, value);
       return (await client.now()).monotonicMs - monotonicMs;

@@ -1,7 +1,7 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { SteadyProducer, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
 import {
   checkpointRows,
@@ -10,6 +10,7 @@ import {
   recoveryPoints,
   textOf,
 } from '../../testkit/files/partition-directory.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -29,7 +30,7 @@ export default defineCase({
     const [next, old] = await followersOf(context);
     const topic = topicName();
     await client.createTopic(topic, { replicas: [next, old] });
-    const producer = await SteadyProducer.open(client, topic);
+    const producer = await IdempotentProducer.open(client, topic);
     await producer.write(2, 'a');
     await untilInSync(client, topic, [next, old]);
     // The other replica leads from offset 2 on, in an epoch of its own.

@@ -1,11 +1,6 @@
 import { defineCase } from '../../case.ts';
-import {
-  deleteAtLeader,
-  readUpTo,
-  SteadyProducer,
-  untilInSync,
-  valuesOf,
-} from '../../testkit/cluster/replicas.ts';
+import { deleteAtLeader, readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 export default defineCase({
   id: 'replication/behind-the-log-start',
@@ -20,7 +15,7 @@ export default defineCase({
     const away = cluster.nodes[2]!;
     const topic = topicName();
     await client.createTopic(topic, { replicas: cluster.nodes });
-    const producer = await SteadyProducer.open(client, topic);
+    const producer = await IdempotentProducer.open(client, topic);
     await producer.write(2, 'a');
     await untilInSync(client, topic, cluster.nodes);
     await cluster.stop(away, 'clean');

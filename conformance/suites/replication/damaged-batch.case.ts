@@ -1,8 +1,9 @@
 import { defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { readUpTo, SteadyProducer, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 export default defineCase({
   id: 'replication/damaged-batch',
@@ -19,7 +20,7 @@ export default defineCase({
     const [damaged, sound] = [topicName('damaged'), topicName('sound')];
     for (const topic of [damaged, sound]) {
       await client.createTopic(topic, { replicas: [source] });
-      const producer = await SteadyProducer.open(client, topic);
+      const producer = await IdempotentProducer.open(client, topic);
       for (const prefix of ['a', 'b', 'c']) await producer.write(1, prefix);
     }
     await cluster.restart(source, 'clean', async (disk) => await flipByteOfSecondBatch(disk, damaged));

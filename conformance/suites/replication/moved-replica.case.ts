@@ -1,13 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import {
-  deleteAtLeader,
-  readUpTo,
-  SteadyProducer,
-  untilPartition,
-  valuesOf,
-} from '../../testkit/cluster/replicas.ts';
+import { deleteAtLeader, readUpTo, untilPartition, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { namesIn, segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 export default defineCase({
   id: 'replication/moved-replica',
@@ -22,7 +17,7 @@ export default defineCase({
     const [from, to] = cluster.nodes as [number, number];
     const topic = topicName();
     await client.createTopic(topic, { replicas: [from] });
-    const producer = await SteadyProducer.open(client, topic);
+    const producer = await IdempotentProducer.open(client, topic);
     await producer.write(5, 'a');
     await producer.write(1, 'b');
     await deleteAtLeader(client, topic, 3n);

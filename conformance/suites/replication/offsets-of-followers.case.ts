@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { deleteAtLeader, SteadyProducer, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { deleteAtLeader, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 export default defineCase({
   id: 'replication/offsets-of-followers',
@@ -13,7 +14,7 @@ export default defineCase({
   async run({ client, cluster, expect, evidence, topicName }) {
     const topic = topicName();
     await client.createTopic(topic, { replicas: cluster.nodes });
-    const producer = await SteadyProducer.open(client, topic);
+    const producer = await IdempotentProducer.open(client, topic);
     for (const prefix of ['a', 'b', 'c']) await producer.write(1, prefix);
     const { leader } = await untilInSync(client, topic, cluster.nodes);
     await deleteAtLeader(client, topic, 1n);

@@ -1,7 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { readUpTo, SteadyProducer, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { readUpTo, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { withoutController } from '../../testkit/cluster/zk-controller.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 const orders = '/admin/delete_topics';
 
@@ -18,7 +19,7 @@ export default defineCase({
     const zookeeper = await ZooKeeper.open(context);
     const topic = topicName();
     await client.createTopic(topic);
-    const producer = await SteadyProducer.open(client, topic);
+    const producer = await IdempotentProducer.open(client, topic);
     await producer.write(1, 'kept');
     const expectIgnored = async (when: string): Promise<void> => {
       const look = async (): Promise<string[]> => await zookeeper.children(orders);

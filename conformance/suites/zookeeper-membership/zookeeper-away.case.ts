@@ -1,7 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { readUpTo, SteadyProducer, sorted, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { readUpTo, sorted, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { errorOfCreation, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 const sessionTimeoutMs = 6_000;
 
@@ -19,7 +20,7 @@ export default defineCase({
     const [first, second] = cluster.nodes as [number, number];
     const [topic, later] = [topicName(), topicName('later')];
     await client.createTopic(topic, { replicas: [first, second] });
-    const producer = await SteadyProducer.open(client, topic);
+    const producer = await IdempotentProducer.open(client, topic);
     await producer.write(1, 'before');
     await untilInSync(client, topic, cluster.nodes);
 

@@ -1,17 +1,16 @@
 /**
- * Partitions with several replicas: their state in Metadata, and a producer and a reader that follow elections like common clients.
+ * Partitions with several replicas: their state in Metadata, and a reader that follows elections like common clients.
  *
  * Errors  waits count answered requests, not time, so that a busy machine gets more of it. They return the last state, which the case checks.
  */
 
 import { errorName } from '../../../spec/protocol/errors.ts';
-import type { Client, Connection, ProduceResult } from '../../driver/client.ts';
+import type { Client, Connection } from '../../driver/client.ts';
 import { unexpected } from '../../driver/endings.ts';
 import { isRetriable } from '../../driver/retriable-errors.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { wallClock } from '../records/appends.ts';
-import { batch, contents, records } from '../records/batches.ts';
+import { contents } from '../records/batches.ts';
 import { byName, topicNamed } from './metadata.ts';
 
 const mostLooks = 900;
@@ -71,46 +70,6 @@ export const untilInSync = async (
   brokers: readonly number[],
 ): Promise<PartitionState> =>
   await untilPartition(client, topic, ({ isr }) => isr.join() === sorted(brokers).join());
-
-interface ProducerId {
-  readonly producerId: bigint;
-  readonly producerEpoch: number;
-}
-
-/** A producer with acks=all and idempotence, so that a repeated write is stored once. */
-export class SteadyProducer {
-  readonly #client: Client;
-  readonly #topic: string;
-  readonly #producer: ProducerId;
-  #sequence = 0;
-  /** The values of all acknowledged records, in order. */
-  readonly acknowledged: string[] = [];
-
-  private constructor(client: Client, topic: string, producer: ProducerId) {
-    this.#client = client;
-    this.#topic = topic;
-    this.#producer = producer;
-  }
-
-  static async open(client: Client, topic: string): Promise<SteadyProducer> {
-    return new SteadyProducer(client, topic, await client.initProducerId());
-  }
-
-  /** Writes records in one batch, again after each retriable error, and returns the answer without one. */
-  async write(count: number, prefix: string): Promise<ProduceResult> {
-    const content = records(count, await wallClock(this.#client), prefix);
-    const bytes = batch(content, { ...this.#producer, baseSequence: this.#sequence });
-    const answer = await this.#client.eventually(
-      async () => await this.#client.produce(this.#topic, 0, bytes),
-      ({ errorCode }) => !isRetriable(errorCode),
-    );
-    if (answer.errorCode !== 0)
-      unexpected('not-acknowledged', `Produce with acks=all ended with ${errorName(answer.errorCode)}`);
-    this.#sequence += count;
-    this.acknowledged.push(...content.map(({ value }) => String(value)));
-    return answer;
-  }
-}
 
 /** Reads partition 0 up to this offset, from its leader or over the given connection, and asks again after retriable errors. */
 export async function readUpTo(

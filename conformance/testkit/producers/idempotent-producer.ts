@@ -1,63 +1,115 @@
-/** An idempotent producer whose sequences and epochs the case chooses. */
+/**
+ * An idempotent producer with acks=all.
+ *
+ *     const producer = await IdempotentProducer.open(client, topic);
+ *     await producer.write(3, 'a');                  // the next sequences; retried, and stored once
+ *
+ *     const manual = await IdempotentProducer.openManual(client, topic);
+ *     await manual.send(7, { epoch: 1 });            // one request with this sequence and epoch
+ */
+import { errorName } from '../../../spec/protocol/errors.ts';
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Client, ProduceResult } from '../../driver/client.ts';
+import { unexpected } from '../../driver/endings.ts';
+import { isRetriable } from '../../driver/retriable-errors.ts';
+import type { RecordSpec } from '../../wire/batch.ts';
 import { wallClock } from '../records/appends.ts';
 import { batch, records } from '../records/batches.ts';
 
-export interface Said {
+export interface ProducerId {
+  readonly producerId: bigint;
+  readonly producerEpoch: number;
+}
+
+export interface BatchOptions {
   readonly count?: number;
+  readonly valueBytes?: number;
   readonly epoch?: number;
+  readonly transactional?: boolean;
   readonly partition?: number;
   readonly version?: number;
 }
 
-export class Producer {
+export class IdempotentProducer implements ProducerId {
   readonly producerId: bigint;
+  readonly producerEpoch: number;
+  /** The values of all records that `write` has stored, in order. */
+  readonly acknowledged: string[] = [];
   readonly #client: Client;
   readonly #topic: string;
-  readonly #epoch: number;
-  readonly #newest: bigint;
+  #sequence = 0;
+  #fixedTimestamp: bigint | undefined;
 
-  private constructor(
-    client: Client,
-    topic: string,
-    id: { producerId: bigint; producerEpoch: number },
-    newest: bigint,
-  ) {
+  constructor(client: Client, topic: string, { producerId, producerEpoch }: ProducerId) {
     this.#client = client;
     this.#topic = topic;
-    this.producerId = id.producerId;
-    this.#epoch = id.producerEpoch;
-    this.#newest = newest;
+    this.producerId = producerId;
+    this.producerEpoch = producerEpoch;
   }
 
-  /** Creates a producer with a new producer id. */
-  static async init(client: Client, topic: string): Promise<Producer> {
-    return new Producer(client, topic, await client.initProducerId(), await wallClock(client));
+  /** A producer with a new producer id. */
+  static async open(client: Client, topic: string): Promise<IdempotentProducer> {
+    return new IdempotentProducer(client, topic, await client.initProducerId());
   }
 
-  /** A batch of `count` records with the base sequence `sequence`. The same arguments give the same bytes. */
-  bytes(sequence: number, { count = 1, epoch = this.#epoch }: Said = {}): Uint8Array {
-    const content = records(count, this.#newest, `s${sequence}-`);
-    return batch(content, { producerId: this.producerId, producerEpoch: epoch, baseSequence: sequence });
+  /** The same for a case that chooses sequences and epochs with `bytes` and `send`. */
+  static async openManual(client: Client, topic: string): Promise<IdempotentProducer> {
+    const producer = await IdempotentProducer.open(client, topic);
+    producer.#fixedTimestamp = await wallClock(client);
+    return producer;
+  }
+
+  /** The timestamp of the newest record in every batch of `bytes`. */
+  get newest(): bigint {
+    if (this.#fixedTimestamp === undefined) throw new Error('open this producer with openManual');
+    return this.#fixedTimestamp;
   }
 
   /** The producer's epoch plus `above`. */
-  epoch(above: number): number {
-    return this.#epoch + above;
+  epoch(above = 0): number {
+    return this.producerEpoch + above;
   }
 
-  /** The timestamp of the newest record of every batch. */
-  get newest(): bigint {
-    return this.#newest;
+  /** A batch with the next sequences, for a caller that sends it itself. */
+  nextBatch(content: readonly RecordSpec[]): Uint8Array {
+    const { producerId, producerEpoch } = this;
+    const bytes = batch(content, { producerId, producerEpoch, baseSequence: this.#sequence });
+    this.#sequence += content.length;
+    return bytes;
   }
 
-  async send(sequence: number, said: Said = {}): Promise<ProduceResult> {
-    const { partition = 0, version } = said;
-    return await this.#client.produce(
-      this.#topic,
-      partition,
-      this.bytes(sequence, said),
-      version === undefined ? {} : { version },
+  /** Stores the next batch in partition 0, and retries as clients do. The case fails if the batch is not acknowledged. */
+  async write(count: number, prefix: string): Promise<ProduceResult> {
+    const content = records(count, await wallClock(this.#client), prefix);
+    const bytes = this.nextBatch(content);
+    const result = await this.#client.eventually(
+      async () => await this.#client.produce(this.#topic, 0, bytes),
+      ({ errorCode }) => !isRetriable(errorCode),
     );
+    if (result.errorCode !== NONE)
+      unexpected('not-acknowledged', `Produce with acks=all ended with ${errorName(result.errorCode)}`);
+    this.acknowledged.push(...content.map(({ value }) => String(value)));
+    return result;
+  }
+
+  /** A batch with any base sequence. The same arguments give the same bytes. */
+  bytes(baseSequence: number, options: BatchOptions = {}): Uint8Array {
+    const {
+      count = 1,
+      valueBytes = 1,
+      epoch: producerEpoch = this.producerEpoch,
+      transactional = false,
+    } = options;
+    const content = records(count, this.newest, `s${baseSequence}-`.padEnd(valueBytes, 'x'));
+    return batch(content, { producerId: this.producerId, producerEpoch, baseSequence, transactional });
+  }
+
+  /** Sends such a batch once; the case checks the response. */
+  async send(baseSequence: number, options: BatchOptions = {}): Promise<ProduceResult> {
+    const { partition = 0, version, transactional } = options;
+    return await this.#client.produce(this.#topic, partition, this.bytes(baseSequence, options), {
+      ...(version === undefined ? {} : { version }),
+      transactionalId: transactional ? `txn-${this.producerId}` : null,
+    });
   }
 }

@@ -7,11 +7,11 @@
  * Units   offsets are bigint.
  * Source  KIP-98; KIP-890: up to Produce v11, a broker without verification accepts the batch.
  */
+
 import type { CaseContext } from '../../case.ts';
 import type { Connection, ProduceResult } from '../../driver/client.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { wallClock } from '../records/appends.ts';
-import { batch, records } from '../records/batches.ts';
+import { type BatchOptions, IdempotentProducer } from './idempotent-producer.ts';
 
 /** Disables the verification of transactions with the coordinator. */
 export const verificationOff = { 'transaction.partition.verification.enable': 'false' };
@@ -67,15 +67,6 @@ function topicsOf(partitions: Marker['partitions']): Tree[] {
   }));
 }
 
-export interface Sent {
-  readonly count?: number;
-  readonly epoch?: number;
-  readonly partition?: number;
-  readonly transactional?: boolean;
-  readonly version?: number;
-  readonly valueBytes?: number;
-}
-
 export interface Ended {
   readonly epoch?: number;
   readonly coordinatorEpoch?: number;
@@ -84,56 +75,42 @@ export interface Ended {
   readonly version?: number;
 }
 
-/** A transactional producer for one topic. */
+/** A transaction on one topic, whose markers the case writes in place of a coordinator. */
 export class Txn {
   readonly id: bigint;
-  readonly #epoch: number;
   readonly #context: CaseContext;
   readonly #topic: string;
-  readonly #now: bigint;
+  readonly #producer: IdempotentProducer;
   #next = 0;
 
-  private constructor(context: CaseContext, topic: string, id: bigint, epoch: number, now: bigint) {
+  private constructor(context: CaseContext, topic: string, producer: IdempotentProducer) {
     this.#context = context;
     this.#topic = topic;
-    this.id = id;
-    this.#epoch = epoch;
-    this.#now = now;
+    this.#producer = producer;
+    this.id = producer.producerId;
   }
 
   /** Creates a producer with a new producer id. */
   static async init(context: CaseContext, topic: string): Promise<Txn> {
-    const { producerId, producerEpoch } = await context.client.initProducerId();
-    return new Txn(context, topic, producerId, producerEpoch, await wallClock(context.client));
+    return new Txn(context, topic, await IdempotentProducer.openManual(context.client, topic));
   }
 
   /** The producer's epoch plus `above`. */
   epoch(above = 0): number {
-    return this.#epoch + above;
-  }
-
-  /** Builds a transactional batch of this producer. */
-  bytes(sequence: number, said: Sent = {}): Uint8Array {
-    const { count = 1, epoch = this.#epoch, transactional = true, valueBytes = 1 } = said;
-    const spec = { producerId: this.id, producerEpoch: epoch, baseSequence: sequence, transactional };
-    return batch(records(count, this.#now, `s${sequence}-`.padEnd(valueBytes, 'x')), spec);
+    return this.#producer.epoch(above);
   }
 
   /** Sends a batch with this base sequence; the case checks the response. */
-  async send(sequence: number, said: Sent = {}): Promise<ProduceResult> {
-    const { client } = this.#context;
-    const { partition = 0, transactional = true, version = client.version('Produce', lastUnadded) } = said;
-    return await client.produce(this.#topic, partition, this.bytes(sequence, said), {
-      version,
-      transactionalId: transactional ? `txn-${this.id}` : null,
-    });
+  async send(sequence: number, options: BatchOptions = {}): Promise<ProduceResult> {
+    const { version = this.#context.client.version('Produce', lastUnadded) } = options;
+    return await this.#producer.send(sequence, { transactional: true, ...options, version });
   }
 
   /**
    * Sends the next records of the transaction. If the subject rejects them, the case ends as untestable.
    */
-  async add(count = 1, said: Sent = {}): Promise<bigint> {
-    const { errorCode, baseOffset } = await this.send(this.#next, { ...said, count });
+  async add(count = 1, options: BatchOptions = {}): Promise<bigint> {
+    const { errorCode, baseOffset } = await this.send(this.#next, { ...options, count });
     if (errorCode !== 0) {
       this.#context.untestable(
         `the subject rejects a transactional batch without a coordinator, with error ${errorCode}`,
@@ -144,8 +121,8 @@ export class Txn {
   }
 
   /** Writes a marker; returns its error code. */
-  async end(committed: boolean, said: Ended = {}): Promise<number> {
-    const { epoch = this.#epoch, partition = 0, version, ...rest } = said;
+  async end(committed: boolean, options: Ended = {}): Promise<number> {
+    const { epoch = this.epoch(), partition = 0, version, ...rest } = options;
     const marker: Marker = {
       producerId: this.id,
       producerEpoch: epoch,

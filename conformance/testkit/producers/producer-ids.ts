@@ -1,11 +1,8 @@
 /** Producer ids for idempotent producers. */
+
 import type { Brokers } from '../cluster/brokers.ts';
 import { succeeded } from '../cluster/partition-requests.ts';
-
-export interface ProducerId {
-  readonly producerId: bigint;
-  readonly producerEpoch: number;
-}
+import type { ProducerId } from './idempotent-producer.ts';
 
 /** A new id from this broker, which may first have to ask for a block of them. */
 export async function producerIdFrom(brokers: Brokers, node: number): Promise<ProducerId> {
