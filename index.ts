@@ -54,7 +54,7 @@ export {
   type LibraryFunctions,
   type PlugIn,
 } from './conformance/driver/plug-in.ts';
-export { batch } from './conformance/testkit/records/batches.ts';
+export { checkedBatch as batch } from './conformance/testkit/records/batches.ts';
 export type { ClusterFaults } from './reference/hosts/embedded/cluster-faults.ts';
 export type { FailingApi } from './reference/hosts/embedded/error-answers.ts';
 export type { PlannedFault, WhichRequests } from './reference/hosts/embedded/request-faults.ts';

@@ -73,7 +73,8 @@ export async function program(argv: readonly string[]): Promise<Command> {
     ),
   );
   for (const command of commands) root.addCommand(tellDefaults(command));
-  for (const command of [root, ...commands]) command.exitOverride();
+  const withSubcommands = commands.flatMap((command) => [command, ...command.commands]);
+  for (const command of [root, ...withSubcommands]) command.exitOverride();
   return root;
 }
 

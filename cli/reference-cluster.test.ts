@@ -4,7 +4,7 @@
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -149,7 +149,17 @@ test('in ZooKeeper mode brokers join by the address in the ready line', { timeou
   expect(nodes.filter(isAlive)).toEqual([]);
 });
 
+test('--port 0 takes a free port in place of that of the file', async () => {
+  const file = join(directory, 'port.properties');
+  mkdirSync(directory, { recursive: true });
+  writeFileSync(file, 'num.partitions=2\n');
+  const broker = spawn(process.execPath, [ktck, 'reference', file, '--port', '0']);
+  expect((await readyLine(broker)).bootstrap).not.toEqual(['127.0.0.1:9092']);
+  expect(await end(broker)).toBe(0);
+});
+
 test.each([
+  [['--config', `broker.rack=\${env:RACK}`], 'config.providers does not list env'],
   [['--mode', 'zk', '--release', '4.3'], 'Release 4.3 has no ZooKeeper mode'],
   [['--zookeeper', '127.0.0.1:2181'], '--zookeeper needs --mode zk'],
   [['--config', 'zookeeper.metadata.migration.enable=true'], 'Only release 3.9 can migrate'],

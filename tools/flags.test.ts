@@ -42,6 +42,7 @@ describe.each(programs)('%s', (program) => {
 test.each<[string, string[], string]>([
   ['spec/fixtures/generator/generate.ts', ['--bogus'], "Unknown option '--bogus'"],
   ['conformance/inspect/bit-flips.ts', ['--bogus'], 'no --bogus'],
+  ['tools/mutants.ts', ['--wirte'], 'did you mean --write?'],
   ['tools/mutants.ts', ['--jobs', 'many'], '--jobs takes a whole number of at least 1'],
   ['tools/mutants.ts', ['--share', '5/4'], '--share takes one like 2/4'],
   ['tools/mutants.ts', ['--write', '--changed'], '--write renews the kill matrix as a whole'],

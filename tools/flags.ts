@@ -4,8 +4,10 @@
  * Shape   `flagsOf(help, config)` is `parseArgs` of node:util; `--help` is always known. `wholeNumber` reads the value of a flag.
  * Errors  an unknown flag, or a missing or invalid value, prints a message with the help and ends the process with 64.
  */
+
 import { type ParseArgsConfig, parseArgs } from 'node:util';
 import { exitCodes } from '../cli/exit.ts';
+import { didYouMean } from '../spec/protocol/similar-name.ts';
 
 /** The values of the flags, and the positional arguments. */
 export function flagsOf<const Config extends ParseArgsConfig>(
@@ -20,7 +22,12 @@ export function flagsOf<const Config extends ParseArgsConfig>(
   try {
     return parseArgs(config);
   } catch (error) {
-    return refuse(help, (error as Error).message);
+    const { message } = error as Error;
+    const known = Object.keys(config.options ?? {}).map((name) => `--${name}`);
+    return refuse(
+      help,
+      message.replace(/^Unknown option '([^']+)'/, (said, flag) => said + didYouMean(flag, known)),
+    );
   }
 }
 

@@ -2,6 +2,7 @@
  * The address of a release: `apache-kafka@4.3.1`, or `apache-kafka@3.9.2?mode=zk` for clusters with ZooKeeper. With `?mode=mixed` every
  * second broker of such a cluster is the reference, with `?controllers=3` clusters have three nodes that are only controllers.
  */
+import { didYouMean } from '../../spec/protocol/similar-name.ts';
 
 export type ApacheMode = 'zk' | 'mixed' | 'kraft';
 
@@ -24,7 +25,7 @@ export function parseApacheAddress(address: string): ApacheAddress | string {
   const release = isRead ? named : '';
   if (!/^\d+\.\d+\.\d+$/.test(release)) {
     return address.includes('?')
-      ? `"${address}" cannot be read: write it like apache-kafka@3.9.2?mode=zk or apache-kafka@4.3.1?controllers=3.`
+      ? `"${address}" cannot be read${didYouMean(query ?? '', ['mode=zk', 'mode=mixed', 'mode=kraft', 'controllers=3'])}: write it like apache-kafka@3.9.2?mode=zk or apache-kafka@4.3.1?controllers=3.`
       : `"${address}" needs a release of three numbers: write it like apache-kafka@4.3.1.`;
   }
   const options = new URLSearchParams(query);

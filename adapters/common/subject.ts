@@ -4,6 +4,7 @@
  * Shape   an operation without a handler, or whose handler throws `Unsupported`, returns `unsupported`.
  * Errors  `Refused` becomes an `error` with its code. Any other exception gets the code `ADAPTER_FAULT`, an error of the adapter.
  */
+
 import {
   type Answer,
   type Capability,
@@ -12,6 +13,12 @@ import {
   type Subject,
   SubjectUnavailable,
 } from '../../conformance/driver/operations.ts';
+import { unknownOption } from '../../spec/protocol/similar-name.ts';
+import answers from '../../spec/schemas/answer.schema.json' with { type: 'json' };
+
+const operationNames = Object.keys(answers.$defs satisfies Record<OperationName, object>).filter((name) =>
+  name.includes('.'),
+);
 
 /** One function for each operation that the subject can perform. */
 export type Handlers = {
@@ -49,6 +56,8 @@ export interface SubjectFacts extends Omit<Subject, 'call' | 'capabilities'> {
 }
 
 export function subjectOf({ handlers, capabilities, ...facts }: SubjectFacts): Subject {
+  const unknown = unknownOption('handlers', handlers, operationNames);
+  if (unknown !== undefined) throw new TypeError(unknown);
   const call = async <Name extends OperationName>(
     name: Name,
     args: Operations[Name]['args'],

@@ -1,7 +1,9 @@
 /** Checks what an adapter returns: the subject, and the answers of a broker. Each fault is a part of a sentence. */
+
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { shown } from '../../conformance/driver/library/check-answer.ts';
-import type { OperationName } from '../../conformance/driver/operations.ts';
+import { capabilities, type OperationName } from '../../conformance/driver/operations.ts';
+import { didYouMean, similarName } from '../../spec/protocol/similar-name.ts';
 import schema from '../../spec/schemas/answer.schema.json' with { type: 'json' };
 
 let ajv: Ajv2020 | undefined;
@@ -15,6 +17,17 @@ const properties: readonly (readonly [string, string])[] = [
   ['stop', 'function'],
 ];
 
+const optional = [
+  'clock',
+  'keepsTopics',
+  'waits',
+  'limits',
+  'remoteTier',
+  'reusesClusters',
+  'stopsAllNodes',
+  'openAnother',
+];
+
 /** Why this is no subject, or `undefined`. */
 export function subjectFault(subject: unknown): string | undefined {
   if (typeof subject !== 'object' || subject === null) return `it returned ${shown(subject)}`;
@@ -22,7 +35,17 @@ export function subjectFault(subject: unknown): string | undefined {
   const wrong = properties.find(([name, type]) => typeof found[name] !== type);
   if (wrong) return `"${wrong[0]}" must be a ${wrong[1]}, not ${shown(found[wrong[0]])}`;
   const set = 'operations' in found ? 'operations' : 'capabilities';
-  return found[set] instanceof Set ? undefined : `"${set}" must be a Set, not ${shown(found[set])}`;
+  const offered = found[set];
+  if (!(offered instanceof Set)) return `"${set}" must be a Set, not ${shown(offered)}`;
+  if (set === 'operations') return undefined;
+  const unknown = [...offered].find((name) => !capabilities.includes(name));
+  if (unknown !== undefined)
+    return `there is no capability ${unknown}${didYouMean(String(unknown), capabilities)}`;
+  // An instance of a class has properties of its own.
+  if (Object.getPrototypeOf(found) !== Object.prototype) return undefined;
+  const missing = optional.filter((name) => !(name in found));
+  const misspelt = Object.keys(found).find((name) => similarName(name, missing));
+  return misspelt && `it has the property ${misspelt}${didYouMean(misspelt, missing)}`;
 }
 
 /** Why a broker's answer has another form than the schema, or `undefined`. */

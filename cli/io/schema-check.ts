@@ -3,7 +3,9 @@
  *
  * Errors  what `refuse` makes of one clause that says what was expected.
  */
+
 import { Ajv2020, type ErrorObject } from 'ajv/dist/2020.js';
+import { didYouMean } from '../../spec/protocol/similar-name.ts';
 import { CommandError } from '../exit.ts';
 
 type Refuse = (why: string) => CommandError;
@@ -24,13 +26,13 @@ export function checked<Content>(
   refuse: Refuse,
   others: object[] = [],
 ): Content {
-  const ajv = new Ajv2020({ strict: true, strictRequired: false }).addSchema(others);
+  const ajv = new Ajv2020({ strict: true, strictRequired: false, verbose: true }).addSchema(others);
   const validate = ajv.compile<Content>(schema);
   if (validate(content)) return content;
   throw refuse(expectedBy(validate.errors![0]!, content));
 }
 
-function expectedBy({ instancePath, message, params }: ErrorObject, content: unknown): string {
+function expectedBy({ instancePath, message, params, parentSchema }: ErrorObject, content: unknown): string {
   const version = versionOf(content);
   if (version !== undefined && version !== 1)
     return `expected schemaVersion 1, found ${JSON.stringify(version)}`;
@@ -38,7 +40,7 @@ function expectedBy({ instancePath, message, params }: ErrorObject, content: unk
   const where = instancePath.slice(1).replaceAll('/', '.') || 'the file';
   return extra === undefined
     ? `${where} ${message}`
-    : `${where} has the unknown key ${JSON.stringify(extra)}`;
+    : `${where} has the unknown key ${JSON.stringify(extra)}${didYouMean(extra, Object.keys(parentSchema?.properties ?? {}))}`;
 }
 
 /** A baseline has its version at the top, a report in its header. */

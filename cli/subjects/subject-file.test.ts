@@ -35,6 +35,7 @@ test.each([
     'f:7: Kafka 5.0 is not a known release',
   ],
   ['a Markdown fence', '```\n', 'f:5: this line is a Markdown fence: delete it'],
+  ['a misspelt key', 'contorl: [kill]\n', 'f:5: contorl is not a known key (did you mean control?)'],
   ['an unknown value', 'control: [kill, reboot]\n', 'f:5: control.1 must be kill or restart'],
   [
     'a launch without a command',

@@ -4,10 +4,12 @@
  * Errors  `CommandError` 65 with file, line and reason.
  * Source  spec/schemas/subject.schema.json
  */
+
 import { dirname, resolve } from 'node:path';
 import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
 import { type Document, isMap, isNode, isScalar, isSeq, type LineCounter } from 'yaml';
 import { harmless } from '../../conformance/wire/harmless.ts';
+import { didYouMean } from '../../spec/protocol/similar-name.ts';
 import schema from '../../spec/schemas/subject.schema.json' with { type: 'json' };
 import type { CommandError } from '../exit.ts';
 import { readText } from '../io/text-input.ts';
@@ -39,7 +41,9 @@ export function parseSubjectFile(
   const { document, lines } = parseYaml(path, text);
   keepAsWritten(document);
   const content = contentOf(path, document);
-  validate ??= new Ajv2020({ strict: true, strictRequired: false }).compile<SubjectFile>(schema);
+  validate ??= new Ajv2020({ strict: true, strictRequired: false, verbose: true }).compile<SubjectFile>(
+    schema,
+  );
   if (!validate(content)) throw schemaRefusal(path, document, lines, validate.errors![0]!);
   const { file, leftOut } = withoutDeprecated(content);
   const fault = settingFault(file);
@@ -80,13 +84,14 @@ interface SchemaError {
   readonly instancePath: string;
   readonly message?: string;
   readonly params: object;
+  readonly parentSchema?: Readonly<Record<string, object>>;
 }
 
 function schemaRefusal(
   path: string,
   document: Document,
   lines: LineCounter,
-  { instancePath, message, params }: SchemaError,
+  { instancePath, message, params, parentSchema }: SchemaError,
 ): CommandError {
   const where = instancePath.split('/').slice(1);
   const given = params as {
@@ -99,7 +104,9 @@ function schemaRefusal(
   const line = lineOf(document, extra === undefined ? where : [...where, extra], lines);
   const key = [...where, ...(extra === undefined ? [] : [extra])].join('.') || 'the file';
   const reason = allowed === undefined ? message : `must be ${allowed.join(' or ')}`;
-  return refusalAt(path, line, `${key} ${extra === undefined ? reason : 'is not a known key'}`);
+  if (extra === undefined) return refusalAt(path, line, `${key} ${reason}`);
+  const hint = didYouMean(extra, Object.keys(parentSchema?.properties ?? {}));
+  return refusalAt(path, line, `${key} is not a known key${hint}`);
 }
 
 /** An alias may name nothing, or so much that it is refused. */

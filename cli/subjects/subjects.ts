@@ -4,11 +4,13 @@
  * Shape   `addressForms` lists them.
  * Errors  `CommandError` 64 for an unknown or malformed address, before anything is started. Adapters are loaded when they are needed.
  */
+
 import { parseApacheAddress } from '../../adapters/apache-kafka/address.ts';
 import { tcpAddressFault } from '../../adapters/tcp/tcp-address.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
 import type { Adapter, Subject } from '../../conformance/driver/operations.ts';
 import type { OpenReference } from '../../conformance/runner/unusable-answers.ts';
+import { didYouMean } from '../../spec/protocol/similar-name.ts';
 import { CommandError, exitCodes } from '../exit.ts';
 import { isClientAddress } from './client-address.ts';
 import { unknownRelease } from './releases.ts';
@@ -112,5 +114,17 @@ function addressFault(address: string): string | undefined {
   }
   if (loaders.some(([form]) => form.test(address))) return undefined;
   if (/^[^:/]+:\d+$/.test(address)) return tcpAddressFault(address);
-  return `"${address}" is no subject address: use one of ${Object.keys(addressForms).join(', ')}.`;
+  const forms = Object.keys(addressForms);
+  const [subject = '', query] = address.split('?');
+  if (query !== undefined && /^(builtin:reference|reference-process)$/.test(subject)) {
+    const options = ['mode=zk', 'controllers=3', 'brokers=3'].filter((one) =>
+      loaders.some(([form]) => form.test(`${subject}?${one}`)),
+    );
+    return `${subject} has no option ${query}${didYouMean(query, options)}: it takes one option such as ${options.join(', ')}, with a number up to 9.`;
+  }
+  const beginning = (text: string): string => /^(builtin:)?[^:@?]*/.exec(text)![0];
+  const hint = forms.map(beginning).includes(beginning(address))
+    ? ''
+    : didYouMean(beginning(address), forms.map(beginning));
+  return `"${address}" is no subject address${hint}: use one of ${forms.join(', ')}.`;
 }

@@ -4,7 +4,14 @@
  * Shape   `defineAdapter` for a broker, `defineLibrary` for a codec, an index or a log that is a JavaScript module.
  * Errors  an adapter may throw: the run reports it as a fault of the file, not of the subject.
  */
-import type { LibraryAnswer, LibraryArgs, LibraryOk, LibraryOperationName } from './library/operations.ts';
+import { unknownOption } from '../../spec/protocol/similar-name.ts';
+import {
+  type LibraryAnswer,
+  type LibraryArgs,
+  type LibraryOk,
+  type LibraryOperationName,
+  libraryOperations,
+} from './library/operations.ts';
 import type { LibrarySubject } from './library/subject.ts';
 import type { Adapter, Subject } from './operations.ts';
 
@@ -63,7 +70,12 @@ export interface LibraryDefinition {
  * });
  * ```
  */
-export function defineLibrary({ name, version, operations }: LibraryDefinition): PlugIn {
+export function defineLibrary(definition: LibraryDefinition): PlugIn {
+  const { name, version, operations } = definition;
+  const unknown =
+    unknownOption('defineLibrary', definition, ['name', 'version', 'operations']) ??
+    unknownOption('operations', operations, Object.keys(libraryOperations));
+  if (unknown !== undefined) throw new TypeError(unknown);
   const call = async <Name extends LibraryOperationName>(
     operation: Name,
     args: LibraryArgs<Name>,

@@ -8,8 +8,10 @@
  *         to nothing.
  * Errors  a JSON file that does not parse ends the program.
  */
+
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
 import { errorConstants, messageTypes } from './generate-types.ts';
 
 const here = import.meta.dirname;
@@ -105,7 +107,7 @@ function main(): void {
       return true; // Not there yet.
     }
   });
-  if (process.argv.includes('--check')) {
+  if (parseArgs({ options: { check: { type: 'boolean' } } }).values.check) {
     for (const [file] of stale)
       console.error(`spec/protocol/generated/${file} is stale: run node spec/protocol/generate.ts`);
     process.exitCode = stale.length === 0 ? 0 : 1;

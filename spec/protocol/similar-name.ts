@@ -13,6 +13,12 @@ export function similarName(name: string, known: Iterable<string>): string | und
   return nearest;
 }
 
+/** To append to a message about an unknown name; empty if no known one is near. */
+export function didYouMean(name: string, known: Iterable<string>): string {
+  const similar = similarName(name, known);
+  return similar === undefined ? '' : ` (did you mean ${similar}?)`;
+}
+
 /** A sentence about the first option that is not known, or `undefined`. `owner` is the function that takes them. */
 export function unknownOption(owner: string, options: object, known: readonly string[]): string | undefined {
   const name = Object.keys(options).find((given) => !known.includes(given));

@@ -3,13 +3,15 @@
  *
  * Errors  with `--check`, which writes nothing, exit code 1 if the file is out of date.
  */
+
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { parseArgs } from 'node:util';
 import { scenarioSchema } from './models.ts';
 
 const target = new URL('../../../spec/schemas/scenario.schema.json', import.meta.url);
 const wanted = `${JSON.stringify(scenarioSchema(), null, 2)}\n`;
 
-if (!process.argv.includes('--check')) writeFileSync(target, wanted);
+if (!parseArgs({ options: { check: { type: 'boolean' } } }).values.check) writeFileSync(target, wanted);
 else if (!existsSync(target) || readFileSync(target, 'utf8') !== wanted) {
   process.stderr.write('spec/schemas/scenario.schema.json is stale: run npm run update.\n');
   process.exitCode = 1;

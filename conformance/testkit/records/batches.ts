@@ -4,6 +4,7 @@
  * Shape   `batch(records(3, now), { producerId: 7n })`. The second argument sets header fields; length and checksum are computed by default.
  * Units   timestamps are milliseconds since 1970 on the subject's clock, so that retention does not delete the records.
  */
+import { unknownOption } from '../../../spec/protocol/similar-name.ts';
 import { type BatchSpec, buildBatch, type ParsedBatch, type RecordSpec } from '../../wire/batch.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 import { type Codec, codecNames } from '../../wire/compression.ts';
@@ -25,6 +26,36 @@ export function records(count: number, newest: bigint, prefix = 'v'): RecordSpec
 /** One batch of format 2 with these records. */
 export const batch = (content: readonly RecordSpec[], spec: BatchSpec = {}): Uint8Array =>
   buildBatch({ records: content, ...spec });
+
+const specFields: readonly (keyof BatchSpec)[] = [
+  'records',
+  'recordsBytes',
+  'payload',
+  'codec',
+  'timestampType',
+  'transactional',
+  'control',
+  'baseOffset',
+  'batchLength',
+  'partitionLeaderEpoch',
+  'magic',
+  'crc',
+  'attributes',
+  'lastOffsetDelta',
+  'baseTimestamp',
+  'maxTimestamp',
+  'producerId',
+  'producerEpoch',
+  'baseSequence',
+  'recordsCount',
+];
+
+/** One batch of format 2 with these records. It throws for an unknown field in `spec`, since cases in JavaScript have no types. */
+export function checkedBatch(content: readonly RecordSpec[], spec: BatchSpec = {}): Uint8Array {
+  const unknown = unknownOption('batch', spec, specFields);
+  if (unknown !== undefined) throw new TypeError(unknown);
+  return batch(content, spec);
+}
 
 /** A batch with one record and a total size of `sizeBytes`. */
 export function sizedBatch(sizeBytes: number, timestamp: bigint): Uint8Array {

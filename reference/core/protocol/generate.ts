@@ -7,7 +7,9 @@
  *
  * Shape   a tool, run by `npm run update` and `npm run check`; nothing imports it.
  */
+
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { parseArgs } from 'node:util';
 import {
   type FieldSchema,
   type MessageName,
@@ -92,7 +94,7 @@ function stale(files: ReadonlyMap<string, string>): string[] {
 
 const files = wantedFiles();
 const changed = stale(files);
-if (process.argv.includes('--check')) {
+if (parseArgs({ options: { check: { type: 'boolean' } } }).values.check) {
   for (const file of changed)
     console.error(`reference/core/protocol/generated/${file} is stale: npm run update`);
   process.exitCode = changed.length > 0 ? 1 : 0;

@@ -152,6 +152,7 @@ test('a wrong argument is refused in the call', () => {
   expect(() => faults.failRequest('ShareFetch', 'UNKNOWN_SERVER_ERROR')).toThrow(RangeError);
   expect(() => faults.cutConnection('NoSuchApi' as never)).toThrow(RangeError);
   expect(() => faults.cutConnection('Produce', { nth: 0 })).toThrow(RangeError);
+  expect(() => faults.cutConnection('Produce', { time: 2 } as never)).toThrow('Did you mean times?');
   expect(() => faults.advanceTime(-1)).toThrow(RangeError);
 });
 

@@ -4,8 +4,10 @@
  * Shape   `intercept` replaces the handler of each API; a request without a planned fault reaches the original.
  * Errors  an API that this broker does not serve, or a count below 1, throws in the call that plans the fault.
  */
+
 import { type ApiName, apiKeys } from '../../../spec/protocol/api-keys.ts';
 import { type ErrorName, errorCodes, isErrorName } from '../../../spec/protocol/errors.ts';
+import { didYouMean, unknownOption } from '../../../spec/protocol/similar-name.ts';
 import type { Messages } from '../../core/protocol/codec.ts';
 import type { Api } from '../../network/requests/api-registry.ts';
 import type { Handler, Request, Respond } from '../../network/requests/handler.ts';
@@ -56,7 +58,10 @@ class Plan implements PlannedFault {
   #before: number;
   #left: number;
 
-  constructor({ nth = 1, times = 1, clientId }: WhichRequests, fault: Fault) {
+  constructor(which: WhichRequests, fault: Fault) {
+    const unknown = unknownOption('A fault', which, ['nth', 'times', 'clientId']);
+    if (unknown !== undefined) throw new RangeError(unknown);
+    const { nth = 1, times = 1, clientId } = which;
     if (!(Number.isInteger(nth) && nth >= 1)) throw new RangeError(`nth is 1 or more, not ${nth}`);
     if (!(times >= 1)) throw new RangeError(`times is 1 or more, not ${times}`);
     this.fault = fault;
@@ -146,7 +151,10 @@ export class RequestFaults {
   }
 
   fail(api: FailingApi, error: ErrorName, which: WhichRequests = {}): PlannedFault {
-    if (!isErrorName(error)) throw new RangeError(`Kafka has no error ${error}`);
+    if (!isErrorName(error))
+      throw new RangeError(
+        `Kafka has no error ${error}${didYouMean(String(error), Object.keys(errorCodes))}`,
+      );
     return this.#plan(api, which, (handler) => failing(api, errorCodes[error], handler));
   }
 
@@ -169,7 +177,8 @@ export class RequestFaults {
   }
 
   #plan(api: string, which: WhichRequests, fault: Fault): PlannedFault {
-    if (!Object.hasOwn(apiKeys, api)) throw new RangeError(`Kafka has no API ${api}`);
+    if (!Object.hasOwn(apiKeys, api))
+      throw new RangeError(`Kafka has no API ${api}${didYouMean(String(api), Object.keys(apiKeys))}`);
     if (!this.#served.has(api)) throw new RangeError(`This broker does not serve ${api}`);
     const plan = new Plan(which, fault);
     this.#plans.set(api, [...(this.#plans.get(api) ?? []), plan]);

@@ -3,7 +3,9 @@
  *
  * Errors  `StartRefused` that names the option, and repeats no password.
  */
+
 import { inspect } from 'node:util';
+import { didYouMean } from '../../../../../spec/protocol/similar-name.ts';
 import type { Messages } from '../../../../core/protocol/codec.ts';
 import { CLUSTER, operations, resourceTypes } from '../../../../security/authorization/operations.ts';
 import { StartRefused } from '../start-refused.ts';
@@ -52,6 +54,7 @@ export const ADMINISTRATOR = 'kafka-tck-admin';
 
 const [LITERAL, PREFIXED] = [3, 4];
 const [DENY, ALLOW] = [2, 3];
+const ACL_FIELDS = ['user', 'operations', 'topic', 'group', 'transactionalId', 'cluster', 'prefixed', 'deny'];
 /** These options decide them. */
 const OWN_SETTINGS = [
   'listeners',
@@ -108,7 +111,10 @@ export function aclCreations({ users = {}, acls = [] }: SecurityOptions): AclCre
       { resourceType: resourceTypes.Cluster, resourceName: cluster ? CLUSTER : undefined },
     ].filter(({ resourceName }) => resourceName !== undefined);
     const { resourceType = 0, resourceName = '' } = resources[0] ?? {};
-    if (Object.keys(unknown).length > 0) invalid(`has the unknown field ${Object.keys(unknown)[0]}`);
+    const [field] = Object.keys(unknown);
+    if (field !== undefined) invalid(`has the unknown field ${field}${didYouMean(field, ACL_FIELDS)}`);
+    if (![cluster, prefixed, deny].every((flag) => flag === undefined || typeof flag === 'boolean'))
+      invalid('must have true or false in cluster, prefixed and deny');
     if (resources.length !== 1 || typeof resourceName !== 'string' || resourceName === '')
       invalid('must name one of topic, group, transactionalId and cluster');
     if (user !== '*' && !Object.hasOwn(users, user)) invalid('must name a user of the option users, or *');
