@@ -32,6 +32,8 @@ export interface WaitLimits {
   readonly intervalMs?: number;
   /** A running total of other time that counts, such as that of unanswered requests. */
   readonly spentMs?: () => number;
+  /** Replaces the sleep between two reads and counts as `intervalMs`. A fake peer serves its requests here. */
+  readonly pause?: (ms: number) => Promise<unknown>;
 }
 
 type Read<Value> = () => Promise<Value>;
@@ -67,14 +69,19 @@ export async function poll<Value>(
   sleep: (ms: number) => Promise<unknown>,
   read: Read<Value>,
   isDone: (value: Value) => boolean,
-  { timeoutMs = defaultTimeoutMs, intervalMs = defaultIntervalMs, spentMs = () => 0 }: WaitLimits = {},
+  {
+    timeoutMs = defaultTimeoutMs,
+    intervalMs = defaultIntervalMs,
+    spentMs = () => 0,
+    pause = sleep,
+  }: WaitLimits = {},
 ): Promise<{ readonly value: Value; readonly timedOut: boolean }> {
   const spentBeforeMs = spentMs();
   for (let pausedMs = 0; ; pausedMs += intervalMs) {
     const value = await read();
     if (isDone(value)) return { value, timedOut: false };
     if (pausedMs + spentMs() - spentBeforeMs >= timeoutMs) return { value, timedOut: true };
-    await sleep(intervalMs);
+    await pause(intervalMs);
   }
 }
 
@@ -130,7 +137,7 @@ export class CaseWaits implements Waiter {
 export function pollInRealTime<Value>(
   read: () => Value | Promise<Value>,
   isDone: (value: Value) => boolean,
-  { timeoutMs = defaultTimeoutMs, intervalMs = 20 }: Omit<WaitLimits, 'spentMs'> = {},
+  { timeoutMs = defaultTimeoutMs, intervalMs = 20 }: Omit<WaitLimits, 'spentMs' | 'pause'> = {},
 ): Promise<{ readonly value: Value; readonly timedOut: boolean }> {
   const sleep = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, intervalMs));
   // The clock includes the pauses.

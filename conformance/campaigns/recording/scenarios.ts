@@ -8,12 +8,7 @@ import type { Client } from '../../driver/client.ts';
 import type { Cluster } from '../../driver/cluster.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import {
-  deleteAtLeader,
-  listedBrokers,
-  untilInSync,
-  untilPartition,
-} from '../../testkit/cluster/replicas.ts';
+import { deleteAtLeader, untilInSync, untilListed, untilPartition } from '../../testkit/cluster/replicas.ts';
 import type { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -214,10 +209,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
       await loseInSyncReplicas(stage, producer);
       await step(`broker ${last} is started again`);
       await cluster.start(last);
-      await client.eventually(
-        async () => await listedBrokers(client),
-        (ids) => ids.includes(last),
-      );
+      await untilListed(client, last);
       await step(`broker ${eligible} is started again, and gives broker ${outdated} nothing`);
       await cluster.cut(eligible, outdated);
       await cluster.start(eligible);

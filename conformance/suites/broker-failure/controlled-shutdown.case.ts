@@ -19,11 +19,10 @@ export default defineCase({
     const topic = topicName();
     const fake = await FakeZkBroker.register(context, stopping);
     const { zookeeper } = fake;
-    await fake.until((requests) => requests.length > 0);
+    await fake.untilReceived('UpdateMetadata', 'MEM-008');
     const replicas = [[stopping, node], [node, stopping], [stopping], [stopping, 999]];
     await createAssigned({ client, zookeeper }, topic, replicas);
-    for (const partition of replicas.keys())
-      await untilStored({ client, zookeeper }, topic, partition, () => true);
+    for (const partition of replicas.keys()) await untilStored({ client, zookeeper }, topic, partition);
     const shutDown = async (brokerId: number, brokerEpoch: bigint): Promise<Tree> =>
       await client.call('ControlledShutdown', {
         brokerId,

@@ -19,12 +19,12 @@ export default defineCase({
     const fake = await FakeZkBroker.register(context, failing);
     const { zookeeper } = fake;
     await createAssigned({ client, zookeeper }, topic, [[node, failing], [node], [failing, node]]);
-    await fake.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
+    await fake.untilReceived('LeaderAndIsr', 'CTL-002');
     const earlier = fake.requests.length;
 
     const data = JSON.stringify({ version: 1, broker: failing, event: 1 });
     await zookeeper.change({ create: path, data });
-    const seen = await fake.until((requests) =>
+    const seen = await fake.eventually((requests) =>
       requests.slice(earlier).some(({ api }) => api === 'LeaderAndIsr'),
     );
     const asked = seen.slice(earlier).find(({ api }) => api === 'LeaderAndIsr');

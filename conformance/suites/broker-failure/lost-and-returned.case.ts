@@ -1,5 +1,10 @@
 import { defineCase } from '../../case.ts';
-import { createAssigned, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import {
+  createAssigned,
+  eventualStored,
+  storedPartition,
+  untilStored,
+} from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 
@@ -20,8 +25,8 @@ export default defineCase({
     const fake = await FakeZkBroker.register(context, lost);
     const survivor = await FakeZkBroker.register(context, other);
     const { zookeeper } = survivor;
-    await fake.until((requests) => requests.length > 0);
-    await survivor.until((requests) => requests.length > 0);
+    await fake.untilReceived('UpdateMetadata', 'MEM-008');
+    await survivor.untilReceived('UpdateMetadata', 'MEM-008');
     const replicas = [[node, lost], [lost, other, node], [lost]];
     await createAssigned({ client, zookeeper }, topic, replicas);
     const stored = async (): Promise<unknown> =>
@@ -31,8 +36,7 @@ export default defineCase({
           return state && [state.leader, state.leaderEpoch, state.isr];
         }),
       );
-    for (const partition of replicas.keys())
-      await untilStored({ client, zookeeper }, topic, partition, () => true);
+    for (const partition of replicas.keys()) await untilStored({ client, zookeeper }, topic, partition);
     expect('FAI-001', await stored(), 'leaders, leader epochs and ISRs at first')
       .equals([
         [node, 0, [node, lost]],
@@ -43,7 +47,7 @@ export default defineCase({
 
     await fake.leave();
     const changed = async (partition: number): Promise<unknown> => {
-      const state = await untilStored(
+      const state = await eventualStored(
         { client, zookeeper },
         topic,
         partition,
@@ -65,7 +69,7 @@ export default defineCase({
     ]);
 
     const returned = await FakeZkBroker.register(context, lost);
-    const seen = await returned.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
+    const seen = await returned.eventually((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
     const told = seen
       .filter(({ api }) => api === 'LeaderAndIsr')
       .flatMap((request) => partitionsOf(request))

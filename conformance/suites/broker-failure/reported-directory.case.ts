@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
 import { withoutController } from '../../testkit/cluster/zk-controller.ts';
-import { createAssigned, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { createAssigned, eventualStored } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -30,7 +30,7 @@ export default defineCase({
     const topic = topicName();
     const fake = await FakeZkBroker.register(context, follower);
     const { zookeeper } = fake;
-    await fake.until((requests) => requests.length > 0);
+    await fake.untilReceived('UpdateMetadata', 'MEM-008');
     await createAssigned({ client, zookeeper }, topic, [[node, follower]]);
     const names = (await cluster.disk(node, 1).list('.')).map(({ name }) => name);
     const directory = names.includes(`${topic}-0`) ? 1 : 0;
@@ -58,7 +58,7 @@ export default defineCase({
     expect('FAI-007', event, 'its content').equals({ version: 1, broker: node, event: 1 });
 
     await zookeeper.change({ delete: '/controller' });
-    const state = await untilStored({ client, zookeeper }, topic, 0, ({ leader }) => leader !== node);
+    const state = await eventualStored({ client, zookeeper }, topic, 0, ({ leader }) => leader !== node);
     expect('CTL-004', state?.leader, 'leader after the next election of a controller').equals(follower);
   },
 });

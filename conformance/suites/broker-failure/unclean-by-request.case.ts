@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
-import { createAssigned, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { createAssigned, eventualStored } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -18,7 +18,7 @@ export default defineCase({
     const { client, expect, topicName } = context;
     const topic = topicName();
     const leader = await FakeZkBroker.register(context, lost);
-    await leader.until((requests) => requests.length > 0);
+    await leader.untilReceived('UpdateMetadata', 'MEM-008');
     const other = await FakeZkBroker.open(context, behind);
     const both = { client, zookeeper: other.zookeeper };
     await createAssigned(both, topic, [[lost, behind]]);
@@ -26,16 +26,16 @@ export default defineCase({
     expect('FAI-009', await elect(), 'error code while the leader is live').isError('ELECTION_NOT_NEEDED');
 
     await leader.leave();
-    const before = await untilStored(both, topic, 0, (state) => state.leader === -1);
+    const before = await eventualStored(both, topic, 0, (state) => state.leader === -1);
     expect('FAI-009', await elect(), 'error code without a live replica').isError(
       'ELIGIBLE_LEADERS_NOT_AVAILABLE',
     );
     await other.register(context);
-    await other.until((requests) => requests.length > 0);
+    await other.untilReceived('UpdateMetadata', 'MEM-008');
     expect('FAI-009', await elect(), 'error code when a replica outside the ISR is live')
       .equals(0)
       .orStop();
-    const after = await untilStored(both, topic, 0, (state) => state.leader !== -1);
+    const after = await eventualStored(both, topic, 0, (state) => state.leader !== -1);
     expect('FAI-009', [after?.leader, after?.isr, after?.leaderEpoch], 'leader, ISR and leader epoch').equals(
       [behind, [behind], Number(before?.leaderEpoch) + 1],
     );
@@ -44,7 +44,7 @@ export default defineCase({
         .filter(({ api }) => api === 'LeaderAndIsr')
         .flatMap(partitionsOf)
         .filter((row) => row.leader === behind);
-    await other.until(() => orders().length > 0);
+    await other.eventually(() => orders().length > 0);
     expect('FAI-009', orders()[0]?.leaderRecoveryState, 'leader_recovery_state in LeaderAndIsr').equals(1);
   },
 });

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { readUpTo, sorted, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { eventualIsr, readUpTo, sorted, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
-import { untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { eventualStored } from '../../testkit/cluster/zk-topics.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -47,7 +47,7 @@ export default defineCase({
     const server = cluster.zookeeper!;
     await cluster.cut(old, server);
     await cluster.cut(server, old);
-    const elected = await untilStored({ client, zookeeper }, topic, 0, ({ leader }) => leader !== old);
+    const elected = await eventualStored({ client, zookeeper }, topic, 0, ({ leader }) => leader !== old);
     expect('FAI-006', elected?.leader, 'new leader').oneOf(others).orStop();
     await untilLeading(client, topic, elected!.leader);
     const bytes = batch(records(1, await wallClock(client), 'lost'));
@@ -62,7 +62,7 @@ export default defineCase({
 
     await cluster.mend(old, server);
     await cluster.mend(server, old);
-    const { isr } = await untilInSync(client, topic, cluster.nodes);
+    const { isr } = await eventualIsr(client, topic, cluster.nodes);
     expect('FAI-006', isr, 'ISR when the former leader is back').equals(sorted(cluster.nodes));
     await producer.write(1, 'after');
     const read = valuesOf(await readUpTo(client, topic, 2n));

@@ -3,15 +3,13 @@ import { jsonOf } from '../../driver/zookeeper.ts';
 import { inProgress } from '../../testkit/admin/reassignments.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
 import { withoutController } from '../../testkit/cluster/zk-controller.ts';
-import { createAssigned, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { createAssigned, eventualStored, storedPartition } from '../../testkit/cluster/zk-topics.ts';
 import { goodAnswer, partitionsOf, silence } from '../../testkit/peers/fake-zk-broker.ts';
 import { isDeleted, joined } from '../../testkit/peers/fake-zk-brokers.ts';
 
 const [live, other, lost] = [901, 902, 903];
 const elections = '/admin/preferred_replica_election';
 const notifications = ['/isr_change_notification', '/log_dir_event_notification'] as const;
-/** About a second. */
-const quietLooks = 50;
 
 export default defineCase({
   id: 'controller-election/changes-between-controllers',
@@ -89,7 +87,7 @@ export default defineCase({
       ['only replica', -1, [lost]],
     ] as const;
     for (const [partition, [role, leader, isr]] of wanted.entries()) {
-      const state = await untilStored(
+      const state = await eventualStored(
         both,
         led,
         partition,
@@ -113,7 +111,7 @@ export default defineCase({
     // A broker gets the requests of the controller in their order.
     const later = topicName('later');
     await createAssigned(both, later, [[live]]);
-    await fake.until((requests) => requests.flatMap(partitionsOf).some(({ topic }) => topic === later));
+    await fake.eventually((requests) => requests.flatMap(partitionsOf).some(({ topic }) => topic === later));
     const isThere = (await zookeeper.get(`/brokers/topics/${deleted}`)) !== undefined;
     expect('FOV-006', isThere, 'the deleted topic has its znode while a broker is lost').equals(true);
     const returned = await joined(context, lost);
@@ -122,12 +120,12 @@ export default defineCase({
       await isDeleted(client, [fake, returned], deleted),
       'it is deleted after the return',
     ).equals(true);
-    const state = await untilStored(both, led, 2, ({ leader }) => leader === lost);
+    const state = await eventualStored(both, led, 2, ({ leader }) => leader === lost);
     expect('FOV-004', state?.leader, 'leader after the return of the only replica').equals(lost);
 
     fake.answerTo = () => silence;
     await createAssigned(both, topicName('unanswered'), [[live]]);
-    await fake.until(() => fake.waiting !== undefined);
+    await fake.eventually(() => fake.waiting !== undefined);
     const queued = topicName('queued');
     await createAssigned(both, queued, [[live]]);
     await withoutController(both, cluster.nodes);
@@ -135,7 +133,7 @@ export default defineCase({
     await inProgress(client, queued);
     fake.answerTo = (request) => goodAnswer(request);
     if (fake.waiting !== undefined) await fake.answer(fake.waiting);
-    for (let looks = 0; looks < quietLooks; looks++) await fake.look();
+    await fake.serveFor(1_000);
     const isSent = fake.requests.flatMap(partitionsOf).some(({ topic }) => topic === queued);
     expect('CEL-010', isSent, 'a request that was waiting is sent after the resignation').equals(false);
 

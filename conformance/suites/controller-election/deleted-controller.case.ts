@@ -20,7 +20,7 @@ export default defineCase({
     const fake = await FakeZkBroker.register(context, follower);
     const { zookeeper } = fake;
     await createAssigned({ client, zookeeper }, topic, [[node, follower], [node]]);
-    await fake.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
+    await fake.untilReceived('LeaderAndIsr', 'CTL-002');
     const before = (await storedController(zookeeper))!;
 
     await zookeeper.change({ delete: '/controller' });
@@ -36,7 +36,7 @@ export default defineCase({
         .map(({ partitionIndex }) => partitionIndex)
         .sort();
     const isAfter = ({ body }: { readonly body: Tree }): boolean => body.controllerEpoch === after!.epoch;
-    const seen = await fake.until(
+    const seen = await fake.eventually(
       (requests) =>
         requests.some((request) => isAfter(request) && request.api === 'LeaderAndIsr') &&
         requests.some((request) => isAfter(request) && indexes(request.body).length === 2),

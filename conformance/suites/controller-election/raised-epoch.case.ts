@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
-import { errorOfCreation, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { errorOfCreation, eventualStored, storedPartition } from '../../testkit/cluster/zk-topics.ts';
 
 export default defineCase({
   id: 'controller-election/raised-epoch',
@@ -23,7 +23,7 @@ export default defineCase({
     expect('CEL-005', epoch, 'controller epoch in the state of a new partition').notEquals(before.epoch);
 
     await zookeeper.tryChange({ delete: '/controller' });
-    const after = await untilStored({ client, zookeeper }, topic, 0, ({ leader }) => leader === node);
+    const after = await eventualStored({ client, zookeeper }, topic, 0, ({ leader }) => leader === node);
     expect('CEL-005', after?.controllerEpoch ?? 0, 'controller epoch in it after an election').atLeast(
       before.epoch + 2,
     );

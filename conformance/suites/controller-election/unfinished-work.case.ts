@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
 import { storedController, withoutController } from '../../testkit/cluster/zk-controller.ts';
-import { createAssigned, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { createAssigned, eventualStored } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -46,9 +46,9 @@ export default defineCase({
       topic === moved && isNew === true && String(addingReplicas) === String(added);
     const isBegun = (requests: readonly NodeRequest[]): boolean =>
       requests.some((request) => partitionsOf(request).some(isAdded));
-    const seen = await fake.until(isBegun);
+    const seen = await fake.eventually(isBegun);
     expect('FOV-003', isBegun(seen), 'the new replica gets LeaderAndIsr with is_new').equals(true);
-    const state = await untilStored({ client, zookeeper }, created, 0, ({ leader }) => leader === node);
+    const state = await eventualStored({ client, zookeeper }, created, 0, ({ leader }) => leader === node);
     expect('FOV-003', state?.leader, 'leader of the topic without a state').equals(node);
     expect('FOV-003', state?.controllerEpoch, 'controller epoch in it').equals(before!.epoch + 1);
     const left = await client.eventually(

@@ -1,7 +1,7 @@
+import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { aTopic, create } from '../../testkit/admin/topics.ts';
 import { brokersOf, topicNamed } from '../../testkit/cluster/metadata.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 const racks = ['a', 'a', 'b'];
 const partitions = 6;
@@ -18,7 +18,7 @@ export default defineCase({
       await cluster.stop(node, 'clean');
       await cluster.start(node, { 'broker.rack': racks[index]! });
     }
-    const metadata = async (names: readonly string[]): Promise<Tree> =>
+    const metadata = async (names: readonly string[]): Promise<MetadataResponse> =>
       await client.call('Metadata', client.version('Metadata', 12), {
         topics: names.map((name) => ({ name })),
       });
@@ -33,12 +33,10 @@ export default defineCase({
     expect('TOP-042', result?.errorCode, 'error code of CreateTopics').equals(0).orStop();
 
     const replicas = await client.eventually(
-      async () => (topicNamed(await metadata([name]), name)?.partitions ?? []) as readonly Tree[],
+      async () => topicNamed(await metadata([name]), name)?.partitions ?? [],
       ({ length }) => length === partitions,
     );
-    const used = replicas.map((row) =>
-      (row.replicaNodes as readonly number[]).map((id) => rackOf.get(id)).sort(),
-    );
+    const used = replicas.map((row) => row.replicaNodes.map((id) => rackOf.get(id)).sort());
     expect('TOP-042', used, 'racks of the replicas of each partition').equals(
       Array.from({ length: partitions }, () => ['a', 'b']),
     );

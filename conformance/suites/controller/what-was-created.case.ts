@@ -1,3 +1,5 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { aTopic, create } from '../../testkit/admin/topics.ts';
 import { metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
@@ -17,11 +19,9 @@ export default defineCase({
     const result = (await create(client, version, [aTopic(name, { numPartitions: 2, configs })])).get(name);
     expect('TOP-020', result?.errorCode, 'error code').equals(0).orStop();
     const metadata = client.version('Metadata', 12);
-    const whole = (body: Tree): boolean => {
+    const whole = (body: MetadataResponse): boolean => {
       const topic = topicNamed(body, name);
-      return (
-        topic?.errorCode === 0 && (topic.partitions as readonly Tree[]).every((row) => row.errorCode === 0)
-      );
+      return topic?.errorCode === 0 && topic.partitions.every((row) => row.errorCode === 0);
     };
     const topic = topicNamed(await metadataUntil(client, metadata, { topics: [{ name }] }, whole), name);
     if (version >= 5) {
@@ -33,7 +33,7 @@ export default defineCase({
       expect('TOP-020', found?.value, 'retention.ms in the answer').equals('123456789');
     }
     if (version >= 7) expect('TOP-020', result?.topicId, 'topic id').equals(topic?.topicId);
-    for (const row of (topic?.partitions ?? []) as readonly Tree[]) {
+    for (const row of topic?.partitions ?? []) {
       const index = row.partitionIndex as number;
       expect('TOP-007', row.isrNodes, `in-sync replicas of partition ${index}`).holds(
         (isr: readonly unknown[]) => isr.includes(row.leaderId),
@@ -43,15 +43,15 @@ export default defineCase({
         'TOP-029',
         [row.leaderEpoch, row.leaderId],
         `leader epoch and leader of partition ${index}`,
-      ).equals([0, (row.isrNodes as readonly number[])[0]]);
+      ).equals([0, row.isrNodes[0]]);
       evidence('partitions');
     }
     for (const timestamp of [-2n, -1n]) {
-      let listed = await client.listOffset(name, 1, timestamp);
-      for (let i = 0; i < 400 && listed.errorCode !== 0; i++) {
-        await client.sleep(50);
-        listed = await client.listOffset(name, 1, timestamp);
-      }
+      const listed = await client.eventually(
+        async () => await client.listOffset(name, 1, timestamp),
+        ({ errorCode }) => errorCode === NONE,
+        { timeoutMs: 20_000, intervalMs: 50 },
+      );
       expect('TOP-007', [listed.errorCode, listed.offset], `ListOffsets ${timestamp}`).equals([0, 0n]);
     }
   },

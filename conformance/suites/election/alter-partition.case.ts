@@ -1,6 +1,6 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
-import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { eventualIsr, partitionState } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -51,7 +51,7 @@ export default defineCase({
 
     const accepted = await broker.alterPartition(topicId, current);
     expect('FEN-003', accepted, 'error code with all epochs as they are').equals(0);
-    const after = await untilInSync(client, topic, [leader]);
+    const after = await eventualIsr(client, topic, [leader]);
     expect('FEN-003', after.isr, 'ISR after the accepted request').equals([leader]);
     evidence('accepted');
   },

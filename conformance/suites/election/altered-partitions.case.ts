@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
-import { sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { eventualIsr, sorted } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId, uuidOf } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -73,8 +73,8 @@ export default defineCase({
       state([leader.id], 1),
     ]);
     const shown = [
-      (await untilInSync(client, other, [leader.id])).isr,
-      (await untilInSync(client, topic, both)).isr,
+      (await eventualIsr(client, other, [leader.id])).isr,
+      (await eventualIsr(client, topic, both)).isr,
     ];
     expect('ELE-025', shown, 'their ISRs in Metadata').equals([[leader.id], sorted(both)]);
 

@@ -1,10 +1,10 @@
 import { type CaseContext, defineCase } from '../../case.ts';
+import { preparation, promised } from '../../driver/waits.ts';
 import { type PartitionState, partitionState } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, unusedId } from '../../testkit/peers/fake-broker.ts';
 
 /** Enough for a controller to elect the wrong replica. */
-const looks = 10;
-const betweenLooksMs = 100;
+const electionMs = 1_000;
 
 export default defineCase({
   id: 'election/eligible-leaders',
@@ -35,7 +35,7 @@ export default defineCase({
     expect('ELE-016', early.leaderEpoch, 'leader epoch while the broker of the last leader is fenced')
       .equals(without.leaderEpoch)
       .orStop();
-    await unfenced(context, crashed.leader);
+    await crashed.leader.untilUnfenced();
     const recovered = await crashed.untilLed(crashed.leader);
     expect('ELE-016', recovered.leader, 'leader after the broker of the last leader is unfenced').equals(
       crashed.leader.id,
@@ -67,11 +67,16 @@ async function withoutLeader(context: CaseContext): Promise<Leaderless> {
     await alive.heartbeat();
     return await state();
   };
-  await client.eventually(
+  await client.waitFor(
+    promised('REG-005', 'an ISR without the silent follower'),
     async () => await stateBesides(leader),
     ({ isr }) => !isr.includes(follower.id),
   );
-  await client.eventually(state, (one) => one.leader === -1);
+  await client.waitFor(
+    promised('ELE-002', 'a partition without a leader'),
+    state,
+    (one) => one.leader === -1,
+  );
   const untilLed = async (alive: FakeBroker) =>
     await client.eventually(
       async () => await stateBesides(alive),
@@ -84,30 +89,29 @@ async function withoutLeader(context: CaseContext): Promise<Leaderless> {
 async function nextState({ client }: CaseContext, { follower, state }: Leaderless): Promise<PartitionState> {
   const before = await state();
   let after = before;
-  for (let look = 0; look < looks && after.leaderEpoch === before.leaderEpoch; look++) {
+  const pause = async (ms: number): Promise<void> => {
     await follower.heartbeat();
-    await client.sleep(betweenLooksMs);
+    await client.sleep(ms);
     after = await state();
-  }
-  return after;
+  };
+  return await client.within(
+    electionMs,
+    async () => after,
+    ({ leaderEpoch }) => leaderEpoch !== before.leaderEpoch,
+    { pause },
+  );
 }
 
 /** Another process of the broker; `previousBrokerEpoch` says with which epoch the one before has stopped cleanly. */
 async function registered({ client }: CaseContext, broker: FakeBroker, previousBrokerEpoch: bigint) {
-  await client.eventually(
+  await client.waitFor(
+    preparation('the registration of the next process'),
     async () => await broker.register('second', { previousBrokerEpoch }),
     ({ errorCode }) => errorCode === 0,
   );
 }
 
-async function unfenced({ client }: CaseContext, broker: FakeBroker): Promise<void> {
-  await client.eventually(
-    async () => await broker.heartbeat(),
-    ({ isFenced }) => !isFenced,
-  );
-}
-
 async function returns(context: CaseContext, broker: FakeBroker, previousBrokerEpoch: bigint): Promise<void> {
   await registered(context, broker, previousBrokerEpoch);
-  await unfenced(context, broker);
+  await broker.untilUnfenced();
 }

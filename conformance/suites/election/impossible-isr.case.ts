@@ -1,7 +1,7 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
 import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
-import { partitionState, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { eventualIsr, partitionState, sorted } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -52,7 +52,7 @@ export default defineCase({
     // The partition epoch is still 0, so nothing was written.
     const errorCode = await broker.alterPartition(topicId, { ...current, ...isr(leader, other) });
     expect('ELE-013', errorCode, 'error code for a possible ISR').equals(0);
-    const after = await untilInSync(client, topic, [leader, other]);
+    const after = await eventualIsr(client, topic, [leader, other]);
     expect('ELE-013', after.isr, 'ISR after the accepted request').equals(sorted([leader, other]));
     evidence('accepted');
   },

@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
 import {
+  eventualPartition,
   listedBrokers,
   type PartitionState,
   readUpTo,
   sorted,
   untilInSync,
-  untilPartition,
   valuesOf,
 } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
@@ -34,10 +34,14 @@ export default defineCase({
     ] as const) {
       // A replica that has left the ISR can still be an eligible leader, which Metadata does not show.
       const isWhole = ({ leader, isr }: PartitionState): boolean => leader === killed && isr.length === 3;
-      const before = await untilPartition(client, topic, isWhole);
+      const before = await eventualPartition(client, topic, isWhole);
       if (!isWhole(before)) continue; // Another election came in between; the evidence is missing then.
       await cluster.stop(killed, 'kill');
-      const after = await untilPartition(client, topic, ({ leader }) => leader !== killed && leader !== -1);
+      const after = await eventualPartition(
+        client,
+        topic,
+        ({ leader }) => leader !== killed && leader !== -1,
+      );
       expect('ELE-001', after.leader, 'leader after a kill').oneOf(before.isr.filter((id) => id !== killed));
       // On a busy machine a broker can be fenced for a moment, and is then passed over.
       if (after.isr.includes(next)) expect('ELE-003', after.leader, 'leader after a kill').equals(next);

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { untilPartition } from '../../testkit/cluster/replicas.ts';
+import { eventualPartition } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
@@ -30,10 +30,10 @@ export default defineCase({
     await createOn(context, topic, [other.id, last.id]);
 
     for (const broker of [other, last]) await broker.heartbeat({ wantFence: true });
-    const { isr } = await untilPartition(client, topic, ({ leader }) => leader === -1);
+    const { isr } = await eventualPartition(client, topic, ({ leader }) => leader === -1);
     expect('ELE-004', isr, 'ISR when all brokers are fenced').equals([last.id]);
     for (const broker of [other, last]) await broker.heartbeat();
-    const { leader } = await untilPartition(client, topic, (state) => state.leader !== -1);
+    const { leader } = await eventualPartition(client, topic, (state) => state.leader !== -1);
     expect('ELE-004', leader, 'leader when both are back').equals(last.id);
   },
 });

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import {
-  listedBrokers,
   readUpTo,
   untilInSync,
+  untilListed,
   untilPartition,
   valuesOf,
 } from '../../testkit/cluster/replicas.ts';
@@ -34,10 +34,7 @@ export default defineCase({
     await cluster.stop(last, 'clean');
     await untilPartition(client, topic, ({ leader }) => leader !== last);
     await cluster.start(behind);
-    await client.eventually(
-      async () => await listedBrokers(client),
-      (ids) => ids.includes(behind),
-    );
+    await untilListed(client, behind);
     await cluster.start(last);
     await untilInSync(client, topic, [last, behind]);
     // A new producer, because a leader without the records would refuse the sequence of the first one.

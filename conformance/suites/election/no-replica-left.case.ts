@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import {
-  listedBrokers,
+  eventualPartition,
   readUpTo,
   untilInSync,
-  untilPartition,
+  untilListed,
   valuesOf,
 } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
@@ -28,16 +28,13 @@ export default defineCase({
     await producer.write(2, 'b');
 
     await cluster.stop(last, 'kill');
-    const without = await untilPartition(client, topic, ({ leader }) => leader === -1);
+    const without = await eventualPartition(client, topic, ({ leader }) => leader === -1);
     expect('ELE-002', without.leader, 'leader without an in-sync replica').equals(-1);
     expect('ELE-002', without.errorCode, 'error code in Metadata').isError('LEADER_NOT_AVAILABLE');
 
     await cluster.start(behind);
-    await client.eventually(
-      async () => await listedBrokers(client),
-      (ids) => ids.includes(behind),
-    );
-    const still = await untilPartition(client, topic, () => true);
+    await untilListed(client, behind);
+    const still = await eventualPartition(client, topic, () => true);
     expect('ELE-002', still.leader, 'leader after a replica returned that lacks records').equals(-1);
 
     await cluster.start(last);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { errorOfElection, reorder } from '../../testkit/admin/elections.ts';
-import { untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { eventualIsr, eventualPartition, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 export default defineCase({
@@ -33,19 +33,19 @@ export default defineCase({
     await reorder(client, topic, [second, first, third]);
     await cluster.cut(first, second);
     await producer.write(1, 'b');
-    const { isr } = await untilInSync(client, topic, [first, third]);
+    const { isr } = await eventualIsr(client, topic, [first, third]);
     if (isr.includes(second)) untestable('Metadata shows a replica in sync that gets no records');
     expect('ELE-021', await elect(), 'error code while the preferred replica is out of sync').isError(
       'PREFERRED_LEADER_NOT_AVAILABLE',
     );
-    const kept = await untilPartition(client, topic, ({ leader }) => leader === first);
+    const kept = await eventualPartition(client, topic, ({ leader }) => leader === first);
     expect('ELE-021', kept.leader, 'leader after the refused election').equals(first);
 
     await cluster.mend(first, second);
     await untilInSync(client, topic, cluster.nodes);
     const last = await client.eventually(elect, (errorCode) => errorCode === 0 || errorCode === 84);
     expect('ELE-021', last, 'error code when the preferred replica is in sync again').equals(0);
-    const elected = await untilPartition(client, topic, ({ leader }) => leader === second);
+    const elected = await eventualPartition(client, topic, ({ leader }) => leader === second);
     expect('ELE-021', elected.leader, 'leader after the election').equals(second);
   },
 });

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { reorder } from '../../testkit/admin/elections.ts';
-import { untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { eventualPartition, untilInSync } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'election/regular-preferred',
@@ -16,7 +16,7 @@ export default defineCase({
     await client.createTopic(topic, { replicas: [first, second, third] });
     await untilInSync(client, topic, cluster.nodes);
     await reorder(client, topic, [second, first, third]);
-    const elected = await untilPartition(client, topic, ({ leader }) => leader === second);
+    const elected = await eventualPartition(client, topic, ({ leader }) => leader === second);
     expect('ELE-022', elected.leader, 'leader after the preferred replica changed').equals(second);
   },
 });

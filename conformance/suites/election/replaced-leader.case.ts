@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { untilPartition } from '../../testkit/cluster/replicas.ts';
+import { eventualPartition, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
@@ -29,7 +29,7 @@ export default defineCase({
       newIsrWithEpochs: [leader, follower, added].map((brokerId) => ({ brokerId, brokerEpoch: -1n })),
     });
     expect('ELE-011', errorCode, 'error code of AlterPartition').isError('NEW_LEADER_ELECTED');
-    const after = await untilPartition(client, topic, (state) => state.leader !== leader);
+    const after = await eventualPartition(client, topic, (state) => state.leader !== leader);
     expect('ELE-011', after.leader, 'leader afterwards').oneOf([follower, added]);
     evidence('replaced');
   },

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { reorder } from '../../testkit/admin/elections.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
-import { partitionState, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { eventualPartition, partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -36,7 +36,7 @@ export default defineCase({
       return Object.fromEntries(codes);
     };
     const leaderOf = async (topic: string): Promise<number> =>
-      (await untilPartition(client, topic, ({ leader }) => leader === second)).leader;
+      (await eventualPartition(client, topic, ({ leader }) => leader === second)).leader;
 
     const missing = topicName('missing');
     const codes = await elect([

@@ -1,6 +1,11 @@
 import { defineCase } from '../../case.ts';
 import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
-import { listedBrokers, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import {
+  eventualPartition,
+  untilInSync,
+  untilListed,
+  untilPartition,
+} from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 export default defineCase({
@@ -24,18 +29,15 @@ export default defineCase({
     await cluster.stop(last, 'kill');
     await untilPartition(client, topic, ({ leader }) => leader === -1);
     await cluster.start(behind);
-    await client.eventually(
-      async () => await listedBrokers(client),
-      (ids) => ids.includes(behind),
-    );
-    const still = await untilPartition(client, topic, () => true);
+    await untilListed(client, behind);
+    const still = await eventualPartition(client, topic, () => true);
     expect('ELE-023', still.leader, 'leader before unclean elections are allowed').equals(-1).orStop();
 
     const allowed = await errorsOf(client, [
       [TOPIC, topic, [['unclean.leader.election.enable', SET, 'true']]],
     ]);
     expect('ELE-023', allowed, 'error code of the change').equals([0]).orStop();
-    const elected = await untilPartition(client, topic, ({ leader }) => leader !== -1);
+    const elected = await eventualPartition(client, topic, ({ leader }) => leader !== -1);
     expect('ELE-023', elected.leader, 'leader afterwards').equals(behind);
   },
 });

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
-import { untilPartition } from '../../testkit/cluster/replicas.ts';
+import { eventualPartition } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -22,12 +22,8 @@ export default defineCase({
     await createOn(context, topic, [leader.id, behind.id], undefined, { 'min.insync.replicas': '1' });
     const topicId = await client.topicId(topic);
     for (const broker of [behind, leader]) await broker.heartbeat({ wantFence: true });
-    const { leaderEpoch } = await untilPartition(client, topic, (state) => state.leader === -1);
-    const unfence = async (broker: FakeBroker): Promise<unknown> =>
-      await client.eventually(
-        async () => await broker.heartbeat(),
-        ({ isFenced }) => !isFenced,
-      );
+    const { leaderEpoch } = await eventualPartition(client, topic, (state) => state.leader === -1);
+    const unfence = async (broker: FakeBroker): Promise<unknown> => await broker.untilUnfenced();
     const elect = async (): Promise<unknown> => await errorOfElection(client, topic, 'unclean');
 
     expect('ELE-026', await elect(), 'error code while all brokers are fenced').isError(
@@ -37,7 +33,7 @@ export default defineCase({
     expect('ELE-026', await elect(), 'error code when a replica outside the ISR is there')
       .equals(0)
       .orStop();
-    const elected = await untilPartition(client, topic, (state) => state.leader !== -1);
+    const elected = await eventualPartition(client, topic, (state) => state.leader !== -1);
     expect(
       'ELE-026',
       [elected.leader, elected.leaderEpoch, elected.isr],

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { eventualPartition, untilInSync } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'election/unclean-in-capitals',
@@ -18,7 +18,7 @@ export default defineCase({
     await untilInSync(client, topic, [last]);
     await cluster.stop(last, 'clean');
     await cluster.start(behind);
-    const { leader } = await untilPartition(client, topic, (state) => state.leader === behind);
+    const { leader } = await eventualPartition(client, topic, (state) => state.leader === behind);
     expect('ELE-024', leader, 'leader after a replica outside the ISR has returned').equals(behind);
   },
 });

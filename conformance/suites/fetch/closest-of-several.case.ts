@@ -43,10 +43,7 @@ export default defineCase({
     ];
     for (const follower of followers) {
       await follower.register('first', { rack: rackId });
-      await client.eventually(
-        async () => await follower.heartbeat(),
-        ({ isFenced }) => !isFenced,
-      );
+      await follower.untilUnfenced();
     }
     await createOn(context, topic, [node, ...followers.map(({ id }) => id)]);
     // The log of a follower ends between two batches.

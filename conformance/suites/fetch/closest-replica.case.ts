@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { brokersOf } from '../../testkit/cluster/metadata.ts';
-import { untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { eventualPartition, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 /** Two of the brokers are in the same rack. */
@@ -36,7 +36,7 @@ export default defineCase({
     const producer = await IdempotentProducer.open(client, topic);
     await producer.write(3, 'a');
     await untilInSync(client, topic, cluster.nodes);
-    const { leader: elected } = await untilPartition(client, topic, (state) => state.leader === leader);
+    const { leader: elected } = await eventualPartition(client, topic, (state) => state.leader === leader);
     expect('FET-034', elected, 'leader of the partition').equals(leader).orStop();
     const connection = await client.connect(leader);
     const look = async (rackId: string): Promise<readonly [unknown, boolean]> => {

@@ -1,3 +1,4 @@
+import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { byName, metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
 import { fill } from '../../testkit/records/fetches.ts';
@@ -15,7 +16,7 @@ export default defineCase({
     await client.createTopic(topic);
     await fill(client, topic, { batches: 1, recordsEach: 2 });
     const asked = client.version('Metadata', 9);
-    const epochOf = (answer: Tree): number =>
+    const epochOf = (answer: MetadataResponse): number =>
       ((topicNamed(answer, topic)?.partitions as readonly Tree[] | undefined)?.[0]?.leaderEpoch ??
         -1) as number;
     const epoch = epochOf(

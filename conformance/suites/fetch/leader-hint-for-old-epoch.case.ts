@@ -2,7 +2,7 @@ import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { brokerThatKnows, expectLeaderHint } from '../../testkit/cluster/leader-hints.ts';
-import { untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { eventualPartition, untilInSync } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'fetch/leader-hint-for-old-epoch',
@@ -20,7 +20,7 @@ export default defineCase({
     const before = await untilInSync(client, topic, replicas);
     const next = replicas.find((id) => id !== before.leader)!;
     await errorOfReassignment(client, topic, [next]);
-    const state = await untilPartition(
+    const state = await eventualPartition(
       client,
       topic,
       (one) => one.leader === next && one.replicas.length === 1,

@@ -1,6 +1,6 @@
 import { errorName } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
-import { readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { eventualIsr, readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -36,7 +36,7 @@ export default defineCase({
     expect('PRD-031', waited.baseOffset, 'base offset of the record that was not replicated').equals(2n);
     evidence('unreplicated');
 
-    const alone = await untilInSync(client, topic, [leader]);
+    const alone = await eventualIsr(client, topic, [leader]);
     expect('ISR-021', alone.isr, 'ISR without followers').equals([leader]).orStop();
     const refused = await send('c', -1, 15_000);
     expect('ISR-021', refused.errorCode, 'error code of acks=all with one in-sync replica').isError(

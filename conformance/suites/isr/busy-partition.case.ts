@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { partitionState, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { eventualIsr, partitionState, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -56,7 +56,7 @@ export default defineCase({
     ).equals(both);
     expect(
       'ISR-001',
-      (await untilInSync(client, stuck, [node])).isr,
+      (await eventualIsr(client, stuck, [node])).isr,
       'ISR with a follower that fetches and does not advance',
     ).equals([node]);
   },

@@ -42,10 +42,7 @@ export default defineCase({
       return false;
     };
     expect('ISR-007', await entersWith(2n), 'a fenced replica with all records is in the ISR').equals(false);
-    await client.eventually(
-      async () => await follower.heartbeat(),
-      ({ isFenced }) => !isFenced,
-    );
+    await follower.untilUnfenced();
     const early = await entersWith(1n);
     expect('ISR-003', early, 'a replica that ends below the start of the leader epoch is in the ISR').equals(
       false,

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { eventualIsr, sorted } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -30,14 +30,14 @@ export default defineCase({
 
     await cluster.cut(leader, slow);
     await client.store(topic, 0, batch(records(1, await wallClock(client))), { acks: 1 });
-    const shrunk = await untilInSync(client, topic, [leader, follower]);
+    const shrunk = await eventualIsr(client, topic, [leader, follower]);
     expect('ISR-001', shrunk.isr, 'ISR after the follower got nothing any more')
       .equals(sorted([leader, follower]))
       .orStop();
     await write('b');
 
     await cluster.mend(leader, slow);
-    const grown = await untilInSync(client, topic, cluster.nodes);
+    const grown = await eventualIsr(client, topic, cluster.nodes);
     expect('ISR-003', grown.isr, 'ISR after the follower caught up').equals(sorted(cluster.nodes));
     await write('c');
   },

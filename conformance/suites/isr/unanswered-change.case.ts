@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { untilInSync } from '../../testkit/cluster/replicas.ts';
+import { eventualIsr, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -38,7 +38,7 @@ export default defineCase({
     );
 
     for (const controller of cluster.controllers) await cluster.mend(leader, controller);
-    const { isr } = await untilInSync(client, topic, [leader, follower]);
+    const { isr } = await eventualIsr(client, topic, [leader, follower]);
     const after = await client.eventually(read, ({ highWatermark }) => highWatermark === 2n);
     expect('ISR-004', after.highWatermark, 'high watermark without the slow replica').equals(2n);
     if (isr.length === 2) evidence('proposed');

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { createAssigned, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { createAssigned, eventualStored } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, goodAnswer } from '../../testkit/peers/fake-zk-broker.ts';
 
 const failing = 901;
@@ -20,10 +20,10 @@ export default defineCase({
     const { zookeeper } = fake;
     fake.answerTo = (request) => goodAnswer(request, request.api === 'LeaderAndIsr' ? storageError : 0);
     await createAssigned({ client, zookeeper }, topic, [[failing, node]]);
-    const first = await untilStored({ client, zookeeper }, topic, 0, () => true);
+    const first = await eventualStored({ client, zookeeper }, topic, 0, () => true);
     expect('CTL-004', first?.leader, 'first leader').equals(failing);
-    await fake.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
-    const after = await untilStored({ client, zookeeper }, topic, 0, ({ leader }) => leader !== failing);
+    await fake.untilReceived('LeaderAndIsr', 'CTL-002');
+    const after = await eventualStored({ client, zookeeper }, topic, 0, ({ leader }) => leader !== failing);
     expect('CTL-004', after?.leader, 'leader after KAFKA_STORAGE_ERROR').equals(node);
   },
 });

@@ -21,7 +21,7 @@ export default defineCase({
     const fake = await FakeZkBroker.register(context, leader);
     const { zookeeper } = fake;
     await createAssigned({ client, zookeeper }, topic, [[node, leader]]);
-    await fake.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
+    await fake.untilReceived('LeaderAndIsr', 'CTL-002');
     const bytes = batch(records(1, await wallClock(client)));
     const connection = await client.connect(node);
     const produce = async (): Promise<number> =>
@@ -34,7 +34,7 @@ export default defineCase({
     expect('CTL-015', await produce(), 'error code of Produce at the follower').isError(
       'NOT_LEADER_OR_FOLLOWER',
     );
-    await fake.until(() => fake.fetches.length > 0);
+    await fake.eventually(() => fake.fetches.length > 0);
     expect('CTL-015', fake.fetches.length, 'Fetch requests at the leader').atLeast(1);
   },
 });

@@ -19,7 +19,7 @@ export default defineCase({
     const topic = topicName();
     const fake = await FakeZkBroker.register(context, leader);
     const { zookeeper } = fake;
-    await fake.until((requests) => requests.length > 0);
+    await fake.untilReceived('UpdateMetadata', 'MEM-008');
     const earlier = fake.requests.length;
     await createAssigned({ client, zookeeper }, topic, [[999, leader, node], [node]]);
 
@@ -31,7 +31,7 @@ export default defineCase({
       partitions(index)
         .map(({ partitionIndex }) => partitionIndex)
         .sort();
-    await fake.until(({ length }) => length >= earlier + 2);
+    await fake.eventually(({ length }) => length >= earlier + 2);
     const apis = fake.requests.slice(earlier, earlier + 2).map(({ api }) => api);
     expect('CTL-002', apis, 'requests').equals(['LeaderAndIsr', 'UpdateMetadata']).orStop();
     expect('CTL-002', indexes(0), 'partitions in LeaderAndIsr').equals([0]);
@@ -52,7 +52,7 @@ export default defineCase({
     await fake.register(context);
     const isRepeated = (request: (typeof fake.requests)[number]): boolean =>
       request.api === 'LeaderAndIsr' && request.body.brokerEpoch === fake.epoch;
-    await fake.until((requests) => requests.slice(before).some(isRepeated));
+    await fake.eventually((requests) => requests.slice(before).some(isRepeated));
     const repeated = fake.requests.slice(before).find(isRepeated);
     expect(
       'CTL-003',

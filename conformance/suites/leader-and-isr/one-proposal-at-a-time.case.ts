@@ -57,7 +57,7 @@ export default defineCase({
       await client.eventually(
         async () => {
           await catchUp(follower);
-          await controller.look();
+          await controller.serve();
           return controller.waiting;
         },
         (request) => request !== undefined,

@@ -24,20 +24,20 @@ export default defineCase({
     const [first, second] = [topicName('first'), topicName('second')];
     const fake = await FakeZkBroker.register(context, slow);
     const { zookeeper } = fake;
-    await fake.until((requests) => requests.length > 0);
+    await fake.untilReceived('UpdateMetadata', 'MEM-008');
 
     fake.answerTo = () => silence;
     await createAssigned({ client, zookeeper }, first, [[node, slow]]);
-    await fake.until(() => fake.waiting !== undefined);
+    await fake.eventually(() => fake.waiting !== undefined);
     const sent = fake.requests.length;
     await createAssigned({ client, zookeeper }, second, [[node, slow]]);
     await untilPartition(client, second, ({ leader }) => leader === node);
-    for (let looks = 0; looks < 20; looks++) await fake.look();
+    await fake.serveFor(400);
     expect('CTL-001', fake.requests.length, 'requests while the first has no answer').equals(sent);
 
     const open = fake.waiting!;
     await fake.answer(open, hangUp);
-    await fake.until(({ length }) => length > sent);
+    await fake.eventually(({ length }) => length > sent);
     const repeated = fake.requests[sent];
     expect('CTL-001', repeated?.api, 'request after the connection has ended').equals(open.api);
     expect('CTL-001', repeated?.body, 'its content').equals(open.body);
@@ -49,7 +49,7 @@ export default defineCase({
         .slice(sent)
         .filter(({ api }) => api === 'LeaderAndIsr')
         .flatMap((request) => partitionsOf(request).map(({ topic }) => String(topic)));
-    await fake.until(() => topics().includes(second));
+    await fake.eventually(() => topics().includes(second));
     expect('CTL-001', topics(), 'topics in LeaderAndIsr').equals([first, second]);
   },
 });

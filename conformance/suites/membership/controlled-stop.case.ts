@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { readUpTo, untilInSync, untilPartition, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { eventualPartition, readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 export default defineCase({
@@ -21,7 +21,7 @@ export default defineCase({
     const before = await untilInSync(client, topic, cluster.nodes);
 
     await cluster.stop(stopping, 'clean');
-    const after = await untilPartition(client, topic, ({ leader }) => others.includes(leader));
+    const after = await eventualPartition(client, topic, ({ leader }) => others.includes(leader));
     expect('REG-006', after.leader, 'leader after an orderly stop').oneOf(others);
     expect('ELE-005', after.leaderEpoch, 'leader epoch after an orderly stop').atLeast(
       before.leaderEpoch + 1,

@@ -176,10 +176,10 @@ async function createTopics(
   const connection = await client.connect(cluster.nodes[0]!);
   await connection.send('Metadata', 9, { topics: [{ name }], allowAutoTopicCreation: true });
   await quorum.replyOn(connection);
-  await quorum.until(() => created.length > 0);
+  await quorum.eventually(() => created.length > 0);
   await connection.send('FindCoordinator', 3, { key: 'a group', keyType: 0 });
   await quorum.replyOn(connection);
-  await quorum.until(() => created.length > 1);
+  await quorum.eventually(() => created.length > 1);
   expect('REG-020', created, 'requests for a missing topic and for a missing coordinator').equals([
     `Envelope ${name}`,
     'CreateTopics __consumer_offsets',
@@ -208,7 +208,7 @@ async function askForProducerIds(
   };
   const connection = await client.connect(node);
   const ids: unknown[] = [];
-  await quorum.until(async () => {
+  await quorum.eventually(async () => {
     await connection.send('InitProducerId', 1, { transactionalId: null, transactionTimeoutMs: 1_000 });
     const reply = await quorum.replyOn(connection);
     if (reply.kind === 'answer' && reply.body.errorCode === 0) ids.push(reply.body.producerId);
@@ -245,7 +245,7 @@ async function applyEarlierRecords({ client, expect }: CaseContext, quorum: Fake
   ] as const) {
     log.append(quorum.epoch, metadataRecord(name, { id, epoch }));
     quorum.highWatermark = log.end.endOffset;
-    const found = await quorum.until(
+    const found = await quorum.eventually(
       async () => (await listedBrokers(client)).includes(id),
       (listed) => listed === isListed,
     );

@@ -1,9 +1,9 @@
 import { defineCase } from '../../case.ts';
 import {
-  listedBrokers,
+  eventualPartition,
   partitionState,
   untilInSync,
-  untilPartition,
+  untilListed,
 } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, unusedId } from '../../testkit/peers/fake-broker.ts';
 
@@ -30,13 +30,10 @@ export default defineCase({
     await untilInSync(client, topic, [node]);
 
     await cluster.restart(node, 'clean');
-    const { leader } = await untilPartition(client, topic, (state) => state.leader === node);
+    const { leader } = await eventualPartition(client, topic, (state) => state.leader === node);
     expect('REG-013', leader, 'leader after a clean stop').equals(node).orStop();
     await cluster.restart(node, 'kill');
-    await client.eventually(
-      async () => await listedBrokers(client),
-      (ids) => ids.includes(node),
-    );
+    await untilListed(client, node);
     expect('REG-013', (await partitionState(client, topic)).leader, 'leader after a kill').equals(-1);
   },
 });

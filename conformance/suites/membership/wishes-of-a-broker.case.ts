@@ -1,5 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { listedBrokers, sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { eventualPartition, listedBrokers, sorted } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -78,7 +78,7 @@ async function stopLeader(
   await other.heartbeat(behind);
   const first = await broker.heartbeat(stops);
   expect('REG-034', first.shouldShutDown, 'should_shut_down of a leader').equals(false);
-  const { leader } = await untilPartition(client, topic, (state) => state.leader !== broker.id);
+  const { leader } = await eventualPartition(client, topic, (state) => state.leader !== broker.id);
   expect('REG-034', leader, 'leader after the first request').notEquals(broker.id);
   await other.heartbeat(behind);
   const early = await broker.heartbeat(stops);

@@ -1,7 +1,7 @@
+import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { byName, metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'metadata/across-a-restart',
@@ -15,12 +15,12 @@ export default defineCase({
     const version = client.version('Metadata', 12);
     const name = topicName();
     await client.createTopic(name);
-    const led = (answer: Tree): boolean => {
-      const [partition] = (topicNamed(answer, name)?.partitions ?? []) as readonly Tree[];
+    const led = (answer: MetadataResponse): boolean => {
+      const [partition] = topicNamed(answer, name)?.partitions ?? [];
       return partition?.errorCode === 0 && (partition.leaderId as number) >= 0;
     };
-    const epochOf = (answer: Tree): unknown =>
-      ((topicNamed(answer, name)?.partitions ?? []) as readonly Tree[])[0]?.leaderEpoch;
+    const epochOf = (answer: MetadataResponse): unknown =>
+      (topicNamed(answer, name)?.partitions ?? [])[0]?.leaderEpoch;
     const before = await metadataUntil(client, version, byName(version, [name]), led);
     await cluster.restart(await client.leaderOf(name), axis.how === 'kill' ? 'kill' : 'clean');
     const after = await metadataUntil(client, version, byName(version, [name]), led);

@@ -1,17 +1,16 @@
+import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
+import type { MetadataPartition } from '../../testkit/cluster/metadata.ts';
 import { byName, metadataUntil, topicsOf } from '../../testkit/cluster/metadata.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 /** The in-sync replicas of a partition that are not among its replicas. */
-function straysOf(row: Tree): number[] {
-  const replicas = row.replicaNodes as readonly number[];
-  return (row.isrNodes as readonly number[]).filter((node) => !replicas.includes(node));
+function straysOf(row: MetadataPartition): number[] {
+  const replicas = row.replicaNodes;
+  return row.isrNodes.filter((node) => !replicas.includes(node));
 }
 
-const hasStrays = (answer: Tree): boolean =>
-  topicsOf(answer).some(({ partitions }) =>
-    (partitions as readonly Tree[]).some((row) => straysOf(row).length > 0),
-  );
+const hasStrays = (answer: MetadataResponse): boolean =>
+  topicsOf(answer).some(({ partitions }) => partitions.some((row) => straysOf(row).length > 0));
 
 export default defineCase({
   id: 'metadata/agrees-with-itself',
@@ -28,11 +27,11 @@ export default defineCase({
     const request = byName(version, [name, name]);
     // A cluster may reassign new partitions by itself, so the case waits for that (AMB-META-3).
     const answer = await metadataUntil(client, version, request, (one) => !hasStrays(one));
-    const brokers = (answer.brokers as readonly Tree[]).map((broker) => broker.nodeId);
+    const brokers = answer.brokers.map((broker) => broker.nodeId);
     const topics = topicsOf(answer).filter((topic) => topic.name === name);
     expect('META-017', topics.length, 'number of entries for the topic').equals(1).orStop();
-    const rows = topics[0]?.partitions as readonly Tree[];
-    const indexes = rows.map((row) => row.partitionIndex as number).sort((a, b) => a - b);
+    const rows = topics[0]!.partitions;
+    const indexes = rows.map((row) => row.partitionIndex).sort((a, b) => a - b);
     expect('META-017', indexes, 'partition indexes').equals([0, 1, 2, 3]);
     for (const row of rows) {
       const about = `partition ${row.partitionIndex}`;

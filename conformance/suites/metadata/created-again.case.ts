@@ -1,8 +1,8 @@
+import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { deleteByName, existing } from '../../testkit/admin/topics.ts';
 import { topicNamed } from '../../testkit/cluster/metadata.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'metadata/created-again',
@@ -19,7 +19,8 @@ export default defineCase({
     await client.createTopic(there);
     const names = [first, there, second];
     const body = { topics: names.map((name) => ({ name })), allowAutoTopicCreation: true };
-    const codesIn = (answer: Tree): unknown[] => names.map((name) => topicNamed(answer, name)?.errorCode);
+    const codesIn = (answer: MetadataResponse): unknown[] =>
+      names.map((name) => topicNamed(answer, name)?.errorCode);
     const ask = async (): Promise<unknown[]> =>
       await client.eventually(
         async () => codesIn(await client.call('Metadata', client.version('Metadata', 12), body)),

@@ -1,7 +1,7 @@
+import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'metadata/created-by-asking',
@@ -25,15 +25,13 @@ export default defineCase({
       'AMB-META-2',
     );
 
-    const led = (answer: Tree): boolean => {
+    const led = (answer: MetadataResponse): boolean => {
       const topic = topicNamed(answer, name);
-      return (
-        topic?.errorCode === 0 && (topic.partitions as readonly Tree[]).every((row) => row.errorCode === 0)
-      );
+      return topic?.errorCode === 0 && topic.partitions.every((row) => row.errorCode === 0);
     };
     const later = topicNamed(await metadataUntil(client, version, body, led), name);
     expect('META-015', later?.errorCode, 'error code when asked again').equals(0);
-    const indexes = ((later?.partitions ?? []) as readonly Tree[]).map((row) => row.partitionIndex as number);
+    const indexes = (later?.partitions ?? []).map((row) => row.partitionIndex as number);
     const count = Number((await brokerSetting(context, 'num.partitions')) ?? Math.max(1, indexes.length));
     expect(
       'META-015',

@@ -1,6 +1,6 @@
+import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { brokersOf } from '../../testkit/cluster/metadata.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'metadata/describe-cluster',
@@ -15,7 +15,7 @@ export default defineCase({
     expect('META-020', described.errorCode, 'error code').equals(0).orStop();
     expect('META-020', described.clusterId, 'cluster id').equals(metadata.clusterId);
     const rows = described.brokers.map((one) => ({ ...one, nodeId: one.brokerId! }));
-    const addresses = (body: Tree) =>
+    const addresses = (body: Pick<MetadataResponse, 'brokers'>) =>
       brokersOf(body).map(({ nodeId, host, port, rack }) => [nodeId, host, port, rack]);
     expect('META-020', addresses({ brokers: rows }), 'brokers').equals(addresses(metadata));
     expect('META-020', described.controllerId, 'controller id').oneOf([

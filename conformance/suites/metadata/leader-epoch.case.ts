@@ -1,6 +1,7 @@
+import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
+import type { MetadataPartition } from '../../testkit/cluster/metadata.ts';
 import { byName, metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'metadata/leader-epoch',
@@ -14,10 +15,10 @@ export default defineCase({
     const by = Number(axis.by);
     const name = topicName();
     await client.createTopic(name);
-    const partitionOf = (answer: Tree): Tree | undefined =>
-      (topicNamed(answer, name)?.partitions as readonly Tree[] | undefined)?.[0];
+    const partitionOf = (answer: MetadataResponse): MetadataPartition | undefined =>
+      topicNamed(answer, name)?.partitions?.[0];
     // Metadata may lag behind the leader.
-    const isLed = (answer: Tree): boolean => Number(partitionOf(answer)?.leaderId ?? -1) >= 0;
+    const isLed = (answer: MetadataResponse): boolean => Number(partitionOf(answer)?.leaderId ?? -1) >= 0;
     const partition = partitionOf(await metadataUntil(client, version, byName(version, [name]), isLed));
     expect('META-008', partition?.leaderEpoch, 'leader epoch').atLeast(0).orStop();
     const currentLeaderEpoch = (partition?.leaderEpoch as number) + by;

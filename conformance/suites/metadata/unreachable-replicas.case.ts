@@ -23,10 +23,7 @@ export default defineCase({
     const fenced = await absentBroker(context);
     const hidden = await FakeBroker.open(context, unusedId(context));
     await hidden.register('first', { listeners: [] });
-    await client.eventually(
-      async () => await hidden.heartbeat(),
-      ({ isFenced }) => !isFenced,
-    );
+    await hidden.untilUnfenced();
 
     const [led, leaderless, unlisted] = [topicName('led'), topicName('leaderless'), topicName('unlisted')];
     await createOn(context, led, [serving.id, fenced, hidden.id], [serving.id, hidden.id]);
@@ -35,7 +32,10 @@ export default defineCase({
     await lost.heartbeat({ wantFence: true });
     await untilPartition(client, leaderless, ({ leader, offline }) => leader === -1 && offline.length > 0);
 
-    const stateIn = (answer: Tree, name: string): unknown[] => {
+    const stateIn = (
+      answer: { readonly topics: readonly (Tree & { readonly name: string | null })[] },
+      name: string,
+    ): unknown[] => {
       const [row] = partitionsOf(topicNamed(answer, name));
       return [row?.errorCode, row?.leaderId, sorted(row?.offlineReplicas ?? [])];
     };

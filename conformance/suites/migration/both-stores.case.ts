@@ -222,7 +222,7 @@ async function changePartitions({
   });
   await change('CreateTopics', { timeoutMs, topics: [assigned('missed', [[0, [b, a]]])] });
   await stores.expectPartitions('MIG-010', 'without that broker', { 'missed/0': { leader: a, isr: [a] } });
-  await second.look();
+  await second.serve();
   const isTold = 'missed/0' in second.knowledge([]).metadata;
   context.expect('MIG-015', isTold, 'whether the fenced broker was told of a new topic').equals(false);
   await second.broker.heartbeat();

@@ -90,7 +90,7 @@ export class BothStores {
 
   async #until<Value>(look: () => Promise<Value>, isWanted: (value: Value) => boolean): Promise<Value> {
     for (let pauseMs = firstPauseMs; ; pauseMs *= 1.1) {
-      for (const fake of this.fakes) await fake.look();
+      for (const fake of this.fakes) await fake.serve();
       const value = await look();
       if (isWanted(value) || pauseMs > lastPauseMs) return value;
       await this.#context.client.sleep(Math.round(pauseMs));

@@ -1,15 +1,16 @@
 /**
  * A broker in ZooKeeper mode that the case plays during a migration. It registers at the KRaft controller, and keeps what that one tells it.
  *
- * Shape   requests arrive only while `look` runs. Those of a controller in ZooKeeper mode are answered and forgotten.
+ * Shape   requests arrive only while `serve` runs. Those of a controller in ZooKeeper mode are answered and forgotten.
  */
+
 import type { CaseContext } from '../../case.ts';
 import type { Listener, NodeRequest } from '../../driver/client.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { preparation } from '../../driver/waits.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
 import { FakeBroker } from '../../testkit/peers/fake-broker.ts';
-import { goodAnswer, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
-import type { Tree } from '../../wire/tree.ts';
+import type { ControlPartition } from '../../testkit/peers/fake-zk-broker.ts';
+import { goodAnswer, liveBrokersOf, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Partition, Partitions } from './stored-cluster.ts';
 
 /** The type of a request that names everything that the broker is to have. */
@@ -28,9 +29,9 @@ const described = ({ topicId, replicas, leader, leaderEpoch, isr }: Described): 
   isr,
 });
 
-const partitionIn = (row: Tree): Partition => ({
-  topicId: String(row.topicId),
-  replicas: row.replicas as readonly number[],
+const partitionIn = (row: ControlPartition): Partition => ({
+  topicId: row.topicId,
+  replicas: row.replicas ?? [],
   adding: sorted(row.addingReplicas ?? []),
   removing: sorted(row.removingReplicas ?? []),
   leader: Number(row.leader),
@@ -52,8 +53,8 @@ export class FakeMigratingBroker {
   readonly #listener: Listener;
   /** Those of KRaft controllers, in order. */
   readonly requests: NodeRequest[] = [];
-  readonly #replicas = new Map<string, Tree>();
-  readonly #metadata = new Map<string, Tree>();
+  readonly #replicas = new Map<string, ControlPartition>();
+  readonly #metadata = new Map<string, ControlPartition>();
   #liveBrokers: readonly number[] = [];
 
   private constructor(broker: FakeBroker, listener: Listener) {
@@ -66,7 +67,8 @@ export class FakeMigratingBroker {
     const listener = await context.client.listen();
     const broker = await FakeBroker.open(context, id, { host: listener.host, port: listener.port });
     const fake = new FakeMigratingBroker(broker, listener);
-    await context.client.eventually(
+    await context.client.waitFor(
+      preparation(`the registration of broker ${id}`),
       async () => await fake.register(),
       (errorCode) => errorCode === 0,
     );
@@ -81,7 +83,7 @@ export class FakeMigratingBroker {
   }
 
   /** Receives and answers what has arrived. */
-  async look(): Promise<void> {
+  async serve(): Promise<void> {
     for (const request of await this.#listener.take()) {
       if (request.body.isKRaftController === true) this.#carryOut(request);
       await this.#listener.answer(request, goodAnswer(request));
@@ -131,7 +133,7 @@ export class FakeMigratingBroker {
     this.requests.push(request);
     const known = api === 'UpdateMetadata' ? this.#metadata : this.#replicas;
     if (body.type === full) known.clear();
-    if (api === 'UpdateMetadata') this.#liveBrokers = sorted(rowsOf(body.liveBrokers).map(({ id }) => id));
+    if (api === 'UpdateMetadata') this.#liveBrokers = liveBrokersOf(request);
     for (const row of partitionsOf(request)) {
       const name = `${row.topic}/${row.partitionIndex}`;
       if (row.deletePartition === true || row.leader === deleted) known.delete(name);

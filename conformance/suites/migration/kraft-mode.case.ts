@@ -10,7 +10,7 @@ import {
   restartWith,
 } from '../../testkit/admin/migration.ts';
 import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
-import { readUpTo, sorted, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { eventualIsr, readUpTo, sorted, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -62,7 +62,7 @@ export default defineCase({
       await cluster.stop(node, 'clean');
       const isRefused = await refusesToStart(cluster, node, inKraftMode);
       expect('MIG-024', isRefused, `broker ${node} refuses to start in KRaft mode`).equals(false).orStop();
-      const { isr } = await untilInSync(client, topic, nodes);
+      const { isr } = await eventualIsr(client, topic, nodes);
       expect('MIG-024', isr, `ISR when broker ${node} runs in KRaft mode`).equals(sorted(nodes)).orStop();
     }
     // `client.topicId` would answer from its cache.

@@ -2,10 +2,10 @@ import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
 import { expectCopied, migrates, migrationIn, restartWith } from '../../testkit/admin/migration.ts';
 import {
+  eventualStored,
   type StoredPartition,
   statePath,
   storedPartition,
-  untilStored,
 } from '../../testkit/cluster/zk-topics.ts';
 
 /** Longer than a take-over takes. */
@@ -51,7 +51,7 @@ export default defineCase({
     expect('MIG-005', next.kraftEpoch > copied.kraftEpoch, 'kraftControllerEpoch has risen').equals(true);
     expect('MIG-005', next.controller?.epoch, 'controller epoch').equals(active!.epoch + 1);
     const isCurrent = ({ leaderEpoch }: StoredPartition): boolean => leaderEpoch >= before.leaderEpoch;
-    const after = await untilStored(both, topic, 0, isCurrent);
+    const after = await eventualStored(both, topic, 0, isCurrent);
     const isRepaired = after !== undefined && isCurrent(after);
     expect('MIG-013', isRepaired, 'ZooKeeper has the leader epoch from before again').equals(true);
   },

@@ -3,8 +3,8 @@ import { isRetriable } from '../../driver/retriable-errors.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
 import { expectCopied, migrates, migrationIn, restartWith } from '../../testkit/admin/migration.ts';
 import { ControllerConnection } from '../../testkit/cluster/controllers.ts';
-import { untilInSync } from '../../testkit/cluster/replicas.ts';
-import { errorOfCreation, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { eventualIsr } from '../../testkit/cluster/replicas.ts';
+import { errorOfCreation, eventualStored } from '../../testkit/cluster/zk-topics.ts';
 import { FakeBroker } from '../../testkit/peers/fake-broker.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -81,14 +81,14 @@ export default defineCase({
       (errorCode) => errorCode !== 41,
     );
     expect('MIG-014', created, 'error code of CreateTopics at a broker in ZooKeeper mode').equals(0).orStop();
-    const stored = await untilStored(both, later, 0, ({ isr }) => isr.length === 2);
+    const stored = await eventualStored(both, later, 0, ({ isr }) => isr.length === 2);
     expect('MIG-010', stored?.isr, 'ISR of the new topic in ZooKeeper').equals([first, second]);
     const { offset } = await client.eventually(
       async () => await migrationIn(zookeeper),
       (now) => now.offset > copied.offset,
     );
     expect('MIG-012', offset > copied.offset, 'the offset in /migration has moved').equals(true);
-    const { leader } = await untilInSync(client, later, [first, second]);
+    const { leader } = await eventualIsr(client, later, [first, second]);
     expect('MIG-015', leader, 'its leader in Metadata').equals(first);
     const known = jsonOf(await zookeeper.get(`/brokers/topics/${later}`)).topic_id;
     expect('MIG-010', known, 'its id in ZooKeeper').equals(await client.topicId(later));

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { eventualPartition, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { untilStored } from '../../testkit/files/partition-directory.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -32,7 +32,7 @@ export default defineCase({
     await client.store(topic, 0, batch(records(1, await wallClock(client), 'b')), { acks: 1 });
     await untilStored(context, next, topic, 2);
     await cluster.stop(old, 'kill');
-    const { leader } = await untilPartition(client, topic, (state) => [next, last].includes(state.leader));
+    const { leader } = await eventualPartition(client, topic, (state) => [next, last].includes(state.leader));
     if (leader !== next) untestable('the replica without the record was elected');
     evidence('elected');
 

@@ -17,10 +17,10 @@ export default defineCase({
     const topic = topicName();
     const fake = await FakeZkBroker.register(context, brokerId);
     const { zookeeper } = fake;
-    await fake.until((requests) => requests.length > 0);
+    await fake.untilReceived('UpdateMetadata', 'MEM-008');
     // The other replica is on no broker, so that nobody can take over.
     await createAssigned({ client, zookeeper }, topic, [[brokerId, 999]]);
-    await untilStored({ client, zookeeper }, topic, 0, () => true);
+    await untilStored({ client, zookeeper }, topic, 0);
     await inVersion(context, 'RSP-010', ['ControlledShutdown', client.version('ControlledShutdown')], {
       isOnce: true,
       body: { brokerId, brokerEpoch: fake.epoch },

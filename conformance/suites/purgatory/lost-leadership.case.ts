@@ -4,7 +4,7 @@ import type { Connection } from '../../driver/client.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
 import { errorOfElection, reorder } from '../../testkit/admin/elections.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { untilPartition } from '../../testkit/cluster/replicas.ts';
+import { eventualPartition } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import { longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 
@@ -41,7 +41,7 @@ export default defineCase({
     };
 
     await reorder(client, topic, [next.id, node]);
-    const { leader, leaderEpoch } = await untilPartition(client, topic, (state) => state.leader >= 0);
+    const { leader, leaderEpoch } = await eventualPartition(client, topic, (state) => state.leader >= 0);
     if (leader !== node) untestable('the preferred leader was elected too early');
     const [withEpoch, old] = [await waiting(12, leaderEpoch), await waiting(10, -1)];
     const elected = await errorOfElection(client, topic, 'preferred');

@@ -1,6 +1,8 @@
 /** The steps of `quorum/played-followers` in which the real controller stands for election, loses its leadership, and votes. */
+
 import type { CaseContext } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
+import { preparation } from '../../driver/waits.ts';
 import { removalOf } from '../../testkit/admin/voter-administrator.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { ControllerConnection, metadataFetch } from '../../testkit/cluster/controllers.ts';
@@ -154,7 +156,10 @@ export async function loseChanges(context: CaseContext, quorum: FakeQuorum): Pro
     lost.push(await append(context, quorum, request));
   const removal = await client.connect(node);
   await removal.send('RemoveRaftVoter', 0, removalOf(second));
-  await quorum.until(async () => rowsOf((await quorum.describe()).currentVoters).length === 2);
+  await quorum.waitFor(
+    preparation('the removal of a voter'),
+    async () => rowsOf((await quorum.describe()).currentVoters).length === 2,
+  );
 
   const position = {
     currentLeaderEpoch: epoch,
@@ -163,7 +168,7 @@ export async function loseChanges(context: CaseContext, quorum: FakeQuorum): Pro
     highWatermark: endOffset,
   };
   const observer = await ControllerConnection.open(context, node);
-  const held = await observer.requestDuring(
+  const held = await observer.callDuring(
     'Fetch',
     metadataFetch(99, position, { maxWaitMs: 5_000 }),
     async () => {
@@ -201,7 +206,7 @@ export async function loseChanges(context: CaseContext, quorum: FakeQuorum): Pro
   first.follows = true;
   const isActive = async (): Promise<boolean> =>
     (await errorsOn(quorum, await sendAll(context, quorum, [creation('new')])))[0] !== 41;
-  await quorum.until(isActive);
+  await quorum.waitFor(preparation('an active controller'), isActive);
   const later = await sendAll(context, quorum, [creation('a_b'), creation('c_d'), growth('grown', 4)]);
   expect('QUO-089', await errorsOn(quorum, later), 'error codes of requests that depend on them').equals([
     17, 0, 0,

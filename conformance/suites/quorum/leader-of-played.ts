@@ -1,6 +1,8 @@
 /** The steps of `quorum/played-followers` in which the real controller leads: it adds voters, commits, and loses its majority. */
+
 import type { CaseContext } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
+import { preparation } from '../../driver/waits.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { metadataFetch } from '../../testkit/cluster/controllers.ts';
@@ -120,7 +122,7 @@ export async function countReplicas(context: CaseContext, quorum: FakeQuorum): P
       await quorum.fetch(first, committed);
       return quorum.log.end.endOffset;
     };
-    ends.push(await quorum.until(copy, (end) => end > before));
+    ends.push(await quorum.eventually(copy, (end) => end > before));
   }
   const [middle, end] = ends as [bigint, bigint];
 
@@ -169,7 +171,7 @@ export async function loseMajority(context: CaseContext, quorum: FakeQuorum): Pr
   const announced = (): readonly Received[] =>
     second.received.slice(from).filter(({ api }) => api === 'BeginQuorumEpoch');
   let fetchedMs = beganMs;
-  await quorum.until(async () => {
+  await quorum.waitFor(preparation('the time in which one voter fetches'), async () => {
     await client.sleep(500);
     fetchedMs = await nowMs();
     const { errorCode } = await quorum.fetch(first, quorum.log.end.endOffset);
@@ -198,7 +200,7 @@ export async function loseMajority(context: CaseContext, quorum: FakeQuorum): Pr
     const firsts = quorum.voters.map(({ received }) => received.find(({ api }) => api === 'EndQuorumEpoch'));
     return firsts.flatMap((request) => (request ? [request.partition] : []));
   };
-  const ends = await quorum.until(ended, (found) => found.length === 2);
+  const ends = await quorum.eventually(ended, (found) => found.length === 2);
   const named = ends.map(({ leaderId, leaderEpoch, preferredCandidates }) => [
     leaderId,
     leaderEpoch,

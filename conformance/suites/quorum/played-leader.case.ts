@@ -100,7 +100,7 @@ async function appliedSettings({ client, topicName }: CaseContext, quorum: FakeQ
 }
 
 async function untilApplied(context: CaseContext, quorum: FakeQuorum, key: string): Promise<string[][]> {
-  return await quorum.until(
+  return await quorum.eventually(
     async () => await appliedSettings(context, quorum),
     (nodes) => nodes.every((keys) => keys.includes(key)),
   );
@@ -172,7 +172,7 @@ async function answerOnce(
   leader.answers = { [api]: once };
   const isNext = ({ api: name, replicaId }: Received): boolean =>
     name === 'Fetch' && replicaId === quorum.node;
-  return await quorum.until(() =>
+  return await quorum.eventually(() =>
     from === undefined ? undefined : leader.received.slice(from).find(isNext),
   );
 }
@@ -284,7 +284,7 @@ async function loadSnapshot(context: CaseContext, quorum: FakeQuorum): Promise<v
     (await cluster.disk(broker).list('')).some((entry) => entry.name === `${deleted}-0`),
   ];
   const wanted = [10, 10, 1, false];
-  const found = await quorum.until(effects, (all) => all.join() === wanted.join());
+  const found = await quorum.eventually(effects, (all) => all.join() === wanted.join());
   expect(
     'SNP-009',
     found,
@@ -375,7 +375,7 @@ async function leaveTransactionOpen(
   await expectCopied({ expect }, quorum, 'QUO-086');
   expect(
     'QUO-090',
-    await quorum.until(applied, (found) => found.length > 0),
+    await quorum.eventually(applied, (found) => found.length > 0),
     'settings at the broker',
   ).equals([committedKey]);
 
@@ -397,7 +397,7 @@ async function leaveTransactionOpen(
   quorum.epoch = Number((await quorum.next(leader, 'BeginQuorumEpoch'))?.partition.leaderEpoch ?? 0);
   leader.endOffset = log.end.endOffset;
   leader.follows = true;
-  const isAborted = await quorum.until(() =>
+  const isAborted = await quorum.eventually(() =>
     log.records.some(({ name }) => name === 'AbortTransactionRecord'),
   );
   expect('QUO-090', isAborted, 'whether the next controller aborts the transaction').equals(true).orStop();
@@ -412,14 +412,14 @@ async function leaveTransactionOpen(
   };
   expect(
     'QUO-090',
-    await quorum.until(change, (errorCode) => errorCode !== 41),
+    await quorum.eventually(change, (errorCode) => errorCode !== 41),
     'error code of a later change',
   )
     .equals(0)
     .orStop();
   expect(
     'QUO-090',
-    await quorum.until(applied, (found) => found.length > 1),
+    await quorum.eventually(applied, (found) => found.length > 1),
     'settings after a later change',
   ).equals([committedKey, laterKey]);
 }
@@ -433,7 +433,10 @@ async function expectOwnSnapshots({ cluster, expect }: CaseContext, quorum: Fake
       .map(({ name }) => name)
       .filter((name) => name.endsWith('.checkpoint'))
       .sort();
-  const names = await quorum.until(snapshots, (found) => endOf(found.at(-1)) === Number(log.end.endOffset));
+  const names = await quorum.eventually(
+    snapshots,
+    (found) => endOf(found.at(-1)) === Number(log.end.endOffset),
+  );
   expect('SNP-006', endOf(names.at(-1)), 'end offset of its last snapshot')
     .equals(Number(log.end.endOffset))
     .orStop();

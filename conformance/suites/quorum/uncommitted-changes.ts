@@ -1,6 +1,8 @@
 /** Changes of topics that wait at the real leader of a played quorum until its followers have copied them. */
+
 import type { CaseContext } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
+import { preparation } from '../../driver/waits.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
@@ -34,7 +36,10 @@ export async function append(
   const before = await leaderEnd(quorum);
   const connection = await client.connect(quorum.node);
   await connection.send(...request);
-  await quorum.until(async () => (await leaderEnd(quorum)) !== before);
+  await quorum.waitFor(
+    preparation('the record of a change in the log'),
+    async () => (await leaderEnd(quorum)) !== before,
+  );
   return connection;
 }
 

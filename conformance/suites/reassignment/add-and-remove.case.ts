@@ -1,6 +1,13 @@
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
-import { readUpTo, sorted, untilInSync, untilPartition, valuesOf } from '../../testkit/cluster/replicas.ts';
+import {
+  eventualIsr,
+  eventualPartition,
+  readUpTo,
+  sorted,
+  untilPartition,
+  valuesOf,
+} from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 export default defineCase({
@@ -19,7 +26,7 @@ export default defineCase({
     await client.createTopic(topic, { replicas: [first, second] });
     const producer = await IdempotentProducer.open(client, topic);
     await producer.write(3, 'a');
-    const placed = await untilInSync(client, topic, [first, second]);
+    const placed = await eventualIsr(client, topic, [first, second]);
     if (placed.replicas.length !== 2) untestable('Metadata does not show the replicas that were assigned');
     const reassign = async (replicas: readonly number[] | null): Promise<unknown> => {
       evidence('reassignments');
@@ -31,7 +38,7 @@ export default defineCase({
     expect('RAS-003', await reassign([third, first]), 'error code')
       .equals(0)
       .orStop();
-    const during = await untilPartition(client, topic, ({ replicas }) => replicas.includes(third));
+    const during = await eventualPartition(client, topic, ({ replicas }) => replicas.includes(third));
     if (during.isr.includes(third) && !during.replicas.includes(second))
       untestable('a new replica is in sync without a copy, so no reassignment stays in progress');
     const all = sorted([first, second, third]);
@@ -46,10 +53,14 @@ export default defineCase({
     ).notEquals([]);
 
     expect('RAS-005', await reassign(null), 'error code of the cancellation').equals(0);
-    const restored = await untilPartition(client, topic, ({ replicas }) => !replicas.includes(third));
+    const restored = await eventualPartition(client, topic, ({ replicas }) => !replicas.includes(third));
     expect('RAS-005', restored.replicas, 'replicas after the cancellation').equals([first, second]);
     // With ZooKeeper the brokers may learn of the replicas before the leader epoch.
-    const raised = await untilPartition(client, topic, ({ leaderEpoch }) => leaderEpoch > still.leaderEpoch);
+    const raised = await eventualPartition(
+      client,
+      topic,
+      ({ leaderEpoch }) => leaderEpoch > still.leaderEpoch,
+    );
     expect('RAS-004', raised.leaderEpoch, 'leader epoch after a replica was removed').atLeast(
       still.leaderEpoch + 1,
     );
@@ -64,7 +75,7 @@ export default defineCase({
       (errorCode) => errorCode === 0,
     );
     // With ZooKeeper the brokers learn of the replicas and of the ISR one after the other.
-    const moved = await untilPartition(
+    const moved = await eventualPartition(
       client,
       topic,
       ({ replicas, isr }) => replicas.join() === `${third},${first}` && isr.length === 2,

@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
 import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
-import { sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { eventualPartition, sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -42,7 +42,7 @@ export default defineCase({
     const cancel = async (topic: string): Promise<unknown> => {
       const errorCode = await errorOfReassignment(client, topic, null);
       if (errorCode !== 0) return [errorCode];
-      const { replicas, isr, leader } = await untilPartition(
+      const { replicas, isr, leader } = await eventualPartition(
         client,
         topic,
         (state) => state.replicas.length === 2,
@@ -86,7 +86,11 @@ export default defineCase({
     const unclean = await halfMoved('unclean', { 'unclean.leader.election.enable': 'true' });
     for (const broker of [first, second]) await broker.heartbeat({ wantFence: true });
     for (const broker of [first, second]) await broker.heartbeat();
-    const { replicas } = await untilPartition(client, unclean, ({ isr }) => isr.join() === String(added.id));
+    const { replicas } = await eventualPartition(
+      client,
+      unclean,
+      ({ isr }) => isr.join() === String(added.id),
+    );
     const wanted = replicas.find((id) => former.includes(id))!;
     expect('RAS-017', await cancel(unclean), `${outcome} without a former replica in the ISR`).equals(
       restored([wanted], wanted),

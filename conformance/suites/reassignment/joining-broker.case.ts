@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { listedBrokers, partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { eventualIsr, listedBrokers, partitionState } from '../../testkit/cluster/replicas.ts';
 
 /** How long the cluster gets to move a replica by itself. */
 const watchMs = 3000;
@@ -25,7 +25,7 @@ export default defineCase({
     const topics = [topicName('a'), topicName('b')];
     for (const topic of topics) {
       await client.createTopic(topic, { replicas: [first, second] });
-      const { replicas } = await untilInSync(client, topic, [first, second]);
+      const { replicas } = await eventualIsr(client, topic, [first, second]);
       if (replicas.join() !== [first, second].join())
         untestable('Metadata does not show the replicas that were assigned');
     }

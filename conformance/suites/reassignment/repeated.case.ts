@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
-import { sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { eventualPartition, sorted } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 export default defineCase({
@@ -20,7 +20,7 @@ export default defineCase({
     await cluster.pause(added); // The new replica gets no records, so the reassignment cannot end.
     if ((await errorOfReassignment(client, topic, [old, added])) !== 0)
       untestable('the reassignment was refused');
-    const during = await untilPartition(client, topic, ({ replicas }) => replicas.length === 2);
+    const during = await eventualPartition(client, topic, ({ replicas }) => replicas.length === 2);
     if (during.replicas.length !== 2 || during.isr.includes(added))
       untestable('a new replica needs no copy, so no reassignment stays in progress');
 
@@ -31,7 +31,7 @@ export default defineCase({
     expect('RAS-010', await errorOfReassignment(client, topic, null), 'error code of the cancellation')
       .equals(0)
       .orStop();
-    const { replicas } = await untilPartition(client, topic, (state) => state.replicas.length === 1);
+    const { replicas } = await eventualPartition(client, topic, (state) => state.replicas.length === 1);
     expect('RAS-010', replicas, 'replicas after the cancellation').equals([old]);
     await cluster.resume(added);
   },

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { eventualPartition, untilInSync } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'reassignment/replica-that-is-down',
@@ -20,7 +20,7 @@ export default defineCase({
     expect('RAS-011', await errorOfReassignment(client, topic, [added, down]), 'error code')
       .equals(0)
       .orStop();
-    const { replicas } = await untilPartition(client, topic, (state) => !state.replicas.includes(removed));
+    const { replicas } = await eventualPartition(client, topic, (state) => !state.replicas.includes(removed));
     expect('RAS-011', replicas, 'replicas while the one that stays is down').equals([added, down]);
   },
 });

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { BROKER, errorsOf, SET } from '../../testkit/admin/configs.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { sorted, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { eventualIsr, sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 
 const bytesPerSecond = 10_000;
@@ -36,7 +36,7 @@ export default defineCase({
     const { monotonicMs: startMs } = await client.now();
     const code = await errorOfReassignment(client, topic, [first, second]);
     expect('RAS-007', code, 'error code of the reassignment').equals(0).orStop();
-    const { isr } = await untilInSync(client, topic, [first, second]);
+    const { isr } = await eventualIsr(client, topic, [first, second]);
     const { monotonicMs: endMs } = await client.now();
     expect('RAS-007', isr, 'ISR after the copy').equals(sorted([first, second]));
     expect('RAS-007', endMs - startMs, 'milliseconds until the new replica was in sync').atLeast(leastMs);

@@ -1,7 +1,7 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { eventualPartition, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
 import {
   checkpointRows,
@@ -36,7 +36,7 @@ export default defineCase({
     // The other replica leads from offset 2 on, in an epoch of its own.
     await cluster.restart(next, 'clean');
     await untilInSync(client, topic, [next, old]);
-    const before = await untilPartition(client, topic, ({ leader }) => leader === old);
+    const before = await eventualPartition(client, topic, ({ leader }) => leader === old);
 
     await cluster.cut(old, next);
     await client.store(topic, 0, batch(records(2, await wallClock(client), 'lost')), { acks: 1 });

@@ -41,18 +41,18 @@ export default defineCase({
     leader.batches = parseBatches(old);
     leader.batchesInAnswer = 1;
     leader.highWatermark = 9n;
-    const copied = await leader.until(({ fetchOffset }) => fetchOffset >= 19n);
+    const copied = await leader.eventually(({ fetchOffset }) => fetchOffset >= 19n);
     expect('REP-022', copied?.fetchOffset, 'fetch offset after the old messages').equals(19n).orStop();
 
     await leader.nextEpoch();
-    const first = await leader.until((one) => one.currentLeaderEpoch === leader.leaderEpoch);
+    const first = await leader.eventually((one) => one.currentLeaderEpoch === leader.leaderEpoch);
     expect('REP-023', first?.fetchOffset, 'first fetch offset in the next leader epoch').equals(9n);
 
     const whole = concat(old, cleaned(now, leader.leaderEpoch));
     leader.batches = parseBatches(whole);
     const end = endOf(leader.batches);
     leader.highWatermark = end;
-    const last = await leader.until(({ fetchOffset }) => fetchOffset >= end);
+    const last = await leader.eventually(({ fetchOffset }) => fetchOffset >= end);
     expect('REP-022', last?.fetchOffset, 'fetch offset after all batches').equals(end).orStop();
     const read = await readUpTo(client, leader.topic, end);
     expect('REP-022', concat(...read.map(({ bytes }) => bytes)), 'batches of the follower').equals(whole);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
-import { untilInSync, untilPartition, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { eventualIsr, untilPartition, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -24,7 +24,7 @@ export default defineCase({
     await client.createTopic(topic, { replicas: cluster.nodes, configs: { 'min.insync.replicas': '2' } });
     const producer = await IdempotentProducer.open(client, topic);
     await producer.write(2, 'a');
-    const before = await untilInSync(client, topic, cluster.nodes);
+    const before = await eventualIsr(client, topic, cluster.nodes);
     if (before.leader !== away) untestable('the first replica does not lead the new partition');
     await cluster.stop(away, 'clean');
     const { leader, leaderEpoch } = await untilPartition(

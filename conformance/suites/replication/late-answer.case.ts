@@ -13,14 +13,14 @@ export default defineCase({
   async run(context) {
     const leader = await FakeLeader.of(context, context.topicName());
     leader.epochs = [0];
-    await leader.until(({ fetchOffset }) => fetchOffset === 1n);
+    await leader.eventually(({ fetchOffset }) => fetchOffset === 1n);
     leader.epochs = [0, 0];
-    await leader.until(() => true); // Its answer has the second record.
+    await leader.eventually(() => true); // Its answer has the second record.
 
     await leader.nextEpoch();
     await leader.nextEpoch(); // A broker applies a change of its metadata after the one before.
     leader.epochs = [0];
-    const next = await leader.until(() => true);
+    const next = await leader.eventually(() => true);
     context.expect('REP-013', next?.fetchOffset, 'fetch offset in the new leader epoch').equals(1n);
   },
 });

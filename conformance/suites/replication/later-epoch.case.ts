@@ -13,7 +13,7 @@ export default defineCase({
   async run(context) {
     const leader = await FakeLeader.of(context, context.topicName());
     leader.epochs = [0, 0, 1, 1];
-    const next = await leader.until(({ fetchOffset }) => fetchOffset > 0n);
+    const next = await leader.eventually(({ fetchOffset }) => fetchOffset > 0n);
     context.expect('REP-005', next?.fetchOffset, 'next fetch offset').equals(2n);
   },
 });

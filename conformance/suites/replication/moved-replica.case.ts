@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { deleteAtLeader, readUpTo, untilPartition, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { deleteAtLeader, eventualPartition, readUpTo, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { namesIn, segmentsOf } from '../../testkit/files/partition-directory.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
@@ -23,7 +23,7 @@ export default defineCase({
     await deleteAtLeader(client, topic, 3n);
 
     await errorOfReassignment(client, topic, [to]);
-    const moved = await untilPartition(client, topic, ({ replicas }) => replicas.join() === String(to));
+    const moved = await eventualPartition(client, topic, ({ replicas }) => replicas.join() === String(to));
     expect('REP-006', moved.replicas, 'replicas after the move').equals([to]).orStop();
     const [segment] = await segmentsOf(cluster.disk(to), topic);
     expect('REP-006', segment?.stream.batches[0]?.baseOffset, 'base offset of the first batch').equals(0n);

@@ -22,13 +22,13 @@ export default defineCase({
   async run(context) {
     const leader = await FakeLeader.of(context, context.topicName());
     leader.epochs = [0, 0, 0, 0];
-    await leader.until(({ fetchOffset }) => fetchOffset === 4n);
+    await leader.eventually(({ fetchOffset }) => fetchOffset === 4n);
     for (const [start, end, wanted] of logs) {
       leader.epochs = new Array<number>(end).fill(0);
       leader.logStartOffset = start;
       const seen = leader.positions.length;
       await leader.answerWith({ errorCode: errorCodes.OFFSET_OUT_OF_RANGE, records: new Uint8Array(0) });
-      await leader.until(() => true);
+      await leader.eventually(() => true);
       const next = leader.positions[seen];
       const what = `fetch offset and last fetched epoch when the leader has the offsets from ${start} to ${end}`;
       context

@@ -1,7 +1,14 @@
 import { defineCase } from '../../case.ts';
 import { isRetriable } from '../../driver/retriable-errors.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
-import { readUpTo, untilInSync, untilPartition, valuesOf } from '../../testkit/cluster/replicas.ts';
+import {
+  eventualIsr,
+  eventualPartition,
+  readUpTo,
+  untilInSync,
+  untilPartition,
+  valuesOf,
+} from '../../testkit/cluster/replicas.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -26,7 +33,7 @@ export default defineCase({
       batch(records(1, now, value), { ...producer, baseSequence }),
     );
     await client.store(topic, 0, kept!);
-    if ((await untilInSync(client, topic, cluster.nodes)).leader !== old)
+    if ((await eventualIsr(client, topic, cluster.nodes)).leader !== old)
       untestable('the first replica does not lead the new partition');
 
     for (const other of others) await cluster.cut(old, other);
@@ -44,7 +51,7 @@ export default defineCase({
       async () => await errorOfElection(client, topic, 'preferred'),
       (code) => code === 0 || code === 84,
     );
-    if ((await untilPartition(client, topic, ({ leader }) => leader === old)).leader !== old)
+    if ((await eventualPartition(client, topic, ({ leader }) => leader === old)).leader !== old)
       untestable('the first replica does not lead again');
 
     for (const [what, bytes, offset] of [

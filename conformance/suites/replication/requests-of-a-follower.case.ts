@@ -13,21 +13,21 @@ export default defineCase({
   async run(context) {
     const { expect, topicName } = context;
     const leader = await FakeLeader.of(context, topicName());
-    const first = await leader.until(() => true);
+    const first = await leader.eventually(() => true);
     expect('REP-011', first, 'Fetch without records').equals({
       fetchOffset: 0n,
       lastFetchedEpoch: -1,
       currentLeaderEpoch: 0,
     });
     leader.epochs = [0, 0];
-    const second = await leader.until(({ fetchOffset }) => fetchOffset > 0n);
+    const second = await leader.eventually(({ fetchOffset }) => fetchOffset > 0n);
     expect('REP-011', second, 'Fetch after two records').equals({
       fetchOffset: 2n,
       lastFetchedEpoch: 0,
       currentLeaderEpoch: 0,
     });
     await leader.nextEpoch();
-    const third = await leader.until(({ currentLeaderEpoch }) => currentLeaderEpoch !== 0);
+    const third = await leader.eventually(({ currentLeaderEpoch }) => currentLeaderEpoch !== 0);
     expect('REP-011', third, 'Fetch in the next leader epoch').equals({
       fetchOffset: 2n,
       lastFetchedEpoch: 0,

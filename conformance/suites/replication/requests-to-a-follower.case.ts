@@ -24,7 +24,7 @@ export default defineCase({
     const topic = topicName();
     const leader = await FakeLeader.of(context, topic);
     leader.epochs = [0, 0, 0];
-    await leader.until(({ fetchOffset }) => fetchOffset === 3n);
+    await leader.eventually(({ fetchOffset }) => fetchOffset === 3n);
     const connection = await client.connect(cluster.nodes[0]!);
     await sendFetch(client, connection, { topic, maxWaitMs: longWaitMs });
     // Gives the Fetch time to start waiting; the response must not depend on it.

@@ -17,10 +17,10 @@ export default defineCase({
     const topic = topicName();
     const leader = await FakeLeader.of(context, topic);
     leader.epochs = [0, 0];
-    await leader.until(({ fetchOffset }) => fetchOffset === 2n);
+    await leader.eventually(({ fetchOffset }) => fetchOffset === 2n);
     leader.epochs = [0, 0, 0, 0, 0, 0, 0];
     leader.logStartOffset = 5n;
-    const next = await leader.until(({ fetchOffset }) => fetchOffset !== 2n);
+    const next = await leader.eventually(({ fetchOffset }) => fetchOffset !== 2n);
     expect('REP-002', next?.fetchOffset, 'next fetch offset').equals(5n);
     expect('REP-011', next?.lastFetchedEpoch, 'last fetched epoch without records').equals(-1);
 

@@ -29,7 +29,9 @@ async function follow(context: CaseContext, leader: FakeLeader, log: Log, what: 
   leader.batches = log;
   leader.highWatermark = end;
   const isAtEnd = async () =>
-    await leader.until((one) => one.fetchOffset === end && one.currentLeaderEpoch === leader.leaderEpoch);
+    await leader.eventually(
+      (one) => one.fetchOffset === end && one.currentLeaderEpoch === leader.leaderEpoch,
+    );
   await isAtEnd();
   const position = await isAtEnd();
   expect('REP-019', [position?.fetchOffset, position?.lastFetchedEpoch], `position ${what}`)

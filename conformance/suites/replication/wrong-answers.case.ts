@@ -39,7 +39,7 @@ export default defineCase({
     const { client, expect, topicName } = context;
     const leader = await FakeLeader.of(context, topicName());
     leader.epochs = [0, 0];
-    await leader.until(({ fetchOffset }) => fetchOffset === 2n);
+    await leader.eventually(({ fetchOffset }) => fetchOffset === 2n);
     const known = async (): Promise<bigint[]> => {
       const { logStartOffset, highWatermark } = await client.fetch(leader.topic, 0, 2n, { maxWaitMs: 0 });
       return [logStartOffset, highWatermark];
@@ -48,7 +48,7 @@ export default defineCase({
     /** The offset of the next Fetch; `until` alone returns an earlier one if none comes. */
     const nextOffset = async (): Promise<bigint | undefined> => {
       const seen = leader.positions.length;
-      await leader.until(() => true);
+      await leader.eventually(() => true);
       return leader.positions[seen]?.fetchOffset;
     };
 
@@ -67,7 +67,7 @@ export default defineCase({
       [0n, 9n, [1n, 2n]],
     ] as const) {
       await leader.answerWith({ logStartOffset, highWatermark });
-      await leader.until(() => true);
+      await leader.eventually(() => true);
       const what = `log start offset and high watermark after an answer with ${logStartOffset} and ${highWatermark}`;
       expect('REP-012', await known(), what).equals(wanted);
     }
@@ -77,7 +77,7 @@ export default defineCase({
       await leader.answerWith({ records });
       // An Apache follower gives up a partition with wrong offsets until the next leader epoch.
       await leader.nextEpoch();
-      const position = await leader.until((one) => one.currentLeaderEpoch === leader.leaderEpoch);
+      const position = await leader.eventually((one) => one.currentLeaderEpoch === leader.leaderEpoch);
       expect(
         'REP-004',
         [position?.fetchOffset, position?.currentLeaderEpoch],

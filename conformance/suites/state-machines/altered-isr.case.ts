@@ -1,7 +1,12 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client.ts';
-import { createAssigned, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import {
+  createAssigned,
+  eventualStored,
+  storedPartition,
+  untilStored,
+} from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -22,8 +27,8 @@ export default defineCase({
     const fake = await FakeZkBroker.register(context, leader);
     const { zookeeper } = fake;
     await createAssigned({ client, zookeeper }, topic, [[leader, node]]);
-    await fake.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
-    const before = (await untilStored({ client, zookeeper }, topic, 0, () => true))!;
+    await fake.untilReceived('LeaderAndIsr', 'CTL-002');
+    const before = await untilStored({ client, zookeeper }, topic, 0);
     const topicId = await client.topicId(topic);
     const alter = async (changed: Tree, brokerEpoch = fake.epoch): Promise<unknown> => {
       const partition = {
@@ -55,7 +60,7 @@ export default defineCase({
     }
 
     expect('STM-006', await alter({}), 'error code with all epochs as they are').isError('NONE');
-    const after = await untilStored({ client, zookeeper }, topic, 0, ({ isr }) => isr.length === 1);
+    const after = await eventualStored({ client, zookeeper }, topic, 0, ({ isr }) => isr.length === 1);
     expect('STM-006', after, 'state after the change').equals({
       ...before,
       isr: [leader],
@@ -66,6 +71,6 @@ export default defineCase({
         (request) =>
           request.api === 'UpdateMetadata' && String(partitionsOf(request)[0]?.isr) === String(leader),
       );
-    expect('STM-006', isTold(await fake.until(isTold)), 'UpdateMetadata has the new ISR').equals(true);
+    expect('STM-006', isTold(await fake.eventually(isTold)), 'UpdateMetadata has the new ISR').equals(true);
   },
 });

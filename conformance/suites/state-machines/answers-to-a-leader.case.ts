@@ -23,7 +23,7 @@ export default defineCase({
     const topic = topicName();
     const fake = await FakeZkBroker.register(context, leader);
     const { zookeeper } = fake;
-    await fake.until((requests) => requests.length > 0);
+    await fake.untilReceived('UpdateMetadata', 'MEM-008');
     await createAssigned({ client, zookeeper }, topic, [[leader, node, absent]]);
     const topicId = await client.topicId(topic);
     const sender = { brokerId: leader, brokerEpoch: fake.epoch };

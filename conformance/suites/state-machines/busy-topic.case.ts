@@ -30,7 +30,7 @@ export default defineCase({
     // This broker neither copies nor deletes a replica.
     const fake = await FakeZkBroker.register(context, silent);
     const { zookeeper } = fake;
-    await fake.until((requests) => requests.length > 0);
+    await fake.untilReceived('UpdateMetadata', 'MEM-008');
     await createAssigned({ client, zookeeper }, moved, [[node], [node]]);
     await createAssigned({ client, zookeeper }, deleted, [[node, silent]]);
     const znodeOf = async (topic: string): Promise<unknown> =>

@@ -18,7 +18,7 @@ export default defineCase({
     const fake = await FakeZkBroker.register(context, follower);
     const { zookeeper } = fake;
     await createAssigned({ client, zookeeper }, topic, [[node, follower]]);
-    await fake.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
+    await fake.untilReceived('LeaderAndIsr', 'CTL-002');
     const settings = `/config/topics/${topic}`;
     await zookeeper.change({ create: settings, data: JSON.stringify({ version: 1, config: {} }) });
     const earlier = fake.requests.length;
@@ -28,7 +28,7 @@ export default defineCase({
       request.api === 'StopReplica' && partitionsOf(request)[0]?.deletePartition === true;
     fake.answerTo = (request) => (deletes(request) ? silence : goodAnswer(request));
     await zookeeper.change({ create: `/admin/delete_topics/${topic}` });
-    await fake.until((requests) => requests.slice(earlier).some(deletes));
+    await fake.eventually((requests) => requests.slice(earlier).some(deletes));
 
     const shown = fake.requests
       .slice(earlier)

@@ -2,8 +2,13 @@ import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client.ts';
 import { fetchBody } from '../../driver/data-requests.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
-import { sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
-import { createAssigned, statePath, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { eventualIsr, sorted } from '../../testkit/cluster/replicas.ts';
+import {
+  createAssigned,
+  eventualStored,
+  statePath,
+  storedPartition,
+} from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, goodAnswer } from '../../testkit/peers/fake-zk-broker.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -45,13 +50,13 @@ export default defineCase({
     const fake = await FakeZkBroker.register(context, follower);
     fake.answerTo = oldAnswer;
     const { zookeeper } = fake;
-    await fake.until((requests) => requests.length > 0);
+    await fake.untilReceived('UpdateMetadata', 'MEM-008');
     await createAssigned({ client, zookeeper }, topic, [[node, follower]]);
     const write = async (timeoutMs: number): Promise<number> =>
       (await client.produce(topic, 0, batch(records(1, await wallClock(client))), { timeoutMs })).errorCode;
     await client.store(topic, 0, batch(records(1, await wallClock(client))));
 
-    const shrunk = await untilStored({ client, zookeeper }, topic, 0, ({ isr }) => isr.length === 1);
+    const shrunk = await eventualStored({ client, zookeeper }, topic, 0, ({ isr }) => isr.length === 1);
     expect('STM-023', shrunk, 'state after the follower has lagged').equals({
       leader: node,
       leaderEpoch: 0,
@@ -59,7 +64,7 @@ export default defineCase({
       controllerEpoch: 1,
       partitionEpoch: 1,
     });
-    expect('STM-023', (await untilInSync(client, topic, [node])).isr, 'ISR in Metadata').equals([node]);
+    expect('STM-023', (await eventualIsr(client, topic, [node])).isr, 'ISR in Metadata').equals([node]);
     const look = async (): Promise<string[]> => await zookeeper.children('/isr_change_notification');
     expect('STM-023', await client.eventually(look, ({ length }) => length === 0), 'notifications').equals(
       [],
@@ -93,7 +98,7 @@ export default defineCase({
       requests
         .filter((request) => request.api === 'StopReplica' && listed(request)[0]?.topicName === topic)
         .map(({ body }) => body.deletePartitions);
-    const seen = stops(await fake.until((requests) => stops(requests).includes(true)));
+    const seen = stops(await fake.eventually((requests) => stops(requests).includes(true)));
     expect('STM-012', seen, 'delete_partitions of StopReplica').equals([false, true]);
   },
 });

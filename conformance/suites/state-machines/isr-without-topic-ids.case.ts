@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { eventualIsr, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'state-machines/isr-without-topic-ids',
@@ -17,7 +17,7 @@ export default defineCase({
     await cluster.stop(follower, 'clean');
     await untilInSync(client, topic, [leader]);
     await cluster.start(follower);
-    const { isr } = await untilInSync(client, topic, [leader, follower]);
+    const { isr } = await eventualIsr(client, topic, [leader, follower]);
     expect('STM-017', isr, 'ISR after the follower has returned').equals(sorted([leader, follower]));
   },
 });

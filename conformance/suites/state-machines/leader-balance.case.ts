@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { reorder } from '../../testkit/admin/elections.ts';
-import { createAssigned, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { createAssigned, eventualStored, storedPartition } from '../../testkit/cluster/zk-topics.ts';
 import { errorOfProposal, joined } from '../../testkit/peers/fake-zk-brokers.ts';
 
 const [leader, atTheLimit, aboveIt, behind] = [901, 902, 903, 904];
@@ -40,7 +40,7 @@ export default defineCase({
     // The second election shows that a whole check has passed.
     for (const partitions of ['two', 'three']) {
       const topic = await unbalanced(partitions, aboveIt);
-      const state = await untilStored(both, topic, 0, (found) => found.leader === aboveIt);
+      const state = await eventualStored(both, topic, 0, (found) => found.leader === aboveIt);
       expect(
         'STM-031',
         state?.leader,

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
-import { createAssigned, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { createAssigned, eventualStored, storedPartition } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 
@@ -22,7 +22,7 @@ export default defineCase({
     const topic = topicName();
     const fake = await FakeZkBroker.register(context, added);
     const { zookeeper } = fake;
-    await fake.until((requests) => requests.length > 0);
+    await fake.untilReceived('UpdateMetadata', 'MEM-008');
     await createAssigned({ client, zookeeper }, topic, [[node]]);
     const order = async (path: string, partition: object): Promise<void> => {
       const data = JSON.stringify({ version: 1, partitions: [{ topic, partition: 0, ...partition }] });
@@ -33,7 +33,7 @@ export default defineCase({
     const left = await client.eventually(
       async () => {
         await fetchAsFollower(context, fake, { node, topic });
-        await fake.look();
+        await fake.serve();
         return await zookeeper.get(reassignments);
       },
       (znode) => znode === undefined,
@@ -45,7 +45,7 @@ export default defineCase({
     expect('STM-014', before?.leader, 'leader').equals(node);
 
     await order(elections, {});
-    const after = await untilStored({ client, zookeeper }, topic, 0, ({ leader }) => leader === added);
+    const after = await eventualStored({ client, zookeeper }, topic, 0, ({ leader }) => leader === added);
     expect('STM-015', after?.leader, 'leader after the election').equals(added);
     const done = await client.eventually(
       async () => await zookeeper.get(elections),

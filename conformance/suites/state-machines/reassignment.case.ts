@@ -26,7 +26,7 @@ export default defineCase({
     const stored = async (): Promise<Tree> => jsonOf(await zookeeper.get(`/brokers/topics/${topic}`));
 
     expect('STM-013', await errorOfReassignment(client, topic, [node, added]), 'error code').isError('NONE');
-    const seen = await fake.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
+    const seen = await fake.eventually((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
     const leaderAndIsr = seen.find(({ api }) => api === 'LeaderAndIsr');
     expect('STM-013', leaderAndIsr?.api, 'request to the new replica').equals('LeaderAndIsr').orStop();
     const [partition] = partitionsOf(leaderAndIsr!);

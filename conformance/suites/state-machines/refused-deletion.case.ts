@@ -25,18 +25,18 @@ export default defineCase({
     const fake = await FakeZkBroker.register(context, follower);
     const { zookeeper } = fake;
     await createAssigned({ client, zookeeper }, topic, [[node, follower]]);
-    await fake.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
+    await fake.untilReceived('LeaderAndIsr', 'CTL-002');
     const stored = jsonOf(await zookeeper.get(path));
 
     fake.answerTo = (request) => goodAnswer(request, deletes(request) ? storageError : 0);
     await zookeeper.change({ create: `/admin/delete_topics/${topic}` });
-    await fake.until((requests) => requests.some(deletes));
+    await fake.eventually((requests) => requests.some(deletes));
     const whole = topicName('whole');
     fake.answerTo = (request) =>
       deletes(request) ? { errorCode: staleBrokerEpoch, partitionErrors: [] } : goodAnswer(request);
     await createAssigned({ client, zookeeper }, whole, [[follower]]);
     await zookeeper.change({ create: `/admin/delete_topics/${whole}` });
-    await fake.until((requests) =>
+    await fake.eventually((requests) =>
       requests
         .filter(deletes)
         .flatMap(partitionsOf)
@@ -45,7 +45,7 @@ export default defineCase({
     // The controller reads a response before it sends this broker the next request.
     const later = topicName('later');
     await createAssigned({ client, zookeeper }, later, [[node, follower]]);
-    await fake.until((requests) => requests.flatMap(partitionsOf).some((one) => one.topic === later));
+    await fake.eventually((requests) => requests.flatMap(partitionsOf).some((one) => one.topic === later));
     expect('STM-012', (await zookeeper.get(path)) !== undefined, 'the topic has its znode after the refusal')
       .equals(true)
       .orStop();
@@ -64,7 +64,7 @@ export default defineCase({
     await fake.register(context);
     const left = await client.eventually(
       async () => {
-        await fake.look();
+        await fake.serve();
         return await zookeeper.get(path);
       },
       (znode) => znode === undefined,

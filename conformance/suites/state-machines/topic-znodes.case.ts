@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
-import { untilPartition } from '../../testkit/cluster/replicas.ts';
+import { eventualPartition } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
 
 export default defineCase({
@@ -21,7 +21,7 @@ export default defineCase({
 
     const first = topicName('first');
     await create(first, good);
-    const state = await untilPartition(client, first, ({ leader }) => leader === node);
+    const state = await eventualPartition(client, first, ({ leader }) => leader === node);
     expect('STM-010', state.leader, 'leader in Metadata').equals(node);
     const stored = await client.eventually(
       async () => jsonOf(await zookeeper.get(`/brokers/topics/${first}`)),
@@ -34,7 +34,7 @@ export default defineCase({
       await zookeeper.change({ create: malformed, data });
       const later = topicName(`later-${at}`);
       await create(later, good);
-      const { leader } = await untilPartition(client, later, (found) => found.leader === node);
+      const { leader } = await eventualPartition(client, later, (found) => found.leader === node);
       expect('STM-011', leader, `leader of a topic that was created after "${data}"`).equals(node);
     }
     const after = await storedController(zookeeper);

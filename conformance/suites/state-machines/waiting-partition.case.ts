@@ -2,6 +2,7 @@ import { defineCase } from '../../case.ts';
 import {
   createAssigned,
   errorOfCreation,
+  eventualStored,
   storedPartition,
   untilStored,
 } from '../../testkit/cluster/zk-topics.ts';
@@ -46,7 +47,7 @@ export default defineCase({
     expect('STM-033', await storedReplicas(zookeeper, other), 'replicas after it').equals(replicas);
 
     await fake.register(context);
-    const after = await untilStored({ client, zookeeper }, topic, 0, ({ leader }) => leader === absent);
+    const after = await eventualStored({ client, zookeeper }, topic, 0, ({ leader }) => leader === absent);
     expect('STM-004', after?.leader, 'leader after its broker has registered').equals(absent);
   },
 });

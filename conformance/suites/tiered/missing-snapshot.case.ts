@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { steadyBrokers } from '../../testkit/admin/move-leader.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { partitionState, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
+import { eventualIsr, partitionState, sorted, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { mostlyRemote, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { namedObjects } from './objects.ts';
 
@@ -70,7 +70,7 @@ export default defineCase({
       for (const [key, bytes] of originals) await cluster.remote.write(key, bytes);
     }
     for (const { harm, topic } of harmed) {
-      const { isr } = await untilInSync(client, topic.name, [leader, added]);
+      const { isr } = await eventualIsr(client, topic.name, [leader, added]);
       expect(harm.id, isr, `ISR when it is no longer true that ${harm.what}`).equals(sorted([leader, added]));
     }
   },

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { eventualIsr, eventualPartition } from '../../testkit/cluster/replicas.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
 import { afterUncleanElection, quickUncleanElection } from './unclean.ts';
 
@@ -38,9 +38,10 @@ export default defineCase({
 
     // The old leader returns with the lost records, and must continue after a remote segment of the new one.
     await cluster.start(last);
-    if ((await untilInSync(client, topic.name, [last, behind])).isr.length < 2) return;
+    if ((await eventualIsr(client, topic.name, [last, behind])).isr.length < 2) return;
     await cluster.stop(behind, 'clean');
-    if ((await untilPartition(client, topic.name, ({ leader }) => leader === last)).leader !== last) return;
+    if ((await eventualPartition(client, topic.name, ({ leader }) => leader === last)).leader !== last)
+      return;
     await topic.untilOffset(special.latest, topic.written().at(-1)!.offset + 1n);
     for (const offset of [0n, 7n, 19n])
       await topic.expectRead(

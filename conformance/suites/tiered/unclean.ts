@@ -1,6 +1,7 @@
 /** An unclean election that loses records which are in the remote tier. */
+
 import type { CaseContext } from '../../case.ts';
-import { untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { eventualIsr, eventualPartition } from '../../testkit/cluster/replicas.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export const quickUncleanElection = { 'unclean.leader.election.interval.ms': '1000' };
@@ -14,14 +15,14 @@ export async function afterUncleanElection(context: CaseContext): Promise<Tiered
   await topic.write(7);
   await topic.untilRemote(5n);
   await cluster.stop(behind, 'clean');
-  const { isr, leader } = await untilInSync(client, topic.name, [last]);
+  const { isr, leader } = await eventualIsr(client, topic.name, [last]);
   if (isr.length !== 1 || leader !== last) untestable('the partition does not go on with one replica');
   await topic.write(16);
   await topic.untilRemote(20n);
 
   await cluster.stop(last, 'clean');
   await cluster.start(behind);
-  const elected = await untilPartition(client, topic.name, (state) => state.leader === behind);
+  const elected = await eventualPartition(client, topic.name, (state) => state.leader === behind);
   if (elected.leader !== behind) untestable('the subject makes no unclean election');
   return topic;
 }

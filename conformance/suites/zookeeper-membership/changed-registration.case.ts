@@ -15,10 +15,10 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect } = context;
     const fake = await FakeZkBroker.register(context, id);
-    await fake.until((requests) => requests.length > 0);
+    await fake.untilReceived('UpdateMetadata', 'MEM-008');
     const registration = await fake.registration(cluster.nodes[0]!);
     const listed = async (): Promise<Tree | undefined> => {
-      await fake.look();
+      await fake.serve();
       const { brokers } = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
       return rowsOf(brokers).find(({ nodeId }) => nodeId === id);
     };

@@ -22,7 +22,7 @@ export default defineCase({
     await createAssigned({ client, zookeeper }, topic, [[node], [node, joining]]);
     await fake.register(context);
 
-    const seen = await fake.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
+    const seen = await fake.eventually((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
     const [first] = seen;
     const leaderAndIsr = seen.find(({ api }) => api === 'LeaderAndIsr');
     expect('MEM-008', first?.api, 'first request').equals('UpdateMetadata').orStop();

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { listedBrokers } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
-import { createAssigned, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { createAssigned, eventualStored } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 
 const joining = 901;
@@ -24,7 +24,7 @@ export default defineCase({
       await zookeeper.change({ create: path, data, isEphemeral: true });
       const topic = topicName(String(at));
       await createAssigned({ client, zookeeper }, topic, [[node]]);
-      const state = await untilStored({ client, zookeeper }, topic, 0, ({ leader }) => leader === node);
+      const state = await eventualStored({ client, zookeeper }, topic, 0, ({ leader }) => leader === node);
       expect('MEM-011', state?.leader, `leader of a new topic after the registration "${data}"`).equals(node);
       await zookeeper.change({ delete: path });
     }

@@ -19,13 +19,13 @@ export default defineCase({
     const { zookeeper } = fake;
     await createAssigned({ client, zookeeper }, topic, [[node, restarted]]);
     await fake.register(context);
-    await fake.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
+    await fake.untilReceived('LeaderAndIsr', 'CTL-002');
     const earlier = fake.requests.length;
 
     await fake.register(context);
     const isNew = ({ body }: { body: (typeof fake.requests)[number]['body'] }): boolean =>
       body.brokerEpoch === fake.epoch;
-    const seen = await fake.until((requests) =>
+    const seen = await fake.eventually((requests) =>
       requests.some((request) => request.api === 'LeaderAndIsr' && isNew(request)),
     );
     const later = seen.slice(earlier).filter(isNew);

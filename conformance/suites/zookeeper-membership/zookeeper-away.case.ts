@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
 import { readUpTo, sorted, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
-import { errorOfCreation, untilStored } from '../../testkit/cluster/zk-topics.ts';
+import { errorOfCreation, eventualStored } from '../../testkit/cluster/zk-topics.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 
 const sessionTimeoutMs = 6_000;
@@ -44,7 +44,7 @@ export default defineCase({
       async () => await errorOfCreation(client, later, [[second, first]]),
       (errorCode) => errorCode === 0 || errorCode === 36,
     );
-    const state = await untilStored({ client, zookeeper }, later, 0, ({ leader }) => leader === second);
+    const state = await eventualStored({ client, zookeeper }, later, 0, ({ leader }) => leader === second);
     expect('MEM-012', state?.leader, 'leader of a new topic').equals(second);
   },
 });

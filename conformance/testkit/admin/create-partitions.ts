@@ -3,6 +3,7 @@
  *
  * Shape   a topic, its new number of partitions, and for manual assignments the brokers of each new partition.
  */
+import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import type { Client } from '../../driver/client.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { metadataUntil, topicNamed } from '../cluster/metadata.ts';
@@ -41,7 +42,7 @@ export async function grow(
 /** The topic from Metadata. Waits some seconds until it has this many partitions, all with a leader. */
 export async function grown(client: Client, name: string, partitions: number): Promise<Tree | undefined> {
   const version = client.version('Metadata', 12);
-  const whole = (body: Tree): boolean => {
+  const whole = (body: MetadataResponse): boolean => {
     const rows = (topicNamed(body, name)?.partitions ?? []) as readonly Tree[];
     return rows.length === partitions && rows.every((row) => row.errorCode === 0);
   };

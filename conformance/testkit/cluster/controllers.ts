@@ -3,14 +3,18 @@
  *
  *     const leader = await activeController(context);
  *     const controller = await ControllerConnection.open(context, leader.id);
- *     const { errorCode } = await controller.request('BrokerHeartbeat', body);
+ *     const { errorCode } = await controller.call('BrokerHeartbeat', body);
  *
  * Errors  a cluster whose controllers are also brokers ends the case as untestable: clients do not reach them.
  */
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import type { FetchRequest } from '../../../spec/protocol/generated/message-types.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Connection, RequestOptions } from '../../driver/client.ts';
 import { unexpected } from '../../driver/endings.ts';
 import { apiNameOf, commonRange, specifiedRange } from '../../driver/ranges.ts';
+import { preparation } from '../../driver/waits.ts';
+import type { Api, Draft, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 type Surroundings = Pick<CaseContext, 'client' | 'cluster' | 'untestable'>;
@@ -54,17 +58,30 @@ export class ControllerConnection {
   }
 
   /** Sends a request without the fields that its version lacks. */
+  async call<Name extends Api>(
+    api: Name,
+    body: RequestOf<Name>,
+    options?: RequestOptions,
+  ): Promise<ResponseOf<Name>> {
+    return await this.#connection.call(api, this.version(api), body, options);
+  }
+
+  /** Like `call`, for invalid requests and for code that is generic over APIs. */
   async request(api: string, body: Tree, options?: RequestOptions): Promise<Tree> {
     return await this.#connection.request(api, this.version(api), body, options);
   }
 
   /** Sends a request and reads its response after `meanwhile`, so that a simulated broker lets no time pass before. */
-  async requestDuring(api: string, body: Tree, meanwhile: () => Promise<unknown>): Promise<Tree> {
-    await this.#connection.send(api, this.version(api), body);
+  async callDuring<Name extends Api>(
+    api: Name,
+    body: RequestOf<Name>,
+    meanwhile: () => Promise<unknown>,
+  ): Promise<ResponseOf<Name>> {
+    await this.#connection.send(api, this.version(api), body as Tree);
     await meanwhile();
     const reply = await this.#connection.receive(60_000);
     if (reply.kind !== 'answer') return unexpected('no-answer', `${api} got no response: ${reply.kind}`);
-    return reply.body;
+    return reply.body as ResponseOf<Name>;
   }
 
   async close(): Promise<void> {
@@ -73,7 +90,11 @@ export class ControllerConnection {
 }
 
 /** A Fetch of the metadata log by a node; `partition` and `request` replace fields. */
-export function metadataFetch(replicaId: number, partition: Tree, request: Tree): Tree {
+export function metadataFetch(
+  replicaId: number,
+  partition: Draft<FetchRequest.FetchPartition>,
+  request: RequestOf<'Fetch'> & { readonly topicId?: string },
+): RequestOf<'Fetch'> {
   const { topicId = metadataTopicId, ...changed } = request;
   const own = {
     partition: 0,
@@ -110,40 +131,49 @@ export interface Quorum {
 /** What DescribeQuorum answers about the metadata log: an error code, or the quorum. */
 export async function describeQuorum(controller: ControllerConnection): Promise<number | Quorum> {
   const topics = [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }];
-  const answer = await controller.request('DescribeQuorum', { topics });
-  const [topic] = answer.topics as readonly Tree[];
-  const [partition = {}] = (topic?.partitions ?? []) as readonly Tree[];
-  const errorCode = Number(answer.errorCode || partition.errorCode);
-  if (errorCode !== 0) return errorCode;
-  const voters = partition.currentVoters as readonly Tree[];
+  const answer = await controller.call('DescribeQuorum', { topics });
+  const partition = answer.topics[0]?.partitions[0];
+  if (answer.errorCode !== NONE) return answer.errorCode;
+  if (partition === undefined) return unexpected('no-answer', 'the DescribeQuorum response has no partition');
+  if (partition.errorCode !== NONE) return partition.errorCode;
   return {
-    leader: partition.leaderId as number,
-    epoch: partition.leaderEpoch as number,
-    highWatermark: partition.highWatermark as bigint,
-    voters: new Map(voters.map((row) => [row.replicaId as number, row.logEndOffset as bigint])),
+    leader: partition.leaderId,
+    epoch: partition.leaderEpoch,
+    highWatermark: partition.highWatermark,
+    voters: new Map(partition.currentVoters.map((row) => [row.replicaId, row.logEndOffset])),
   };
 }
 
-/** Waits until one of these controllers leads the quorum and has committed a record of its epoch; `undefined` if none ever does. */
-export async function leaderAmong(
-  { client }: Pick<Surroundings, 'client'>,
+/** The quorum, if one of these controllers leads it and has committed a record of its epoch. */
+async function ledQuorum(
+  context: Pick<Surroundings, 'client'>,
   controllers: readonly number[],
 ): Promise<Quorum | undefined> {
-  const look = async (): Promise<Quorum | undefined> => {
-    for (const node of controllers) {
-      const controller = await ControllerConnection.open({ client }, node);
-      const quorum = await describeQuorum(controller);
-      await controller.close();
-      if (typeof quorum !== 'number' && quorum.highWatermark >= 0n) return quorum;
-    }
-    return undefined;
-  };
-  return await client.eventually(look, (quorum) => quorum !== undefined);
+  for (const node of controllers) {
+    const controller = await ControllerConnection.open(context, node);
+    const quorum = await describeQuorum(controller);
+    await controller.close();
+    if (typeof quorum !== 'number' && quorum.highWatermark >= 0n) return quorum;
+  }
+  return undefined;
 }
 
-/** The quorum when one of these controllers, by default all, leads it. */
-export async function untilLed(context: Surroundings, among = context.cluster.controllers): Promise<Quorum> {
-  const { untestable } = context;
-  if (among.length === 0) return untestable('no node of the cluster is only a controller');
-  return (await leaderAmong(context, among)) ?? untestable('no controller became the leader of the quorum');
+/** The quorum for the check that follows; `undefined` if none of these controllers ever leads it. */
+export const leaderAmong = async (
+  context: Pick<Surroundings, 'client'>,
+  controllers: readonly number[],
+): Promise<Quorum | undefined> =>
+  await context.client.eventually(
+    async () => await ledQuorum(context, controllers),
+    (quorum) => quorum !== undefined,
+  );
+
+/** Waits until one of these controllers, by default any, leads the quorum. A timeout ends the case as `awaited` says. */
+export async function untilLed(
+  context: Surroundings,
+  among = context.cluster.controllers,
+  awaited = preparation('a leader of the quorum'),
+): Promise<Quorum> {
+  if (among.length === 0) return context.untestable('no node of the cluster is only a controller');
+  return await context.client.waitFor(awaited, async () => await ledQuorum(context, among));
 }

@@ -1,10 +1,11 @@
 /**
  * The topics in which coordinators keep their state.
  *
- * Shape   `partitionsOf` is 0 where the subject has no such topic.
+ * Shape   `partitionsOf` is empty if the subject has no such topic.
  */
+
 import type { Client } from '../../driver/client.ts';
-import type { Tree } from '../../wire/tree.ts';
+import type { MetadataPartition } from './metadata.ts';
 
 /** The partition of a group or transactional id: its hash as of java.lang.String. */
 export function partitionOfKey(key: string, partitions: number): number {
@@ -13,7 +14,7 @@ export function partitionOfKey(key: string, partitions: number): number {
   return hash === -(2n ** 31n) ? 0 : Number((hash < 0n ? -hash : hash) % BigInt(partitions));
 }
 
-export async function partitionsOf(client: Client, topic: string): Promise<readonly Tree[]> {
+export async function partitionsOf(client: Client, topic: string): Promise<readonly MetadataPartition[]> {
   const metadata = await client.call('Metadata', client.version('Metadata', 8), {
     topics: [{ name: topic }],
   });

@@ -1,7 +1,9 @@
 /** Checks the leader that a Produce or Fetch response names beside an error (KIP-951). */
+
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, Connection } from '../../driver/client.ts';
+import { preparation } from '../../driver/waits.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { brokersOf } from './metadata.ts';
 import { type PartitionState, partitionState } from './replicas.ts';
@@ -14,8 +16,11 @@ export async function brokerThatKnows(
   { leader, leaderEpoch }: PartitionState,
 ): Promise<Connection> {
   const connection = await client.connect(node);
-  const look = async () => await partitionState(client, topic, { connection });
-  await client.eventually(look, (state) => state.leader === leader && state.leaderEpoch === leaderEpoch);
+  await client.waitFor(
+    preparation(`leader epoch ${leaderEpoch} in the Metadata of broker ${node}`),
+    async () => await partitionState(client, topic, { connection }),
+    (state) => state.leader === leader && state.leaderEpoch === leaderEpoch,
+  );
   return connection;
 }
 

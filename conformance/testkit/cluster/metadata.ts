@@ -1,42 +1,46 @@
 /**
  * Builds Metadata requests and reads their responses. The order of topics and brokers in a response has no meaning.
  */
+import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import type { Client } from '../../driver/client.ts';
+import type { RequestOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 
-/** The topics of a Metadata response. */
-export const topicsOf = (body: Tree): readonly Tree[] => (body.topics ?? []) as readonly Tree[];
+export type MetadataTopic = MetadataResponse.MetadataResponseTopic;
+export type MetadataPartition = MetadataResponse.MetadataResponsePartition;
+
+/** The topics of a Metadata or DescribeTopicPartitions response. */
+export const topicsOf = <Topic>(body: { readonly topics: readonly Topic[] }): readonly Topic[] => body.topics;
 
 /** The topic with this name, or `undefined`. */
-export const topicNamed = (body: Tree, name: string): Tree | undefined =>
-  topicsOf(body).find((topic) => topic.name === name);
+export const topicNamed = <Topic extends { readonly name: string | null }>(
+  body: { readonly topics: readonly Topic[] },
+  name: string,
+): Topic | undefined => body.topics.find((topic) => topic.name === name);
 
 /** A Metadata request for topics by name. From version 4 on it disables auto-creation. */
-export function byName(version: number, names: readonly string[]): Tree {
+export function byName(version: number, names: readonly string[]): RequestOf<'Metadata'> {
   const topics = names.map((name) => ({ name }));
   return version >= 4 ? { topics, allowAutoTopicCreation: false } : { topics };
 }
 
 /** A response without the fields that can change between requests: throttle time, controller id and the order of the brokers. */
 export function settled({ throttleTimeMs: _throttle, controllerId: _controller, ...rest }: Tree): Tree {
-  return { ...rest, brokers: brokersOf(rest) };
+  return { ...rest, brokers: brokersOf(rest as MetadataResponse) };
 }
 
 /** The brokers of a response, sorted by node id. */
-export const brokersOf = (body: Tree): readonly Tree[] =>
-  [...((body.brokers ?? []) as readonly Tree[])].sort((a, b) => Number(a.nodeId) - Number(b.nodeId));
+export const brokersOf = ({ brokers }: Pick<MetadataResponse, 'brokers'>): MetadataResponse['brokers'] =>
+  brokers.toSorted((a, b) => a.nodeId - b.nodeId);
 
-/** Repeats the request until the response is as wanted; after 20 seconds it returns the last response. */
-export async function metadataUntil(
+/** Repeats the request until `isDone` accepts the response. After 20 seconds it returns the last one for the check that follows. */
+export const metadataUntil = async (
   client: Client,
   version: number,
-  body: Tree,
-  wanted: (answer: Tree) => boolean,
-): Promise<Tree> {
-  let answer = await client.call('Metadata', version, body);
-  for (let attempt = 0; attempt < 400 && !wanted(answer); attempt++) {
-    await client.sleep(50);
-    answer = await client.call('Metadata', version, body);
-  }
-  return answer;
-}
+  body: RequestOf<'Metadata'>,
+  isDone: (answer: MetadataResponse) => boolean,
+): Promise<MetadataResponse> =>
+  await client.eventually(async () => await client.call('Metadata', version, body), isDone, {
+    timeoutMs: 20_000,
+    intervalMs: 50,
+  });

@@ -20,16 +20,16 @@ export interface Refusal {
   send(): Promise<unknown>;
 }
 
-/** Expects the error of each request, and that `look` returns after it what it returned before. */
+/** Expects the error of each request, and that `read` returns after it what it returned before. */
 export async function expectNoEffect(
   { expect }: Pick<CaseContext, 'expect'>,
-  look: () => Promise<unknown>,
+  read: () => Promise<unknown>,
   refusals: readonly Refusal[],
 ): Promise<void> {
-  const before = await look();
+  const before = await read();
   for (const { id, what, error, send } of refusals) {
     expect(id, await send(), `error code of ${what}`).isOneOfErrors([error].flat());
-    expect(id, await look(), `state after ${what}`)
+    expect(id, await read(), `state after ${what}`)
       .equals(before)
       .orStop();
   }

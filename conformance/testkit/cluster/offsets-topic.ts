@@ -1,6 +1,7 @@
 /**
  * The internal topic `__consumer_offsets`, which clients can neither write to nor delete records from.
  */
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 
 export const internal = '__consumer_offsets';
@@ -11,20 +12,20 @@ export const internal = '__consumer_offsets';
  */
 export async function ensureInternalTopic({ client, topicName, untestable }: CaseContext): Promise<void> {
   const metadata = client.version('Metadata', 8);
-  for (let attempt = 0; attempt < 50; attempt++) {
+  let attempts = 0;
+  const exists = async (): Promise<boolean> => {
     if (client.versions('FindCoordinator')) {
       const version = client.version('FindCoordinator', 3);
       await client.call('FindCoordinator', version, { key: topicName('group') });
     }
-    const create = attempt >= 25;
+    const create = attempts++ >= 25;
     const answer = await client.call('Metadata', metadata, {
       topics: [{ name: internal }],
       ...(metadata >= 4 ? { allowAutoTopicCreation: create } : {}),
     });
     const topic = answer.topics[0];
     const partition = (topic?.partitions ?? []).find(({ partitionIndex }) => partitionIndex === 0);
-    if (topic?.errorCode === 0 && partition?.errorCode === 0 && topic.isInternal === true) return;
-    await client.sleep(100);
-  }
-  untestable('the subject has no internal topic');
+    return topic?.errorCode === NONE && partition?.errorCode === NONE && topic.isInternal === true;
+  };
+  if (!(await client.within(4_900, exists, Boolean))) untestable('the subject has no internal topic');
 }

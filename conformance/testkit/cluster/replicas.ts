@@ -1,19 +1,23 @@
 /**
  * Partitions with several replicas: their state in Metadata, and a reader that follows elections like common clients.
  *
- * Errors  waits count answered requests, not time, so that a busy machine gets more of it. They return the last state, which the case checks.
+ * Errors  `until…` ends the case after a timeout: it fails the requirement that promises the state, and is otherwise inconclusive.
+ *         `eventual…` returns the last state for the check that follows.
  */
 
 import { errorName } from '../../../spec/protocol/errors.ts';
+import { UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import type { CaseContext } from '../../case.ts';
 import type { Client, Connection } from '../../driver/client.ts';
 import { unexpected } from '../../driver/endings.ts';
 import { isRetriable } from '../../driver/retriable-errors.ts';
+import type { Awaited } from '../../driver/waits.ts';
+import { preparation, promised } from '../../driver/waits.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
-import type { Tree } from '../../wire/tree.ts';
 import { contents } from '../records/batches.ts';
 import { byName, topicNamed } from './metadata.ts';
-
-const mostLooks = 900;
+import { patienceFor } from './patience.ts';
 
 /** A partition in a Metadata response. Lists of brokers are sorted, except `replicas`. */
 export interface PartitionState {
@@ -36,14 +40,21 @@ export async function partitionState(
 ): Promise<PartitionState> {
   const version = client.version('Metadata', 12);
   const found = topicNamed(await connection.call('Metadata', version, byName(version, [topic])), topic);
-  const rows = (found?.partitions ?? []) as readonly Tree[];
-  const row = rows.find(({ partitionIndex }) => partitionIndex === partition);
-  if (!row) return { errorCode: 3, leader: -1, leaderEpoch: -1, replicas: [], isr: [], offline: [] };
+  const row = found?.partitions.find(({ partitionIndex }) => partitionIndex === partition);
+  if (!row)
+    return {
+      errorCode: UNKNOWN_TOPIC_OR_PARTITION,
+      leader: -1,
+      leaderEpoch: -1,
+      replicas: [],
+      isr: [],
+      offline: [],
+    };
   return {
-    errorCode: row.errorCode as number,
-    leader: row.leaderId as number,
-    leaderEpoch: (row.leaderEpoch ?? -1) as number,
-    replicas: row.replicaNodes as readonly number[],
+    errorCode: row.errorCode,
+    leader: row.leaderId,
+    leaderEpoch: row.leaderEpoch ?? -1,
+    replicas: row.replicaNodes,
     isr: sorted(row.isrNodes),
     offline: sorted(row.offlineReplicas ?? []),
   };
@@ -55,23 +66,97 @@ export async function listedBrokers(client: Client): Promise<number[]> {
   return sorted(body.brokers.map(({ nodeId }) => nodeId));
 }
 
-/** Waits for a state of partition 0, and returns the last one. */
+const awaitedAs = (what: string, promisedBy?: RequirementId): Awaited =>
+  promisedBy === undefined ? preparation(what) : promised(promisedBy, what);
+
+export const eventualBrokers = async (
+  client: Client,
+  isDone: (ids: number[]) => boolean,
+): Promise<number[]> => await client.eventually(async () => await listedBrokers(client), isDone);
+
+/** Waits until Metadata lists the broker. */
+export const untilListed = async (
+  client: Client,
+  broker: number,
+  promisedBy?: RequirementId,
+): Promise<number[]> =>
+  await client.waitFor(
+    awaitedAs(`broker ${broker} in Metadata`, promisedBy),
+    async () => await listedBrokers(client),
+    (ids) => ids.includes(broker),
+  );
+
+type Condition = (state: PartitionState) => boolean;
+
+const hasIsr =
+  (brokers: readonly number[]): Condition =>
+  ({ isr }) =>
+    isr.join() === sorted(brokers).join();
+
+export const eventualPartition = async (
+  client: Client,
+  topic: string,
+  isDone: Condition,
+): Promise<PartitionState> =>
+  await client.eventually(async () => await partitionState(client, topic), isDone);
+
+export const eventualIsr = async (
+  client: Client,
+  topic: string,
+  brokers: readonly number[],
+): Promise<PartitionState> => await eventualPartition(client, topic, hasIsr(brokers));
+
+/** Waits for a state of partition 0. */
 export const untilPartition = async (
   client: Client,
   topic: string,
-  isWanted: (state: PartitionState) => boolean,
+  isDone: Condition,
+  awaited = preparation(`a state of ${topic}-0`),
 ): Promise<PartitionState> =>
-  await client.eventually(async () => await partitionState(client, topic), isWanted);
+  await client.waitFor(awaited, async () => await partitionState(client, topic), isDone);
 
 /** Waits until exactly these brokers are in the ISR. */
 export const untilInSync = async (
   client: Client,
   topic: string,
   brokers: readonly number[],
+  promisedBy?: RequirementId,
 ): Promise<PartitionState> =>
-  await untilPartition(client, topic, ({ isr }) => isr.join() === sorted(brokers).join());
+  await untilPartition(
+    client,
+    topic,
+    hasIsr(brokers),
+    awaitedAs(`the ISR [${brokers.join(', ')}]`, promisedBy),
+  );
 
-/** Reads partition 0 up to this offset, from its leader or over the given connection, and asks again after retriable errors. */
+/** Waits until one of these brokers leads partition 0, for longer if the subject states a slow failover. */
+export const untilLeader = async (
+  { client, cluster }: Pick<CaseContext, 'client' | 'cluster'>,
+  topic: string,
+  brokers: readonly number[],
+  promisedBy?: RequirementId,
+): Promise<PartitionState> =>
+  await client.waitFor(
+    awaitedAs(`the leader ${brokers.join(' or ')}`, promisedBy),
+    async () => await partitionState(client, topic),
+    ({ leader }) => brokers.includes(leader),
+    { timeoutMs: Math.max(90_000, patienceFor(cluster.waits.failoverMs)) },
+  );
+
+/** Waits until the broker behind the connection knows this leader of partition 0, by default any. */
+export const untilLeaderKnown = async (
+  client: Client,
+  connection: Connection,
+  topic: string,
+  leader?: number,
+): Promise<PartitionState> =>
+  await client.waitFor(
+    preparation(`the leader of ${topic}-0 in the Metadata of one broker`),
+    async () => await partitionState(client, topic, { connection }),
+    (state) => (leader === undefined ? state.leader !== -1 : state.leader === leader),
+  );
+
+/** Reads partition 0 up to this offset, from its leader or over the given connection, and retries after retriable errors. The case checks the result. */
 export async function readUpTo(
   client: Client,
   topic: string,
@@ -80,7 +165,7 @@ export async function readUpTo(
 ): Promise<ParsedBatch[]> {
   const batches: ParsedBatch[] = [];
   let next = from;
-  for (let looks = 0; next < endOffset && looks < mostLooks; looks++) {
+  const fetchMore = async (): Promise<void> => {
     const options = { maxWaitMs: 100, ...(connection ? { connection } : {}) };
     const answer = await client.fetch(topic, 0, next, options);
     if (answer.errorCode !== 0 && !isRetriable(answer.errorCode))
@@ -88,7 +173,13 @@ export async function readUpTo(
     batches.push(...answer.batches);
     const last = answer.batches.at(-1);
     if (last) next = last.baseOffset + BigInt(last.lastOffsetDelta) + 1n;
-  }
+  };
+  // The Fetch itself waits, so no further pause is needed.
+  await client.eventually(
+    async () => next,
+    (offset) => offset >= endOffset,
+    { pause: fetchMore },
+  );
   return batches;
 }
 

@@ -1,7 +1,6 @@
 /** The znodes of the controller election. */
-import type { Client } from '../../driver/client.ts';
 import { jsonOf, type Znode, type ZooKeeper } from '../../driver/zookeeper.ts';
-import { errorOfCreation } from './zk-topics.ts';
+import { errorOfCreation, type ZkClients } from './zk-topics.ts';
 
 /** The controller as ZooKeeper has it. */
 export interface StoredController {
@@ -17,9 +16,9 @@ export async function storedController(zookeeper: ZooKeeper): Promise<StoredCont
   return { brokerId: Number(jsonOf(znode).brokerid), epoch: Number(epoch.data), znode };
 }
 
-/** Waits until another znode `/controller` exists than this one. */
+/** Waits until `/controller` is created again, and returns the last controller for the check that follows. */
 export const untilElected = async (
-  { client, zookeeper }: { readonly client: Client; readonly zookeeper: ZooKeeper },
+  { client, zookeeper }: ZkClients,
   before: StoredController,
 ): Promise<StoredController | undefined> =>
   await client.eventually(
@@ -37,10 +36,10 @@ export const absentController = JSON.stringify({
 
 /**
  * Writes the id of an absent broker to `/controller`, or other data, so that the cluster has no controller until the znode is deleted.
- * Returns what CreateTopics answers when the former controller has noticed it. A znode that is deleted before is not missed by anybody.
+ * Returns what CreateTopics answers when the former controller has noticed it. If the znode were deleted earlier, the controller would miss the change.
  */
 export async function withoutController(
-  { client, zookeeper }: { readonly client: Client; readonly zookeeper: ZooKeeper },
+  { client, zookeeper }: ZkClients,
   [node]: readonly number[],
   data = absentController,
 ): Promise<number> {

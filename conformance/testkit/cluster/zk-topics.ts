@@ -1,9 +1,11 @@
 /** Topics of a cluster in ZooKeeper mode: their creation with any replicas, and the znodes of their partitions. */
+
 import type { Client } from '../../driver/client.ts';
+import { promised } from '../../driver/waits.ts';
 import { jsonOf, type ZooKeeper } from '../../driver/zookeeper.ts';
 import { partitionState } from './replicas.ts';
 
-interface Both {
+export interface ZkClients {
   readonly client: Client;
   readonly zookeeper: ZooKeeper;
 }
@@ -13,7 +15,7 @@ interface Both {
  * replicas. Brokers may be absent, but not those of all partitions.
  */
 export async function createAssigned(
-  { client, zookeeper }: Both,
+  { client, zookeeper }: ZkClients,
   topic: string,
   replicas: readonly (readonly number[])[],
 ): Promise<void> {
@@ -21,7 +23,8 @@ export async function createAssigned(
   await zookeeper.change({ create: `/brokers/topics/${topic}`, data });
   const live = await zookeeper.children('/brokers/ids');
   const partition = replicas.findIndex((ids) => ids.some((id) => live.includes(String(id))));
-  await client.eventually(
+  await client.waitFor(
+    promised('STM-010', `a leader of ${topic}-${partition}`),
     async () => await partitionState(client, topic, { partition }),
     ({ leader }) => leader !== -1,
   );
@@ -75,14 +78,26 @@ export async function storedPartition(
   };
 }
 
-/** Waits for a stored state, and returns the last one. */
-export const untilStored = async (
-  { client, zookeeper }: Both,
+type Condition = (state: StoredPartition) => boolean;
+
+/** Waits for a stored state, and returns the last one for the check that follows. */
+export const eventualStored = async (
+  { client, zookeeper }: ZkClients,
   topic: string,
   partition: number,
-  isWanted: (state: StoredPartition) => boolean,
+  isDone: Condition,
 ): Promise<StoredPartition | undefined> =>
   await client.eventually(
     async () => await storedPartition(zookeeper, topic, partition),
-    (state) => state !== undefined && isWanted(state),
+    (state) => state !== undefined && isDone(state),
   );
+
+/** Waits for a stored state, by default for the first one, which STM-003 promises. A timeout ends the case as `awaited` says. */
+export const untilStored = async (
+  { client, zookeeper }: ZkClients,
+  topic: string,
+  partition: number,
+  isDone: Condition = () => true,
+  awaited = promised('STM-003', `the state znode of ${topic}-${partition}`),
+): Promise<StoredPartition> =>
+  await client.waitFor(awaited, async () => await storedPartition(zookeeper, topic, partition), isDone);

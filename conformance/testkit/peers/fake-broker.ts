@@ -5,8 +5,19 @@
  *         listens itself.
  * Errors  the case is untestable if no node is only a controller, because brokers do not serve these requests.
  */
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import type {
+  AlterPartitionRequest,
+  BrokerHeartbeatResponse,
+  BrokerRegistrationRequest,
+  BrokerRegistrationResponse,
+  FetchResponse,
+} from '../../../spec/protocol/generated/message-types.ts';
 import type { CaseContext } from '../../case.ts';
 import { digest } from '../../driver/chance.ts';
+import type { Client } from '../../driver/client.ts';
+import { preparation } from '../../driver/waits.ts';
+import type { Api, Draft, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { ControllerConnection, metadataFetch, untilLed } from '../cluster/controllers.ts';
 import { type PartitionState, untilInSync } from '../cluster/replicas.ts';
@@ -24,11 +35,12 @@ interface Address {
 interface Surroundings {
   readonly clusterId: string;
   readonly address: Address;
-  readonly features: readonly Tree[];
+  readonly features: BrokerRegistrationRequest['features'];
 }
 
 export class FakeBroker {
   readonly id: number;
+  readonly #client: Client;
   readonly #controller: ControllerConnection;
   readonly #surroundings: Surroundings;
   /** The broker epoch of the last successful registration. */
@@ -36,8 +48,14 @@ export class FakeBroker {
   /** Records of the metadata log that it claims to have read since the registration. */
   #readSince = 0n;
 
-  private constructor(id: number, controller: ControllerConnection, surroundings: Surroundings) {
+  private constructor(
+    id: number,
+    client: Client,
+    controller: ControllerConnection,
+    surroundings: Surroundings,
+  ) {
     this.id = id;
+    this.#client = client;
     this.#controller = controller;
     this.#surroundings = surroundings;
   }
@@ -49,22 +67,19 @@ export class FakeBroker {
     const active = others.length === 0 ? only : (await untilLed(context)).leader;
     const controller = await ControllerConnection.open(context, active);
     const surroundings = await surroundingsOf(context);
-    return new FakeBroker(id, controller, { ...surroundings, ...(address && { address }) });
+    return new FakeBroker(id, context.client, controller, { ...surroundings, ...(address && { address }) });
   }
 
   /** A broker that is registered and unfenced. */
   static async join(context: CaseContext, id: number, address?: Address): Promise<FakeBroker> {
     const broker = await FakeBroker.open(context, id, address);
     await broker.register('first');
-    await context.client.eventually(
-      async () => await broker.heartbeat(),
-      ({ isFenced }) => !isFenced,
-    );
+    await broker.untilUnfenced();
     return broker;
   }
 
   /** The features of the cluster, which it supports. */
-  get features(): readonly Tree[] {
+  get features(): BrokerRegistrationRequest['features'] {
     return this.#surroundings.features;
   }
 
@@ -73,10 +88,13 @@ export class FakeBroker {
   }
 
   /** Registers a process of this broker; `changed` replaces fields of the request. */
-  async register(incarnation: string, changed: Tree = {}): Promise<Tree> {
+  async register(
+    incarnation: string,
+    changed: RequestOf<'BrokerRegistration'> = {},
+  ): Promise<BrokerRegistrationResponse> {
     const { clusterId, address } = this.#surroundings;
     const listener = { ...address, securityProtocol: 0 };
-    const answer = await this.request('BrokerRegistration', {
+    const answer = await this.call('BrokerRegistration', {
       brokerId: this.id,
       clusterId,
       incarnationId: uuidOf(`${this.id} ${incarnation}`),
@@ -88,8 +106,8 @@ export class FakeBroker {
       previousBrokerEpoch: -1n,
       ...changed,
     });
-    if (answer.errorCode === 0) {
-      this.epoch = answer.brokerEpoch as bigint;
+    if (answer.errorCode === NONE) {
+      this.epoch = answer.brokerEpoch;
       this.#readSince = 0n;
     }
     return answer;
@@ -99,9 +117,9 @@ export class FakeBroker {
    * Sends a heartbeat that claims to have read one more record of the metadata log than the last one. The record of a repeated
    * registration may lie any distance behind the broker epoch.
    */
-  async heartbeat(changed: Tree = {}): Promise<Tree> {
+  async heartbeat(changed: RequestOf<'BrokerHeartbeat'> = {}): Promise<BrokerHeartbeatResponse> {
     this.#readSince += 1n;
-    return await this.request('BrokerHeartbeat', {
+    return await this.call('BrokerHeartbeat', {
       brokerId: this.id,
       brokerEpoch: this.epoch,
       currentMetadataOffset: this.epoch + this.#readSince,
@@ -111,11 +129,24 @@ export class FakeBroker {
     });
   }
 
+  /** Sends heartbeats until the controller unfences the broker. A timeout makes the case inconclusive. */
+  async untilUnfenced(): Promise<void> {
+    await this.#client.waitFor(
+      preparation(`the unfencing of broker ${this.id}`),
+      async () => await this.heartbeat(),
+      ({ isFenced }) => !isFenced,
+    );
+  }
+
   /**
    * Asks to change partition 0 of a topic, by default to an ISR of this broker alone; returns the error code of the response, or else that
    * of the partition.
    */
-  async alterPartition(topicId: string, partition: Tree, brokerEpoch = this.epoch): Promise<number> {
+  async alterPartition(
+    topicId: string,
+    partition: Draft<AlterPartitionRequest.PartitionData>,
+    brokerEpoch = this.epoch,
+  ): Promise<number> {
     const asked = {
       partitionIndex: 0,
       newIsrWithEpochs: [{ brokerId: this.id, brokerEpoch: this.epoch }],
@@ -123,28 +154,30 @@ export class FakeBroker {
       ...partition,
     };
     const topics = [{ topicId, partitions: [asked] }];
-    const answer = await this.request('AlterPartition', { brokerId: this.id, brokerEpoch, topics });
-    const [topic] = answer.topics as readonly Tree[];
-    const [found] = (topic?.partitions ?? []) as readonly Tree[];
-    return Number(answer.errorCode || found?.errorCode);
+    const answer = await this.call('AlterPartition', { brokerId: this.id, brokerEpoch, topics });
+    return Number(answer.errorCode || answer.topics[0]?.partitions[0]?.errorCode);
   }
 
   /** Fetches the metadata log; the error code is that of the response, or else that of the partition. */
   async fetchMetadata(
     asked: MetadataFetch,
-  ): Promise<{ readonly errorCode: number; readonly partition: Tree }> {
+  ): Promise<{ readonly errorCode: number; readonly partition: Partial<FetchResponse.PartitionData> }> {
     const { offset, leaderEpoch, maxWaitMs = 0, clusterId = this.#surroundings.clusterId } = asked;
     const lastFetchedEpoch = offset === 0n ? 0 : leaderEpoch;
     const partition = { currentLeaderEpoch: leaderEpoch, fetchOffset: offset, lastFetchedEpoch };
     const body = metadataFetch(this.id, partition, { maxWaitMs, clusterId });
     const { meanwhile = async () => {} } = asked;
-    const answer = await this.#controller.requestDuring('Fetch', body, meanwhile);
-    const [topic] = answer.responses as readonly Tree[];
-    const found = (topic?.partitions as readonly Tree[] | undefined)?.[0] ?? {};
+    const answer = await this.#controller.callDuring('Fetch', body, meanwhile);
+    const found: Partial<FetchResponse.PartitionData> = answer.responses[0]?.partitions[0] ?? {};
     return { errorCode: Number(answer.errorCode || found.errorCode), partition: found };
   }
 
   /** Sends a request in the newest common version, without the fields that it lacks there. */
+  async call<Name extends Api>(api: Name, body: RequestOf<Name>): Promise<ResponseOf<Name>> {
+    return await this.#controller.call(api, body);
+  }
+
+  /** Like `call`, for invalid requests and for code that is generic over APIs. */
   async request(api: string, body: Tree): Promise<Tree> {
     return await this.#controller.request(api, body);
   }
@@ -176,11 +209,12 @@ const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
 
 async function surroundingsOf({ client, cluster }: CaseContext): Promise<Surroundings> {
   // A broker answers a moment before it learns that it may serve.
-  const metadata = await client.eventually(
+  const metadata = await client.waitFor(
+    preparation('a broker in Metadata'),
     async () => await client.call('Metadata', client.version('Metadata', 12), { topics: [] }),
     ({ brokers }) => brokers.length > 0,
   );
-  // The list also has the played brokers of other cases, whose ports must not get the requests for this one.
+  // The list also has the fake brokers of other cases, whose ports must not get the requests for this one.
   const listed = metadata.brokers;
   const broker = listed.find(({ nodeId }) => cluster.nodes.includes(nodeId)) ?? listed[0];
   const versions = await client.call('ApiVersions', client.version('ApiVersions', 4), software);
@@ -188,9 +222,9 @@ async function surroundingsOf({ client, cluster }: CaseContext): Promise<Surroun
     clusterId: metadata.clusterId!,
     address: { host: broker!.host, port: broker!.port },
     features: (versions.supportedFeatures ?? []).map(({ name, minVersion, maxVersion }) => ({
-      name: name!,
-      minSupportedVersion: minVersion!,
-      maxSupportedVersion: maxVersion!,
+      name,
+      minSupportedVersion: minVersion,
+      maxSupportedVersion: maxVersion,
     })),
   };
 }
@@ -217,7 +251,11 @@ export async function createOn(
   const version = client.version('CreateTopics', 7);
   await client.call('CreateTopics', version, { topics: [wanted], timeoutMs: 30_000 });
   const created = await untilInSync(client, name, inSync);
-  const look = async () => await client.listOffset(name, 0, -1n);
-  if (cluster.nodes.includes(created.leader)) await client.eventually(look, (one) => one.errorCode === 0);
+  if (cluster.nodes.includes(created.leader))
+    await client.waitFor(
+      preparation(`a leader that serves ${name}-0`),
+      async () => await client.listOffset(name, 0, -1n),
+      ({ errorCode }) => errorCode === NONE,
+    );
   return created;
 }

@@ -3,23 +3,33 @@
  *
  *     const leader = await FakeLeader.of(context, topicName());
  *     leader.epochs = [0, 0, 0]; // three records of leader epoch 0
- *     const position = await leader.until(({ fetchOffset }) => fetchOffset === 3n);
+ *     await leader.untilCopied();
  *
- * Shape   partition 0 of a new topic. Requests arrive only while `until` waits, and get the answers of a correct leader. The one that it
- *         has found is answered by the next call, with the log from before.
- * Errors  `until` returns the last position if none is as wanted; the case checks it.
+ * Shape   partition 0 of a new topic. Requests arrive only during a wait, and get the answers of a correct leader. The Fetch that ends a
+ *         wait is answered by the next one, from the log as it was when that Fetch arrived.
+ * Errors  `waitFor` and `eventually` time out after a minute, as those of the client do.
  */
 
-import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { FENCED_LEADER_EPOCH, OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
+import type {
+  FetchRequest,
+  FetchResponse,
+  ListOffsetsRequest,
+} from '../../../spec/protocol/generated/message-types.ts';
+import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Listener, NodeRequest } from '../../driver/client.ts';
+import type { Awaited } from '../../driver/waits.ts';
+import { promised } from '../../driver/waits.ts';
 import { lastOffset, parseBatches } from '../../wire/batch.ts';
+import type { Draft } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { absentBroker, nextLeaderEpoch } from '../admin/leader-epochs.ts';
 import { batch, concat } from '../records/batches.ts';
 import { endOf, type Log } from '../records/log-scripts.ts';
 import { createOn, FakeBroker, unusedId } from './fake-broker.ts';
-import { takeOwn } from './own-requests.ts';
+import type { Incoming } from './own-requests.ts';
+import { isApi, takeOwn, whileServing } from './own-requests.ts';
 
 /** What a follower says in a Fetch. */
 export interface Position {
@@ -29,8 +39,8 @@ export interface Position {
   readonly currentLeaderEpoch: number;
 }
 
-/** About a minute, because a look without news takes this time. */
-const mostLooks = 3_000;
+type Fetched = Draft<FetchResponse.PartitionData>;
+
 const pauseMs = 20;
 
 export class FakeLeader {
@@ -80,8 +90,8 @@ export class FakeLeader {
     });
   }
 
-  /** Answers the Fetch that `until` has found now, with these fields of the partition in place of the right ones. */
-  async answerWith(fields: Tree): Promise<void> {
+  /** Answers the Fetch that ended the last wait, with these fields of the partition in place of the right ones. */
+  async answerWith(fields: Fetched): Promise<void> {
     for (const [request] of this.#answers.splice(0))
       await this.#listener.answer(request, this.#answerTo(request, fields));
   }
@@ -91,17 +101,40 @@ export class FakeLeader {
     this.leaderEpoch = await nextLeaderEpoch(this.#context, this.topic, this.#absent);
   }
 
-  /** Answers requests until the follower asks from such a position, and returns it. */
-  async until(isWanted: (position: Position) => boolean): Promise<Position | undefined> {
-    for (let looks = 0; looks < mostLooks; looks++) {
-      const found = (await this.#look()).find(isWanted);
-      if (found) return found;
-    }
-    return this.positions.at(-1);
+  /** Serves until a new Fetch comes from such a position, by default from any, and returns the position for the check that follows. */
+  async eventually(isDone: (position: Position) => boolean = () => true): Promise<Position | undefined> {
+    const seen = this.positions.length;
+    const read = async () => this.positions.slice(seen).find(isDone);
+    const found = await this.#context.client.eventually(
+      read,
+      Boolean,
+      whileServing(async () => await this.#serve()),
+    );
+    return found ?? this.positions.slice(seen).at(-1);
   }
 
-  /** Sends the answers that are due, and returns the positions in new requests. */
-  async #look(): Promise<readonly Position[]> {
+  async waitFor(awaited: Awaited, isDone: (position: Position) => boolean = () => true): Promise<Position> {
+    const seen = this.positions.length;
+    const read = async () => this.positions.slice(seen).find(isDone);
+    return await this.#context.client.waitFor(
+      awaited,
+      read,
+      Boolean,
+      whileServing(async () => await this.#serve()),
+    );
+  }
+
+  /** Serves until the follower fetches from the end of the log. */
+  async untilCopied(promisedBy: RequirementId = 'REP-011'): Promise<void> {
+    const end = this.#endOffset;
+    await this.waitFor(
+      promised(promisedBy, `a Fetch from offset ${end}`),
+      ({ fetchOffset }) => fetchOffset === end,
+    );
+  }
+
+  /** Sends the answers that are due, and notes the positions in new requests. */
+  async #serve(): Promise<void> {
     // A follower that gets no records asks again at once. Real leaders let it wait.
     if (this.positions.at(-1)?.fetchOffset === this.#endOffset) await this.#context.client.sleep(pauseMs);
     for (const [request, answer] of this.#answers) await this.#listener.answer(request, answer);
@@ -110,33 +143,35 @@ export class FakeLeader {
       await this.#context.client.topicId(this.topic),
     ]);
     this.#answers = requests.map((request) => [request, this.#answerTo(request)]);
-    const found = requests.filter(({ api }) => api === 'Fetch').flatMap(positionsIn);
-    this.positions.push(...found);
-    return found;
+    this.positions.push(...requests.filter(isApi('Fetch')).flatMap(positionsIn));
   }
 
   get #endOffset(): bigint {
     return endOf(this.batches);
   }
 
-  #answerTo({ api, body }: NodeRequest, changed: Tree = {}): Tree {
-    const isFetch = api === 'Fetch';
-    const topics = (body.topics as readonly Tree[]).map((topic) => ({
+  #answerTo(request: NodeRequest, changed: Fetched = {}): Tree {
+    if (isApi('ListOffsets')(request))
+      return {
+        topics: request.body.topics.map(({ name, partitions }) => ({
+          name,
+          partitions: partitions.map(this.#listed),
+        })),
+      };
+    if (!isApi('Fetch')(request)) return {};
+    const responses = request.body.topics.map((topic) => ({
       ...topic,
-      partitions: (topic.partitions as readonly Tree[]).map((asked) =>
-        isFetch ? { ...this.#fetched(asked), ...changed } : this.#listed(asked),
-      ),
+      partitions: topic.partitions.map((asked) => ({ ...this.#fetched(asked), ...changed })),
     }));
-    return isFetch ? { responses: topics } : { topics };
+    return { responses };
   }
 
-  readonly #fetched = (asked: Tree): Tree => {
-    const partitionIndex = asked.partition!;
+  readonly #fetched = (asked: FetchRequest.FetchPartition): Fetched => {
+    const partitionIndex = asked.partition;
     const { fetchOffset, lastFetchedEpoch, currentLeaderEpoch } = positionOf(asked);
     if (currentLeaderEpoch >= 0 && currentLeaderEpoch < this.leaderEpoch)
-      return { partitionIndex, errorCode: errorCodes.FENCED_LEADER_EPOCH };
-    if (fetchOffset < this.logStartOffset)
-      return { partitionIndex, errorCode: errorCodes.OFFSET_OUT_OF_RANGE };
+      return { partitionIndex, errorCode: FENCED_LEADER_EPOCH };
+    if (fetchOffset < this.logStartOffset) return { partitionIndex, errorCode: OFFSET_OUT_OF_RANGE };
     const { highWatermark, logStartOffset } = this;
     const found = { partitionIndex, highWatermark, lastStableOffset: highWatermark, logStartOffset };
     const common = this.#endOf(lastFetchedEpoch);
@@ -145,8 +180,8 @@ export class FakeLeader {
     return { ...found, records: this.#recordsFrom(fetchOffset) };
   };
 
-  readonly #listed = ({ partitionIndex, timestamp }: Tree): Tree => ({
-    partitionIndex: partitionIndex!,
+  readonly #listed = ({ partitionIndex, timestamp }: ListOffsetsRequest.ListOffsetsPartition): Tree => ({
+    partitionIndex,
     offset: timestamp === -1n ? this.#endOffset : this.logStartOffset,
     leaderEpoch: this.leaderEpoch,
   });
@@ -163,11 +198,11 @@ export class FakeLeader {
   }
 }
 
-const positionsIn = ({ body }: NodeRequest): readonly Position[] =>
-  (body.topics as readonly Tree[]).flatMap((topic) => (topic.partitions as readonly Tree[]).map(positionOf));
+const positionsIn = ({ body }: Incoming<'Fetch'>): readonly Position[] =>
+  body.topics.flatMap(({ partitions }) => partitions.map(positionOf));
 
-const positionOf = (partition: Tree): Position => ({
-  fetchOffset: partition.fetchOffset as bigint,
-  lastFetchedEpoch: partition.lastFetchedEpoch as number,
-  currentLeaderEpoch: partition.currentLeaderEpoch as number,
-});
+const positionOf = ({
+  fetchOffset,
+  lastFetchedEpoch = -1,
+  currentLeaderEpoch = -1,
+}: FetchRequest.FetchPartition): Position => ({ fetchOffset, lastFetchedEpoch, currentLeaderEpoch });

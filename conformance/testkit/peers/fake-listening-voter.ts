@@ -7,21 +7,22 @@
  * Shape   requests arrive only while `until` waits. It grants every vote.
  * Errors  the case is untestable if the voters cannot be changed.
  */
+import { NONE, NOT_LEADER_OR_FOLLOWER } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Listener, NodeRequest } from '../../driver/client.ts';
+import type { Client, Listener, NodeRequest } from '../../driver/client.ts';
+import { preparation } from '../../driver/waits.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { removalOf, VoterAdministrator, type VoterKey } from '../admin/voter-administrator.ts';
 import { onlyRow, rowsOf } from '../cluster/brokers.ts';
 import { ControllerConnection, metadataTopic, untilLed } from '../cluster/controllers.ts';
 import { FakeVoter } from './fake-voter.ts';
+import { whileServing } from './own-requests.ts';
 import { followersOf } from './voters.ts';
 
-/** About a minute, because a look without news takes 20 ms. */
-const mostLooks = 3_000;
 const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
-const notLeader = 6;
 
 interface Parts {
+  readonly client: Client;
   readonly key: VoterKey;
   /** The real controller. */
   readonly node: number;
@@ -36,7 +37,7 @@ export class FakeListeningVoter {
   /** The partition of each request so far. */
   readonly received: { readonly api: string; readonly partition: Tree }[] = [];
   /** The fields with which it answers a Fetch of the real controller. */
-  fetched: Tree = { errorCode: notLeader };
+  fetched: Tree = { errorCode: NOT_LEADER_OR_FOLLOWER };
 
   private constructor(parts: Parts) {
     this.node = parts.node;
@@ -49,7 +50,7 @@ export class FakeListeningVoter {
     const [replaced, other] = followersOf(context, { leader: node });
     const administrator = await VoterAdministrator.open(context, node);
     const accepted = async (what: string, ask: () => Promise<unknown>): Promise<void> => {
-      if ((await client.eventually(ask, (errorCode) => errorCode === 0)) !== 0)
+      if ((await client.eventually(ask, (errorCode) => errorCode === NONE)) !== 0)
         untestable(`the leader refuses ${what}`);
     };
     await accepted('kraft.version 1', async () => await administrator.setVersion(1));
@@ -68,10 +69,11 @@ export class FakeListeningVoter {
     };
     await accepted(
       'another listener',
-      async () => (await controller.request('UpdateRaftVoter', update)).errorCode,
+      async () => (await controller.call('UpdateRaftVoter', update)).errorCode,
     );
     const end = (await untilLed(context, [node])).voters.get(node) ?? 0n;
-    await client.eventually(
+    await client.waitFor(
+      preparation('the commit of the new listener'),
       async () => await untilLed(context, [node]),
       ({ highWatermark }) => highWatermark >= end,
     );
@@ -80,19 +82,19 @@ export class FakeListeningVoter {
     await cluster.stop(other, 'kill');
     await cluster.restart(node, 'kill');
     const sender = await FakeVoter.open(context, { id: replaced, node });
-    return new FakeListeningVoter({ key, node, listener, sender, apiKeys: rowsOf(apiKeys) });
+    return new FakeListeningVoter({ client, key, node, listener, sender, apiKeys });
   }
 
-  /** Answers requests until one of this API has come, and returns its partition. Ends early when the real controller has. */
+  /** Answers requests until one of this API has come, or `hasEnded`, and returns its partition for the check that follows. */
   async until(api: string, hasEnded = async () => false): Promise<Tree | undefined> {
-    const { listener } = this.#parts;
-    for (let looks = 0; looks < mostLooks && !(await hasEnded()); looks++) {
-      const from = this.received.length;
+    const { client, listener } = this.#parts;
+    const seen = this.received.length;
+    const found = () => this.received.slice(seen).find((one) => one.api === api)?.partition;
+    const serve = async (): Promise<void> => {
       for (const request of await listener.take()) await listener.answer(request, this.#answerTo(request));
-      const found = this.received.slice(from).find((one) => one.api === api);
-      if (found) return found.partition;
-    }
-    return undefined;
+    };
+    const isOver = async () => found() !== undefined || (await hasEnded());
+    return (await client.eventually(isOver, Boolean, whileServing(serve))) ? found() : undefined;
   }
 
   /** Fetches the metadata log from the real controller, and returns the partition of the response. */
@@ -116,26 +118,26 @@ export class FakeListeningVoter {
   }
 
   #answerTo({ api, body }: NodeRequest): Tree {
-    if (api === 'ApiVersions') return { errorCode: 0, apiKeys: this.#parts.apiKeys };
+    if (api === 'ApiVersions') return { errorCode: NONE, apiKeys: this.#parts.apiKeys };
     const partition = onlyRow(body.topics) ?? {};
     if (api === 'Fetch') {
       // Brokers look for the leader here, too.
       const isOfVoter = (body.replicaState as Tree | undefined)?.replicaId === this.node;
       if (isOfVoter) this.received.push({ api, partition });
-      const fields = isOfVoter ? this.fetched : { errorCode: notLeader };
+      const fields = isOfVoter ? this.fetched : { errorCode: NOT_LEADER_OR_FOLLOWER };
       const partitions = [{ partitionIndex: 0, highWatermark: -1n, records: new Uint8Array(0), ...fields }];
       return { responses: [{ topicId: rowsOf(body.topics)[0]?.topicId ?? '', partitions }] };
     }
     this.received.push({ api, partition });
-    if (body.topics === undefined) return { errorCode: 0 };
+    if (body.topics === undefined) return { errorCode: NONE };
     const known = {
       leaderId: partition.leaderId ?? -1,
       leaderEpoch: partition.leaderEpoch ?? partition.replicaEpoch ?? 0,
     };
     const partitions = [
-      { partitionIndex: 0, errorCode: 0, ...known, ...(api === 'Vote' && { voteGranted: true }) },
+      { partitionIndex: 0, errorCode: NONE, ...known, ...(api === 'Vote' && { voteGranted: true }) },
     ];
-    return { errorCode: 0, topics: [{ topicName: metadataTopic, partitions }] };
+    return { errorCode: NONE, topics: [{ topicName: metadataTopic, partitions }] };
   }
 }
 

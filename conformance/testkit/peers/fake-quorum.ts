@@ -5,11 +5,18 @@
  *     await quorum.lead(quorum.voters[0]);
  *     const fetch = await quorum.next(quorum.voters[0], 'Fetch');
  *
- * Shape   the played voters work only while a method waits. Without other `answers` they refuse votes and accept everything else.
+ * Shape   the fake voters work only while a method waits. Without other `answers` they refuse votes and accept everything else.
  * Errors  the case is untestable if the voters cannot be changed.
  */
+import {
+  FENCED_LEADER_EPOCH,
+  NONE,
+  NOT_LEADER_OR_FOLLOWER,
+} from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Connection, Reply } from '../../driver/client.ts';
+import type { Awaited, WaitLimits } from '../../driver/waits.ts';
+import { preparation } from '../../driver/waits.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { removalOf, VoterAdministrator } from '../admin/voter-administrator.ts';
 import { onlyRow, rowsOf } from '../cluster/brokers.ts';
@@ -38,14 +45,14 @@ export const withFakeQuorum = {
 
 /** The node ids in rows of a response or record, sorted. */
 export const idsOf = (rows: unknown, field: string): number[] =>
-  sorted(rowsOf(rows).map((row) => row[field]));
+  sorted(rowsOf(rows).map((row) => Number(row[field])));
 
-/** Together about a minute: a look without news takes 40 ms, and the later ones have a pause. */
-const [quickLooks, mostLooks, pauseMs] = [400, 600, 200];
-/** A Fetch without news is held for so many looks. */
-const heldLooks = 5;
+/** A wait takes about a minute: a round of work without requests takes 40 ms, and the later rounds have a pause. */
+const [quickRounds, maxRounds, pauseMs] = [400, 600, 200];
+/** A Fetch without new records is held for this many rounds. */
+const heldRounds = 5;
 const snapshotPieceBytes = 1_000;
-const [notLeader, fencedEpoch] = [6, 74];
+
 const software = { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' };
 
 export class FakeQuorum {
@@ -56,13 +63,13 @@ export class FakeQuorum {
   readonly log = new FakeMetadataLog();
   controller: ControllerConnection;
   epoch: number;
-  /** `undefined` while no played voter leads. */
+  /** `undefined` while no fake voter leads. */
   leader: FakeQuorumMember | undefined;
-  /** As the played leader names it. */
+  /** As the fake leader names it. */
   highWatermark = -1n;
   readonly #context: CaseContext;
   #apiKeys: readonly Tree[] = [];
-  #looks = 0;
+  #rounds = 0;
 
   private constructor(
     context: CaseContext,
@@ -77,20 +84,20 @@ export class FakeQuorum {
     this.epoch = epoch;
   }
 
-  /** The played nodes can be added to the voters. */
+  /** The fake nodes can be added to the voters. */
   static async open(context: CaseContext): Promise<FakeQuorum> {
     const { client, untestable } = context;
     const { leader: node, epoch } = await untilLed(context);
     const administrator = await VoterAdministrator.open(context, node);
     const upgrade = async (): Promise<number> => await administrator.setVersion(1);
-    if ((await client.eventually(upgrade, (errorCode) => errorCode === 0)) !== 0)
+    if ((await client.eventually(upgrade, (errorCode) => errorCode === NONE)) !== 0)
       untestable('kraft.version does not become 1 (QUO-069)');
     const voters = [
       await FakeQuorumMember.open(context, 72, node),
       await FakeQuorumMember.open(context, 71, node),
     ] as const;
     const quorum = new FakeQuorum(context, await ControllerConnection.open(context, node), voters, epoch);
-    quorum.#apiKeys = rowsOf((await (await client.connect(node)).call('ApiVersions', 3, software)).apiKeys);
+    quorum.#apiKeys = (await (await client.connect(node)).call('ApiVersions', 3, software)).apiKeys;
     return quorum;
   }
 
@@ -106,18 +113,25 @@ export class FakeQuorum {
     return quorum;
   }
 
-  /** Lets the played voters work until `look` returns a wanted value, and returns the last one. */
-  async until<Value>(
-    look: () => Value | Promise<Value>,
-    isWanted: (value: Value) => boolean = Boolean,
+  /** Lets the fake voters work until `isDone` accepts a value, and returns the last one for the check that follows. */
+  async eventually<Value>(
+    read: () => Value | Promise<Value>,
+    isDone: (value: Value) => boolean = Boolean,
   ): Promise<Value> {
-    let value = await look();
-    for (let looks = 0; looks < mostLooks && !isWanted(value); looks++) {
-      if (looks > quickLooks) await this.#context.client.sleep(pauseMs);
+    return await this.#context.client.eventually(async () => await read(), isDone, this.#whileWorking());
+  }
+
+  async waitFor(awaited: Awaited, isDone: () => boolean | Promise<boolean>): Promise<void> {
+    await this.#context.client.waitFor(awaited, async () => await isDone(), Boolean, this.#whileWorking());
+  }
+
+  #whileWorking(): WaitLimits {
+    let rounds = 0;
+    const pause = async (): Promise<void> => {
+      if (rounds++ > quickRounds) await this.#context.client.sleep(pauseMs);
       await this.#work();
-      value = await look();
-    }
-    return value;
+    };
+    return { pause, intervalMs: 100, timeoutMs: 100 * maxRounds };
   }
 
   /** The next request of the API that arrives at the voter. Of Fetch and FetchSnapshot only those of the real controller count. */
@@ -128,12 +142,14 @@ export class FakeQuorum {
   ): Promise<Received | undefined> {
     const from = voter.received.length;
     const counts = (one: Received): boolean => one.api === api && (one.replicaId ?? this.node) === this.node;
-    return await this.until(() => voter.received.slice(from).find((one) => counts(one) && isWanted(one)));
+    return await this.eventually(() =>
+      voter.received.slice(from).find((one) => counts(one) && isWanted(one)),
+    );
   }
 
-  /** The reply to a request that was sent on the connection, and that needs the played voters. */
+  /** The reply to a request that was sent on the connection, and that needs the fake voters. */
   async replyOn(connection: Connection): Promise<Reply> {
-    return await this.until(
+    return await this.eventually(
       async () => await connection.receive(1),
       ({ kind }) => kind !== 'timeout',
     );
@@ -142,12 +158,12 @@ export class FakeQuorum {
   /** The partition in the response of the real controller to DescribeQuorum. */
   async describe(): Promise<Tree> {
     const topics = [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }];
-    return onlyRow((await this.controller.request('DescribeQuorum', { topics })).topics) ?? {};
+    return onlyRow((await this.controller.call('DescribeQuorum', { topics })).topics) ?? {};
   }
 
   /** Waits until the voters that follow have told the real leader that they have all of its log. */
   async untilCopied(): Promise<void> {
-    await this.until(async () => {
+    await this.waitFor(preparation('the end offsets of the fake voters in DescribeQuorum'), async () => {
       const { currentVoters, observers } = await this.describe();
       const rows = [...rowsOf(currentVoters), ...rowsOf(observers)];
       const endOf = (id: number): unknown => rows.find(({ replicaId }) => replicaId === id)?.logEndOffset;
@@ -202,7 +218,7 @@ export class FakeQuorum {
     return { apiKeys: this.#apiKeys, supportedFeatures };
   }
 
-  /** A response to Fetch that names the played leader; `fields` are those of the partition. */
+  /** A response to Fetch that names the fake leader; `fields` are those of the partition. */
   fetchAnswer({ body, partition }: Received, fields: Tree): Tree {
     const { leader } = this;
     const leaderEpoch = leader === undefined ? (partition.currentLeaderEpoch ?? 0) : this.epoch;
@@ -229,7 +245,7 @@ export class FakeQuorum {
   }
 
   async #work(): Promise<void> {
-    this.#looks++;
+    this.#rounds++;
     for (const voter of this.voters) {
       await voter.receive();
       for (const request of voter.waiting) {
@@ -274,19 +290,20 @@ export class FakeQuorum {
     if (voter.follows) {
       const currentLeader = { leaderId: this.node, leaderEpoch: this.epoch };
       return this.fetchAnswer(request, {
-        errorCode: currentLeaderEpoch === this.epoch ? notLeader : fencedEpoch,
+        errorCode: currentLeaderEpoch === this.epoch ? NOT_LEADER_OR_FOLLOWER : FENCED_LEADER_EPOCH,
         currentLeader,
       });
     }
-    if (voter !== this.leader) return this.fetchAnswer(request, { errorCode: notLeader });
-    if (currentLeaderEpoch !== this.epoch) return this.fetchAnswer(request, { errorCode: fencedEpoch });
+    if (voter !== this.leader) return this.fetchAnswer(request, { errorCode: NOT_LEADER_OR_FOLLOWER });
+    if (currentLeaderEpoch !== this.epoch)
+      return this.fetchAnswer(request, { errorCode: FENCED_LEADER_EPOCH });
     if (log.snapshot && fetchOffset < log.snapshot.id.endOffset)
       return this.fetchAnswer(request, { snapshotId: log.snapshot.id });
     const divergingEpoch = log.endOfEpoch(Number(lastFetchedEpoch));
     if (divergingEpoch.epoch !== lastFetchedEpoch || divergingEpoch.endOffset < fetchOffset)
       return this.fetchAnswer(request, { divergingEpoch });
     const records = log.bytesFrom(fetchOffset);
-    if (records.length === 0 && this.#looks % heldLooks !== 0) return silence;
+    if (records.length === 0 && this.#rounds % heldRounds !== 0) return silence;
     return this.fetchAnswer(request, { highWatermark, records });
   }
 }

@@ -72,9 +72,9 @@ export class FakeVoter {
     return await this.#ask('EndQuorumEpoch', { ...own, ...partition }, { leaderEndpoints: [], ...request });
   }
 
-  async fetch(partition: Tree, request: Tree = {}): Promise<VoterAnswer> {
+  async fetch(partition: Tree, request: Parameters<typeof metadataFetch>[2] = {}): Promise<VoterAnswer> {
     const body = metadataFetch(this.id, partition, { clusterId: this.#clusterId, ...request });
-    const answer = await this.#controller.request('Fetch', body);
+    const answer = await this.#controller.call('Fetch', body);
     return verdictOf(answer, answer.responses);
   }
 

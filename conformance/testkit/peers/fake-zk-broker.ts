@@ -2,20 +2,31 @@
  * A broker of a cluster in ZooKeeper mode that the case plays: it registers in ZooKeeper, and receives and answers the controller's requests.
  *
  *     const fake = await FakeZkBroker.register(context, 901);
- *     const seen = await fake.until((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
+ *     await fake.untilReceived('LeaderAndIsr', 'MEM-008');
  *
- * Shape   requests arrive only while `until` waits. They get good answers, unless `answerTo` gives others.
- * Errors  `until` returns the requests so far if the condition is never met; the case checks them.
+ * Shape   requests arrive only while it waits or serves. They get the answers of a correct broker, unless `answerTo` gives others.
+ * Errors  `waitFor` and `eventually` time out after a minute, as those of the client do.
  */
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import type {
+  LeaderAndIsrRequest,
+  StopReplicaRequest,
+  UpdateMetadataRequest,
+} from '../../../spec/protocol/generated/message-types.ts';
+import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Listener, NodeRequest } from '../../driver/client.ts';
+import type { Client, Listener, NodeRequest } from '../../driver/client.ts';
+import type { Awaited } from '../../driver/waits.ts';
+import { promised } from '../../driver/waits.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
+import type { Api } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
+import { sorted } from '../cluster/replicas.ts';
+import { isApi, whileServing } from './own-requests.ts';
 
 type Surroundings = Pick<CaseContext, 'client' | 'cluster'>;
 
-/** A minute with a real clock, because a look waits for 20 ms. */
-const mostLooks = 3_000;
+type Condition = (requests: readonly NodeRequest[]) => boolean;
 
 /** Gives a request no answer. */
 export const silence = Symbol('silence');
@@ -27,6 +38,7 @@ type Answer = Tree | typeof silence | typeof hangUp;
 export class FakeZkBroker {
   readonly id: number;
   readonly zookeeper: ZooKeeper;
+  readonly #client: Client;
   readonly #listener: Listener;
   /** The czxid of its znode. */
   epoch = 0n;
@@ -38,15 +50,16 @@ export class FakeZkBroker {
   waiting: NodeRequest | undefined;
   answerTo: (request: NodeRequest) => Answer = goodAnswer;
 
-  private constructor(id: number, zookeeper: ZooKeeper, listener: Listener) {
+  private constructor(id: number, zookeeper: ZooKeeper, client: Client, listener: Listener) {
     this.id = id;
+    this.#client = client;
     this.zookeeper = zookeeper;
     this.#listener = listener;
   }
 
   /** Prepares a broker that is not registered yet. */
   static async open(context: Surroundings, id: number): Promise<FakeZkBroker> {
-    return new FakeZkBroker(id, await ZooKeeper.open(context), await context.client.listen());
+    return new FakeZkBroker(id, await ZooKeeper.open(context), context.client, await context.client.listen());
   }
 
   static async register(context: Surroundings, id: number): Promise<FakeZkBroker> {
@@ -78,14 +91,42 @@ export class FakeZkBroker {
     return { ...like, host, port, endpoints };
   }
 
-  /** Receives and answers requests until those so far are as wanted, and returns them. */
-  async until(isEnough: (requests: readonly NodeRequest[]) => boolean): Promise<readonly NodeRequest[]> {
-    for (let looks = 0; looks < mostLooks && !isEnough(this.requests); looks++) await this.look();
-    return this.requests;
+  /** Serves until `isDone` accepts the requests so far, and returns them for the check that follows. */
+  async eventually(isDone: Condition): Promise<readonly NodeRequest[]> {
+    return await this.#client.eventually(
+      async () => this.requests,
+      isDone,
+      whileServing(async () => await this.serve()),
+    );
   }
 
-  /** Receives and answers what has arrived. */
-  async look(): Promise<void> {
+  async waitFor(awaited: Awaited, isDone: Condition): Promise<void> {
+    await this.#client.waitFor(
+      awaited,
+      async () => isDone(this.requests) || undefined,
+      Boolean,
+      whileServing(async () => await this.serve()),
+    );
+  }
+
+  async untilReceived(api: Api, promisedBy: RequirementId): Promise<void> {
+    await this.waitFor(promised(promisedBy, `${api} at broker ${this.id}`), (requests) =>
+      requests.some(isApi(api)),
+    );
+  }
+
+  /** Serves for this time, in which a request need not come. */
+  async serveFor(ms: number): Promise<void> {
+    await this.#client.within(
+      ms,
+      async () => false,
+      Boolean,
+      whileServing(async () => await this.serve()),
+    );
+  }
+
+  /** Receives and answers the requests that have arrived. */
+  async serve(): Promise<void> {
     for (const request of await this.#listener.take()) {
       if (controlApis.has(request.api)) this.requests.push(request);
       if (request.api === 'Fetch') this.fetches.push(request);
@@ -108,37 +149,52 @@ export class FakeZkBroker {
 
 const controlApis = new Set(['LeaderAndIsr', 'UpdateMetadata', 'StopReplica']);
 
-/** The partitions of LeaderAndIsr, UpdateMetadata or StopReplica, each with its topic. */
-export const partitionsOf = ({ body }: Pick<NodeRequest, 'body'>): readonly Tree[] =>
-  ((body.topicStates ?? []) as readonly Tree[]).flatMap((topic) =>
-    (topic.partitionStates as readonly Tree[]).map((partition) => ({
-      ...partition,
-      topic: (topic.topicName ?? '') as string,
-      topicId: (topic.topicId ?? '') as string,
-    })),
+/** A partition of LeaderAndIsr, UpdateMetadata or StopReplica, with its topic. */
+export type ControlPartition = Partial<
+  LeaderAndIsrRequest.LeaderAndIsrPartitionStateOfLeaderAndIsrTopicState &
+    UpdateMetadataRequest.UpdateMetadataPartitionStateOfUpdateMetadataTopicState &
+    StopReplicaRequest.StopReplicaPartitionState
+> & { readonly topic: string; readonly topicId: string; readonly partitionIndex: number };
+
+export const partitionsOf = ({ body }: Pick<NodeRequest, 'body'>): readonly ControlPartition[] =>
+  ((body as LeaderAndIsrRequest).topicStates ?? []).flatMap(
+    ({ topicName: topic, topicId = '', partitionStates }) =>
+      partitionStates.map((partition) => ({ ...partition, topic, topicId })),
   );
 
-/** The answer of a broker that does as it is told. `errorCode` is that of each partition. */
-export function goodAnswer({ api, body }: Pick<NodeRequest, 'api' | 'body'>, errorCode = 0): Tree {
-  const topics = (body.topicStates ?? []) as readonly Tree[];
-  const partitions = (topic: Tree): readonly Tree[] => topic.partitionStates as readonly Tree[];
-  const result = ({ partitionIndex }: Tree): Tree => ({ partitionIndex: partitionIndex!, errorCode });
+/** The sorted indexes of the partitions of one topic in a request. */
+export const indexesOf = (request: NodeRequest | undefined, topic: string): number[] =>
+  sorted(
+    partitionsOf(request ?? { body: {} }).flatMap((row) => (row.topic === topic ? [row.partitionIndex] : [])),
+  );
+
+/** The sorted ids of the live brokers in UpdateMetadata. */
+export const liveBrokersOf = ({ body }: NodeRequest): number[] =>
+  sorted((body as UpdateMetadataRequest).liveBrokers.map(({ id }) => id));
+
+/** The answer of a broker that accepts the request. `errorCode` is that of each partition. */
+export function goodAnswer({ api, body }: Pick<NodeRequest, 'api' | 'body'>, errorCode: number = NONE): Tree {
+  const topics = (body as LeaderAndIsrRequest).topicStates ?? [];
+  const result = ({ partitionIndex }: { readonly partitionIndex: number }): Tree => ({
+    partitionIndex,
+    errorCode,
+  });
   if (api === 'LeaderAndIsr') {
     return {
-      errorCode: 0,
+      errorCode: NONE,
       topics: topics.map((topic) => ({
         topicId: topic.topicId!,
-        partitionErrors: partitions(topic).map(result),
+        partitionErrors: topic.partitionStates.map(result),
       })),
     };
   }
   if (api === 'StopReplica') {
     const errors = topics.flatMap((topic) =>
-      partitions(topic).map((partition) => ({ topicName: topic.topicName!, ...result(partition) })),
+      topic.partitionStates.map((partition) => ({ topicName: topic.topicName, ...result(partition) })),
     );
-    return { errorCode: 0, partitionErrors: errors };
+    return { errorCode: NONE, partitionErrors: errors };
   }
   return api === 'Fetch'
-    ? { throttleTimeMs: 0, errorCode: 0, sessionId: 0, responses: [] }
-    : { errorCode: 0 };
+    ? { throttleTimeMs: 0, errorCode: NONE, sessionId: 0, responses: [] }
+    : { errorCode: NONE };
 }

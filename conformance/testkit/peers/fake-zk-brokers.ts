@@ -1,11 +1,12 @@
 /** Several brokers that a case plays in ZooKeeper mode: their registration, their proposals as leaders, and what the controller stores for them. */
+
 import type { CaseContext } from '../../case.ts';
-import type { Client } from '../../driver/client.ts';
+import type { Client, NodeRequest } from '../../driver/client.ts';
 import { jsonOf, type ZooKeeper } from '../../driver/zookeeper.ts';
-import { onlyRow } from '../cluster/brokers.ts';
-import { listedBrokers } from '../cluster/replicas.ts';
+import { untilListed } from '../cluster/replicas.ts';
 import { storedPartition } from '../cluster/zk-topics.ts';
 import { FakeZkBroker, partitionsOf } from './fake-zk-broker.ts';
+import { isApi } from './own-requests.ts';
 
 /** Registers a broker, and waits until Metadata lists it. */
 export async function joined(
@@ -17,10 +18,7 @@ export async function joined(
   const fake = await FakeZkBroker.open(context, id);
   const registration = await fake.registration(cluster.nodes[0]!);
   await fake.register(context, rack === undefined ? registration : { ...registration, rack });
-  await client.eventually(
-    async () => await listedBrokers(client),
-    (ids) => ids.includes(id),
-  );
+  await untilListed(client, id, 'MEM-007');
   return fake;
 }
 
@@ -30,7 +28,7 @@ export async function errorOfProposal(
   leader: FakeZkBroker,
   topic: string,
   isr: readonly number[],
-): Promise<unknown> {
+): Promise<number | undefined> {
   const state = await storedPartition(leader.zookeeper, topic);
   const partition = {
     partitionIndex: 0,
@@ -45,7 +43,7 @@ export async function errorOfProposal(
     brokerEpoch: leader.epoch,
     topics,
   });
-  return answer.errorCode || onlyRow(answer.topics)?.errorCode;
+  return answer.errorCode || answer.topics[0]?.partitions[0]?.errorCode;
 }
 
 /** Whether the broker gets StopReplica for the topic with this `delete_partition`. */
@@ -54,13 +52,12 @@ export async function isStopped(
   topic: string,
   deletePartition: boolean,
 ): Promise<boolean> {
-  const isSeen = (): boolean =>
-    fake.requests
-      .filter(({ api }) => api === 'StopReplica')
+  const isSeen = (requests: readonly NodeRequest[]): boolean =>
+    requests
+      .filter(isApi('StopReplica'))
       .flatMap(partitionsOf)
       .some((row) => row.topic === topic && row.deletePartition === deletePartition);
-  await fake.until(isSeen);
-  return isSeen();
+  return isSeen(await fake.eventually(isSeen));
 }
 
 /** Whether the znode of the topic disappears while these brokers answer the controller. */
@@ -69,13 +66,13 @@ export async function isDeleted(
   fakes: readonly FakeZkBroker[],
   topic: string,
 ): Promise<boolean> {
-  const look = async (): Promise<boolean> => {
+  const isGone = async (): Promise<boolean> => {
     for (const fake of fakes) {
-      for (let seen = -1; seen < fake.requests.length; await fake.look()) seen = fake.requests.length;
+      for (let seen = -1; seen < fake.requests.length; await fake.serve()) seen = fake.requests.length;
     }
     return (await fakes[0]!.zookeeper.get(`/brokers/topics/${topic}`)) === undefined;
   };
-  return await client.eventually(look, (isGone) => isGone);
+  return await client.eventually(isGone, Boolean);
 }
 
 /** The replicas of each partition in the znode of the topic. */

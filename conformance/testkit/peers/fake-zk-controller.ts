@@ -6,16 +6,33 @@
  *
  * Shape   all fields are as the real controller would set them, except those that the case replaces.
  */
+import type {
+  LeaderAndIsrRequest,
+  StopReplicaRequest,
+  UpdateMetadataRequest,
+} from '../../../spec/protocol/generated/message-types.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, Connection } from '../../driver/client.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
+import type { RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 /** The error code of the response, and those of its partitions in their order. */
-export interface Verdict {
+export interface ErrorCodes {
   readonly errorCode: number;
   readonly partitions: readonly number[];
 }
+
+/** Fields that replace those of a partition, in any of the three requests. */
+export type PartitionFields = Partial<
+  LeaderAndIsrRequest.LeaderAndIsrPartitionStateOfLeaderAndIsrTopicState &
+    StopReplicaRequest.StopReplicaPartitionState
+>;
+type Partitions = PartitionFields | readonly PartitionFields[];
+/** Fields that replace those of the request. `topicId` is only for LeaderAndIsr. */
+export type ControlHeader = Omit<RequestOf<'UpdateMetadata'>, 'topicStates' | 'ungroupedPartitionStates'> & {
+  readonly topicId?: string;
+};
 
 export class FakeZkController {
   readonly zookeeper: ZooKeeper;
@@ -58,7 +75,7 @@ export class FakeZkController {
   }
 
   /** Sends the partitions of a topic, each with these fields replaced; `changed` replaces fields of the request. */
-  async leaderAndIsr(topic: string, states: Tree | readonly Tree[], changed: Tree = {}): Promise<Verdict> {
+  async leaderAndIsr(topic: string, states: Partitions, changed: ControlHeader = {}): Promise<ErrorCodes> {
     const { topicId, ...header } = { topicId: await this.#client.topicId(topic), ...changed };
     const partitionStates = await this.#partitions(topic, states, (partitionEpoch) => ({
       partitionEpoch,
@@ -73,10 +90,10 @@ export class FakeZkController {
       liveLeaders: await this.#liveLeaders(),
       ...header,
     });
-    return verdictOf(answer, (answer.topics as readonly Tree[])[0]?.partitionErrors);
+    return errorCodesOf(answer, answer.topics?.[0]?.partitionErrors);
   }
 
-  async stopReplica(topic: string, partitions: Tree | readonly Tree[], changed: Tree = {}): Promise<Verdict> {
+  async stopReplica(topic: string, partitions: Partitions, changed: ControlHeader = {}): Promise<ErrorCodes> {
     const states = [partitions].flat();
     const partitionStates = states.map((state) => ({
       partitionIndex: 0,
@@ -88,15 +105,15 @@ export class FakeZkController {
       topicStates: [{ topicName: topic, partitionStates }],
       ...changed,
     });
-    return verdictOf(answer, answer.partitionErrors);
+    return errorCodesOf(answer, answer.partitionErrors);
   }
 
   /** Without `states` the request has no partitions. The live brokers are those in ZooKeeper. */
   async updateMetadata(
     topic: string,
-    states: Tree | readonly Tree[] = [],
-    changed: Tree = {},
-  ): Promise<Verdict> {
+    states: Partitions = [],
+    changed: ControlHeader = {},
+  ): Promise<ErrorCodes> {
     const partitionStates = await this.#partitions(topic, states, (zkVersion) => ({
       zkVersion,
       offlineReplicas: [],
@@ -107,18 +124,18 @@ export class FakeZkController {
         : [{ topicName: topic, topicId: await this.#client.topicId(topic), partitionStates }];
     const liveBrokers = await this.liveBrokers();
     const answer = await this.#send('UpdateMetadata', { type: 0, topicStates, liveBrokers, ...changed });
-    return verdictOf(answer, []);
+    return errorCodesOf(answer, []);
   }
 
   /** The live brokers as UpdateMetadata lists them. */
-  async liveBrokers(): Promise<Tree[]> {
+  async liveBrokers(): Promise<UpdateMetadataRequest.UpdateMetadataBroker[]> {
     const ids = await this.zookeeper.children('/brokers/ids');
     return await Promise.all(
       ids.map(async (id) => ({ id: Number(id), endpoints: await this.#endpointsOf(id), rack: null })),
     );
   }
 
-  async #endpointsOf(id: string): Promise<Tree[]> {
+  async #endpointsOf(id: string): Promise<UpdateMetadataRequest.UpdateMetadataEndpoint[]> {
     const { endpoints } = jsonOf(await this.zookeeper.get(`/brokers/ids/${id}`));
     return (endpoints as readonly string[]).map((endpoint) => {
       const [, listener, host, port] = /^(.*):\/\/(.*):(\d+)$/.exec(endpoint)!;
@@ -128,28 +145,31 @@ export class FakeZkController {
 
   async #liveLeaders(): Promise<Tree[]> {
     return (await this.liveBrokers()).map(({ id, endpoints }) => {
-      const { host, port } = (endpoints as readonly Tree[]).at(-1)!;
-      return { brokerId: id!, hostName: host!, port: port! };
+      const { host, port } = endpoints!.at(-1)!;
+      return { brokerId: id, hostName: host, port };
     });
   }
 
   /** The partitions with the fields that the case gives, and all others as they are. */
   async #partitions(
     topic: string,
-    states: Tree | readonly Tree[],
+    states: Partitions,
     fieldsOf: (partitionEpoch: number) => Tree,
   ): Promise<Tree[]> {
     return await Promise.all(
       [states].flat().map(async (changed) => {
-        const [state, partitionEpoch] = await this.stateOf(topic, Number(changed.partitionIndex ?? 0));
+        const [state, partitionEpoch] = await this.stateOf(topic, changed.partitionIndex);
         return { ...state, ...fieldsOf(partitionEpoch), ...changed };
       }),
     );
   }
 
-  async #send(api: string, body: Tree): Promise<Tree> {
+  async #send<Name extends 'LeaderAndIsr' | 'UpdateMetadata' | 'StopReplica'>(
+    api: Name,
+    body: RequestOf<Name>,
+  ): Promise<ResponseOf<Name>> {
     const controllerId = this.node;
-    return await this.#connection.request(
+    return await this.#connection.call(
       api,
       this.#client.version(api),
       {
@@ -164,7 +184,9 @@ export class FakeZkController {
   }
 }
 
-const verdictOf = ({ errorCode }: Tree, partitions: unknown): Verdict => ({
-  errorCode: errorCode as number,
-  partitions: ((partitions ?? []) as readonly Tree[]).map((partition) => partition.errorCode as number),
+type Result = { readonly errorCode: number };
+
+const errorCodesOf = ({ errorCode }: Result, partitions: readonly Result[] = []): ErrorCodes => ({
+  errorCode,
+  partitions: partitions.map((partition) => partition.errorCode),
 });

@@ -1,5 +1,7 @@
 /** Fake voters at chosen controllers, and quorums in a state that cases need. */
+
 import type { CaseContext } from '../../case.ts';
+import { preparation } from '../../driver/waits.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { ControllerConnection, type Quorum, untilLed } from '../cluster/controllers.ts';
 import { FakeVoter } from './fake-voter.ts';
@@ -35,12 +37,14 @@ export async function quorumAtRest(context: CaseContext): Promise<Quorum> {
   const controller = await ControllerConnection.open(context, leader);
   const body = { includeClusterAuthorizedOperations: false, endpointType: 2, includeFencedBrokers: false };
   if (controller.version('DescribeCluster') > 0)
-    await client.eventually(
-      async () => await controller.request('DescribeCluster', body),
-      ({ brokers }) => (brokers as readonly Tree[]).length === cluster.controllers.length,
+    await client.waitFor(
+      preparation('the registration of all controllers'),
+      async () => await controller.call('DescribeCluster', body),
+      ({ brokers }) => brokers.length === cluster.controllers.length,
     );
   await controller.close();
-  return await client.eventually(
+  return await client.waitFor(
+    preparation('voters that have all records'),
     async () => await untilLed(context),
     ({ voters, highWatermark }) => [...voters.values()].every((end) => end === highWatermark),
   );

@@ -3,6 +3,7 @@
  *
  * Units   offsets and timestamps are bigint; timestamps are milliseconds since 1970.
  */
+import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import type { Client } from '../../driver/client.ts';
 import type { BatchSpec } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -84,9 +85,9 @@ export async function endOfEpoch(
 /** The leader epoch of partition 0 from Metadata; waits until there is a leader. */
 export async function leaderEpochOf(client: Client, topic: string): Promise<number> {
   const version = client.version('Metadata', 12);
-  const partitionOf = (answer: Tree): Tree | undefined =>
+  const partitionOf = (answer: MetadataResponse): Tree | undefined =>
     (topicNamed(answer, topic)?.partitions as readonly Tree[] | undefined)?.[0];
-  const isLed = (answer: Tree): boolean => ((partitionOf(answer)?.leaderId ?? -1) as number) >= 0;
+  const isLed = (answer: MetadataResponse): boolean => ((partitionOf(answer)?.leaderId ?? -1) as number) >= 0;
   const answer = await metadataUntil(client, version, byName(version, [topic]), isLed);
   return (partitionOf(answer)?.leaderEpoch ?? -1) as number;
 }
