@@ -28,8 +28,8 @@ export const preparation = (what: string): Awaited => ({ what });
 export interface WaitLimits {
   /** By default 90 seconds. */
   readonly timeoutMs?: number;
-  /** The pause between two reads, by default 100 ms. */
-  readonly intervalMs?: number;
+  /** The pause between two reads, by default 100 ms. A function gets the number and the sum of the earlier pauses. */
+  readonly intervalMs?: number | ((pauses: number, pausedMs: number) => number);
   /** A running total of other time that counts, such as that of unanswered requests. */
   readonly spentMs?: () => number;
   /** Replaces the sleep between two reads and counts as `intervalMs`. A fake peer serves its requests here. */
@@ -77,11 +77,16 @@ export async function poll<Value>(
   }: WaitLimits = {},
 ): Promise<{ readonly value: Value; readonly timedOut: boolean }> {
   const spentBeforeMs = spentMs();
-  for (let pausedMs = 0; ; pausedMs += intervalMs) {
+  for (let pauses = 0, pausedMs = 0; ; pauses++) {
     const value = await read();
     if (isDone(value)) return { value, timedOut: false };
     if (pausedMs + spentMs() - spentBeforeMs >= timeoutMs) return { value, timedOut: true };
-    await pause(intervalMs);
+    const pauseMs =
+      typeof intervalMs === 'number'
+        ? intervalMs
+        : Math.min(intervalMs(pauses, pausedMs), timeoutMs - pausedMs);
+    await pause(pauseMs);
+    pausedMs += pauseMs;
   }
 }
 
@@ -133,11 +138,16 @@ export class CaseWaits implements Waiter {
   }
 }
 
+interface RealTimeLimits {
+  readonly timeoutMs?: number;
+  readonly intervalMs?: number;
+}
+
 /** Like `poll` in real time, for what is outside a subject's clock: processes, tests and benchmarks. The time of the reads counts. */
 export function pollInRealTime<Value>(
   read: () => Value | Promise<Value>,
   isDone: (value: Value) => boolean,
-  { timeoutMs = defaultTimeoutMs, intervalMs = 20 }: Omit<WaitLimits, 'spentMs' | 'pause'> = {},
+  { timeoutMs = defaultTimeoutMs, intervalMs = 20 }: RealTimeLimits = {},
 ): Promise<{ readonly value: Value; readonly timedOut: boolean }> {
   const sleep = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, intervalMs));
   // The clock includes the pauses.
@@ -152,7 +162,7 @@ export function pollInRealTime<Value>(
 export async function waitInRealTime<Value>(
   what: string,
   read: () => Promise<Value | undefined | false> | Value | undefined | false,
-  limits: Omit<WaitLimits, 'spentMs'> = {},
+  limits: RealTimeLimits = {},
 ): Promise<Value> {
   const { value, timedOut } = await pollInRealTime(
     read,

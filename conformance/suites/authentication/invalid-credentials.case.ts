@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import type { Upsertion } from '../../testkit/security/scram-credentials.ts';
 import {
   alter,
   credentialApis,
@@ -6,7 +7,6 @@ import {
   offeredScram,
   upsertion,
 } from '../../testkit/security/scram-credentials.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'authentication/invalid-credentials',
@@ -26,7 +26,7 @@ export default defineCase({
       topicName('twice'),
       topicName('missing'),
     ];
-    const of = (user: string): Tree => upsertion(user, name, 'secret');
+    const of = (user: string): Upsertion => upsertion(user, name, 'secret');
     const upsertions = [
       of(''),
       { ...of(weak), iterations: 4095 },

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { Account } from '../../driver/operations.ts';
+import type { Token } from '../../testkit/security/delegation-tokens.ts';
 import {
   entriesFor,
   lifetimeMs,
@@ -9,7 +10,6 @@ import {
   tokenOf,
   whenKnown,
 } from '../../testkit/security/delegation-tokens.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 const allowed = { permissionType: 3, resourcePatternType: 3, host: '*' };
 const describeOnToken = { ...allowed, operation: 8, resourceType: 6 };
@@ -27,7 +27,7 @@ export default defineCase({
     const { client, security, expect } = context;
     const [ann, bob, renewer] = [await security.user(), await security.user(), await security.user()];
     const renewers = [principalOf(renewer)];
-    const tokens: Tree[] = [];
+    const tokens: Token[] = [];
     for (const owner of [ann, ann, bob]) tokens.push(await tokenOf(context, owner, { renewers }));
     const listed = (account: Account, owners: Account[] | null, wanted: boolean[]): Promise<boolean[]> =>
       client.eventually(

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
 import { expectCopied, migrates, restartWith } from '../../testkit/admin/migration.ts';
 import { alter, deletion, upsertion } from '../../testkit/security/scram-credentials.ts';
@@ -28,7 +29,11 @@ export default defineCase({
     await expectCopied(context, zookeeper);
 
     const add = () => alter(client, [upsertion(added, mechanism, 'secret')]);
-    await client.eventually(add, (codes) => codes[added]?.[0] === 0);
+    await client.waitFor(
+      promised('AUN-042', 'a new credential to be accepted during the migration'),
+      add,
+      (codes) => codes[added]?.[0] === 0,
+    );
     // The controller deletes only a credential that it has.
     const codes = await alter(client, [], [deletion(old, mechanism)]);
     expect('AUN-042', codes, 'results of the deletion during the migration').equals({ [old]: [0] });

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { failed, onAllBrokers } from '../../testkit/security/logins.ts';
+import type { Upsertion } from '../../testkit/security/scram-credentials.ts';
 import {
   alter,
   credentialApis,
@@ -8,7 +9,6 @@ import {
   scramOf,
   upsertion,
 } from '../../testkit/security/scram-credentials.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'authentication/refused-credentials',
@@ -33,7 +33,12 @@ export default defineCase({
 
     const [replaced, deleted] = [upsertion(ann, name, 'second'), deletion(ann, name)];
     const ofBob = upsertion(bob, name, 'second');
-    const rows: readonly (readonly [string, Tree[], Tree[], Record<string, number[]>])[] = [
+    const rows: readonly (readonly [
+      string,
+      Upsertion[],
+      ReturnType<typeof deletion>[],
+      Record<string, number[]>,
+    ])[] = [
       ['too few iterations', [upsertion(ann, name, 'second', 4095)], [], { [ann]: [93] }],
       ['two upsertions', [replaced, ofBob, replaced, ofBob], [], { [ann]: [92], [bob]: [92] }],
       ['two deletions', [], [deleted, deleted], { [ann]: [92] }],

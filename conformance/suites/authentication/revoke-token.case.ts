@@ -8,7 +8,7 @@ import {
   tokenOf,
   whenKnown,
 } from '../../testkit/security/delegation-tokens.ts';
-import { failed, onAllBrokers } from '../../testkit/security/logins.ts';
+import { failed, onAllBrokers, waitForLogin } from '../../testkit/security/logins.ts';
 import { offeredScram } from '../../testkit/security/scram-credentials.ts';
 
 export default defineCase({
@@ -24,7 +24,7 @@ export default defineCase({
     const name = await offeredScram(context);
     const ann = await security.user();
     const token = await tokenOf(context, ann);
-    await onAllBrokers(context, tokenLogin(name, token), 'accepted');
+    await waitForLogin(context, 'AUN-034', tokenLogin(name, token));
 
     expect(
       'AUN-036',

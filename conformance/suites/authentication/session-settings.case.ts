@@ -4,7 +4,7 @@ import type { Mechanism } from '../../driver/sasl/mechanism.ts';
 import { oauthBearer, unsecuredToken } from '../../driver/sasl/oauth-bearer.ts';
 import { plain } from '../../driver/sasl/plain.ts';
 import { askForToken, tokenApis, tokenLogin } from '../../testkit/security/delegation-tokens.ts';
-import { onAllBrokers } from '../../testkit/security/logins.ts';
+import { waitForLogin } from '../../testkit/security/logins.ts';
 import { offeredScram } from '../../testkit/security/scram-credentials.ts';
 import { limits, loginSettings, needListener, passwords, settingsApis } from './login-settings.ts';
 
@@ -49,7 +49,7 @@ export default defineCase({
     const connection = await security.connect();
     await logIn(connection, ann);
     const delegated = tokenLogin(name, await askForToken(connection));
-    await onAllBrokers(context, delegated, 'accepted');
+    await waitForLogin(context, 'AUN-034', delegated);
     await expectAbout(delegated, Number(limits.tokenExpiryMs), 'a delegation token');
   },
 });

@@ -1,3 +1,4 @@
+import { LEADER_NOT_AVAILABLE, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { isServed } from '../../testkit/security/logins.ts';
 
@@ -24,11 +25,10 @@ export default defineCase({
       topics: [{ name }],
       allowAutoTopicCreation: false,
     });
-    expect(
-      'AUN-029',
-      topics[0]?.errorCode,
-      'error code of the topic that was asked for without TLS',
-    ).notEquals(0);
+    const errorCode = topics.find((topic) => topic.name === name)?.errorCode;
+    expect('AUN-029', errorCode, 'error code of the topic that was asked for without TLS').notEquals(NONE);
+    // A topic that was created and has no leader yet has this error.
+    expect('AUN-029', errorCode, 'error code of that topic').notEquals(LEADER_NOT_AVAILABLE);
     await client.expectAlive();
   },
 });

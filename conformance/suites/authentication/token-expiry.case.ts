@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import {
   entriesFor,
   expire,
@@ -52,7 +53,8 @@ export default defineCase({
     expect('AUN-053', ended.errorCode, 'error code for the period 0').equals(0).orStop();
     expect('AUN-053', ended.expiryTimestampMs, 'expiryTimestampMs').atMost(issuedMs + lifetimeMs / 2n);
     // A node that does not know the new expiry yet would replace it.
-    await client.eventually(
+    await client.waitFor(
+      promised('AUN-053', 'the new expiry in DescribeDelegationToken'),
       () => entriesFor(owning, [token]),
       ([entry]) => entry?.expiryTimestamp !== maxMs,
     );

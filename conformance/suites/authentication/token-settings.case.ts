@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { logIn } from '../../driver/sasl/log-in.ts';
 import { plain } from '../../driver/sasl/plain.ts';
+import type { Token } from '../../testkit/security/delegation-tokens.ts';
 import {
   askForToken,
   entriesFor,
@@ -9,7 +10,7 @@ import {
   tokenApis,
   whenKnown,
 } from '../../testkit/security/delegation-tokens.ts';
-import type { Tree } from '../../wire/tree.ts';
+
 import { limits, loginSettings, needListener, passwords, settingsApis } from './login-settings.ts';
 
 const { tokenLifetimeMs, tokenExpiryMs } = limits;
@@ -32,7 +33,7 @@ export default defineCase({
     if ((await logIn(connection, plain('ann', passwords.ann))).kind !== 'accepted')
       untestable('the subject refuses the login (AUN-058)');
 
-    const tokens: Tree[] = [];
+    const tokens: Token[] = [];
     for (const askedMs of [-1n, 0n, tokenLifetimeMs + 1n, tokenLifetimeMs - 1n]) {
       const token = await connection.call('CreateDelegationToken', 1, {
         renewers: [],
@@ -64,7 +65,7 @@ export default defineCase({
         async () => (await entriesFor(connection, tokens)).map((entry) => entry !== undefined),
         (found) => found.join() === wanted.join(),
       );
-    const [ended] = tokens as [Tree];
+    const [ended] = tokens as [Token];
     const others = [false, true, true, true];
     await listed([true, true, true, true]);
     await expire(connection, ended, 1n);

@@ -1,4 +1,6 @@
+import { UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { topicNamed } from '../../testkit/cluster/metadata.ts';
 import { Acls, aclApis, allow, describeError } from '../../testkit/security/acls.ts';
 
@@ -25,7 +27,11 @@ export default defineCase({
     };
     const describe = allow(ann, 'Describe', 'Topic', topic);
     await acls.set(describe);
-    await acls.soon(async () => await describeError(security.as(ann), topic), 3);
+    await client.waitFor(
+      promised('ACL-008', 'the Allow to take effect'),
+      () => describeError(security.as(ann), topic),
+      (errorCode) => errorCode === UNKNOWN_TOPIC_OR_PARTITION,
+    );
     expect('ACL-013', await ask(), 'error code of Metadata with Describe only').equals(29);
     await acls.set(describe, allow(ann, 'Create', 'Group', topic));
     expect('ACL-013', await describeError(client, topic), 'error code for a super user afterwards')

@@ -1,4 +1,6 @@
+import { NOT_CONTROLLER } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { preparation } from '../../driver/waits.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
 import { expectCopied, migrates, restartWith } from '../../testkit/admin/migration.ts';
 import { errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
@@ -35,9 +37,10 @@ export default defineCase({
     const { offset } = await expectCopied(context, zookeeper);
     expect('ACL-028', offset, 'offset in /migration once a cluster with ACLs is copied').atLeast(1).orStop();
     // The controller decides from now on. It can delete only an ACL that it has copied.
-    await client.eventually(
+    await client.waitFor(
+      preparation('the KRaft controller to accept changes'),
       async () => await errorOfCreation(client, topicName('probe'), [cluster.nodes]),
-      (errorCode) => errorCode !== 41,
+      (errorCode) => errorCode !== NOT_CONTROLLER,
     );
     const errorOf = async (topic: string) => await describeError(security.as(ann), topic);
     expect('ACL-028', await errorOf(before), 'error code of Metadata with an Allow from before').equals(3);

@@ -1,5 +1,7 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../driver/destinations.ts';
+import { promised } from '../../driver/waits.ts';
 import { byName } from '../../testkit/cluster/metadata.ts';
 import { endOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -23,7 +25,11 @@ export default defineCase({
 
     await acls.set(allow(ann, 'All', 'Topic', open));
     const user = security.as(ann);
-    await acls.soon(async () => await describeError(user, open), 0);
+    await client.waitFor(
+      promised('ACL-008', 'the Allow to take effect'),
+      () => describeError(user, open),
+      (errorCode) => errorCode === NONE,
+    );
     const both = [closed, open];
     const codesOf = (response: Tree, list: string, path: string) =>
       both.map(

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import type { Acl } from '../../testkit/security/acls.ts';
 import { Acls, aclApis, allow, deny, prefixed } from '../../testkit/security/acls.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 /** Reserved for documentation (RFC 5737): no client has it. */
 const otherHost = '192.0.2.1';
@@ -22,8 +22,8 @@ export default defineCase({
 
     const body = { transactionalId: null, transactionTimeoutMs: 60_000 };
     const isRefused = async () => (await security.as(ann).call('InitProducerId', body)).errorCode === 31;
-    const write = (name: string): Tree => allow(ann, 'Write', 'Topic', name);
-    const forbid = (name: string): Tree => deny(ann, 'Write', 'Topic', name);
+    const write = (name: string): Acl => allow(ann, 'Write', 'Topic', name);
+    const forbid = (name: string): Acl => deny(ann, 'Write', 'Topic', name);
     const trials = [
       ['Write on a topic that does not exist', [write(topic)], false],
       ['the same topic denied', [write(topic), forbid(topic)], true],

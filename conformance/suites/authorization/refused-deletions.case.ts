@@ -1,4 +1,6 @@
+import { UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
 import { Acls, aclApis, allow, describeError, valuesAt } from '../../testkit/security/acls.ts';
@@ -28,7 +30,11 @@ export default defineCase({
         'responses.errorCode',
       )[0];
     };
-    await acls.soon(async () => [await errorOf({ name: missing })], [3]);
+    await client.waitFor(
+      promised('ACL-033', 'the Allow for Describe to take effect'),
+      () => errorOf({ name: missing }),
+      (errorCode) => errorCode === UNKNOWN_TOPIC_OR_PARTITION,
+    );
 
     const rows: readonly (readonly [what: string, named: Tree, error: string])[] = [
       ['its name', { name: topic }, 'TOPIC_AUTHORIZATION_FAILED'],

@@ -1,4 +1,6 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { consumerApis } from '../../testkit/groups/consumer-member.ts';
 import { Acls, aclApis, allow, describeError, valuesAt } from '../../testkit/security/acls.ts';
 
@@ -25,7 +27,11 @@ export default defineCase({
       allow(ann, 'Describe', 'Topic', shown),
       allow(bob, 'Describe', 'Group', groupId),
     );
-    await acls.soon(async () => await describeError(security.as(ann), shown), 0);
+    await client.waitFor(
+      promised('ACL-008', 'the Allow to take effect'),
+      () => describeError(security.as(ann), shown),
+      (errorCode) => errorCode === NONE,
+    );
     const member = { groupId, memberId: 'ktck-member', memberEpoch: 0 };
     const subscription = {
       rebalanceTimeoutMs: 60_000,

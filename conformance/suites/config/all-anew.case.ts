@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { errorsOf, SET, TOPIC, until, untilValue, valuesOf } from '../../testkit/admin/configs.ts';
+import { errorsOf, SET, TOPIC, valuesOf, waitForConfig } from '../../testkit/admin/configs.ts';
 
 export default defineCase({
   id: 'config/all-anew',
@@ -19,7 +19,7 @@ export default defineCase({
 
     const anew = [['retention.ms', SET, '6000'] as const, ['flush.messages', SET, '9'] as const];
     expect('CFG-009', await errorsOf(client, [[TOPIC, topic, anew]], options), 'error codes').equals([0]);
-    await untilValue(client, [TOPIC, topic, 'retention.ms'], '6000');
+    await waitForConfig(client, 'CFG-009', [TOPIC, topic, 'retention.ms'], '6000');
     expect('CFG-009', await valuesOf(client, topic, keys), 'the settings of the request').equals({
       'retention.ms': '6000',
       'segment.ms': byDefault['segment.ms'],
@@ -27,7 +27,7 @@ export default defineCase({
     });
 
     expect('CFG-009', await errorsOf(client, [[TOPIC, topic, []]], options), 'no settings').equals([0]);
-    await until(client, [TOPIC, topic, 'retention.ms'], (row) => row?.configSource !== 1);
+    await waitForConfig(client, 'CFG-009', [TOPIC, topic, 'retention.ms'], (row) => row.configSource !== 1);
     expect('CFG-009', await valuesOf(client, topic, keys), 'after a request without settings').equals(
       byDefault,
     );

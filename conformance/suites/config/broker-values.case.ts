@@ -8,6 +8,7 @@ import {
   errorsOf,
   SET,
   untilValue,
+  waitForConfig,
 } from '../../testkit/admin/configs.ts';
 
 const threads = 'num.io.threads';
@@ -50,7 +51,7 @@ export default defineCase({
     const now = await untilValue(client, [BROKER, node, threads], String(current + 1));
     expect('CFG-025', now, 'the number in force').equals(String(current + 1));
     await change([threads, DELETE, null]);
-    await untilValue(client, [BROKER, node, threads], String(current));
+    await waitForConfig(client, 'CFG-017', [BROKER, node, threads], String(current));
     await client.expectAlive();
   },
 });

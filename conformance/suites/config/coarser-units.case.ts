@@ -7,8 +7,8 @@ import {
   SET,
   TOPIC,
   until,
-  untilValue,
   valuesOf,
+  waitForConfig,
 } from '../../testkit/admin/configs.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { fileAtLimits } from './limits.ts';
@@ -60,6 +60,6 @@ export default defineCase({
       ...coarser,
     ]);
     await errorsOf(client, [[BROKER, node, [[millis, DELETE, null]]]]);
-    await untilValue(client, [TOPIC, topic, 'retention.ms'], converted['retention.ms']);
+    await waitForConfig(client, 'CFG-041', [TOPIC, topic, 'retention.ms'], converted['retention.ms']);
   },
 });

@@ -6,8 +6,7 @@ import {
   errorsOf,
   SET,
   TOPIC,
-  until,
-  untilValue,
+  waitForConfig,
 } from '../../testkit/admin/configs.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -39,11 +38,11 @@ export default defineCase({
     expect('CFG-022', await errorsOf(client, [[BROKER, '', [[broker, SET, limit]]]]), 'error codes')
       .equals([0])
       .orStop();
-    await untilValue(client, [TOPIC, plain, name], limit);
+    await waitForConfig(client, 'CFG-022', [TOPIC, plain, name], limit);
     await produce(plain, 'a topic without a value of its own', 'MESSAGE_TOO_LARGE');
     await produce(own, 'a topic with a value of its own', 'NONE');
     await errorsOf(client, [[BROKER, '', [[broker, DELETE, null]]]]);
-    await until(client, [TOPIC, plain, name], (row) => row?.value === before);
+    await waitForConfig(client, 'CFG-022', [TOPIC, plain, name], before);
     await produce(plain, 'after the setting was deleted', 'NONE');
     await client.expectAlive();
   },

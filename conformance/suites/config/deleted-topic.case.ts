@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { valuesOf } from '../../testkit/admin/configs.ts';
-import { existing } from '../../testkit/admin/topics.ts';
+import { waitForDeletion } from '../../testkit/admin/topics.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 
 const key = 'retention.bytes';
@@ -19,7 +19,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic, { subjectDefaults: true, configs: { [key]: ofDeleted } });
     await client.deleteTopic(topic);
-    await existing(client, [topic], 0);
+    await waitForDeletion(client, topic);
     await client.createTopic(topic, { subjectDefaults: true });
     const value = async (): Promise<unknown> => (await valuesOf(client, topic, [key]))[key];
     expect('CFG-038', await value(), `${key} of the new topic`).notEquals(ofDeleted);

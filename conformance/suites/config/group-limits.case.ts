@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { described, errorsOf, SET, until } from '../../testkit/admin/configs.ts';
+import { described, errorsOf, SET, waitForConfig } from '../../testkit/admin/configs.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { between, expectLimits, fileAtLimits, type Trial, trialsOf } from './limits.ts';
 
@@ -44,7 +44,7 @@ export default defineCase({
 
     const codes = await errorsOf(client, [[GROUP, group, [[interval, SET, '2000']]]]);
     expect('CFG-042', codes, 'error codes of the change').equals([0]).orStop();
-    await until(client, [GROUP, group, interval], (entry) => entry?.value === '2000');
+    await waitForConfig(client, 'CFG-042', [GROUP, group, interval], '2000');
     const entries = await described(client, GROUP, group);
     for (const [name, value, source] of [
       [interval, '2000', 8],

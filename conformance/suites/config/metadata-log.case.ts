@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
-import { DELETE, errorsOf, SET, TOPIC, until } from '../../testkit/admin/configs.ts';
+import { DELETE, errorsOf, SET, TOPIC, waitForConfig } from '../../testkit/admin/configs.ts';
 import { readBatches } from '../../wire/batch.ts';
 import { decodeStored } from '../../wire/stored.ts';
 
@@ -51,7 +51,7 @@ export default defineCase({
       const codes = await errorsOf(client, [[TOPIC, topic, change]]);
       expect('CFG-026', codes, 'error codes').equals([0]).orStop();
     }
-    await until(client, [TOPIC, topic, 'retention.ms'], (row) => row?.configSource !== 1);
+    await waitForConfig(client, 'CFG-007', [TOPIC, topic, 'retention.ms'], (row) => row.configSource !== 1);
     let records: unknown[] = [];
     await cluster.restart(cluster.nodes[0]!, 'clean', async (disk) => {
       records = await configRecords(disk, topic);

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { BROKER, described, errorsOf, SET, untilValue } from '../../testkit/admin/configs.ts';
+import { BROKER, described, errorsOf, SET, waitForConfig } from '../../testkit/admin/configs.ts';
 
 const name = 'log.cleaner.dedupe.buffer.size';
 /** Enough for one cleaner thread and not for four. */
@@ -20,7 +20,7 @@ export default defineCase({
       const codes = await errorsOf(client, [[BROKER, resource, [[name, SET, stored]]]]);
       expect('CFG-032', codes, `error codes for broker "${resource}"`).equals([0]).orStop();
     }
-    await untilValue(client, [BROKER, String(node), name], stored);
+    await waitForConfig(client, 'CFG-017', [BROKER, String(node), name], stored);
     await cluster.stop(node!, 'clean');
     await cluster.start(node!, { 'log.cleaner.threads': '4', [name]: fromFile });
     await client.createTopic(topicName());

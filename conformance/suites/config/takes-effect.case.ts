@@ -1,5 +1,13 @@
 import { defineCase } from '../../case.ts';
-import { type Change, DELETE, errorsOf, SET, TOPIC, until } from '../../testkit/admin/configs.ts';
+import {
+  type Change,
+  DELETE,
+  errorsOf,
+  SET,
+  TOPIC,
+  until,
+  waitForConfig,
+} from '../../testkit/admin/configs.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -33,7 +41,7 @@ export default defineCase({
     };
     const changeTo = async (change: Change, wanted: string): Promise<void> => {
       expect('CFG-014', await errorsOf(client, [[TOPIC, topic, [change]]]), 'error codes').equals([0]);
-      await until(client, [TOPIC, topic, change[0]], (row) => row?.value === wanted);
+      await waitForConfig(client, 'CFG-007', [TOPIC, topic, change[0]], wanted);
     };
     const before = (await until(client, [TOPIC, topic, 'max.message.bytes'], () => true))?.value;
     await produce('before the change', 'NONE');

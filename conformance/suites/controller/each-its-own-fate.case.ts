@@ -14,7 +14,7 @@ export default defineCase({
     const bad = topicName('c');
     const asked = [aTopic(good[0]!), aTopic(bad, { numPartitions: 0 }), aTopic(good[1]!)];
     const created = await createResults(client, Number(axis.create), asked);
-    const codes = (rows: typeof created): readonly unknown[] =>
+    const codes = (rows: readonly { name: string | null; errorCode: number }[]): readonly unknown[] =>
       [...good, bad].map((name) => rows.filter((row) => row.name === name).map((row) => row.errorCode));
     if (created.every(({ errorCode }) => errorCode === 0))
       untestable('the broker creates a topic without partitions (TOP-006)');

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { existing } from '../../testkit/admin/topics.ts';
+import { waitForDeletion } from '../../testkit/admin/topics.ts';
 import { topicsOf } from '../../testkit/cluster/metadata.ts';
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 
@@ -19,7 +19,7 @@ export default defineCase({
       if (errorCode === 0) evidence('recordsAcknowledged');
     }
     await client.deleteTopic(name);
-    await existing(client, [name], 0);
+    await waitForDeletion(client, name);
     await client.createTopic(name);
     const version = client.version('Metadata', 12);
     const [byName] = topicsOf(await client.call('Metadata', version, { topics: [{ name }] }));

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { aTopic, create, existing } from '../../testkit/admin/topics.ts';
+import { aTopic, create, waitForDeletion } from '../../testkit/admin/topics.ts';
 
 export default defineCase({
   id: 'controller/name-of-a-deleted-topic',
@@ -12,7 +12,7 @@ export default defineCase({
     const [deleted, next] = [topicName('a.b'), topicName(String(axis.next))];
     await client.createTopic(deleted);
     await client.deleteTopic(deleted);
-    await existing(client, [deleted], 0);
+    await waitForDeletion(client, deleted);
 
     // In ZooKeeper mode the name is taken until all replicas are deleted.
     const errorCode = await client.eventually(

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { describe, directoryNumber, move, threeDirectories } from '../../testkit/admin/log-dirs.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -21,14 +22,18 @@ async function partitionsByDirectory({ client }: CaseContext, topic: string): Pr
 /** Produces until the broker notices the failure; writes to the page cache still succeed. Returns the number of accepted batches. */
 async function untilOffline(context: CaseContext, topic: string, partition: number): Promise<number> {
   const { client, expect } = context;
-  for (let taken = 0; ; taken++) {
-    const sent = await client.produce(topic, partition, batch(records(1, await wallClock(client), 'more-')));
-    if (sent.errorCode !== 0 || taken === 600) {
-      expect('DIR-005', sent.errorCode, 'error code of Produce').isError('KAFKA_STORAGE_ERROR');
-      return taken;
-    }
-    await client.sleep(50);
-  }
+  let sent = 0;
+  const produce = async (): Promise<number> => {
+    sent++;
+    return (await client.produce(topic, partition, batch(records(1, await wallClock(client), 'more-'))))
+      .errorCode;
+  };
+  const errorCode = await client.eventually(produce, (code) => code !== NONE, {
+    timeoutMs: 30_000,
+    intervalMs: 50,
+  });
+  expect('DIR-005', errorCode, 'error code of Produce').isError('KAFKA_STORAGE_ERROR');
+  return sent - 1;
 }
 
 /** Nothing moves into the directory or out of it. */

@@ -20,11 +20,12 @@ export default defineCase({
     expect('DIR-004', first?.errorCode, 'error code of the first directory').equals(0);
 
     await cluster.failDirectory(node!, 0);
-    let alive = true;
-    for (let attempt = 0; alive && attempt < 600; attempt++) {
-      await client.sleep(100);
-      alive = await cluster.isAlive(node!);
-    }
+    await client.sleep(100);
+    const alive = await client.eventually(
+      () => cluster.isAlive(node!),
+      (isAlive) => !isAlive,
+      { timeoutMs: 60_000 },
+    );
     expect('DIR-004', alive, 'whether the node still runs').equals(false);
     if (!alive) evidence('ended');
     await cluster.stop(node!, alive ? 'kill' : 'clean');

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { BROKER, DELETE, errorsOf, SET, untilValue } from '../../testkit/admin/configs.ts';
+import { BROKER, DELETE, errorsOf, SET, waitForConfig } from '../../testkit/admin/configs.ts';
 import {
   anotherThan,
   describe,
@@ -36,7 +36,7 @@ export default defineCase({
     // Before release 3.9 the rate for all brokers has no effect.
     const codes = await errorsOf(client, [[BROKER, `${first}`, [[rate, SET, '1000']]]]);
     expect('DIR-022', codes, 'error code of the rate').equals([0]).orStop();
-    await untilValue(client, [BROKER, `${first}`, rate], '1000');
+    await waitForConfig(client, 'CFG-017', [BROKER, `${first}`, rate], '1000');
 
     // Requests go to the first broker, which leads or follows.
     const from = (await placeOf(context, topic)).path;

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { BROKER, errorsOf, SET, untilValue } from '../../testkit/admin/configs.ts';
+import { BROKER, errorsOf, SET, waitForConfig } from '../../testkit/admin/configs.ts';
 import { anotherThan, hasMoved, move, placeOf, threeDirectories } from '../../testkit/admin/log-dirs.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 
@@ -22,7 +22,7 @@ export default defineCase({
     const broker = `${cluster.nodes[0]}`; // Before release 3.9 the rate for all brokers has no effect.
     const codes = await errorsOf(client, [[BROKER, broker, [rate]]]);
     expect('DIR-021', codes, 'error code of the rate').equals([0]).orStop();
-    await untilValue(client, [BROKER, broker, rate[0]], rate[2]);
+    await waitForConfig(client, 'CFG-017', [BROKER, broker, rate[0]], rate[2]);
     const topic = topicName();
     await client.createTopic(topic);
     await fill(client, topic, { batches, recordsEach: 1, valueBytes });

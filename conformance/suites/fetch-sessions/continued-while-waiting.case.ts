@@ -1,6 +1,9 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { preparation } from '../../driver/waits.ts';
 import { openSession, readResponse, sessionBody } from '../../testkit/records/fetch-session.ts';
 import { fill } from '../../testkit/records/fetches.ts';
+import { expectResponse } from '../../testkit/records/replies.ts';
 import { longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
@@ -19,14 +22,20 @@ export default defineCase({
     await waiting.send('Fetch', client.version('Fetch', 12), body);
     session.epoch = 2;
     // Epoch 2 is refused until the broker has read the request with epoch 1.
-    for (let attempt = 0; (await session.fetch()).errorCode !== 0; attempt++) {
-      if (attempt === 200) untestable('the broker did not accept epoch 2 after epoch 1 was sent');
-      await client.sleep(25);
-    }
+    await client.waitFor(
+      preparation('the broker to accept epoch 2'),
+      () => session.fetch(),
+      ({ errorCode }) => errorCode === NONE,
+      { timeoutMs: 5_000, intervalMs: 25 },
+    );
     await fill(client, topic, { batches: 1, recordsEach: 1 });
-    const reply = await waiting.receive(patienceMs);
-    if (!expect('FSN-014', reply, 'the waiting Fetch').isAnswer().passed || reply.kind !== 'answer') return;
-    const { errorCode, partitions } = readResponse(reply.body);
+    const response = expectResponse<'Fetch'>(
+      expect,
+      'FSN-014',
+      await waiting.receive(patienceMs),
+      'the waiting Fetch',
+    );
+    const { errorCode, partitions } = readResponse(response);
     expect('FSN-014', errorCode, 'error code').isError('INVALID_FETCH_SESSION_EPOCH');
     expect('FSN-014', partitions.size, 'partitions in the response').equals(0);
     evidence('refused');

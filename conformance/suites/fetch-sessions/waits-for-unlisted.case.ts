@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { openSession, readResponse, sessionBody } from '../../testkit/records/fetch-session.ts';
 import { fill } from '../../testkit/records/fetches.ts';
+import { expectResponse } from '../../testkit/records/replies.ts';
 import { longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
@@ -24,10 +25,8 @@ export default defineCase({
       await connection.send('Fetch', client.version('Fetch', 12), { ...body, minBytes: 1 });
       await fill(client, topic, { batches: 1, recordsEach: 1 });
       const reply = await connection.receive(patienceMs);
-      expect('FET-021', reply, `reply after a write to the partition that ${which} has listed`)
-        .isAnswer()
-        .orStop();
-      const answer = readResponse(reply.kind === 'answer' ? reply.body : {});
+      const what = `reply after a write to the partition that ${which} has listed`;
+      const answer = readResponse(expectResponse<'Fetch'>(expect, 'FET-021', reply, what));
       if (answer.errorCode !== 0) untestable('the broker has not kept the fetch session');
       session.epoch++;
       // A broker may answer before the write, and returns the record in the next response then.

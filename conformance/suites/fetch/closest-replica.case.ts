@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { preparation } from '../../driver/waits.ts';
 import { brokersOf } from '../../testkit/cluster/metadata.ts';
 import { eventualPartition, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
@@ -26,7 +27,8 @@ export default defineCase({
       await cluster.stop(node, 'clean');
       await cluster.start(node, { 'broker.rack': racks[index]! });
     }
-    await client.eventually(
+    await client.waitFor(
+      preparation('the racks of all brokers in Metadata'),
       async () => brokersOf(await client.call('Metadata', client.version('Metadata', 12), { topics: [] })),
       (listed) => listed.filter(({ rack }) => rack !== null).length === racks.length,
     );

@@ -1,5 +1,6 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
+import { preparation } from '../../driver/waits.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { brokerThatKnows, expectLeaderHint } from '../../testkit/cluster/leader-hints.ts';
 import { eventualPartition, untilInSync } from '../../testkit/cluster/replicas.ts';
@@ -30,7 +31,8 @@ export default defineCase({
     const fetchUnder = async (currentLeaderEpoch: number) =>
       await client.fetch(topic, 0, 0n, { version: 16, connection, currentLeaderEpoch });
     // The replica learns of the election a moment after the Metadata of its broker.
-    await client.eventually(
+    await client.waitFor(
+      preparation('the replica to learn of the new leader epoch'),
       async () => await fetchUnder(state.leaderEpoch),
       ({ errorCode }) => errorCode === 0,
     );

@@ -1,7 +1,9 @@
+import type { FetchResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { zeroTopicId } from '../../driver/topics.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
-import { fetchMany, partitionsOf } from '../../testkit/records/fetches.ts';
+import { fetchMany } from '../../testkit/records/fetches.ts';
+import { expectResponse } from '../../testkit/records/replies.ts';
 import { aBatch, longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -35,7 +37,7 @@ export default defineCase({
       return { ...body, topics: [...(topics as readonly Tree[]), ...(body.topics as readonly Tree[])] };
     };
     /** The error codes of the response, and the time until it came. */
-    const ask = async (body: Tree): Promise<{ errors: unknown[]; elapsedMs: number }> => {
+    const ask = async (body: FetchResponse): Promise<{ errors: unknown[]; elapsedMs: number }> => {
       const { monotonicMs } = await client.now();
       const answer = await connection.call('Fetch', version, body);
       const elapsedMs = (await client.now()).monotonicMs - monotonicMs;
@@ -54,16 +56,19 @@ export default defineCase({
     await connection.send('Fetch', version, asked(longWaitMs, true));
     await client.store(name, 0, await aBatch(client));
     const reply = await connection.receive(patienceMs);
-    expect('FET-031', reply, 'answer after an append to the partition that exists').isAnswer().orStop();
-    if (reply.kind !== 'answer') return;
-    expect('FET-031', errorsOf(reply.body), 'error codes after the append').equals([0, isUnknown]);
+    const response = expectResponse<'Fetch'>(
+      expect,
+      'FET-031',
+      reply,
+      'answer after an append to the partition that exists',
+    );
+    expect('FET-031', errorsOf(response), 'error codes after the append').equals([0, isUnknown]);
     evidence('woken');
   },
 });
 
 /** The error codes of all partitions, 0 first. */
 const errorsOf = (body: Tree): number[] =>
-  ((body.responses ?? []) as readonly Tree[])
-    .flatMap((topic) => [...partitionsOf({ responses: [topic] }).values()])
-    .map(({ errorCode }) => errorCode as number)
+  body.responses
+    .flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode))
     .sort((one, other) => one - other);

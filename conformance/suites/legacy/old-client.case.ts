@@ -1,5 +1,7 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { assignedTo } from '../../driver/leaders.ts';
+import { promised } from '../../driver/waits.ts';
 import { contents } from '../../testkit/records/batches.ts';
 import { messageSet, seenOf, three } from '../../testkit/records/legacy-messages.ts';
 import { parseBatches } from '../../wire/batch.ts';
@@ -36,12 +38,14 @@ export default defineCase({
       return first(first((await ask('ListOffsets', { replicaId: -1, topics })).topics).partitions);
     };
     // Metadata may name a leader that has not yet taken over.
-    let isLed = false;
-    for (let attempt = 0; !isLed && attempt < 400; attempt++) {
-      if (attempt > 0) await client.sleep(50);
+    const isLed = async (): Promise<boolean> => {
       const metadata = first((await ask('Metadata', { topics: [{ name: topic }] })).topics);
-      isLed = Number(first(metadata.partitions).leaderId ?? -1) >= 0 && (await latest()).errorCode === 0;
-    }
+      return Number(first(metadata.partitions).leaderId ?? -1) >= 0 && (await latest()).errorCode === NONE;
+    };
+    await client.waitFor(promised('TOP-007', 'a leader for the new topic'), isLed, Boolean, {
+      timeoutMs: 20_000,
+      intervalMs: 50,
+    });
     const set = three(0n);
     const partitionData = [{ index: 0, records: messageSet(0, set) }];
     const produce = { acks: 1, timeoutMs: 15_000, topicData: [{ name: topic, partitionData }] };

@@ -1,5 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { errorsOf, SET, TOPIC, untilValue } from '../../testkit/admin/configs.ts';
+import { errorsOf, SET, TOPIC, waitForConfig } from '../../testkit/admin/configs.ts';
 import { PartitionFiles } from '../../testkit/corruption/partition-files.ts';
 import {
   basesOf,
@@ -65,7 +65,7 @@ async function continueAfterCleanStop(context: CaseContext, all: readonly Writte
     all.map(({ topic }) => [TOPIC, topic, change]),
   );
   for (const { topic } of all)
-    await untilValue(client, [TOPIC, topic, interval], String(secondIntervalBytes));
+    await waitForConfig(client, 'CFG-007', [TOPIC, topic, interval], String(secondIntervalBytes));
   const { topic, log } = all[0]!;
   await cluster.stop(cluster.nodes[0]!, 'clean');
   const before = await segmentsIn(context, topic);

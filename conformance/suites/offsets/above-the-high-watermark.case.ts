@@ -1,6 +1,7 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
 import { listOffsetsBody, readListOffset } from '../../driver/data-requests.ts';
+import { preparation } from '../../driver/waits.ts';
 import { absentBroker, nextLeaderEpoch } from '../../testkit/admin/leader-epochs.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
@@ -59,7 +60,8 @@ export default defineCase({
     expect('LOF-004', await listed(consumer, now), 'the record that is not committed').equals([0, -1n]);
 
     const epoch = await nextLeaderEpoch(context, topic, await absentBroker(context));
-    await client.eventually(
+    await client.waitFor(
+      preparation('the leader to learn of its new epoch'),
       async () => await listed(consumer, special.earliest, epoch),
       ([code]) => code === 0,
     );

@@ -13,8 +13,8 @@ import type { Requester } from '../../driver/client.ts';
 import { type Field, messageOf } from '../../wire/schema.ts';
 import { sameValue, type Tree, type Value } from '../../wire/tree.ts';
 
-/** Each wait is twice as long as the one before, about 25 s in all. */
-const [firstWaitMs, lastWaitMs] = [50, 12_800];
+/** Each pause is twice as long as the one before. */
+const limits = { timeoutMs: 25_550, intervalMs: (pauses: number) => 50 * 2 ** pauses };
 
 /** A rule for the values of a path, where they are not known exactly. */
 export interface Rule {
@@ -77,11 +77,8 @@ export async function inVersion(
   const fitting = fitted(messageOf(`${api}Request`).fields, body, version);
   const rules = rulesFor(api, version, expected);
   const isExpected = (tree: Tree): boolean => rules.every(([path, rule]) => rule.holds(valuesAt(tree, path)));
-  let answer = await via.request(api, version, fitting);
-  for (let waitMs = firstWaitMs; !isOnce && !isExpected(answer) && waitMs <= lastWaitMs; waitMs *= 2) {
-    await context.client.sleep(waitMs);
-    answer = await via.request(api, version, fitting);
-  }
+  const read = () => via.request(api, version, fitting);
+  const answer = isOnce ? await read() : await context.client.eventually(read, isExpected, limits);
   expectFields(context, requirement, [api, version], answer, expected);
   return answer;
 }

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { Reply } from '../../driver/client.ts';
+import { promised } from '../../driver/waits.ts';
 import { alterQuotas, quotaApis, set, setQuotas } from '../../testkit/security/quotas.ts';
 
 export default defineCase({
@@ -32,6 +33,10 @@ export default defineCase({
     ).isAnswer();
 
     await alterQuotas(client, [set({ ip: null }, { connection_creation_rate: null })], { over: open });
-    await client.eventually(connectAndAsk, ({ kind }) => kind === 'answer');
+    await client.waitFor(
+      promised('QTA-034', 'a new connection to be served after the quota was removed'),
+      connectAndAsk,
+      ({ kind }) => kind === 'answer',
+    );
   },
 });

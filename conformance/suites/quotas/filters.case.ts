@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import type { Component } from '../../testkit/security/quotas.ts';
 import {
   byAnyName,
   byDefault,
@@ -12,9 +13,8 @@ import {
   quotaApis,
   set,
   setQuotas,
-  untilDescribed,
+  waitForQuota,
 } from '../../testkit/security/quotas.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'quotas/filters',
@@ -35,9 +35,9 @@ export default defineCase({
       context,
       all.map((entity) => set(entity, values)),
     );
-    for (const entity of all) await untilDescribed(client, entity, values, over);
+    for (const entity of all) await waitForQuota(client, entity, values, over);
 
-    const found = async (strict: boolean, ...components: Tree[]): Promise<string[]> =>
+    const found = async (strict: boolean, ...components: Component[]): Promise<string[]> =>
       entitiesIn(await describeQuotas(client, components, { strict, over }));
     const texts = (...entities: Entity[]): string[] => entities.map(entityText).sort();
     const ofUser = component('user', byName, user);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
+import type { Component } from '../../testkit/security/quotas.ts';
 import { byAnyName, component, describeQuotas, quotaApis } from '../../testkit/security/quotas.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'quotas/invalid-filters',
@@ -10,7 +10,7 @@ export default defineCase({
 
   async run(context) {
     const { client, expect } = context;
-    const anyOf = (type: string): Tree => component(type, byAnyName);
+    const anyOf = (type: string): Component => component(type, byAnyName);
     const filters = [
       ['an unknown type', [anyOf('no-such-type')], 'UNSUPPORTED_VERSION'],
       ['a type twice', [anyOf('user'), anyOf('user')], 'INVALID_REQUEST'],

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../driver/destinations.ts';
+import type { QuotaEntry } from '../../testkit/security/quotas.ts';
 import { alterQuotas, ofClient, quotaApis, set } from '../../testkit/security/quotas.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 const invalidRequest = 42;
 
@@ -18,7 +18,7 @@ export default defineCase({
     const valid = set(entity, { producer_byte_rate: 1_000_000 });
     // Reserved for documentation (RFC 5737): no client has it.
     const address = { ip: '192.0.2.1' };
-    const requests: Record<string, Tree[]> = {
+    const requests: Record<string, QuotaEntry[]> = {
       'a value of 0': [set(entity, { request_percentage: 0 })],
       'a negative value': [set(entity, { consumer_byte_rate: -1 })],
       'a fraction of a byte': [set(entity, { producer_byte_rate: 1_000_000.5 })],

@@ -10,7 +10,7 @@ import {
   throttleOf,
   trafficApis,
 } from '../../testkit/security/quota-traffic.ts';
-import { ofClient, set, setQuotas, untilDescribed } from '../../testkit/security/quotas.ts';
+import { ofClient, set, setQuotas, waitForQuota } from '../../testkit/security/quotas.ts';
 
 export default defineCase({
   id: 'quotas/produce',
@@ -23,7 +23,7 @@ export default defineCase({
     const [limited, other] = [topicName('limited'), topicName('other')];
     const traffic = await Traffic.open(context);
     await setQuotas(context, [produceQuota(limited), produceQuota(other)]);
-    await untilDescribed(client, ofClient(limited), { producer_byte_rate: rate }, await traffic.connect());
+    await waitForQuota(client, ofClient(limited), { producer_byte_rate: rate }, await traffic.connect());
 
     const throttled = await traffic.overdraw(limited);
     expect('QTA-001', throttleOf(throttled), 'throttle time above the quota').atLeast(1).orStop();

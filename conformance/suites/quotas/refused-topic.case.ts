@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { ofClient, set, setQuotas, untilDescribed } from '../../testkit/security/quotas.ts';
+import { ofClient, set, setQuotas, waitForQuota } from '../../testkit/security/quotas.ts';
 import { Mutations, mutationApis } from './mutations.ts';
 
 const partitions = 3;
@@ -18,7 +18,7 @@ export default defineCase({
     const clientId = topicName('client');
     const values = { controller_mutation_rate: 0.5 };
     await setQuotas(context, [set(ofClient(clientId), values)]);
-    await untilDescribed(client, ofClient(clientId), values);
+    await waitForQuota(client, ofClient(clientId), values);
     const mutations = new Mutations(context, clientId);
 
     const { topic, errorCode, throttleMs } = await mutations.overdraw(partitions);

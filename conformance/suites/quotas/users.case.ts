@@ -1,3 +1,4 @@
+import type { ProduceResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import {
   burstBytes,
@@ -8,8 +9,8 @@ import {
   throttleOf,
   trafficApis,
 } from '../../testkit/security/quota-traffic.ts';
+import type { QuotaEntry } from '../../testkit/security/quotas.ts';
 import { type Entity, entityText, ofClient, set, setQuotas } from '../../testkit/security/quotas.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'quotas/users',
@@ -28,11 +29,12 @@ export default defineCase({
     const [asAnn, asBob] = [traffic.as(security.as(ann)), traffic.as(security.as(bob))];
     const user = ann.principal.slice('User:'.length);
     const clientId = topicName('client');
-    const limit = (entity: Entity, value: number | null): Tree => set(entity, { producer_byte_rate: value });
+    const limit = (entity: Entity, value: number | null): QuotaEntry =>
+      set(entity, { producer_byte_rate: value });
 
     // The accounts have no permissions, and their refused bytes count.
     await setQuotas(context, [limit({ user: null }, rate)]);
-    const ofAnotherId = async (): Promise<Tree> => {
+    const ofAnotherId = async (): Promise<ProduceResponse> => {
       await asAnn.overdraw(topicName('first'));
       return await asAnn.produce(topicName('second'), smallBytes);
     };

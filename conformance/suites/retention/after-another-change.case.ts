@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { BROKER, errorsOf, SET, TOPIC, untilValue } from '../../testkit/admin/configs.ts';
+import { BROKER, errorsOf, SET, TOPIC, waitForConfig } from '../../testkit/admin/configs.ts';
 import { afterRetention, dayMs, earliest, produceAged } from '../../testkit/records/retention.ts';
 
 const limit = '2000000';
@@ -24,7 +24,7 @@ export default defineCase({
     const [errorCode] = await errorsOf(client, [[BROKER, '', [['message.max.bytes', SET, limit]]]]);
     if (errorCode !== 0)
       untestable('the subject does not change message.max.bytes for all brokers (CFG-022)');
-    await untilValue(client, [TOPIC, topic, 'max.message.bytes'], limit);
+    await waitForConfig(client, 'CFG-022', [TOPIC, topic, 'max.message.bytes'], limit);
     await afterRetention(context);
     expect(
       'RET-012',

@@ -1,6 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
-import { checkpointRows, logStarts, textOf } from '../../testkit/files/partition-directory.ts';
+import { checkpointOffset, logStarts } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, records } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
@@ -9,11 +9,12 @@ import { earliest } from '../../testkit/records/retention.ts';
 /** Waits until the checkpoint has this log start offset, at most a minute, since other brokers may store it elsewhere. */
 async function untilWritten({ client, cluster }: CaseContext, topic: string, start: bigint): Promise<void> {
   const disk = cluster.disk(cluster.nodes[0]!);
-  for (let attempt = 0; attempt < 200; attempt++) {
-    const rows = checkpointRows(await textOf(disk, logStarts), 3) ?? [];
-    if (rows.some(([named, , offset]) => named === topic && offset === String(start))) return;
-    await client.sleep(300);
-  }
+  await client.within(
+    60_000,
+    () => checkpointOffset(disk, logStarts, topic),
+    (offset) => offset === start,
+    { intervalMs: 300 },
+  );
 }
 
 export default defineCase({

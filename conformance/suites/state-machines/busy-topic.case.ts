@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { existing } from '../../testkit/admin/topics.ts';
+import { waitForDeletion } from '../../testkit/admin/topics.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
 import { createAssigned, errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
@@ -70,7 +70,7 @@ export default defineCase({
       topicNames: [deleted],
       timeoutMs: 1_000,
     });
-    await existing(client, [deleted], 0);
+    await waitForDeletion(client, deleted);
     await expectNoEffect(context, async () => await znodeOf(deleted), [
       {
         id,

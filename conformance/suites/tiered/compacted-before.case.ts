@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { patienceFor } from '../../testkit/cluster/patience.ts';
 import { expectRows, rowsOf } from '../../testkit/tiered/rows.ts';
-import { hasLocalRetention, localBytes, tieredConfigs, untilTiered } from '../../testkit/tiered/tier.ts';
+import { hasLocalRetention, localBytes, tieredConfigs, tieringPauses } from '../../testkit/tiered/tier.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 /** Later records replace them: inside a segment, at the start of one, and at the ends of all that become remote. */
@@ -25,11 +25,11 @@ export default defineCase({
     const isReplaced = ({ offset }: { readonly offset: bigint }): boolean =>
       replaced.includes(Number(offset));
     const patienceMs = patienceFor(cluster.waits.compactionMs);
-    const compacted = await untilTiered(
-      context,
+    const compacted = await client.within(
+      patienceMs,
       async () => rowsOf(await client.fetchAll(topic.name, 0)),
       (rows) => !rows.some(isReplaced),
-      patienceMs,
+      tieringPauses,
     );
     if (compacted.some(isReplaced))
       untestable(`the subject did not compact the topic within ${patienceMs / 1000} s`);

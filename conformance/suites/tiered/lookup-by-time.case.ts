@@ -1,7 +1,8 @@
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { firstAtOrAfter } from '../../testkit/records/list-offsets.ts';
-import { untilTiered } from '../../testkit/tiered/tier.ts';
+import { tieringLimits } from '../../testkit/tiered/tier.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 /** Seconds after the first record: they rise, apart from some that are early and some that are late, also across batches and segments. */
@@ -39,10 +40,11 @@ export default defineCase({
     await expectLookups([2n ** 53n, 2n ** 63n - 1n], 0);
     await deleteRecords(client, topic.name, 15n); // Inside a batch.
     // Apache Kafka finds no record while the first local segment is below the log start offset.
-    await untilTiered(
-      context,
-      async () => await topic.offset(0n),
+    await client.waitFor(
+      promised('TIR-031', 'a record for the time 0 after DeleteRecords'),
+      () => topic.offset(0n),
       (offset) => offset !== -1n,
+      tieringLimits(context),
     );
     await expectLookups([0n, timestamps[12]!, timestamps[14]!, timestamps[15]!, timestamps[20]!], 15);
 

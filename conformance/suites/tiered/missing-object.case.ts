@@ -1,10 +1,10 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { fetchMany, partitionsOf } from '../../testkit/records/fetches.ts';
 import { rowsOf } from '../../testkit/tiered/rows.ts';
-import { boundaryOf, untilTiered } from '../../testkit/tiered/tier.ts';
+import { boundaryOf, tieringPauses } from '../../testkit/tiered/tier.ts';
 import { mostlyRemote, type TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { parseBatches } from '../../wire/batch.ts';
-import type { Tree } from '../../wire/tree.ts';
 import { allKeys, objectsWith, segmentObjects } from './objects.ts';
 
 /** The Fetch may fail, wait, or be served from a cache. */
@@ -35,11 +35,12 @@ async function expectOthersServed(
   const version = client.version('Fetch', 12);
   const asked = [7n, 0n].map((offset, index) => ({ index, offset }));
   const body = fetchMany(version, { name: topic.name, id: await client.topicId(topic.name) }, asked);
-  const fetch = async (): Promise<Map<number, Tree>> =>
+  const fetch = async (): Promise<ReturnType<typeof partitionsOf>> =>
     partitionsOf(await client.call('Fetch', version, body));
-  const found = await untilTiered(context, fetch, (each) => each.get(0)?.errorCode !== 0, 5_000);
+  const found = await client.within(5_000, fetch, (each) => each.get(0)?.errorCode !== 0, tieringPauses);
   expect('TIR-036', found.get(0)?.errorCode, 'error code of the partition without its object').notEquals(0);
-  const records = (found.get(1)?.records ?? new Uint8Array(0)) as Uint8Array;
+  const records = found.get(1)?.records ?? new Uint8Array(0);
+  expect('TIR-036', found.get(1)?.errorCode, 'error code of the other partition').equals(NONE);
   expect(
     'TIR-036',
     rowsOf(parseBatches(records, { tolerant: true })),

@@ -1,10 +1,11 @@
 import { defineCase } from '../../case.ts';
+import { preparation } from '../../driver/waits.ts';
 import { steadyBrokers } from '../../testkit/admin/move-leader.ts';
 import { TxnWriter } from '../../testkit/producers/writers.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
 import { fetchCommitted } from '../../testkit/tiered/committed-rows.ts';
 import type { Row } from '../../testkit/tiered/rows.ts';
-import { isRetriableError, untilTiered } from '../../testkit/tiered/tier.ts';
+import { isRetriableError, tieringLimits } from '../../testkit/tiered/tier.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { moveToNewReplica } from './leaders.ts';
 
@@ -56,7 +57,12 @@ export default defineCase({
 
     const end = await topic.offset(special.latest);
     const repeat = async (): Promise<number> => (await client.produce(topic.name, 0, numbered)).errorCode;
-    await untilTiered(context, repeat, (errorCode) => !isRetriableError(errorCode));
+    await client.waitFor(
+      preparation('the new leader to accept Produce'),
+      repeat,
+      (errorCode) => !isRetriableError(errorCode),
+      tieringLimits(context),
+    );
     const copies = (await topic.read(typeof end === 'bigint' ? end : marker.baseOffset + 1n)).length;
     expect('TIR-044', copies, 'number of records that a repeated batch appends').equals(0);
   },

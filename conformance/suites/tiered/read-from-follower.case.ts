@@ -20,7 +20,7 @@ export default defineCase({
     const topic = await mostlyRemote(context, { replicas: [leader, follower] });
     await afterTiering(context, { replicas: [follower] });
     const connection = await client.connect(follower);
-    const atFollower = { request: connection.request.bind(connection), version: client.version.bind(client) };
+    const atFollower = { call: connection.call, version: client.version.bind(client) };
     const localSize = async (): Promise<bigint> =>
       (await describe(atFollower, [{ topic: topic.name, partitions: [0] }]))
         .flatMap(({ replicas }) => replicas)

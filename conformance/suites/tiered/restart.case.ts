@@ -1,16 +1,17 @@
 import { type CaseContext, defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
 import { rowsOf } from '../../testkit/tiered/rows.ts';
-import { untilTiered } from '../../testkit/tiered/tier.ts';
+import { tieringLimits } from '../../testkit/tiered/tier.ts';
 import { afterTiering, mostlyRemote, type TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 /** Asks at once and without a pause of its own, until the remote record is served. No answer before that may move a consumer. */
 async function expectNoPartialAnswer(context: CaseContext, topic: TieredTopic, index: number): Promise<void> {
   const { client, expect } = context;
   const offset = BigInt(index);
-  const look = async (): Promise<boolean> => {
+  const isServed = async (): Promise<boolean> => {
     const fetched = await client.fetch(topic.name, 0, offset, { maxWaitMs: 0 });
     const found = await client.listOffset(topic.name, 0, topic.timestampOf(index));
     for (const [api, { errorCode }] of [
@@ -24,7 +25,12 @@ async function expectNoPartialAnswer(context: CaseContext, topic: TieredTopic, i
     if (first) expect('TIR-040', first, 'first record').equals(topic.written(offset)[0]).orStop();
     return first !== undefined && found.errorCode === 0;
   };
-  await untilTiered(context, look, Boolean);
+  await client.waitFor(
+    promised('TIR-039', 'the remote records after the restart'),
+    isServed,
+    Boolean,
+    tieringLimits(context),
+  );
 }
 
 export default defineCase({

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { fetchMany, partitionsOf } from '../../testkit/records/fetches.ts';
 import { rowsOf } from '../../testkit/tiered/rows.ts';
-import { untilTiered } from '../../testkit/tiered/tier.ts';
+import { tieringPauses } from '../../testkit/tiered/tier.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { parseBatches } from '../../wire/batch.ts';
 
@@ -29,7 +29,7 @@ export default defineCase({
         (found.get(index)?.records ?? new Uint8Array(0)) as Uint8Array;
       return asked.map(({ index }) => rowsOf(parseBatches(recordsOf(index), { tolerant: true }))[0]);
     };
-    const rows = await untilTiered(context, firstRows, (found) => !found.includes(undefined), 5_000);
+    const rows = await client.within(5_000, firstRows, (found) => !found.includes(undefined), tieringPauses);
     expect('TIR-025', rows, 'first record of each partition').equals(
       asked.map(({ index, offset }) => partitions[index]!.written(offset)[0]),
     );

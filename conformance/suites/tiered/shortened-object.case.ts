@@ -1,6 +1,6 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { rowsOf } from '../../testkit/tiered/rows.ts';
-import { untilTiered } from '../../testkit/tiered/tier.ts';
+import { tieringPauses } from '../../testkit/tiered/tier.ts';
 import { mostlyRemote, type TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { allKeys, objectsWith } from './objects.ts';
 
@@ -10,11 +10,11 @@ const patienceMs = 3_000;
 /** The Fetch may fail, wait, or be served from a cache. */
 async function expectNoSkip(context: CaseContext, topic: TieredTopic, offset: bigint): Promise<void> {
   const { client, expect } = context;
-  const { errorCode, batches } = await untilTiered(
-    context,
+  const { errorCode, batches } = await client.within(
+    patienceMs,
     async () => await client.fetch(topic.name, 0, offset, { maxWaitMs: 0 }),
     (answer) => answer.errorCode !== 0 || answer.batches.length > 0,
-    patienceMs,
+    tieringPauses,
   );
   expect('TIR-035', errorCode, `error code of a Fetch at the lost offset ${offset}`).notEquals(1);
   const rows = rowsOf(batches).filter((row) => row.offset >= offset);

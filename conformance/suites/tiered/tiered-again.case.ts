@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
-import { hasLocalRetention, untilTiered } from '../../testkit/tiered/tier.ts';
+import { hasLocalRetention, tieringLimits } from '../../testkit/tiered/tier.ts';
 import { afterTiering, TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 import { untilRemovedBelow } from './objects.ts';
 
@@ -20,10 +21,11 @@ export default defineCase({
     await topic.untilCopied(19n);
 
     await topic.change({ 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' });
-    await untilTiered(
-      context,
-      async () => await topic.offset(special.latestTiered),
+    await context.client.waitFor(
+      promised('TIR-018', 'the deletion of the remote records'),
+      () => topic.offset(special.latestTiered),
       (offset) => offset === -1n,
+      tieringLimits(context),
     );
     if (offers('objects')) await untilRemovedBelow(context, topic, 20n);
     await afterTiering(context);

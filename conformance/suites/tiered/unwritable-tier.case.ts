@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
-import { boundaryOf, outageMs, untilTiered } from '../../testkit/tiered/tier.ts';
+import { boundaryOf, outageMs, tieringPauses } from '../../testkit/tiered/tier.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
@@ -36,7 +36,7 @@ export default defineCase({
     ).equals([0, 12n]);
 
     const errorOfFetch = async (): Promise<number> => (await client.fetch(topic.name, 0, 0n)).errorCode;
-    const code = await untilTiered(context, errorOfFetch, (each) => each !== 0, outageMs);
+    const code = await client.within(outageMs, errorOfFetch, (each) => each !== 0, tieringPauses);
     expect('TIR-036', code, 'error code of a remote Fetch during the outage').notEquals(0);
 
     await cluster.remote.setDown(false);

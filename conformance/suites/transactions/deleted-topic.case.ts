@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { existing } from '../../testkit/admin/topics.ts';
+import { waitForDeletion } from '../../testkit/admin/topics.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 
@@ -21,7 +21,7 @@ export default defineCase({
       await producer.write(topic, 'a');
     }
     await client.deleteTopic(deleted);
-    await existing(client, [deleted], 0);
+    await waitForDeletion(client, deleted);
 
     for (const what of ['EndTxn', 'the repeated EndTxn'])
       expect('TXN-025', await producer.endedWith(committed), `error code of ${what}`)

@@ -8,6 +8,5 @@ export async function brokerSetting(
   name: string,
 ): Promise<string | undefined> {
   if (config[name] !== undefined || !client.versions('DescribeConfigs')) return config[name];
-  const value = (await described(client, BROKER, String(cluster.nodes[0]), [name])).get(name)?.value;
-  return typeof value === 'string' ? value : undefined;
+  return (await described(client, BROKER, String(cluster.nodes[0]), [name])).get(name)?.value ?? undefined;
 }

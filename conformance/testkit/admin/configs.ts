@@ -3,8 +3,17 @@
  *
  * Shape   a change is `[name, operation, value]`; AlterConfigs supports only SET.
  */
+
+import { errorName } from '../../../spec/protocol/errors.ts';
+import { NONE, UNKNOWN_SERVER_ERROR } from '../../../spec/protocol/generated/error-codes.ts';
+import type {
+  DescribeConfigsResponse,
+  IncrementalAlterConfigsResponse,
+} from '../../../spec/protocol/generated/message-types.ts';
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
-import type { Tree } from '../../wire/tree.ts';
+import { promised } from '../../driver/waits.ts';
 
 /** Resource types. */
 export const TOPIC = 2;
@@ -17,6 +26,23 @@ export const APPEND = 2;
 export const SUBTRACT = 3;
 
 export type Change = readonly [name: string, operation: number, value: string | null];
+
+export type ConfigEntry = DescribeConfigsResponse.DescribeConfigsResourceResult;
+
+/** Resource type, resource name and configuration name. */
+type ConfigKey = readonly [type: number, name: string, key: string];
+
+interface ChangeOptions {
+  readonly api?: string;
+  readonly version?: number;
+  readonly validateOnly?: boolean;
+}
+
+interface DescribeOptions {
+  readonly version?: number;
+  readonly includeSynonyms?: boolean;
+  readonly includeDocumentation?: boolean;
+}
 
 /** Resource type, resource name and changes. */
 export type ChangedResource = readonly [type: number, name: string, changes: readonly Change[]];
@@ -38,9 +64,9 @@ export const changingApis = ['AlterConfigs', 'IncrementalAlterConfigs'] as const
 export async function change(
   client: Client,
   resources: readonly ChangedResource[],
-  options: { api?: string; version?: number; validateOnly?: boolean } = {},
-): Promise<readonly Tree[]> {
-  const api = options.api ?? 'IncrementalAlterConfigs';
+  options: ChangeOptions = {},
+): Promise<IncrementalAlterConfigsResponse['responses']> {
+  const api = options.api === 'AlterConfigs' ? options.api : 'IncrementalAlterConfigs';
   const incremental = api === 'IncrementalAlterConfigs';
   const body = {
     resources: resources.map(([resourceType, resourceName, changes]) => ({
@@ -54,16 +80,15 @@ export async function change(
     })),
     validateOnly: options.validateOnly ?? false,
   };
-  const answer = await client.request(api, options.version ?? client.version(api), body);
-  return answer.responses as readonly Tree[];
+  return (await client.call(api, options.version ?? client.version(api), body)).responses;
 }
 
 /** The error codes of a change, in the order of the results. */
 export async function errorsOf(
   client: Client,
   resources: readonly ChangedResource[],
-  options: { api?: string; version?: number; validateOnly?: boolean } = {},
-): Promise<readonly unknown[]> {
+  options: ChangeOptions = {},
+): Promise<readonly number[]> {
   return (await change(client, resources, options)).map((result) => result.errorCode);
 }
 
@@ -71,8 +96,8 @@ export async function errorsOf(
 export async function describeAll(
   client: Client,
   resources: readonly (readonly [type: number, name: string, keys?: readonly string[] | null])[],
-  options: { version?: number; includeSynonyms?: boolean; includeDocumentation?: boolean } = {},
-): Promise<readonly Tree[]> {
+  options: DescribeOptions = {},
+): Promise<DescribeConfigsResponse['results']> {
   const version = options.version ?? client.version('DescribeConfigs', 4);
   const answer = await client.call('DescribeConfigs', version, {
     resources: resources.map(([resourceType, resourceName, keys]) => ({
@@ -92,10 +117,10 @@ export async function described(
   type: number,
   name: string,
   keys: readonly string[] | null = null,
-  options: { version?: number; includeSynonyms?: boolean; includeDocumentation?: boolean } = {},
-): Promise<ReadonlyMap<string, Tree>> {
+  options: DescribeOptions = {},
+): Promise<ReadonlyMap<string, ConfigEntry>> {
   const [result] = await describeAll(client, [[type, name, keys]], options);
-  return new Map(((result?.configs ?? []) as readonly Tree[]).map((row) => [String(row.name), row]));
+  return new Map(result?.configs.map((row) => [row.name, row]));
 }
 
 /** Values by name, for comparison. */
@@ -103,31 +128,58 @@ export async function valuesOf(
   client: Client,
   topic: string,
   keys: readonly string[],
-): Promise<Readonly<Record<string, unknown>>> {
+): Promise<Readonly<Record<string, string | null | undefined>>> {
   const entries = await described(client, TOPIC, topic, keys);
   return Object.fromEntries(keys.map((key) => [key, entries.get(key)?.value]));
 }
 
-/** Repeats the request until the entry is as wanted, at most 20 seconds, because a broker applies metadata with a delay. */
-export async function until(
-  client: Client,
-  [type, name, key]: readonly [type: number, name: string, key: string],
-  wanted: (entry: Tree | undefined) => boolean,
-): Promise<Tree | undefined> {
-  let entry: Tree | undefined;
-  for (let attempt = 0; attempt < 400; attempt++) {
-    entry = (await described(client, type, name, [key], { includeSynonyms: true })).get(key);
-    if (wanted(entry)) break;
-    await client.sleep(50);
-  }
-  return entry;
+/** Sets configurations that the case needs. It is untestable if the subject refuses them. */
+export async function setTopicConfigs(
+  { client, untestable }: Pick<CaseContext, 'client' | 'untestable'>,
+  topic: string,
+  configs: Readonly<Record<string, string>>,
+): Promise<void> {
+  const changes = Object.entries(configs).map(([name, value]): Change => [name, SET, value]);
+  const [errorCode = UNKNOWN_SERVER_ERROR] = await errorsOf(client, [[TOPIC, topic, changes]]);
+  if (errorCode !== NONE)
+    untestable(
+      `the subject refuses to change ${Object.keys(configs).join(', ')}: ${errorName(errorCode) ?? errorCode}`,
+    );
 }
 
-/** Waits until a configuration has this value. */
-export async function untilValue(
+/** A broker applies metadata with a delay. */
+const limits = { timeoutMs: 20_000, intervalMs: 50 };
+
+const entryOf = async (client: Client, [type, name, key]: ConfigKey): Promise<ConfigEntry | undefined> =>
+  (await described(client, type, name, [key], { includeSynonyms: true })).get(key);
+
+/** Returns the last entry, for a check that must fail if `isDone` has not accepted it. */
+export const until = (
   client: Client,
-  where: readonly [type: number, name: string, key: string],
+  key: ConfigKey,
+  isDone: (entry: ConfigEntry | undefined) => boolean,
+): Promise<ConfigEntry | undefined> => client.eventually(() => entryOf(client, key), isDone, limits);
+
+/** The same for a value. */
+export const untilValue = async (
+  client: Client,
+  key: ConfigKey,
   value: string,
-): Promise<unknown> {
-  return (await until(client, where, (entry) => entry?.value === value))?.value;
+): Promise<ConfigEntry['value'] | undefined> =>
+  (await until(client, key, (entry) => entry?.value === value))?.value;
+
+/** Waits until DescribeConfigs shows a change that was accepted. A timeout fails the requirement. */
+export async function waitForConfig(
+  client: Client,
+  id: RequirementId,
+  key: ConfigKey,
+  wanted: ConfigEntry['value'] | undefined | ((entry: ConfigEntry) => boolean),
+): Promise<void> {
+  const isDone = typeof wanted === 'function' ? wanted : ({ value }: ConfigEntry) => value === wanted;
+  await client.waitFor(
+    promised(id, `the change of ${key[2]} in DescribeConfigs`),
+    () => entryOf(client, key),
+    isDone,
+    limits,
+  );
 }

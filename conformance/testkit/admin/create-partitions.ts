@@ -3,7 +3,10 @@
  *
  * Shape   a topic, its new number of partitions, and for manual assignments the brokers of each new partition.
  */
-import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
+import type {
+  CreatePartitionsResponse,
+  MetadataResponse,
+} from '../../../spec/protocol/generated/message-types.ts';
 import type { Client } from '../../driver/client.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { metadataUntil, topicNamed } from '../cluster/metadata.ts';
@@ -15,7 +18,7 @@ export async function growResults(
   client: Client,
   topics: readonly Growth[],
   options: { version?: number; validateOnly?: boolean; timeoutMs?: number } = {},
-): Promise<readonly Tree[]> {
+): Promise<CreatePartitionsResponse['results']> {
   const version = options.version ?? client.version('CreatePartitions');
   const answer = await client.call('CreatePartitions', version, {
     topics: topics.map(([name, count, assignments]) => ({
@@ -34,7 +37,7 @@ export async function grow(
   client: Client,
   topics: readonly Growth[],
   options: { version?: number; validateOnly?: boolean; timeoutMs?: number } = {},
-): Promise<ReadonlyMap<unknown, unknown>> {
+): Promise<ReadonlyMap<string, number>> {
   const results = await growResults(client, topics, options);
   return new Map(results.map((row) => [row.name, row.errorCode]));
 }
@@ -52,5 +55,5 @@ export async function grown(client: Client, name: string, partitions: number): P
 /** The number of partitions in Metadata. */
 export async function partitionsOf(client: Client, name: string): Promise<number> {
   const body = await client.call('Metadata', client.version('Metadata', 8), { topics: [{ name }] });
-  return ((topicNamed(body, name)?.partitions ?? []) as readonly Tree[]).length;
+  return body.topics.find((topic) => topic.name === name)?.partitions.length ?? 0;
 }

@@ -3,6 +3,7 @@
  *
  * Units   offsets are bigint.
  */
+import { UNKNOWN_SERVER_ERROR } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Client } from '../../driver/client.ts';
 
 /** The result for one partition. */
@@ -24,5 +25,5 @@ export async function deleteRecords(
   });
   const [answered] = body.topics;
   const [row] = answered?.partitions ?? [];
-  return { errorCode: Number(row?.errorCode ?? -1), lowWatermark: row?.lowWatermark ?? -2n };
+  return { errorCode: row?.errorCode ?? UNKNOWN_SERVER_ERROR, lowWatermark: row?.lowWatermark ?? -2n };
 }

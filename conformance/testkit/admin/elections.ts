@@ -1,6 +1,5 @@
 /** Asks the controller to elect a leader for partition 0, and changes which replica is preferred. */
 import type { Client } from '../../driver/client.ts';
-import type { Tree } from '../../wire/tree.ts';
 import { untilPartition } from '../cluster/replicas.ts';
 
 /** The election types of ElectLeaders. */
@@ -11,14 +10,13 @@ export async function errorOfElection(
   client: Client,
   topic: string,
   type: keyof typeof electionTypes,
-): Promise<unknown> {
+): Promise<number | undefined> {
   const answer = await client.call('ElectLeaders', {
     electionType: electionTypes[type],
     topicPartitions: [{ topic, partitions: [0] }],
     timeoutMs: 30_000,
   });
-  const [found] = answer.replicaElectionResults;
-  return (found?.partitionResult as readonly Tree[] | undefined)?.[0]?.errorCode;
+  return answer.replicaElectionResults[0]?.partitionResult[0]?.errorCode;
 }
 
 /** Names the same replicas in another order, which changes the preferred leader. */

@@ -8,19 +8,18 @@ import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
 import type { Cluster, NodeDisk } from '../../driver/cluster.ts';
 import { OperationFailed } from '../../driver/endings.ts';
-import type { Tree } from '../../wire/tree.ts';
 import { namesIn } from '../files/partition-directory.ts';
 
 /** Three log directories; the first one holds the metadata log. */
 export const threeDirectories = { 'log.dirs': 'data,data-2,data-3' } as const;
 
 /** A client, or the same for the requests to one broker. */
-type AtBroker = Pick<Client, 'request' | 'version'>;
+type AtBroker = Pick<Client, 'call' | 'version'>;
 
 /** For requests about the directories of the broker that leads partition 0. */
 export async function atLeaderOf(client: Client, topic: string): Promise<AtBroker> {
   const connection = await client.connect(await client.leaderOf(topic));
-  return { request: connection.request.bind(connection), version: client.version.bind(client) };
+  return { call: connection.call, version: client.version.bind(client) };
 }
 
 /** A replica in a DescribeLogDirs response. */
@@ -54,21 +53,21 @@ export async function describe(
   version = client.version('DescribeLogDirs'),
 ): Promise<Described[]> {
   const topics = asked?.map(({ topic, partitions }) => ({ topic, partitions: [...partitions] })) ?? null;
-  const body = await client.request('DescribeLogDirs', version, { topics });
-  return (body.results as readonly Tree[]).map((result) => ({
-    path: result.logDir as string,
-    errorCode: result.errorCode as number,
-    replicas: (result.topics as readonly Tree[]).flatMap((topic) =>
-      (topic.partitions as readonly Tree[]).map((row) => ({
-        topic: topic.name as string,
-        partition: row.partitionIndex as number,
-        sizeBytes: row.partitionSize as bigint,
-        offsetLag: row.offsetLag as bigint,
-        isFuture: row.isFutureKey as boolean,
+  const body = await client.call('DescribeLogDirs', version, { topics });
+  return body.results.map((result) => ({
+    path: result.logDir,
+    errorCode: result.errorCode,
+    replicas: result.topics.flatMap((topic) =>
+      topic.partitions.map((row) => ({
+        topic: topic.name,
+        partition: row.partitionIndex,
+        sizeBytes: row.partitionSize,
+        offsetLag: row.offsetLag,
+        isFuture: row.isFutureKey,
       })),
     ),
-    totalBytes: (result.totalBytes ?? -1n) as bigint,
-    usableBytes: (result.usableBytes ?? -1n) as bigint,
+    totalBytes: result.totalBytes ?? -1n,
+    usableBytes: result.usableBytes ?? -1n,
   }));
 }
 
@@ -103,22 +102,19 @@ export async function move(
   version = client.version('AlterReplicaLogDirs'),
 ): Promise<Map<number, number>> {
   const dirs = [{ path, topics: [{ name: topic, partitions: [...partitions] }] }];
-  const body = await client.request('AlterReplicaLogDirs', version, { dirs });
-  const rows = (body.results as readonly Tree[]).flatMap((result) => result.partitions as readonly Tree[]);
-  return new Map(rows.map((row) => [row.partitionIndex as number, row.errorCode as number]));
+  const body = await client.call('AlterReplicaLogDirs', version, { dirs });
+  const rows = body.results.flatMap((result) => result.partitions);
+  return new Map(rows.map((row) => [row.partitionIndex, row.errorCode]));
 }
 
-/**
- * Waits until the move to this directory has ended; returns whether it has.
- */
-export async function hasMoved(client: Client, path: string, topic: string, partition = 0): Promise<boolean> {
-  for (let attempt = 0; attempt < 300; attempt++) {
+/** Waits until the move to this directory has ended. Returns whether it has, for the caller to check. */
+export function hasMoved(client: Client, path: string, topic: string, partition = 0): Promise<boolean> {
+  const isMoved = async (): Promise<boolean> => {
     const described = await describe(client, [{ topic, partitions: [partition] }]);
-    const holding = described.filter(({ replicas }) => replicas.length > 0);
-    if (holding.length === 1 && holding[0]!.path === path && !holding[0]!.replicas[0]!.isFuture) return true;
-    await client.sleep(100);
-  }
-  return false;
+    const [only, ...others] = described.filter(({ replicas }) => replicas.length > 0);
+    return others.length === 0 && only?.path === path && !only.replicas[0]!.isFuture;
+  };
+  return client.eventually(isMoved, Boolean, { timeoutMs: 30_000 });
 }
 
 /** Names of the partition's directories in each log directory, without those marked for deletion. */
@@ -143,18 +139,13 @@ export async function expectMoved(
   const { client, expect } = context;
   const moved = await hasMoved(client, to, topic);
   expect(requirement, moved, `the replica is served from ${to}`).equals(true).orStop();
-  const places = await placesAfterMove(context, topic);
+  // Apache Kafka renames the old directory for deletion only after it serves the new one, so both can exist for a moment.
+  const places = await client.eventually(
+    () => placesOf(context, topic),
+    ({ length }) => length <= 1,
+    { timeoutMs: 10_000 },
+  );
   expect(requirement, places, 'directories of the partition').equals([`${directoryNumber(to)}/${topic}-0`]);
-}
-
-/** Apache Kafka renames the old directory for deletion only after it serves the new one, so both can exist for a moment. */
-async function placesAfterMove(context: CaseContext, topic: string): Promise<string[]> {
-  let places = await placesOf(context, topic);
-  for (let attempt = 0; attempt < 100 && places.length > 1; attempt++) {
-    await context.client.sleep(100);
-    places = await placesOf(context, topic);
-  }
-  return places;
 }
 
 const isCopyOf = (name: string, topic: string, partition: number): boolean =>

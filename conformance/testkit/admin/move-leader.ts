@@ -1,5 +1,7 @@
 /** Gives the leadership of a partition to another replica while all brokers run. */
+
 import type { CaseContext } from '../../case.ts';
+import { preparation } from '../../driver/waits.ts';
 import { partitionState } from '../cluster/replicas.ts';
 import { errorOfElection, reorder } from './elections.ts';
 
@@ -9,17 +11,12 @@ export const electingApis = { AlterPartitionReassignments: 0, ElectLeaders: 0 };
 export const steadyBrokers = { 'broker.session.timeout.ms': '120000' };
 
 /** Elects another replica of partition 0. */
-export async function moveLeader(
-  { client, untestable }: CaseContext,
-  name: string,
-  node: number,
-): Promise<void> {
+export async function moveLeader({ client }: CaseContext, name: string, node: number): Promise<void> {
   const { replicas } = await partitionState(client, name);
   await reorder(client, name, [node, ...replicas.filter((id) => id !== node)]);
   const elect = async (): Promise<number> => {
     await errorOfElection(client, name, 'preferred');
     return (await partitionState(client, name)).leader;
   };
-  if ((await client.eventually(elect, (leader) => leader === node)) !== node)
-    untestable(`broker ${node} was not elected`);
+  await client.waitFor(preparation(`the election of broker ${node}`), elect, (leader) => leader === node);
 }

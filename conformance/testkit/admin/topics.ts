@@ -3,12 +3,21 @@
  *
  * Shape   `aTopic(name)` is a topic with one partition; `create` returns results by name, because their order has no meaning.
  */
+
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import type {
+  CreateTopicsRequest,
+  CreateTopicsResponse,
+  DeleteTopicsResponse,
+} from '../../../spec/protocol/generated/message-types.ts';
 import type { Client } from '../../driver/client.ts';
 import { CaseEnded } from '../../driver/endings.ts';
-import type { Tree } from '../../wire/tree.ts';
+import { promised } from '../../driver/waits.ts';
+import type { Draft, RequestOf } from '../../wire/messages.ts';
 
-/** A topic in a CreateTopics request. */
-export function aTopic(name: string, fields: Tree = {}): Tree {
+export type NewTopic = Draft<CreateTopicsRequest.CreatableTopic>;
+
+export function aTopic(name: string, fields: NewTopic = {}): NewTopic {
   return { name, numPartitions: 1, replicationFactor: 1, ...fields };
 }
 
@@ -16,8 +25,8 @@ export function aTopic(name: string, fields: Tree = {}): Tree {
 export function assigned(
   name: string,
   replicas: readonly (readonly [number, readonly number[]])[],
-  fields: Tree = {},
-): Tree {
+  fields: NewTopic = {},
+): NewTopic {
   const assignments = replicas.map(([partitionIndex, brokerIds]) => ({ partitionIndex, brokerIds }));
   return { name, numPartitions: -1, replicationFactor: -1, assignments, ...fields };
 }
@@ -26,9 +35,9 @@ export function assigned(
 export async function createResults(
   client: Client,
   version: number,
-  topics: readonly Tree[],
-  fields: Tree = {},
-): Promise<readonly Tree[]> {
+  topics: readonly NewTopic[],
+  fields: RequestOf<'CreateTopics'> = {},
+): Promise<CreateTopicsResponse['topics']> {
   const answer = await client.call('CreateTopics', version, { topics, timeoutMs: 15_000, ...fields });
   return answer.topics;
 }
@@ -37,11 +46,11 @@ export async function createResults(
 export async function create(
   client: Client,
   version: number,
-  topics: readonly Tree[],
-  fields: Tree = {},
-): Promise<ReadonlyMap<string, Tree>> {
+  topics: readonly NewTopic[],
+  fields: RequestOf<'CreateTopics'> = {},
+): Promise<ReadonlyMap<string, CreateTopicsResponse.CreatableTopicResult>> {
   const results = await createResults(client, version, topics, fields);
-  return new Map(results.map((result) => [String(result.name), result]));
+  return new Map(results.map((result) => [result.name, result]));
 }
 
 /** The results of a DeleteTopics request in any version, by name. */
@@ -49,28 +58,41 @@ export async function deleteByName(
   client: Client,
   version: number,
   names: readonly string[],
-): Promise<readonly Tree[]> {
+): Promise<DeleteTopicsResponse['responses']> {
   const body = version >= 6 ? { topics: names.map((name) => ({ name })) } : { topicNames: names };
   const answer = await client.call('DeleteTopics', version, { ...body, timeoutMs: 15_000 });
   return answer.responses;
 }
 
-/** Those of the names that Metadata lists. Waits at most 20 seconds until there are as many as wanted. */
-export async function existing(
+async function listed(client: Client, names: readonly string[]): Promise<readonly string[]> {
+  const version = client.version('Metadata', 8);
+  const { topics } = await client.call('Metadata', version, { topics: version === 0 ? [] : null });
+  return names.filter((name) => topics.some((topic) => topic.name === name && topic.errorCode === NONE));
+}
+
+const limits = { timeoutMs: 20_000, intervalMs: 50 };
+
+/** Those of the names that Metadata lists, for a check that must fail if they are not as many as wanted. */
+export const existing = (
   client: Client,
   names: readonly string[],
   wanted: number,
-): Promise<readonly string[]> {
-  const version = client.version('Metadata', 8);
-  let found: readonly string[] = [];
-  for (let attempt = 0; attempt < 400; attempt++) {
-    const answer = await client.call('Metadata', version, { topics: version === 0 ? [] : null });
-    const all = new Set(answer.topics.filter((row) => row.errorCode === 0).map((row) => row.name));
-    found = names.filter((name) => all.has(name));
-    if (found.length === wanted) break;
-    await client.sleep(50);
-  }
-  return found;
+): Promise<readonly string[]> =>
+  client.eventually(
+    () => listed(client, names),
+    ({ length }) => length === wanted,
+    limits,
+  );
+
+/** Waits until Metadata no longer lists a deleted topic. A timeout fails TOP-010. */
+export async function waitForDeletion(client: Client, topic: string): Promise<void> {
+  const awaited = promised('TOP-010', `the deleted topic ${topic} to disappear from Metadata`);
+  await client.waitFor(
+    awaited,
+    () => listed(client, [topic]),
+    ({ length }) => length === 0,
+    limits,
+  );
 }
 
 /** Ends the case as inapplicable on a broker in ZooKeeper mode, which advertises ControlledShutdown. */

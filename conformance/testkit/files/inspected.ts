@@ -28,11 +28,11 @@ export async function expectInspected(
     ({ severity, file, message }) => severity !== 'note' && (isOwn(file) || isOwn(message)),
   );
   for (const id of inspected) {
-    const said = mine
+    const findings = mine
       .filter(({ requirement }) => requirement === id)
       .map(({ file, start, end, message }) => `${file} ${start ?? ''}..${end ?? ''} ${message}`);
-    expect(id, said, `what the inspector says ${when}`).equals([]);
+    expect(id, findings, `findings of the inspector ${when}`).equals([]);
   }
-  const odd = mine.filter(({ requirement }) => !inspected.includes(requirement));
-  expect('LOG-002', odd, `what else it says ${when}`).equals([]);
+  const others = mine.filter(({ requirement }) => !inspected.includes(requirement));
+  expect('LOG-002', others, `other findings of the inspector ${when}`).equals([]);
 }

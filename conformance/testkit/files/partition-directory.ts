@@ -6,10 +6,12 @@
  * Units   base offsets and timestamps are bigint; positions are bytes.
  * Source  spec/text/12-log.md and 13-index.md.
  */
+
 import type { CaseContext } from '../../case.ts';
 import type { TopicOptions } from '../../driver/client.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
 import { OperationFailed } from '../../driver/endings.ts';
+import { preparation } from '../../driver/waits.ts';
 import { offsetEntries as indexEntries, timeEntries } from '../../inspect/index-entries.ts';
 import { readCheckpoint } from '../../inspect/text-files.ts';
 import { type BatchStream, readBatches } from '../../wire/batch.ts';
@@ -74,7 +76,15 @@ export async function segmentsOf(disk: NodeDisk, topic: string, partition = 0): 
   return segments;
 }
 
-/** Waits until the node has this many batches. A follower makes the directory of a partition a moment after the topic exists. */
+/** The base offsets of the segments on the first broker. */
+export const baseOffsetsOf = async (
+  { cluster }: Pick<CaseContext, 'cluster'>,
+  topic: string,
+  partition = 0,
+): Promise<bigint[]> =>
+  (await segmentsOf(cluster.disk(cluster.nodes[0]!), topic, partition)).map(({ base }) => base);
+
+/** Waits until the node has this many batches, as a preparation. A follower makes the directory of a partition a moment after the topic exists. */
 export async function untilStored(
   { client, cluster }: Pick<CaseContext, 'client' | 'cluster'>,
   node: number,
@@ -86,7 +96,11 @@ export async function untilStored(
     if (!(await namesIn(disk, '')).includes(`${topic}-0`)) return 0;
     return (await segmentsOf(disk, topic))[0]?.stream.batches.length ?? 0;
   };
-  await client.eventually(stored, (count) => count >= batches);
+  await client.waitFor(
+    preparation(`${batches} batches of ${topic} on the disk of broker ${node}`),
+    stored,
+    (count) => count >= batches,
+  );
 }
 
 /** The same with their indexes. After a kill those of the last segment are 10 MiB each. */
@@ -141,6 +155,17 @@ export function checkpointRows(text: string | undefined, fields: 2 | 3): string[
   if (text === undefined) return undefined;
   const { rows, flaws } = readCheckpoint(new TextEncoder().encode(text), fields);
   return flaws.length === 0 && text !== '' ? rows.map(({ words }) => [...words]) : undefined;
+}
+
+/** The offset of partition 0 in an offset checkpoint, or `undefined` if it has no valid entry. */
+export async function checkpointOffset(
+  disk: NodeDisk,
+  checkpoint: string,
+  topic: string,
+): Promise<bigint | undefined> {
+  const rows = checkpointRows(await textOf(disk, checkpoint), 3);
+  const row = rows?.find(([name, partition]) => name === topic && partition === '0');
+  return row && BigInt(row[2]!);
 }
 
 /** The rows of leader-epoch-checkpoint once this epoch is in it. A running broker may write it later than the records. */

@@ -23,9 +23,9 @@ const leastDirtyRatio = '0.00001';
 /** The key of records that only fill a segment. */
 const fillerKey = '~';
 
-/** The pause after this read: on a real clock at most a second, on a virtual clock four times the previous pause. */
-const pauseMs = (clock: Client['clock'], reading: number): number =>
-  clock === 'real' ? Math.min(1_000, reading * 100) : 25 * 4 ** reading;
+/** On a real clock at most a second, on a virtual clock four times the previous pause. */
+const pauseMs = (clock: Client['clock'], pauses: number): number =>
+  clock === 'real' ? Math.min(1_000, (pauses + 1) * 100) : 100 * 4 ** pauses;
 
 /** Key and value; a null value is a tombstone. */
 export type Row = readonly [key: string, value: string | null];
@@ -155,17 +155,17 @@ export class Table {
     }
   }
 
-  /** Reads the log until `enough` returns true or the time is up; returns the last batches. */
-  async readUntil(enough: (found: readonly Content[]) => boolean): Promise<ParsedBatch[]> {
+  /** Reads the log until `isDone` accepts its records. Returns the last batches, for a check that must fail after a timeout. */
+  readUntil(isDone: (found: readonly Content[]) => boolean): Promise<ParsedBatch[]> {
     const { client, cluster } = this.#context;
-    let leftMs = patienceFor(cluster.waits.compactionMs);
-    for (let attempt = 1; ; attempt++) {
-      const batches = await this.read();
-      if (enough(dataOf(batches)) || leftMs === 0) return batches;
-      const ms = Math.min(leftMs, pauseMs(client.clock, attempt));
-      await client.sleep(ms);
-      leftMs -= ms;
-    }
+    return client.eventually(
+      () => this.read(),
+      (batches) => isDone(dataOf(batches)),
+      {
+        timeoutMs: patienceFor(cluster.waits.compactionMs),
+        intervalMs: (pauses) => pauseMs(client.clock, pauses),
+      },
+    );
   }
 
   /** Waits until all closed segments are cleaned, and expects exactly the remaining offsets. */
@@ -176,6 +176,13 @@ export class Table {
     const outcome = this.#context.expect(id, found, what).equals(expected);
     if (found.length > expected.length) outcome.orStop(); // The log is not cleaned; later checks would only wait again.
     return batches;
+  }
+
+  /** Sends the rows, closes the segment and expects it to be cleaned. On a second topic this shows that the cleaner has run. */
+  async cleanRound(id: RequirementId, rows: readonly Row[], what: string): Promise<ParsedBatch[]> {
+    await this.send(rows);
+    await this.close();
+    return await this.cleaned(id, what);
   }
 
   /** Expects the last value of every key, and all records unchanged and in order. */

@@ -4,10 +4,12 @@
  * Shape   `openSession` ends the case as untestable if the broker creates no sessions.
  * Units   waits are milliseconds of the subject's clock; a response is not waited for unless `maxWaitMs` says so.
  */
-import type { Client, Connection } from '../../driver/client.ts';
+
+import type { FetchRequest, FetchResponse } from '../../../spec/protocol/generated/message-types.ts';
+import type { Client, Requester } from '../../driver/client.ts';
 import { fetchBody } from '../../driver/data-requests.ts';
 import { parseBatches } from '../../wire/batch.ts';
-import type { Tree } from '../../wire/tree.ts';
+import type { Draft, RequestOf } from '../../wire/messages.ts';
 
 /** A partition that a request lists. */
 export interface Listed {
@@ -53,19 +55,19 @@ export async function sessionBody(
   client: Client,
   { id, epoch }: SessionEpoch,
   request: SessionRequest,
-): Promise<Tree> {
+): Promise<RequestOf<'Fetch'>> {
   const version = request.version ?? defaultVersion(client);
   const { maxWaitMs = 0, maxBytes } = request;
   const limits = { maxWaitMs, ...(maxBytes === undefined ? {} : { maxBytes }) };
   const idOf = async (topic: string) => (version >= 13 ? await client.topicId(topic) : '');
-  const topics = new Map<string, Tree>();
+  const topics = new Map<string, Draft<FetchRequest.FetchTopic>>();
   for (const { topic, partition = 0, ...rest } of request.read ?? []) {
     const body = fetchBody(version, { topic, id: await idOf(topic), partition, ...rest });
     const [entry] = body.topics!;
-    const before = (topics.get(topic)?.partitions ?? []) as readonly Tree[];
+    const before = topics.get(topic)?.partitions ?? [];
     topics.set(topic, { ...entry!, partitions: [...before, ...entry!.partitions!] });
   }
-  const forgottenTopicsData: Tree[] = [];
+  const forgottenTopicsData: Draft<FetchRequest.ForgottenTopic>[] = [];
   for (const { topic, partition = 0 } of request.forget ?? []) {
     const name = version >= 13 ? { topicId: await idOf(topic) } : { topic };
     forgottenTopicsData.push({ ...name, partitions: [partition] });
@@ -85,7 +87,7 @@ export async function fetchWith(
   client: Client,
   session: SessionEpoch,
   request: SessionRequest,
-  connection: Pick<Connection, 'call' | 'request'> = client,
+  connection: Requester = client,
 ): Promise<SessionResponse> {
   const version = request.version ?? defaultVersion(client);
   const names = new Map<string, string>();
@@ -96,20 +98,23 @@ export async function fetchWith(
   return readResponse(await connection.call('Fetch', version, body), names);
 }
 
-export function readResponse(body: Tree, names: ReadonlyMap<string, string> = new Map()): SessionResponse {
+export function readResponse(
+  body: FetchResponse,
+  names: ReadonlyMap<string, string> = new Map(),
+): SessionResponse {
   const partitions = new Map<string, ReadPartition>();
-  for (const topic of body.responses as readonly Tree[]) {
-    const name = (topic.topic as string | undefined) ?? names.get(topic.topicId as string) ?? topic.topicId;
-    for (const partition of topic.partitions as readonly Tree[]) {
+  for (const topic of body.responses) {
+    const name = topic.topic ?? names.get(topic.topicId!) ?? topic.topicId;
+    for (const partition of topic.partitions) {
       partitions.set(`${name}-${partition.partitionIndex}`, {
-        errorCode: partition.errorCode as number,
-        highWatermark: partition.highWatermark as bigint,
-        logStartOffset: partition.logStartOffset as bigint,
-        offsets: offsetsIn((partition.records ?? new Uint8Array(0)) as Uint8Array),
+        errorCode: partition.errorCode,
+        highWatermark: partition.highWatermark,
+        logStartOffset: partition.logStartOffset!,
+        offsets: offsetsIn(partition.records ?? new Uint8Array(0)),
       });
     }
   }
-  return { errorCode: body.errorCode as number, sessionId: body.sessionId as number, partitions };
+  return { errorCode: body.errorCode!, sessionId: body.sessionId!, partitions };
 }
 
 const offsetsIn = (records: Uint8Array): bigint[] =>
@@ -131,10 +136,7 @@ export class ClientSession {
     this.opening = opening;
   }
 
-  async fetch(
-    request: SessionRequest = {},
-    connection?: Pick<Connection, 'call' | 'request'>,
-  ): Promise<SessionResponse> {
+  async fetch(request: SessionRequest = {}, connection?: Requester): Promise<SessionResponse> {
     const { id, epoch } = this;
     const whole = { version: this.#version, ...request };
     const response = await fetchWith(this.#client, { id, epoch }, whole, connection);

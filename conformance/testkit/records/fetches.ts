@@ -3,10 +3,11 @@
  *
  * Units   sizes are bytes; waits are milliseconds of the subject's clock.
  */
+import type { FetchResponse } from '../../../spec/protocol/generated/message-types.ts';
 import type { Client, FetchResult } from '../../driver/client.ts';
 import { fetchBody } from '../../driver/data-requests.ts';
 import { lastOffset, parseBatches } from '../../wire/batch.ts';
-import type { Tree } from '../../wire/tree.ts';
+import type { RequestOf } from '../../wire/messages.ts';
 import { wallClock } from './appends.ts';
 import { batch, records } from './batches.ts';
 
@@ -44,15 +45,8 @@ export const nextOffset = (result: FetchResult, from: bigint): bigint =>
   result.batches.length === 0 ? from : lastOffset(result.batches.at(-1)!) + 1n;
 
 /** The partitions in a Fetch response for one topic, by index. */
-export function partitionsOf(body: Tree): Map<number, Tree> {
-  const found = new Map<number, Tree>();
-  for (const topic of (body.responses ?? []) as readonly Tree[]) {
-    for (const partition of topic.partitions as readonly Tree[]) {
-      found.set(partition.partitionIndex as number, partition);
-    }
-  }
-  return found;
-}
+export const partitionsOf = ({ responses }: FetchResponse): Map<number, FetchResponse.PartitionData> =>
+  new Map(responses.flatMap(({ partitions }) => partitions).map((row) => [row.partitionIndex, row]));
 
 /** A Fetch request for several partitions of one topic, in this order. */
 export function fetchMany(
@@ -60,7 +54,7 @@ export function fetchMany(
   topic: { readonly name: string; readonly id: string },
   partitions: readonly { index: number; offset: bigint; maxBytes?: number }[],
   limits: { maxWaitMs?: number; minBytes?: number; maxBytes?: number } = {},
-): Tree {
+): RequestOf<'Fetch'> {
   const one = fetchBody(version, { topic: topic.name, id: topic.id, partition: 0, offset: 0n, ...limits });
   const [first] = one.topics!;
   const [template] = first!.partitions!;

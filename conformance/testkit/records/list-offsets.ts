@@ -3,8 +3,14 @@
  *
  * Units   offsets and timestamps are bigint; timestamps are milliseconds since 1970.
  */
-import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
+
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import type {
+  ListOffsetsResponse,
+  MetadataResponse,
+} from '../../../spec/protocol/generated/message-types.ts';
 import type { Client } from '../../driver/client.ts';
+import { unexpected } from '../../driver/endings.ts';
 import type { BatchSpec } from '../../wire/batch.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { byName, metadataUntil, topicNamed } from '../cluster/metadata.ts';
@@ -35,7 +41,7 @@ export async function listMany(
   client: Client,
   version: number,
   wanted: readonly Wanted[],
-): Promise<(Tree | undefined)[]> {
+): Promise<(ListOffsetsResponse.ListOffsetsPartitionResponse | undefined)[]> {
   const names = [...new Set(wanted.map(({ topic }) => topic))];
   const topics = names.map((name) => ({
     name,
@@ -55,9 +61,7 @@ export async function listMany(
   });
   return wanted.map(({ topic, partition }) => {
     const found = body.topics.find(({ name }) => name === topic);
-    return (found?.partitions as readonly Tree[] | undefined)?.find(
-      (one) => one.partitionIndex === partition,
-    );
+    return found?.partitions.find((one) => one.partitionIndex === partition);
   });
 }
 
@@ -117,11 +121,11 @@ async function isKnown(client: Client, topic: string): Promise<boolean> {
   return topicNamed(metadata, topic)?.errorCode === 0;
 }
 
-/** Waits until the partition answers after a restart, at most a minute, because recovery can take long. */
+/** Waits until the partition answers after a restart. A timeout fails the requirement that the case is about to check. */
 export async function untilServed(client: Client, topic: string, partition = 0): Promise<void> {
-  for (let attempt = 0; attempt < 600; attempt++) {
-    const { errorCode } = await client.listOffset(topic, partition, special.latest);
-    if (errorCode === 0 && (await isKnown(client, topic))) return;
-    await client.sleep(100);
-  }
+  const isServed = async (): Promise<boolean> =>
+    (await client.listOffset(topic, partition, special.latest)).errorCode === NONE &&
+    (await isKnown(client, topic));
+  if (!(await client.eventually(isServed, Boolean)))
+    unexpected('timed-out', `timed out waiting for ${topic}-${partition} to be served`);
 }

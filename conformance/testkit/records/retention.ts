@@ -5,17 +5,19 @@
  *         retention check may have passed the tested topic before its records were written.
  * Units   timestamps and waits are milliseconds of the subject's clock; sizes are bytes; offsets are bigint.
  */
+
 import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
+import { promised } from '../../driver/waits.ts';
 import { patienceFor } from '../cluster/patience.ts';
 import { wallClock } from './appends.ts';
 import { sizedBatch } from './batches.ts';
+import { special } from './list-offsets.ts';
 import { segmentSetting } from './segments.ts';
 
 export const dayMs = 86_400_000n;
 const smallSegmentBytes = 600;
 const regularSegmentBytes = 1_048_576;
-const pollMs = 50;
 
 /** Asked once for each run of a case, so that its batches fit its segments also if a new cluster refuses one request. */
 const settings = new WeakMap<Client, ReturnType<typeof segmentSetting>>();
@@ -58,9 +60,9 @@ export async function produceAged(
 
 /** The earliest offset of partition 0. */
 export const earliest = async ({ client }: CaseContext, topic: string): Promise<bigint> =>
-  (await client.listOffset(topic, 0, -2n)).offset;
+  (await client.listOffset(topic, 0, special.earliest)).offset;
 
-/** Waits until the broker has applied retention to all existing records. The other topic loses its segment by size or by age. */
+/** Waits until the broker has applied retention to all existing records. The other topic must lose its segment by size or by age, or RET-002 or RET-001 fails. */
 export async function afterRetention(context: CaseContext, by: 'size' | 'age' = 'size'): Promise<void> {
   for (const round of [1, 2]) {
     const topic = context.topicName(`sentinel-${by}-${round}-${context.random(1_000_000_000)}`);
@@ -70,15 +72,14 @@ export async function afterRetention(context: CaseContext, by: 'size' | 'age' = 
         : { 'retention.ms': String(dayMs), 'retention.bytes': '-1' };
     await createSegmented(context, topic, limits);
     await produceAged(context, topic, [2n * dayMs, 0n]);
-    await untilEarliest(context, topic, 1n);
+    await context.client.waitFor(
+      promised(
+        by === 'size' ? 'RET-002' : 'RET-001',
+        `retention by ${by} to delete the first segment of ${topic}`,
+      ),
+      () => earliest(context, topic),
+      (offset) => offset >= 1n,
+      { timeoutMs: patienceFor(context.cluster.waits.retentionMs), intervalMs: 50 },
+    );
   }
-}
-
-async function untilEarliest(context: CaseContext, topic: string, start: bigint): Promise<void> {
-  const patienceMs = patienceFor(context.cluster.waits.retentionMs);
-  for (let waitedMs = 0; waitedMs < patienceMs; waitedMs += pollMs) {
-    if ((await earliest(context, topic)) >= start) return;
-    await context.client.sleep(pollMs);
-  }
-  context.untestable(`the subject did not apply retention within ${patienceMs / 1000} s`);
 }

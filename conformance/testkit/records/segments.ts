@@ -5,17 +5,15 @@
  * Source  KIP-1030: from 4.0 on `segment.bytes` must be at least 1 MiB. Smaller sizes need `internal.segment.bytes`, which earlier releases
  *         and other products do not know.
  */
+import { INVALID_REPLICATION_FACTOR, NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import type { CreateTopicsRequest } from '../../../spec/protocol/generated/message-types.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, TopicOptions } from '../../driver/client.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 type Configs = Readonly<Record<string, string>>;
 
 /** The smallest `segment.bytes` that every release accepts. */
 const regularSegmentBytes = 1_048_576;
-/** A cluster that has just started answers so while all of its brokers are fenced. */
-const invalidReplicationFactor = 38;
-const [mostLooks, betweenLooksMs] = [50, 100];
 
 /** The topic setting for segments of this size, or `undefined` if the subject rejects it. It creates no topic. */
 export async function segmentSetting(
@@ -25,17 +23,23 @@ export async function segmentSetting(
 ): Promise<Configs | undefined> {
   for (const key of ['segment.bytes', 'internal.segment.bytes']) {
     const value = String(segmentBytes);
-    let code = await errorOfValidation(client, name, { name: key, value });
-    for (let looks = 1; code === invalidReplicationFactor && looks < mostLooks; looks++) {
-      await client.sleep(betweenLooksMs);
-      code = await errorOfValidation(client, name, { name: key, value });
-    }
-    if (code === 0) return { [key]: value };
+    // A cluster that has just started answers INVALID_REPLICATION_FACTOR while all of its brokers are fenced.
+    const validate = () => errorOfValidation(client, name, { name: key, value });
+    const code = await client.within(
+      4_900,
+      validate,
+      (errorCode) => errorCode !== INVALID_REPLICATION_FACTOR,
+    );
+    if (code === NONE) return { [key]: value };
   }
   return undefined;
 }
 
-async function errorOfValidation(client: Client, name: string, config: Tree): Promise<unknown> {
+async function errorOfValidation(
+  client: Client,
+  name: string,
+  config: CreateTopicsRequest.CreatableTopicConfig,
+): Promise<number | undefined> {
   const answer = await client.call('CreateTopics', client.version('CreateTopics', 4), {
     topics: [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [config] }],
     timeoutMs: 30_000,

@@ -3,9 +3,11 @@
  *
  * Units   waits are milliseconds of the subject's clock.
  */
+
 import type { Client, Connection } from '../../driver/client.ts';
-import { fetchBody } from '../../driver/data-requests.ts';
+import { fetchBody, type ProduceAsked, produceBody } from '../../driver/data-requests.ts';
 import { buildBatch } from '../../wire/batch.ts';
+import { wallClock } from './appends.ts';
 
 /** A max_wait_ms longer than any case waits, so that no response is caused by the timeout. */
 export const longWaitMs = 40_000;
@@ -29,8 +31,17 @@ export async function sendFetch(client: Client, connection: Connection, wait: Wa
   );
 }
 
+/** The same for a Produce. */
+export async function sendProduce(
+  client: Client,
+  connection: Connection,
+  asked: Omit<ProduceAsked, 'id' | 'partition'>,
+): Promise<number> {
+  const version = client.version('Produce', 12);
+  return await connection.send('Produce', version, produceBody(version, { id: '', partition: 0, ...asked }));
+}
+
 /** A batch with one record and a timestamp of the subject's clock. */
 export async function aBatch(client: Client, value: string | Uint8Array = 'x'): Promise<Uint8Array> {
-  const timestamp = BigInt(Math.floor((await client.now()).wallMs));
-  return buildBatch({ records: [{ value, timestamp }] });
+  return buildBatch({ records: [{ value, timestamp: await wallClock(client) }] });
 }

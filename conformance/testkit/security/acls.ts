@@ -3,14 +3,26 @@
  *
  *     const acls = new Acls(context);
  *     await acls.set(allow(ann, 'Read', 'Topic', topic));          // replaces those of the call before
- *     const errorCode = await acls.soon(() => describeError(annsClient, topic), 0);
+ *     const errorCode = await acls.soon(() => describeError(annsClient, topic), NONE);
  *
- * Errors  the case is inconclusive if an ACL that it needs is refused, or some broker never lists it.
+ * Errors  the case is inconclusive if an ACL that it needs is refused. A change that some broker never lists fails ACL-020 or ACL-023.
  */
+import {
+  CLUSTER_AUTHORIZATION_FAILED,
+  GROUP_AUTHORIZATION_FAILED,
+  TOPIC_AUTHORIZATION_FAILED,
+  TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+} from '../../../spec/protocol/generated/error-codes.ts';
+import type {
+  CreateAclsRequest,
+  DescribeAclsRequest,
+  DescribeAclsResponse,
+} from '../../../spec/protocol/generated/message-types.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, Requester } from '../../driver/client.ts';
-import { rowsOf } from '../../driver/destinations.ts';
 import { CaseEnded } from '../../driver/endings.ts';
+import { promised } from '../../driver/waits.ts';
+import type { RequestOf } from '../../wire/messages.ts';
 import type { Tree, Value } from '../../wire/tree.ts';
 import { byName, topicNamed } from '../cluster/metadata.ts';
 
@@ -35,15 +47,21 @@ export type ResourceType = keyof typeof resourceTypes;
 export type Operation = keyof typeof operations;
 
 export const theCluster = 'kafka-cluster';
-export const refusalCodes = { Topic: 29, Group: 30, Cluster: 31, TransactionalId: 53 } as const;
+export const refusalCodes = {
+  Topic: TOPIC_AUTHORIZATION_FAILED,
+  Group: GROUP_AUTHORIZATION_FAILED,
+  Cluster: CLUSTER_AUTHORIZATION_FAILED,
+  TransactionalId: TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+} as const;
 
-/** An entry of CreateAcls. */
+export type Acl = CreateAclsRequest.AclCreation;
+
 export const allow = (
   { principal }: { readonly principal: string },
   operation: Operation,
   type: ResourceType,
   resourceName: string = theCluster,
-): Tree => ({
+): Acl => ({
   resourceType: resourceTypes[type],
   resourceName,
   resourcePatternType: patternTypes.literal,
@@ -53,11 +71,11 @@ export const allow = (
   permissionType: 3,
 });
 
-export const deny = (...acl: Parameters<typeof allow>): Tree => ({ ...allow(...acl), permissionType: 2 });
+export const deny = (...acl: Parameters<typeof allow>): Acl => ({ ...allow(...acl), permissionType: 2 });
 
-export const prefixed = (acl: Tree): Tree => ({ ...acl, resourcePatternType: patternTypes.prefixed });
+export const prefixed = (acl: Acl): Acl => ({ ...acl, resourcePatternType: patternTypes.prefixed });
 
-export const everyAcl: Tree = {
+export const everyAcl: DescribeAclsRequest = {
   resourceTypeFilter: 1,
   resourceNameFilter: null,
   patternTypeFilter: patternTypes.any,
@@ -87,10 +105,8 @@ export const textsOf = (acls: readonly Tree[]): string[] =>
     })
     .sort();
 
-export const aclsIn = (described: Tree): Tree[] =>
-  rowsOf(described.resources).flatMap((resource) =>
-    rowsOf(resource.acls).map((acl) => ({ ...resource, ...acl })),
-  );
+export const aclsIn = ({ resources }: DescribeAclsResponse): Tree[] =>
+  resources.flatMap((resource) => resource.acls.map((acl) => ({ ...resource, ...acl })));
 
 /** The values at a path such as `topics.partitions.errorCode`, through all lists on the way. */
 export function valuesAt(body: Tree, path: string): Value[] {
@@ -107,13 +123,13 @@ export async function describeError(client: Client, topic: string): Promise<Valu
 }
 
 /** A node may list an ACL a moment before it, or the controller, enforces it. */
-const looksAfterChange = 50;
-const betweenLooksMs = 100;
+const graceMs = 5_000;
+const intervalMs = 100;
 
 export class Acls {
   readonly #context: Pick<CaseContext, 'client' | 'cluster'>;
   #current: readonly Tree[] = [];
-  #looksLeft = 0;
+  #graceLeftMs = 0;
 
   constructor(context: Pick<CaseContext, 'client' | 'cluster'>) {
     this.#context = context;
@@ -130,45 +146,55 @@ export class Acls {
     if (fresh.length > 0) await this.#change('CreateAcls', { creations: fresh }, 'results');
     for (const node of this.#context.cluster.nodes) {
       const connection = await client.connect(node);
-      const isListed = (listed: readonly string[]): boolean =>
-        textsOf(acls).every((text) => listed.includes(text)) &&
-        !textsOf(gone).some((text) => listed.includes(text));
-      const listed = await client.eventually(async () => await this.listed({}, connection), isListed);
+      const read = () => this.listed({}, connection);
+      const hasAll = (listed: readonly string[]) => textsOf(acls).every((text) => listed.includes(text));
+      const hasNoneGone = (listed: readonly string[]) => !textsOf(gone).some((text) => listed.includes(text));
+      const listed = await client.waitFor(
+        promised('ACL-020', `broker ${node} to list the created ACLs`),
+        read,
+        hasAll,
+      );
+      if (!hasNoneGone(listed)) {
+        await client.sleep(intervalMs);
+        await client.waitFor(
+          promised('ACL-023', `broker ${node} to stop listing the deleted ACLs`),
+          read,
+          hasNoneGone,
+        );
+      }
       await connection.close();
-      if (!isListed(listed)) inconclusive(`broker ${node} does not list the ACLs that the case has set`);
     }
-    this.#looksLeft = looksAfterChange;
+    this.#graceLeftMs = graceMs;
   }
 
   /** The ACLs that match the filter, as `textsOf`. */
-  async listed(filter: Tree, asked: Requester = this.#context.client): Promise<string[]> {
+  async listed(
+    filter: RequestOf<'DescribeAcls'>,
+    asked: Requester = this.#context.client,
+  ): Promise<string[]> {
     const version = this.#context.client.version('DescribeAcls');
     return textsOf(aclsIn(await asked.call('DescribeAcls', version, { ...everyAcl, ...filter })));
   }
 
-  /** Asks again for a short time after a change, until the answer is as wanted. Returns the last one. */
+  /** Asks again for a short time after a change, until the answer is as wanted. Returns the last one, for the caller to check. */
   async soon<Answer>(
     ask: () => Promise<Answer>,
     wanted: Value | ((answer: Answer) => boolean),
   ): Promise<Answer> {
     const isWanted =
       typeof wanted === 'function' ? wanted : (answer: Answer) => String(answer) === String(wanted);
-    let answer = await ask();
-    for (; this.#looksLeft > 0 && !isWanted(answer); this.#looksLeft--) {
-      await this.#context.client.sleep(betweenLooksMs);
-      answer = await ask();
-    }
-    return answer;
+    let reads = 0;
+    const read = (): Promise<Answer> => {
+      if (reads++ > 0) this.#graceLeftMs -= intervalMs;
+      return ask();
+    };
+    return await this.#context.client.within(this.#graceLeftMs, read, isWanted, { intervalMs });
   }
 
   async #change(api: string, body: Tree, results: string): Promise<void> {
     const { client } = this.#context;
     const codes = valuesAt(await client.request(api, client.version(api), body), `${results}.errorCode`);
     if (codes.length === 0 || codes.some((code) => code !== 0))
-      inconclusive(`${api} was answered with [${codes}]`);
+      throw new CaseEnded({ kind: 'inconclusive', reason: `${api} was answered with [${codes}]` });
   }
-}
-
-function inconclusive(reason: string): never {
-  throw new CaseEnded({ kind: 'inconclusive', reason });
 }

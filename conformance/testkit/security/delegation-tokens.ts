@@ -1,10 +1,22 @@
 /** Delegation tokens of the accounts of a case. They live for at most ten minutes, so that none stays usable after a run. */
+
+import {
+  DELEGATION_TOKEN_AUTH_DISABLED,
+  DELEGATION_TOKEN_NOT_FOUND,
+} from '../../../spec/protocol/generated/error-codes.ts';
+import type {
+  CreateDelegationTokenResponse,
+  DescribeDelegationTokenRequest,
+  DescribeDelegationTokenResponse,
+  ExpireDelegationTokenResponse,
+  RenewDelegationTokenResponse,
+} from '../../../spec/protocol/generated/message-types.ts';
 import type { Connection, Requester } from '../../driver/client.ts';
 import { CaseEnded, untestable } from '../../driver/endings.ts';
 import type { Account } from '../../driver/operations.ts';
 import type { Mechanism } from '../../driver/sasl/mechanism.ts';
 import { type ScramName, scram } from '../../driver/sasl/scram.ts';
-import type { Tree } from '../../wire/tree.ts';
+import type { RequestOf } from '../../wire/messages.ts';
 import { type Context, saslApis } from './logins.ts';
 
 export const tokenApis = {
@@ -16,25 +28,27 @@ export const tokenApis = {
 } as const;
 
 export const lifetimeMs = 600_000n;
-const AUTH_DISABLED = 61;
-const NOT_FOUND = 62;
 
-export const principalOf = ({ principal }: Account): Tree => ({
+export type Token = CreateDelegationTokenResponse;
+type Changes = RequestOf<'CreateDelegationToken'>;
+type Principal = DescribeDelegationTokenRequest.DescribeDelegationTokenOwner;
+
+export const principalOf = ({ principal }: Account): Principal => ({
   principalType: 'User',
   principalName: principal.slice('User:'.length),
 });
 
 /** The response, unless the subject has delegation tokens switched off. */
-export async function askForToken(requester: Requester, changes: Tree = {}, version = 1): Promise<Tree> {
+export async function askForToken(requester: Requester, changes: Changes = {}, version = 1): Promise<Token> {
   const body = { renewers: [], maxLifetimeMs: lifetimeMs, ...changes };
   const response = await requester.call('CreateDelegationToken', version, body);
-  if (response.errorCode === AUTH_DISABLED)
+  if (response.errorCode === DELEGATION_TOKEN_AUTH_DISABLED)
     untestable('declined', 'the subject has delegation tokens switched off');
   return response;
 }
 
 /** A token that the case needs. */
-export async function tokenOf({ security }: Context, owner: Account, changes: Tree = {}): Promise<Tree> {
+export async function tokenOf({ security }: Context, owner: Account, changes: Changes = {}): Promise<Token> {
   const token = await askForToken(security.as(owner), changes);
   if (token.errorCode === 0) return token;
   throw new CaseEnded({
@@ -43,31 +57,41 @@ export async function tokenOf({ security }: Context, owner: Account, changes: Tr
   });
 }
 
-export const tokenLogin = (name: ScramName, { tokenId, hmac }: Tree): Mechanism =>
+export const tokenLogin = (name: ScramName, { tokenId, hmac }: Pick<Token, 'tokenId' | 'hmac'>): Mechanism =>
   scram({
     name,
-    user: String(tokenId),
-    password: Buffer.from(hmac as Uint8Array).toString('base64'),
+    user: tokenId,
+    password: Buffer.from(hmac).toString('base64'),
     nonce: 'ktckNonce',
     extensions: { tokenauth: 'true' },
   });
 
-export const renew = (requester: Requester, { hmac }: Tree, renewPeriodMs: bigint): Promise<Tree> =>
-  requester.request('RenewDelegationToken', 1, { hmac: hmac!, renewPeriodMs });
+export const renew = (
+  requester: Requester,
+  { hmac }: Pick<Token, 'hmac'>,
+  renewPeriodMs: bigint,
+): Promise<RenewDelegationTokenResponse> =>
+  requester.call('RenewDelegationToken', 1, { hmac, renewPeriodMs });
 
-export const expire = (requester: Requester, { hmac }: Tree, expiryTimePeriodMs: bigint): Promise<Tree> =>
-  requester.request('ExpireDelegationToken', 1, { hmac: hmac!, expiryTimePeriodMs });
+export const expire = (
+  requester: Requester,
+  { hmac }: Pick<Token, 'hmac'>,
+  expiryTimePeriodMs: bigint,
+): Promise<ExpireDelegationTokenResponse> =>
+  requester.call('ExpireDelegationToken', 1, { hmac, expiryTimePeriodMs });
 
-/** The node that decides may learn of a new token a moment after its creation. */
-export const whenKnown = ({ client }: Context, ask: () => Promise<Tree>): Promise<Tree> =>
-  client.eventually(ask, ({ errorCode }) => errorCode !== NOT_FOUND);
+/** The node that decides may learn of a new token a moment after its creation. The caller checks the error code. */
+export const whenKnown = <Response extends { readonly errorCode: number }>(
+  { client }: Context,
+  ask: () => Promise<Response>,
+): Promise<Response> => client.eventually(ask, ({ errorCode }) => errorCode !== DELEGATION_TOKEN_NOT_FOUND);
 
 /** The entries of DescribeDelegationToken for these tokens, in their order. `undefined` for one that is not listed. */
 export async function entriesFor(
   requester: Requester,
-  wanted: readonly Tree[],
-  owners: readonly Tree[] | null = null,
-): Promise<(Tree | undefined)[]> {
+  wanted: readonly Token[],
+  owners: readonly Principal[] | null = null,
+): Promise<(DescribeDelegationTokenResponse.DescribedDelegationToken | undefined)[]> {
   const { tokens } = await requester.call('DescribeDelegationToken', 1, { owners });
   return wanted.map(({ tokenId }) => tokens.find((entry) => entry.tokenId === tokenId));
 }

@@ -1,8 +1,11 @@
 /** Logins on connections of their own, and what a connection does afterwards. */
+import { SASL_AUTHENTICATION_FAILED } from '../../../spec/protocol/generated/error-codes.ts';
+import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Connection, Reply } from '../../driver/client.ts';
 import { type LoginOutcome, type LoginVersions, logIn } from '../../driver/sasl/log-in.ts';
 import type { Mechanism } from '../../driver/sasl/mechanism.ts';
+import { promised } from '../../driver/waits.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export type Context = Pick<CaseContext, 'client' | 'cluster' | 'security'>;
@@ -11,7 +14,7 @@ export const saslApis = { SaslHandshake: 1, SaslAuthenticate: 1, Metadata: 1 } a
 export const scramNames = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 
 /** What `resultOf` gives for SASL_AUTHENTICATION_FAILED. */
-export const failed = 'error 58';
+export const failed = `error ${SASL_AUTHENTICATION_FAILED}`;
 
 export const resultOf = (outcome: LoginOutcome): string =>
   outcome.kind === 'refused' ? `error ${outcome.errorCode}` : outcome.kind;
@@ -47,10 +50,10 @@ export async function attempt(
   return found;
 }
 
-/** All pauses together take about a minute. */
-const longestPauseMs = 20_000;
+/** Each login costs both sides 4,096 hashes, so the pauses grow. */
+const limits = { timeoutMs: 50_000, intervalMs: (pauses: number) => Math.round(25 * 1.5 ** pauses) };
 
-/** The last result on each broker, after each has had time to learn of a change. */
+/** The last result on each broker, after each has had time to learn of a change. The caller checks them. */
 export async function onAllBrokers(
   context: Context,
   mechanism: Mechanism,
@@ -58,15 +61,23 @@ export async function onAllBrokers(
 ): Promise<string[]> {
   const results = new Set<string>();
   for (const node of context.cluster.nodes) {
-    let { result } = await attempt(context, mechanism, { node });
-    // Each look costs both sides 4,096 hashes, so the pauses grow.
-    for (let pauseMs = 25; result !== wanted && pauseMs < longestPauseMs; pauseMs *= 1.5) {
-      await context.client.sleep(Math.round(pauseMs));
-      ({ result } = await attempt(context, mechanism, { node }));
-    }
-    results.add(result);
+    const read = async (): Promise<string> => (await attempt(context, mechanism, { node })).result;
+    results.add(await context.client.eventually(read, (result) => result === wanted, limits));
   }
   return [...results];
+}
+
+/** Waits until every broker accepts the login. A timeout fails the requirement. */
+export async function waitForLogin(context: Context, id: RequirementId, mechanism: Mechanism): Promise<void> {
+  for (const node of context.cluster.nodes) {
+    const read = async (): Promise<string> => (await attempt(context, mechanism, { node })).result;
+    await context.client.waitFor(
+      promised(id, `a login on broker ${node}`),
+      read,
+      (result) => result === accepted.result,
+      limits,
+    );
+  }
 }
 
 /** A new connection after its handshake. */

@@ -4,13 +4,18 @@
  * Shape   a throttled connection is muted, so each request has a new one unless the case gives its own.
  * Units   bytes and milliseconds.
  */
+
+import type { FetchResponse, ProduceResponse } from '../../../spec/protocol/generated/message-types.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, Connection } from '../../driver/client.ts';
 import { type FetchAsked, fetchBody, produceBody } from '../../driver/data-requests.ts';
 import { rowsOf } from '../../driver/destinations.ts';
+import { promised } from '../../driver/waits.ts';
+import type { Api, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { wallClock } from '../records/appends.ts';
 import { sizedBatch } from '../records/batches.ts';
+import type { QuotaEntry } from './quotas.ts';
 import { ofClient, quotaApis, set, setQuotas } from './quotas.ts';
 
 /** These versions name topics, and are answered before the throttle time. */
@@ -75,48 +80,48 @@ export class Traffic {
     return sizedBatch(sizeBytes, this.#timestamp);
   }
 
-  produceBody(sizeBytes: number, { acks = 1, partition = 0 } = {}): Tree {
+  produceBody(sizeBytes: number, { acks = 1, partition = 0 } = {}): RequestOf<'Produce'> {
     const records = this.batch(sizeBytes);
     return produceBody(this.produceVersion, { topic: this.topic, id: '', partition, records, acks });
   }
 
-  fetchBody(options: Partial<FetchAsked>): Tree {
+  fetchBody(options: Partial<FetchAsked>): RequestOf<'Fetch'> {
     const asked = { topic: this.topic, id: '', partition: 0, offset: 0n, maxWaitMs: 0, ...options };
     return fetchBody(this.fetchVersion, asked);
   }
 
-  async produce(clientId: string, sizeBytes: number, over?: Connection): Promise<Tree> {
+  async produce(clientId: string, sizeBytes: number, over?: Connection): Promise<ProduceResponse> {
     return await this.request(clientId, 'Produce', this.produceVersion, this.produceBody(sizeBytes), over);
   }
 
-  async fetch(clientId: string, body: Tree, over?: Connection): Promise<Tree> {
+  async fetch(clientId: string, body: RequestOf<'Fetch'>, over?: Connection): Promise<FetchResponse> {
     return await this.request(clientId, 'Fetch', this.fetchVersion, body, over);
   }
 
-  async request(
+  async request<Name extends Api>(
     clientId: string,
-    api: string,
+    api: Name,
     version: number,
-    body: Tree,
+    body: RequestOf<Name>,
     over?: Connection,
-  ): Promise<Tree> {
+  ): Promise<ResponseOf<Name>> {
     const connection = over ?? (await this.connect());
-    const response = await connection.request(api, version, body, { clientId });
+    const response = await connection.call(api, version, body, { clientId });
     if (over === undefined) await connection.close();
     return response;
   }
 
-  /** Produces until a response is throttled, and returns the last one. */
-  async overdraw(clientId: string, over?: Connection): Promise<Tree> {
+  /** Produces until a response is throttled, and returns the last one for the caller to check. */
+  async overdraw(clientId: string, over?: Connection): Promise<ProduceResponse> {
     return await this.#client.eventually(
       async () => await this.produce(clientId, burstBytes, over),
       isThrottled,
     );
   }
 
-  /** Produces a little until a response is not throttled, and returns the last one. */
-  async untilFree(clientId: string, sizeBytes = smallBytes): Promise<Tree> {
-    const produce = async (): Promise<Tree> => await this.produce(clientId, sizeBytes);
+  /** Produces a little until a response is not throttled, and returns the last one for the caller to check. */
+  async untilFree(clientId: string, sizeBytes = smallBytes): Promise<ProduceResponse> {
+    const produce = () => this.produce(clientId, sizeBytes);
     return await this.#client.eventually(produce, (response) => !isThrottled(response));
   }
 }
@@ -128,14 +133,14 @@ export class Traffic {
 export async function applyQuotas(
   context: CaseContext,
   traffic: Traffic,
-  entries: readonly Tree[],
+  entries: readonly QuotaEntry[],
 ): Promise<void> {
   const last = context.topicName('last');
   await setQuotas(context, entries);
   await setQuotas(context, [set(ofClient(last), { producer_byte_rate: rate })]);
-  if (!isThrottled(await traffic.overdraw(last)))
-    context.untestable('the subject does not throttle a producer above its quota (QTA-001)');
+  const awaited = promised('QTA-001', 'a throttle time for a producer above its quota');
+  await context.client.waitFor(awaited, () => traffic.produce(last, burstBytes), isThrottled);
 }
 
-export const produceQuota = (clientId: string | null): Tree =>
+export const produceQuota = (clientId: string | null): QuotaEntry =>
   set(ofClient(clientId), { producer_byte_rate: rate });

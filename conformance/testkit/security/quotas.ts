@@ -5,10 +5,14 @@
  *
  * Errors  the case is untestable if the subject refuses a quota that it needs.
  */
+import type {
+  AlterClientQuotasRequest,
+  DescribeClientQuotasRequest,
+  DescribeClientQuotasResponse,
+} from '../../../spec/protocol/generated/message-types.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, Requester } from '../../driver/client.ts';
-import { rowsOf } from '../../driver/destinations.ts';
-import type { Tree } from '../../wire/tree.ts';
+import { promised } from '../../driver/waits.ts';
 
 export const quotaApis = { AlterClientQuotas: 0, DescribeClientQuotas: 0 };
 
@@ -17,9 +21,12 @@ export type Entity = Readonly<Record<string, string | null>>;
 /** Key → value; `null` removes the key. */
 export type Values = Readonly<Record<string, number | null>>;
 
+export type QuotaEntry = AlterClientQuotasRequest.EntryData;
+export type Component = DescribeClientQuotasRequest.ComponentData;
+
 export const ofClient = (clientId: string | null): Entity => ({ 'client-id': clientId });
 
-export const set = (entity: Entity, values: Values): Tree => ({
+export const set = (entity: Entity, values: Values): QuotaEntry => ({
   entity: Object.entries(entity).map(([entityType, entityName]) => ({ entityType, entityName })),
   ops: Object.entries(values).map(([key, value]) => ({ key, value: value ?? 0, remove: value === null })),
 });
@@ -31,29 +38,25 @@ export const entityText = (entity: Entity): string =>
     .sort()
     .join();
 
-const textOf = ({ entity }: Tree): string =>
-  entityText(
-    Object.fromEntries(rowsOf(entity).map(({ entityType, entityName }) => [entityType, entityName])),
-  );
+const textOf = ({ entity }: Pick<QuotaEntry, 'entity'>): string =>
+  entityText(Object.fromEntries(entity.map(({ entityType, entityName }) => [entityType, entityName])));
 
 /** For each entry, the error codes that the response has for its entity. */
 export async function alterQuotas(
   client: Client,
-  entries: readonly Tree[],
+  entries: readonly QuotaEntry[],
   { validateOnly = false, over = client as Requester } = {},
-): Promise<unknown[][]> {
+): Promise<number[][]> {
   const body = { entries, validateOnly };
   const response = await over.call('AlterClientQuotas', body);
   return entries.map((entry) =>
-    rowsOf(response.entries)
-      .filter((row) => textOf(row) === textOf(entry))
-      .map(({ errorCode }) => errorCode),
+    response.entries.filter((row) => textOf(row) === textOf(entry)).map(({ errorCode }) => errorCode),
   );
 }
 
 export async function setQuotas(
   { client, untestable }: CaseContext,
-  entries: readonly Tree[],
+  entries: readonly QuotaEntry[],
 ): Promise<void> {
   const errorCode = (await alterQuotas(client, entries)).flat().find((code) => code !== 0);
   if (errorCode !== undefined)
@@ -63,7 +66,7 @@ export async function setQuotas(
 /** `matchType` */
 export const [byName, byDefault, byAnyName] = [0, 1, 2];
 
-export const component = (entityType: string, matchType: number, match: string | null = null): Tree => ({
+export const component = (entityType: string, matchType: number, match: string | null = null): Component => ({
   entityType,
   matchType,
   match,
@@ -71,20 +74,21 @@ export const component = (entityType: string, matchType: number, match: string |
 
 export const describeQuotas = async (
   client: Client,
-  components: readonly Tree[],
+  components: readonly Component[],
   { strict = true, over = client as Requester } = {},
-): Promise<Tree> => await over.call('DescribeClientQuotas', { components, strict });
+): Promise<DescribeClientQuotasResponse> => await over.call('DescribeClientQuotas', { components, strict });
 
 /** The entities of a response, sorted. */
-export const entitiesIn = ({ entries }: Tree): string[] => rowsOf(entries).map(textOf).sort();
+export const entitiesIn = ({ entries }: DescribeClientQuotasResponse): string[] =>
+  (entries ?? []).map(textOf).sort();
 
 /** `client-id=a: producer_byte_rate=5` for each entity of a response, or its error. */
-function described(response: Tree): string[] {
+function described(response: DescribeClientQuotasResponse): string[] {
   if (response.errorCode !== 0) return [`error ${response.errorCode}`];
-  return rowsOf(response.entries).map((entry) =>
+  return (response.entries ?? []).map((entry) =>
     line(
       textOf(entry),
-      rowsOf(entry.values).map(({ key, value }) => [key, value]),
+      entry.values.map(({ key, value }) => [key, value]),
     ),
   );
 }
@@ -100,20 +104,43 @@ export interface Described {
   readonly wanted: readonly string[];
 }
 
-/** What a broker describes for exactly this entity, as soon as it is these values. Without values the entity is wanted to be absent. */
+/** Without values the entity is wanted to be absent. */
+const linesFor = (entity: Entity, values: Values): string[] =>
+  Object.keys(values).length === 0 ? [] : [line(entityText(entity), Object.entries(values))];
+
+async function describeEntity(client: Client, entity: Entity, over: Requester): Promise<string[]> {
+  const filter = Object.entries(entity).map(([type, name]) =>
+    component(type, name === null ? byDefault : byName, name),
+  );
+  return described(await describeQuotas(client, filter, { over }));
+}
+
+/** The description of exactly this entity, for a check that must fail if it never has these values. */
 export async function untilDescribed(
   client: Client,
   entity: Entity,
   values: Values,
   over: Requester = client,
 ): Promise<Described> {
-  const wanted = Object.keys(values).length === 0 ? [] : [line(entityText(entity), Object.entries(values))];
-  const filter = Object.entries(entity).map(([type, name]) =>
-    component(type, name === null ? byDefault : byName, name),
-  );
+  const wanted = linesFor(entity, values);
   const found = await client.eventually(
-    async () => described(await describeQuotas(client, filter, { over })),
+    () => describeEntity(client, entity, over),
     (lines) => lines.join('\n') === wanted.join('\n'),
   );
   return { found, wanted };
+}
+
+/** Waits until a broker describes a quota that was set. A timeout fails QTA-023. */
+export async function waitForQuota(
+  client: Client,
+  entity: Entity,
+  values: Values,
+  over: Requester = client,
+): Promise<void> {
+  const wanted = linesFor(entity, values).join('\n');
+  await client.waitFor(
+    promised('QTA-023', `the quota ${wanted}`),
+    () => describeEntity(client, entity, over),
+    (lines) => lines.join('\n') === wanted,
+  );
 }

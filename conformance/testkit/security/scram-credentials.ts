@@ -1,12 +1,19 @@
 /** Changes and descriptions of SCRAM credentials. */
+import type {
+  AlterUserScramCredentialsRequest,
+  AlterUserScramCredentialsResponse,
+  DescribeUserScramCredentialsResponse,
+} from '../../../spec/protocol/generated/message-types.ts';
 import type { Client } from '../../driver/client.ts';
 import { untestable } from '../../driver/endings.ts';
 import { type Mechanism, utf8 } from '../../driver/sasl/mechanism.ts';
 import { type ScramName, saltedPassword, scram, scramCodes } from '../../driver/sasl/scram.ts';
-import type { Tree } from '../../wire/tree.ts';
 import { type Context, saslApis } from './logins.ts';
 
 export const credentialApis = { ...saslApis, AlterUserScramCredentials: 0 } as const;
+
+export type Upsertion = AlterUserScramCredentialsRequest.ScramCredentialUpsertion;
+type Deletion = AlterUserScramCredentialsRequest.ScramCredentialDeletion;
 
 const salt = utf8('the salt of a ktck case');
 
@@ -15,13 +22,17 @@ export async function offeredScram({ security }: Context): Promise<ScramName> {
   const connection = await security.connect();
   const { mechanisms } = await connection.call('SaslHandshake', 1, { mechanism: 'SCRAM-SHA-256' });
   await connection.close();
-  const name = (mechanisms as string[]).includes('SCRAM-SHA-256') ? 'SCRAM-SHA-256' : 'SCRAM-SHA-512';
-  if (!(mechanisms as string[]).includes(name))
-    untestable('declined', 'the subject offers no SCRAM mechanism');
+  const name = mechanisms.includes('SCRAM-SHA-256') ? 'SCRAM-SHA-256' : 'SCRAM-SHA-512';
+  if (!mechanisms.includes(name)) untestable('declined', 'the subject offers no SCRAM mechanism');
   return name;
 }
 
-export const upsertion = (name: string, mechanism: ScramName, password: string, iterations = 4096): Tree => ({
+export const upsertion = (
+  name: string,
+  mechanism: ScramName,
+  password: string,
+  iterations = 4096,
+): Upsertion => ({
   name,
   mechanism: scramCodes[mechanism],
   iterations,
@@ -29,7 +40,7 @@ export const upsertion = (name: string, mechanism: ScramName, password: string, 
   saltedPassword: saltedPassword(mechanism, password, salt, iterations),
 });
 
-export const deletion = (name: string, mechanism: ScramName): Tree => ({
+export const deletion = (name: string, mechanism: ScramName): Deletion => ({
   name,
   mechanism: scramCodes[mechanism],
 });
@@ -38,20 +49,22 @@ export const scramOf = (user: string, name: ScramName, password: string): Mechan
   scram({ name, user, password, nonce: 'ktckNonce' });
 
 /** The error codes of the results of each user. */
-export function codesByUser({ results }: Tree): Record<string, unknown[]> {
-  const codes = new Map<string, unknown[]>();
-  for (const { user, errorCode } of results as readonly Tree[])
-    codes.set(String(user), [...(codes.get(String(user)) ?? []), errorCode]);
+export function codesByUser({ results }: AlterUserScramCredentialsResponse): Record<string, number[]> {
+  const codes = new Map<string, number[]>();
+  for (const { user, errorCode } of results) codes.set(user, [...(codes.get(user) ?? []), errorCode]);
   return Object.fromEntries(codes);
 }
 
 export async function alter(
   client: Client,
-  upsertions: readonly Tree[],
-  deletions: readonly Tree[] = [],
-): Promise<Record<string, unknown[]>> {
+  upsertions: readonly Upsertion[],
+  deletions: readonly Deletion[] = [],
+): Promise<Record<string, number[]>> {
   return codesByUser(await client.call('AlterUserScramCredentials', 0, { upsertions, deletions }));
 }
 
-export const describe = (client: Client, names: readonly string[] | null): Promise<Tree> =>
+export const describe = (
+  client: Client,
+  names: readonly string[] | null,
+): Promise<DescribeUserScramCredentialsResponse> =>
   client.call('DescribeUserScramCredentials', 0, { users: names?.map((name) => ({ name })) ?? null });

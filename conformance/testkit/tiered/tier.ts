@@ -3,9 +3,12 @@
  *
  * Units   sizes are bytes; waits are milliseconds of the subject's clock.
  */
+
 import { errorRow } from '../../../spec/protocol/errors.ts';
+import { UNKNOWN_SERVER_ERROR } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import type { RemoteTier } from '../../driver/operations.ts';
+import type { WaitLimits } from '../../driver/waits.ts';
 import { patienceFor } from '../cluster/patience.ts';
 import { segmentSetting } from '../records/segments.ts';
 
@@ -14,9 +17,6 @@ export type Configs = Readonly<Record<string, string>>;
 export const localBytes = 'local.retention.bytes';
 const kafkaConfigs = { 'remote.storage.enable': 'true', [localBytes]: '1' };
 const [smallSegmentBytes, regularSegmentBytes] = [1_024, 1_048_576];
-/** Looks begin at the short pause, and become rarer when a wait is long. */
-const [shortPauseMs, longPauseMs] = [100, 2_000];
-const unknownServerError = -1;
 
 /** The topic settings with which records move to the remote tier as soon as possible. */
 export const tieredConfigs = ({ cluster }: CaseContext): Configs =>
@@ -53,28 +53,24 @@ export async function segmentsFor(
 
 /** Whether consumers ask again after this error. Apache Kafka answers UNKNOWN_SERVER_ERROR until it has opened its metadata topic. */
 export const isRetriableError = (code: number): boolean =>
-  code === unknownServerError || (errorRow(code)?.retriable ?? false);
+  code === UNKNOWN_SERVER_ERROR || (errorRow(code)?.retriable ?? false);
 
-/** Looks again until the value is as wanted or the time for tiering is up, and returns the last one. */
-export async function untilTiered<Value>(
-  { client, cluster }: CaseContext,
-  look: () => Promise<Value>,
-  isWanted: (value: Value) => boolean,
-  patienceMs = patienceFor(cluster.waits.tieringMs),
-): Promise<Value> {
-  let value = await look();
-  for (let waitedMs = 0; waitedMs < patienceMs && !isWanted(value); ) {
-    const pauseMs = Math.min(
-      longPauseMs,
-      Math.max(shortPauseMs, Math.floor(waitedMs / 10)),
-      patienceMs - waitedMs,
-    );
-    await client.sleep(pauseMs);
-    waitedMs += pauseMs;
-    value = await look();
-  }
-  return value;
-}
+/** Reads become rarer when a wait is long. */
+export const tieringPauses: WaitLimits = {
+  intervalMs: (_, pausedMs) => Math.min(2_000, Math.max(100, Math.floor(pausedMs / 10))),
+};
+
+export const tieringLimits = ({ cluster }: CaseContext): WaitLimits => ({
+  ...tieringPauses,
+  timeoutMs: patienceFor(cluster.waits.tieringMs),
+});
+
+/** Returns the last value, for a check that must fail if `isDone` has not accepted it in the time for tiering. */
+export const untilTiered = <Value>(
+  context: CaseContext,
+  read: () => Promise<Value>,
+  isDone: (value: Value) => boolean,
+): Promise<Value> => context.client.eventually(read, isDone, tieringLimits(context));
 
 /** Many rounds of copying and of retention, where broker settings have made them frequent. */
 export const outageMs = 3_000;

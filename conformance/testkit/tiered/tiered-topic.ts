@@ -7,16 +7,21 @@
  *     await topic.expectRead('TIR-020', 'records');
  *
  * Shape   five batches fill a segment. Methods take partition 0; `partition(n)` gives another one.
- * Errors  `untilRemote` and `untilCopied` end the case as untestable if the subject does not get there.
+ * Errors  a timeout of `untilCopied` fails TIR-006, and one of `untilRemote` fails TIR-010.
  */
+
 import { errorName } from '../../../spec/protocol/errors.ts';
+import { UNSUPPORTED_VERSION } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, FetchResult, TopicOptions } from '../../driver/client.ts';
 import { CaseEnded } from '../../driver/endings.ts';
 import type { Outcome } from '../../driver/expect.ts';
+import type { Awaited as AwaitedState } from '../../driver/waits.ts';
+import { promised } from '../../driver/waits.ts';
 import { type BatchSpec, parseBatches } from '../../wire/batch.ts';
-import { errorsOf, SET, TOPIC } from '../admin/configs.ts';
+import { setTopicConfigs } from '../admin/configs.ts';
+import { patienceFor } from '../cluster/patience.ts';
 import { wallClock } from '../records/appends.ts';
 import { nextOffset } from '../records/fetches.ts';
 import { special } from '../records/list-offsets.ts';
@@ -28,6 +33,8 @@ import {
   localBytes,
   segmentsFor,
   tieredConfigs,
+  tieringLimits,
+  tieringPauses,
   untilTiered,
 } from './tier.ts';
 
@@ -171,12 +178,7 @@ export class TieredTopic {
 
   /** Changes settings of the topic. The case is untestable if the subject refuses that. */
   async change(configs: Configs): Promise<void> {
-    const changes = Object.entries(configs).map(([name, value]) => [name, SET, value] as const);
-    const [code] = await errorsOf(this.#context.client, [[TOPIC, this.name, changes]]);
-    if (code !== 0)
-      this.#context.untestable(
-        `the subject refuses to change ${Object.keys(configs).join(', ')}: ${nameOf(code as number)}`,
-      );
+    await setTopicConfigs(this.#context, this.name, configs);
   }
 
   /** From now on records move to the remote tier as soon as possible. */
@@ -199,14 +201,17 @@ export class TieredTopic {
   /** The offset for a timestamp, or the name of the error. */
   async offset(timestamp: bigint): Promise<bigint | string> {
     const answer = await this.listOffset(timestamp);
-    if (answer === undefined) return nameOf(35);
+    if (answer === undefined) return nameOf(UNSUPPORTED_VERSION);
     return answer.errorCode === 0 ? answer.offset : nameOf(answer.errorCode);
   }
 
-  /** Waits until the offset for a special timestamp is at least this one, and returns the last answer. */
+  /** Waits until the offset for a special timestamp is at least this one, and returns the last answer for the caller to check. */
   async untilOffset(timestamp: bigint, least: bigint): Promise<bigint | string> {
-    const isFinal = (offset: bigint | string): boolean => typeof offset === 'string' || offset >= least;
-    return await untilTiered(this.#context, async () => await this.offset(timestamp), isFinal);
+    return await untilTiered(
+      this.#context,
+      () => this.offset(timestamp),
+      (offset) => isFinal(offset, least),
+    );
   }
 
   /** The same for the log start offset. A subject without segments may delete in units of any size, so it is not failed for keeping more. */
@@ -219,9 +224,11 @@ export class TieredTopic {
 
   /** Waits until the segment with this offset has been copied. */
   async untilCopied(offset: bigint): Promise<void> {
-    const copied = await this.untilOffset(special.latestTiered, offset);
-    if (!isAtLeast(copied, offset))
-      this.#context.untestable(`offset ${offset} was not copied in time: ListOffsets −5 gives ${copied}`);
+    await this.#waitForOffset(
+      promised('TIR-006', `offset ${offset} to be copied (ListOffsets −5)`),
+      special.latestTiered,
+      offset,
+    );
   }
 
   /**
@@ -234,26 +241,44 @@ export class TieredTopic {
     const boundary = boundaryOf(context);
     if (boundary !== 'visible') {
       const waitMs = boundary === 'none' ? 0 : waits.tieringMs;
-      return await untilTiered(
-        context,
+      await context.client.within(
+        waitMs ?? patienceFor(undefined),
         async () => await meanwhile?.(),
         () => false,
-        waitMs,
+        tieringPauses,
       );
+      return;
     }
     const least = remoteTier && offset > batchesPerSegment ? offset - BigInt(batchesPerSegment) : offset;
-    const look = async (): Promise<bigint | string> => {
-      await meanwhile?.();
-      return await this.offset(special.earliestLocal);
-    };
-    const start = await untilTiered(context, look, (found) => typeof found === 'string' || found >= least);
-    if (isAtLeast(start, least)) return;
     const hint = remoteTier
       ? '; check waits.tieringMs and remoteTier (topicConfig, segmentBytes, boundary) in the subject file'
       : '';
-    context.untestable(
-      `the records below offset ${least} have not left the disk in time: ListOffsets −4 gives ${start}${hint}`,
+    const awaited = promised(
+      'TIR-010',
+      `the records below offset ${least} to leave the disk (ListOffsets −4${hint})`,
     );
+    await this.#waitForOffset(awaited, special.earliestLocal, least, meanwhile);
+  }
+
+  /** The case is untestable if the subject does not answer this special timestamp. */
+  async #waitForOffset(
+    awaited: AwaitedState,
+    timestamp: bigint,
+    least: bigint,
+    meanwhile?: () => Promise<void>,
+  ): Promise<void> {
+    const { client, untestable } = this.#context;
+    const read = async (): Promise<bigint | string> => {
+      await meanwhile?.();
+      return await this.offset(timestamp);
+    };
+    const found = await client.waitFor(
+      awaited,
+      read,
+      (offset) => isFinal(offset, least),
+      tieringLimits(this.#context),
+    );
+    if (typeof found === 'string') untestable(`ListOffsets ${timestamp} was answered with ${found}`);
   }
 
   /** One Fetch, again after a retriable error or an empty answer below the high watermark: the remote tier may be slow. */
@@ -287,6 +312,9 @@ export class TieredTopic {
 }
 
 const nameOf = (errorCode: number): string => errorName(errorCode) ?? `error ${errorCode}`;
+
+const isFinal = (offset: bigint | string, least: bigint): boolean =>
+  typeof offset === 'string' || offset >= least;
 
 const isAtLeast = (offset: bigint | string, least: bigint): boolean =>
   typeof offset === 'bigint' && offset >= least;

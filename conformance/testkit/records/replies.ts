@@ -1,0 +1,26 @@
+/** Checks that a request was answered. A closed connection or a timeout fails the requirement and ends the case. */
+
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import type { Connection, Reply } from '../../driver/client.ts';
+import { unexpected } from '../../driver/endings.ts';
+import type { Expect } from '../../driver/expect.ts';
+import type { Api, ResponseOf } from '../../wire/messages.ts';
+
+type FrameReply = Awaited<ReturnType<Connection['receiveFrame']>>;
+
+/** Returns the response. The caller names the API of its request: `expectResponse<'Fetch'>(…)`. */
+export function expectResponse<Name extends Api>(
+  expect: Expect,
+  id: RequirementId,
+  reply: Reply,
+  what: string,
+): ResponseOf<Name> {
+  expect(id, reply, what).isAnswer().orStop();
+  return reply.kind === 'answer' ? (reply.body as ResponseOf<Name>) : unexpected('no-answer', what);
+}
+
+/** Returns the response without decoding it. */
+export function expectFrame(expect: Expect, id: RequirementId, reply: FrameReply, what: string): Uint8Array {
+  expect(id, reply, what).isAnswer().orStop();
+  return reply.kind === 'frame' ? reply.frame : unexpected('no-answer', what);
+}
