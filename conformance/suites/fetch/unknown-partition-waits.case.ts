@@ -24,7 +24,7 @@ export default defineCase({
     const version = versionAt(client, 'Fetch', axis.version);
     const connection = await client.connect();
     /** The existing partition 0, if wanted, and then one that does not exist. */
-    const asked = (maxWaitMs: number, withKnown: boolean): Tree => {
+    const asked = (maxWaitMs: number, withKnown: boolean): RequestOf<'Fetch'> => {
       const known = withKnown ? [{ index: 0, offset: 0n }] : [];
       if (axis.unknown === 'partition') {
         const both = [...known, { index: 1, offset: 0n }];
@@ -34,16 +34,16 @@ export default defineCase({
       const body = fetchMany(version, missing, [{ index: 0, offset: 0n }], { maxWaitMs });
       if (!withKnown) return body;
       const { topics } = fetchMany(version, { name, id: topicId }, known);
-      return { ...body, topics: [...(topics as readonly Tree[]), ...(body.topics as readonly Tree[])] };
+      return { ...body, topics: [...topics!, ...body.topics!] };
     };
     /** The error codes of the response, and the time until it came. */
-    const ask = async (body: FetchResponse): Promise<{ errors: unknown[]; elapsedMs: number }> => {
+    const ask = async (body: RequestOf<'Fetch'>): Promise<{ errors: number[]; elapsedMs: number }> => {
       const { monotonicMs } = await client.now();
       const answer = await connection.call('Fetch', version, body);
       const elapsedMs = (await client.now()).monotonicMs - monotonicMs;
       return { errors: errorsOf(answer), elapsedMs };
     };
-    const isUnknown = axis.unknown === 'topic' && version >= 13 ? 100 : 3;
+    const isUnknown = axis.unknown === 'topic' && version >= 13 ? UNKNOWN_TOPIC_ID : UNKNOWN_TOPIC_OR_PARTITION;
 
     const waited = await ask(asked(waitMs, true));
     expect('FET-031', waited.elapsedMs, 'milliseconds until the answer').atLeast(waitMs - 1);
@@ -68,7 +68,7 @@ export default defineCase({
 });
 
 /** The error codes of all partitions, 0 first. */
-const errorsOf = (body: Tree): number[] =>
+const errorsOf = (body: FetchResponse): number[] =>
   body.responses
     .flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode))
     .sort((one, other) => one - other);

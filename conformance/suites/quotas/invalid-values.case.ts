@@ -25,7 +25,7 @@ export default defineCase({
       'an unknown key': [set(entity, { no_such_rate: 1 })],
       'a key of addresses': [set(entity, { connection_creation_rate: 1 })],
 
-      'a key twice': [{ ...valid, ops: [...rowsOf(valid.ops), ...rowsOf(valid.ops)] }],
+      'a key twice': [{ ...valid, ops: [...valid.ops, ...valid.ops] }],
 
       'an address with a client id': [set({ ...address, ...entity }, { connection_creation_rate: 1 })],
       'an entity twice': [valid, valid],
