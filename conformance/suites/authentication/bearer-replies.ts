@@ -1,4 +1,5 @@
 /** The first answer of a broker in an OAUTHBEARER login. */
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { textOf } from '../../driver/sasl/mechanism.ts';
 import { afterHandshake, type Context } from '../../testkit/security/logins.ts';
 
@@ -8,7 +9,7 @@ export async function bearerReply(context: Context, authBytes: Uint8Array): Prom
   const reply = await connection.tryRequest('SaslAuthenticate', 1, { authBytes });
   await connection.close();
   if (reply.kind !== 'answer') return reply.kind;
-  if (reply.body.errorCode !== 0) return `error ${reply.body.errorCode}`;
+  if (reply.body.errorCode !== NONE) return `error ${reply.body.errorCode}`;
   const text = textOf(reply.body.authBytes as Uint8Array);
   return text === '' ? 'accepted' : (/"status"\s*:\s*"(\w+)"/.exec(text)?.[1] ?? text);
 }

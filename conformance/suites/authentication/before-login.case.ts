@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { mechanismNames } from '../../driver/sasl/mechanism.ts';
 import { afterHandshake, isServed, saslApis } from '../../testkit/security/logins.ts';
@@ -12,7 +13,7 @@ export default defineCase({
   async run(context) {
     const { client, security, expect } = context;
     const fresh = await security.connect();
-    expect('AUN-001', (await fresh.call('ApiVersions', 0, {})).errorCode, 'errorCode').equals(0);
+    expect('AUN-001', (await fresh.call('ApiVersions', 0, {})).errorCode, 'errorCode').equals(NONE);
     expect('AUN-001', await isServed(fresh), 'Metadata is served after ApiVersions').equals(false);
     expect(
       'AUN-001',

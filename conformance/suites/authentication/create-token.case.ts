@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { askForToken, lifetimeMs, tokenApis } from '../../testkit/security/delegation-tokens.ts';
 
@@ -13,7 +14,7 @@ export default defineCase({
     const ann = await security.user();
     const [token, other] = [await askForToken(security.as(ann)), await askForToken(security.as(ann))];
 
-    expect('AUN-033', token.errorCode, 'errorCode').equals(0).orStop();
+    expect('AUN-033', token.errorCode, 'errorCode').equals(NONE).orStop();
     expect('AUN-033', `${token.principalType}:${token.principalName}`, 'owner').equals(ann.principal);
     expect('AUN-033', token.tokenId, 'tokenId').notEquals(other.tokenId);
     expect(

@@ -1,3 +1,8 @@
+import {
+  DUPLICATE_RESOURCE,
+  NONE,
+  RESOURCE_NOT_FOUND,
+} from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { scramCodes } from '../../driver/sasl/scram.ts';
 import {
@@ -47,6 +52,6 @@ export default defineCase({
       'AUN-020',
       codesByUser(await describe(client, [ann, nobody, bob, bob])),
       'error codes by user',
-    ).equals({ [ann]: [0], [nobody]: [91], [bob]: [92] });
+    ).equals({ [ann]: [NONE], [nobody]: [RESOURCE_NOT_FOUND], [bob]: [DUPLICATE_RESOURCE] });
   },
 });

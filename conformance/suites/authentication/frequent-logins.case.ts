@@ -1,3 +1,4 @@
+import { ILLEGAL_SASL_STATE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { logIn } from '../../driver/sasl/log-in.ts';
 import { isServed, saslApis } from '../../testkit/security/logins.ts';
@@ -26,7 +27,7 @@ export default defineCase({
       if ((await client.now()).monotonicMs - before.monotonicMs >= 900) continue;
       evidence('handshakes within a second');
       const errorCode = reply.kind === 'answer' ? reply.body.errorCode : reply.kind;
-      expect('AUN-052', errorCode, 'error code of the third handshake').equals(34);
+      expect('AUN-052', errorCode, 'error code of the third handshake').equals(ILLEGAL_SASL_STATE);
       expect('AUN-052', wasServed, 'Metadata is served afterwards').equals(true);
     }
   },

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { saslApis } from '../../testkit/security/logins.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -20,7 +21,7 @@ export default defineCase({
     expect('AUN-002', listIn(refusal).length, 'mechanisms in the refusal').atLeast(1);
     for (const mechanism of listIn(refusal)) {
       const response = await ask(mechanism);
-      expect('AUN-002', response.errorCode, `error code for ${mechanism}`).equals(0);
+      expect('AUN-002', response.errorCode, `error code for ${mechanism}`).equals(NONE);
       expect('AUN-002', listIn(response), `mechanisms in the response for ${mechanism}`).equals(
         listIn(refusal),
       );

@@ -1,3 +1,10 @@
+import {
+  DUPLICATE_RESOURCE,
+  NONE,
+  RESOURCE_NOT_FOUND,
+  UNACCEPTABLE_CREDENTIAL,
+  UNSUPPORTED_SASL_MECHANISM,
+} from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Upsertion } from '../../testkit/security/scram-credentials.ts';
 import {
@@ -40,7 +47,14 @@ export default defineCase({
       'AUN-018',
       await alter(client, upsertions, [deletion(missing, name)]),
       'error codes by user',
-    ).equals({ '': [93], [weak]: [93], [unknown]: [33], [twice]: [92], [missing]: [91], [valid]: [0] });
+    ).equals({
+      '': [UNACCEPTABLE_CREDENTIAL],
+      [weak]: [UNACCEPTABLE_CREDENTIAL],
+      [unknown]: [UNSUPPORTED_SASL_MECHANISM],
+      [twice]: [DUPLICATE_RESOURCE],
+      [missing]: [RESOURCE_NOT_FOUND],
+      [valid]: [NONE],
+    });
     await client.expectAlive();
   },
 });

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Account } from '../../driver/operations.ts';
 import type { Token } from '../../testkit/security/delegation-tokens.ts';
@@ -61,7 +62,7 @@ export default defineCase({
     for (const [what, account, wanted] of permissions) {
       expect('AUN-056', await listed(account, null, wanted), `tokens listed with ${what}`).equals(wanted);
       const renewal = await whenKnown(context, () => renew(security.as(account), tokens[0]!, lifetimeMs));
-      expect('AUN-056', renewal.errorCode, `error code of a renewal with ${what}`).notEquals(0);
+      expect('AUN-056', renewal.errorCode, `error code of a renewal with ${what}`).notEquals(NONE);
     }
   },
 });

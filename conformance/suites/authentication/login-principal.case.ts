@@ -1,3 +1,4 @@
+import { TOPIC_AUTHORIZATION_FAILED } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { logIn } from '../../driver/sasl/log-in.ts';
 import type { MechanismName } from '../../driver/sasl/mechanism.ts';
@@ -28,7 +29,7 @@ export default defineCase({
         untestable('the subject refuses the login');
       const response = await connection.call('Metadata', 4, byName(4, topics));
       await connection.close();
-      return topics.map((topic) => topicNamed(response, topic)?.errorCode === 29);
+      return topics.map((topic) => topicNamed(response, topic)?.errorCode === TOPIC_AUTHORIZATION_FAILED);
     };
     expect(
       'AUN-065',

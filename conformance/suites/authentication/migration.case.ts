@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
@@ -36,7 +37,7 @@ export default defineCase({
     );
     // The controller deletes only a credential that it has.
     const codes = await alter(client, [], [deletion(old, mechanism)]);
-    expect('AUN-042', codes, 'results of the deletion during the migration').equals({ [old]: [0] });
+    expect('AUN-042', codes, 'results of the deletion during the migration').equals({ [old]: [NONE] });
 
     const isStored = async (user: string): Promise<boolean> =>
       mechanism in ((jsonOf(await zookeeper.get(`/config/users/${user}`)).config ?? {}) as Tree);

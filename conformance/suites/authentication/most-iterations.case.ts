@@ -1,3 +1,4 @@
+import { NONE, UNACCEPTABLE_CREDENTIAL } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { alter, credentialApis, offeredScram, upsertion } from '../../testkit/security/scram-credentials.ts';
 
@@ -15,8 +16,8 @@ export default defineCase({
     const [at, above] = [topicName('at'), topicName('above')];
     const upsertions = [upsertion(at, name, 'secret', 16_384), upsertion(above, name, 'secret', 16_385)];
     expect('AUN-048', await alter(client, upsertions), 'error codes by user').equals({
-      [at]: [0],
-      [above]: [93],
+      [at]: [NONE],
+      [above]: [UNACCEPTABLE_CREDENTIAL],
     });
   },
 });

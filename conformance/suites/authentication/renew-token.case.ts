@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import {
   expire,
@@ -24,7 +25,7 @@ export default defineCase({
     const [issuedMs, maxMs] = [token.issueTimestampMs as bigint, token.maxTimestampMs as bigint];
 
     const shortened = await whenKnown(context, () => renew(security.as(ann), token, lifetimeMs / 2n));
-    expect('AUN-041', shortened.errorCode, 'errorCode').equals(0).orStop();
+    expect('AUN-041', shortened.errorCode, 'errorCode').equals(NONE).orStop();
     // The clock of another broker may be a little behind.
     expect('AUN-035', shortened.expiryTimestampMs, 'expiryTimestampMs').holds(
       (ms: bigint) => ms > issuedMs + lifetimeMs / 4n && ms < maxMs,
@@ -32,7 +33,7 @@ export default defineCase({
     );
 
     const extended = await whenKnown(context, () => renew(security.as(renewer), token, 2n * lifetimeMs));
-    expect('AUN-041', extended.errorCode, 'errorCode').equals(0).orStop();
+    expect('AUN-041', extended.errorCode, 'errorCode').equals(NONE).orStop();
     expect('AUN-035', extended.expiryTimestampMs, 'expiryTimestampMs').equals(maxMs);
 
     expect(

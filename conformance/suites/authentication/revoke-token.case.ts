@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import {
   expire,
@@ -31,7 +32,7 @@ export default defineCase({
       (await whenKnown(context, () => expire(security.as(ann), token, -1n))).errorCode,
       'errorCode',
     )
-      .equals(0)
+      .equals(NONE)
       .orStop();
     expect(
       'AUN-036',
@@ -40,7 +41,7 @@ export default defineCase({
     ).equals([failed]);
     const renewal = await client.eventually(
       () => renew(security.as(ann), token, lifetimeMs),
-      ({ errorCode }) => errorCode !== 0,
+      ({ errorCode }) => errorCode !== NONE,
     );
     expect('AUN-036', renewal.errorCode, 'errorCode').isError('DELEGATION_TOKEN_NOT_FOUND');
   },

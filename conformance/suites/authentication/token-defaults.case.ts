@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import {
   askForToken,
@@ -21,7 +22,7 @@ export default defineCase({
     const owner = await security.user();
     const owning = security.as(owner);
     const lasting = await askForToken(owning, { maxLifetimeMs: -1n });
-    expect('AUN-054', lasting.errorCode, 'error code of the creation').equals(0).orStop();
+    expect('AUN-054', lasting.errorCode, 'error code of the creation').equals(NONE).orStop();
     // It would stay usable after the run.
     await whenKnown(context, () => expire(owning, lasting, -1n));
     expect('AUN-054', lasting.expiryTimestampMs, 'expiry of the new token').atLeast(
@@ -33,7 +34,7 @@ export default defineCase({
 
     for (const which of ['first', 'second']) {
       const renewal = await whenKnown(context, () => renew(owning, token, -1n));
-      expect('AUN-054', renewal.errorCode, `error code of the ${which} renewal`).equals(0);
+      expect('AUN-054', renewal.errorCode, `error code of the ${which} renewal`).equals(NONE);
       expect('AUN-054', renewal.expiryTimestampMs, `expiry after the ${which} renewal`).atLeast(
         issuedMs + 1n,
       );

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import {
@@ -28,7 +29,7 @@ export default defineCase({
     // A broker may give less than was asked for.
     const lifetimeMs = maxMs - issuedMs;
     const expectStored = async ({ errorCode, expiryTimestampMs }: Tree, what: string): Promise<void> => {
-      expect('AUN-053', errorCode, `error code for ${what}`).equals(0).orStop();
+      expect('AUN-053', errorCode, `error code for ${what}`).equals(NONE).orStop();
       const wanted = [expiryTimestampMs, other.expiryTimestampMs];
       const described = await client.eventually(
         async () => (await entriesFor(owning, [token, other])).map((entry) => entry?.expiryTimestamp),
@@ -50,7 +51,7 @@ export default defineCase({
     expect('AUN-053', extended.expiryTimestampMs, 'expiryTimestampMs').equals(maxMs);
 
     const ended = await expire(owning, token, 0n);
-    expect('AUN-053', ended.errorCode, 'error code for the period 0').equals(0).orStop();
+    expect('AUN-053', ended.errorCode, 'error code for the period 0').equals(NONE).orStop();
     expect('AUN-053', ended.expiryTimestampMs, 'expiryTimestampMs').atMost(issuedMs + lifetimeMs / 2n);
     // A node that does not know the new expiry yet would replace it.
     await client.waitFor(
@@ -63,6 +64,6 @@ export default defineCase({
       'AUN-053',
       (await expire(owning, token, lifetimeMs)).errorCode,
       'error code after the expiry',
-    ).notEquals(0);
+    ).notEquals(NONE);
   },
 });

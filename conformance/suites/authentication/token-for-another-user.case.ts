@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { askForToken, principalOf, tokenApis } from '../../testkit/security/delegation-tokens.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -28,8 +29,8 @@ export default defineCase({
     await client.call('CreateAcls', 3, {
       creations: [{ ...allowsCreateTokens, resourceName: bob.principal, principal: ann.principal }],
     });
-    const token = await client.eventually(ask, ({ errorCode }) => errorCode === 0);
-    expect('AUN-040', token.errorCode, 'errorCode').equals(0).orStop();
+    const token = await client.eventually(ask, ({ errorCode }) => errorCode === NONE);
+    expect('AUN-040', token.errorCode, 'errorCode').equals(NONE).orStop();
     expect('AUN-040', `${token.principalType}:${token.principalName}`, 'owner').equals(bob.principal);
 
     const principalsIn = (entry: Tree): string[] => [

@@ -1,3 +1,4 @@
+import { DELEGATION_TOKEN_NOT_FOUND, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { logIn } from '../../driver/sasl/log-in.ts';
 import { plain } from '../../driver/sasl/plain.ts';
@@ -39,7 +40,7 @@ export default defineCase({
         renewers: [],
         maxLifetimeMs: askedMs,
       });
-      expect('AUN-061', token.errorCode, `error code of the creation for ${askedMs}`).equals(0).orStop();
+      expect('AUN-061', token.errorCode, `error code of the creation for ${askedMs}`).equals(NONE).orStop();
       const since = (ms: unknown): bigint => (ms as bigint) - token.issueTimestampMs;
       expect(
         'AUN-061',
@@ -74,7 +75,7 @@ export default defineCase({
       .orStop();
     const renewal = await client.eventually(
       () => renew(connection, ended, -1n),
-      ({ errorCode }) => errorCode === 62,
+      ({ errorCode }) => errorCode === DELEGATION_TOKEN_NOT_FOUND,
     );
     expect('AUN-061', renewal.errorCode, 'error code of its renewal').isError('DELEGATION_TOKEN_NOT_FOUND');
 

@@ -1,3 +1,7 @@
+import {
+  TOPIC_AUTHORIZATION_FAILED,
+  UNKNOWN_TOPIC_OR_PARTITION,
+} from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
 import { Acls, aclApis, allow, deny, describeError, prefixed } from '../../testkit/security/acls.ts';
@@ -17,7 +21,9 @@ export default defineCase({
     const acls = new Acls(context);
 
     const refused = await describeError(security.as(ann), open);
-    expect('ACL-001', refused, 'error code of Metadata without ACLs').equals(29).orStop();
+    expect('ACL-001', refused, 'error code of Metadata without ACLs')
+      .equals(TOPIC_AUTHORIZATION_FAILED)
+      .orStop();
     const kept = [
       prefixed(allow(ann, 'Describe', 'Topic', open.slice(0, -'open'.length))),
       deny(ann, 'Describe', 'Topic', closed),
@@ -34,6 +40,6 @@ export default defineCase({
       'ACL-025',
       codes,
       'error codes of the first Metadata for an allowed, a denied and a formerly allowed name',
-    ).equals([3, 29, 29]);
+    ).equals([UNKNOWN_TOPIC_OR_PARTITION, TOPIC_AUTHORIZATION_FAILED, TOPIC_AUTHORIZATION_FAILED]);
   },
 });

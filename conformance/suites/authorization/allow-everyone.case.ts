@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { Acls, aclApis, allow, deny, describeError, prefixed } from '../../testkit/security/acls.ts';
 
@@ -17,7 +18,7 @@ export default defineCase({
     const acls = new Acls(context);
 
     const tried = async () => await describeError(security.as(ann), topic);
-    expect('ACL-007', await tried(), 'error code of Metadata for a topic without ACLs').equals(0);
+    expect('ACL-007', await tried(), 'error code of Metadata for a topic without ACLs').equals(NONE);
     const bob = await security.user();
     const trials = [
       ['for another user on the topic', allow(bob, 'Write', 'Topic', topic), 29],

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../driver/destinations.ts';
 import {
@@ -64,7 +65,7 @@ export default defineCase({
       'ACL-023',
       deleted.map(({ errorCode }) => errorCode),
       'error codes of the filters',
-    ).equals([0, 0, 0]);
+    ).equals([NONE, NONE, NONE]);
     const matched = deleted.map(({ matchingAcls }) => textsOf(rowsOf(matchingAcls)));
     // ZooKeeper mode lists an ACL only for the first filter that matches it.
     expect('ACL-023', [...new Set(matched.flat())].sort(), 'ACLs that the filters list').equals(

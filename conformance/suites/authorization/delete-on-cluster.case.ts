@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { Acls, aclApis, allow, valuesAt } from '../../testkit/security/acls.ts';
 
@@ -24,8 +25,8 @@ export default defineCase({
       );
     expect(
       'ACL-031',
-      await acls.soon(remove, [0]),
+      await acls.soon(remove, [NONE]),
       'error code of DeleteTopics with Delete on the cluster',
-    ).equals([0]);
+    ).equals([NONE]);
   },
 });

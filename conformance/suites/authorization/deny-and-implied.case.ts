@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import {
   Acls,
@@ -69,6 +70,6 @@ export default defineCase({
       'ACL-005',
       valuesAt(configs, 'results.errorCode'),
       'error code of DescribeConfigs with Allow AlterConfigs',
-    ).equals([0]);
+    ).equals([NONE]);
   },
 });

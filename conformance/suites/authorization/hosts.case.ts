@@ -1,3 +1,4 @@
+import { TOPIC_AUTHORIZATION_FAILED } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { defineCase } from '../../case.ts';
 import { Acls, aclApis, allow, deny, describeError, valuesAt } from '../../testkit/security/acls.ts';
@@ -51,7 +52,7 @@ export default defineCase({
       topics: [{ name: topic, count: 2, assignments: null }],
     };
     const isRefusedBy = {
-      Metadata: async () => (await describeError(security.as(ann), topic)) === 29,
+      Metadata: async () => (await describeError(security.as(ann), topic)) === TOPIC_AUTHORIZATION_FAILED,
       CreatePartitions: async () => {
         const response = await security.as(ann).call('CreatePartitions', creation);
         return valuesAt(response, 'results.errorCode').includes(29);

@@ -1,3 +1,4 @@
+import { INVALID_REQUEST, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { Acls, aclApis, allow, textsOf, valuesAt } from '../../testkit/security/acls.ts';
 
@@ -22,7 +23,7 @@ export default defineCase({
       'ACL-022',
       valuesAt(created, 'results.errorCode'),
       'error codes for an empty name, another cluster, type 99, operation 99 and a valid ACL',
-    ).equals([42, 42, 42, 42, 0]);
+    ).equals([INVALID_REQUEST, INVALID_REQUEST, INVALID_REQUEST, INVALID_REQUEST, NONE]);
     const acls = new Acls(context);
     const listed = await client.eventually(
       async () => await acls.listed({ principalFilter: valid.principal! }),

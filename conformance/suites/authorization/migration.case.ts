@@ -1,4 +1,8 @@
-import { NOT_CONTROLLER } from '../../../spec/protocol/generated/error-codes.ts';
+import {
+  NOT_CONTROLLER,
+  TOPIC_AUTHORIZATION_FAILED,
+  UNKNOWN_TOPIC_OR_PARTITION,
+} from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
@@ -43,7 +47,9 @@ export default defineCase({
       (errorCode) => errorCode !== NOT_CONTROLLER,
     );
     const errorOf = async (topic: string) => await describeError(security.as(ann), topic);
-    expect('ACL-028', await errorOf(before), 'error code of Metadata with an Allow from before').equals(3);
+    expect('ACL-028', await errorOf(before), 'error code of Metadata with an Allow from before').equals(
+      UNKNOWN_TOPIC_OR_PARTITION,
+    );
     const deleted = await client.call('DeleteAcls', {
       filters: [filterFor(copied)],
     });
@@ -60,8 +66,10 @@ export default defineCase({
     });
     const errorCode = await client.eventually(
       async () => await errorOf(later),
-      (code) => code !== 29,
+      (code) => code !== TOPIC_AUTHORIZATION_FAILED,
     );
-    expect('ACL-028', errorCode, 'error code of Metadata with a later Allow').equals(3);
+    expect('ACL-028', errorCode, 'error code of Metadata with a later Allow').equals(
+      UNKNOWN_TOPIC_OR_PARTITION,
+    );
   },
 });

@@ -1,4 +1,4 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import { NONE, TOPIC_AUTHORIZATION_FAILED } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../driver/destinations.ts';
 import { promised } from '../../driver/waits.ts';
@@ -48,7 +48,7 @@ export default defineCase({
       'ACL-009',
       codesOf(produced, 'responses', 'partitionResponses.errorCode'),
       'error codes of Produce',
-    ).equals([29, 0]);
+    ).equals([TOPIC_AUTHORIZATION_FAILED, NONE]);
     expect('ACL-009', [await endOffset(client, closed), await endOffset(client, open)], 'end offsets').equals(
       [0n, 1n],
     );
@@ -60,7 +60,8 @@ export default defineCase({
       topics: both.map((topic) => ({ topic, partitions })),
     });
     expect('ACL-009', codesOf(fetched, 'responses', 'partitions.errorCode'), 'error codes of Fetch').equals([
-      29, 0,
+      TOPIC_AUTHORIZATION_FAILED,
+      NONE,
     ]);
     const hasRecords = codesOf(fetched, 'responses', 'partitions.records').map(
       (value) => value instanceof Uint8Array && value.length > 0,
@@ -69,14 +70,18 @@ export default defineCase({
 
     const version = client.version('Metadata', 9);
     const described = await user.call('Metadata', version, byName(version, both));
-    expect('ACL-009', codesOf(described, 'topics', 'errorCode'), 'error codes of Metadata').equals([29, 0]);
+    expect('ACL-009', codesOf(described, 'topics', 'errorCode'), 'error codes of Metadata').equals([
+      TOPIC_AUTHORIZATION_FAILED,
+      NONE,
+    ]);
 
     const deleted = await user.call('DeleteTopics', client.version('DeleteTopics', 5), {
       topicNames: both,
       timeoutMs: 30_000,
     });
     expect('ACL-009', codesOf(deleted, 'responses', 'errorCode'), 'error codes of DeleteTopics').equals([
-      29, 0,
+      TOPIC_AUTHORIZATION_FAILED,
+      NONE,
     ]);
   },
 });

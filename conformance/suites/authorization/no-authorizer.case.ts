@@ -1,3 +1,4 @@
+import { SECURITY_DISABLED } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { aclApis, allow, everyAcl, filterFor, valuesAt } from '../../testkit/security/acls.ts';
 
@@ -18,7 +19,7 @@ export default defineCase({
     ] as const;
     for (const [api, body, field] of requests) {
       const response = await client.request(api, client.version(api), body);
-      expect('ACL-024', valuesAt(response, field), `error code of ${api}`).equals([54]);
+      expect('ACL-024', valuesAt(response, field), `error code of ${api}`).equals([SECURITY_DISABLED]);
     }
   },
 });

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
 import { Acls, aclApis, allow, everyAcl, valuesAt } from '../../testkit/security/acls.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { createResources } from './row-requests.ts';
@@ -70,8 +71,8 @@ export default defineCase({
         'topics.partitions.partitionIndex',
       ),
       offsets: [
-        (await client.listOffset(topic, 0, -2n)).offset,
-        (await client.listOffset(topic, 0, -1n)).offset,
+        (await client.listOffset(topic, 0, special.earliest)).offset,
+        (await client.listOffset(topic, 0, special.latest)).offset,
       ],
       committed: await ask(
         'OffsetFetch',

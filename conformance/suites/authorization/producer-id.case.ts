@@ -1,3 +1,4 @@
+import { CLUSTER_AUTHORIZATION_FAILED } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Acl } from '../../testkit/security/acls.ts';
 import { Acls, aclApis, allow, deny, prefixed } from '../../testkit/security/acls.ts';
@@ -21,7 +22,8 @@ export default defineCase({
     const acls = new Acls(context);
 
     const body = { transactionalId: null, transactionTimeoutMs: 60_000 };
-    const isRefused = async () => (await security.as(ann).call('InitProducerId', body)).errorCode === 31;
+    const isRefused = async () =>
+      (await security.as(ann).call('InitProducerId', body)).errorCode === CLUSTER_AUTHORIZATION_FAILED;
     const write = (name: string): Acl => allow(ann, 'Write', 'Topic', name);
     const forbid = (name: string): Acl => deny(ann, 'Write', 'Topic', name);
     const trials = [

@@ -1,3 +1,4 @@
+import { NONE, TOPIC_AUTHORIZATION_FAILED } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -37,16 +38,18 @@ export default defineCase({
     };
     // Each response then has the partition, because it has a record that the client has not passed.
     await client.store(topic, 0, batch(records(1, await wallClock(client))));
-    expect('ACL-008', await fetch(), 'error codes before the Allow').equals([29]);
+    expect('ACL-008', await fetch(), 'error codes before the Allow').equals([TOPIC_AUTHORIZATION_FAILED]);
     await acls.set(allow(ann, 'Read', 'Topic', topic));
-    expect('ACL-008', await acls.soon(fetch, [0]), 'error codes in the same session after the Allow').equals([
-      0,
-    ]);
+    expect(
+      'ACL-008',
+      await acls.soon(fetch, [NONE]),
+      'error codes in the same session after the Allow',
+    ).equals([NONE]);
     await acls.set();
     expect(
       'ACL-008',
-      await acls.soon(fetch, [29]),
+      await acls.soon(fetch, [TOPIC_AUTHORIZATION_FAILED]),
       'error codes in the same session after the Allow is deleted',
-    ).equals([29]);
+    ).equals([TOPIC_AUTHORIZATION_FAILED]);
   },
 });

@@ -1,3 +1,4 @@
+import { NONE, TOPIC_AUTHORIZATION_FAILED } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../driver/destinations.ts';
 import { Acls, aclApis, allow } from '../../testkit/security/acls.ts';
@@ -24,12 +25,16 @@ export default defineCase({
     const create = async (): Promise<Tree> =>
       rowsOf((await security.as(ann).call('CreateTopics', body)).topics)[0] ?? {};
     await acls.set(allow(ann, 'Create', 'Topic', topic));
-    const hidden = await acls.soon(create, ({ errorCode }) => errorCode === 0);
-    expect('ACL-015', hidden.errorCode, 'error code with Create only').equals(0);
-    expect('ACL-015', hidden.topicConfigErrorCode, 'topic_config_error_code with Create only').equals(29);
+    const hidden = await acls.soon(create, ({ errorCode }) => errorCode === NONE);
+    expect('ACL-015', hidden.errorCode, 'error code with Create only').equals(NONE);
+    expect('ACL-015', hidden.topicConfigErrorCode, 'topic_config_error_code with Create only').equals(
+      TOPIC_AUTHORIZATION_FAILED,
+    );
     expect('ACL-015', rowsOf(hidden.configs), 'configs with Create only').equals([]);
     await acls.set(allow(ann, 'Create', 'Topic', topic), allow(ann, 'DescribeConfigs', 'Topic', topic));
-    const shown = await acls.soon(create, ({ topicConfigErrorCode }) => topicConfigErrorCode === 0);
-    expect('ACL-015', shown.topicConfigErrorCode, 'topic_config_error_code with DescribeConfigs').equals(0);
+    const shown = await acls.soon(create, ({ topicConfigErrorCode }) => topicConfigErrorCode === NONE);
+    expect('ACL-015', shown.topicConfigErrorCode, 'topic_config_error_code with DescribeConfigs').equals(
+      NONE,
+    );
   },
 });

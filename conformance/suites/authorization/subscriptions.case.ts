@@ -1,4 +1,4 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import { NONE, TOPIC_AUTHORIZATION_FAILED } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import { consumerApis } from '../../testkit/groups/consumer-member.ts';
@@ -42,7 +42,7 @@ export default defineCase({
       const response = await security
         .as(ann)
         .call('ConsumerGroupHeartbeat', 1, { ...member, ...subscription });
-      if (response.errorCode === 0) member.memberEpoch = Number(response.memberEpoch);
+      if (response.errorCode === NONE) member.memberEpoch = Number(response.memberEpoch);
       return valuesAt(response, 'assignment.topicPartitions.topicId');
     };
     expect(
@@ -55,7 +55,7 @@ export default defineCase({
       'ACL-029',
       valuesAt(described, 'groups.errorCode'),
       'error code of ConsumerGroupDescribe without Describe on the topic',
-    ).equals([29]);
+    ).equals([TOPIC_AUTHORIZATION_FAILED]);
     expect('ACL-029', valuesAt(described, 'groups.members'), 'members in this response').equals([]);
     await client.call('ConsumerGroupHeartbeat', 1, { ...member, memberEpoch: -1 });
   },

@@ -1,3 +1,4 @@
+import { INVALID_REQUEST, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { Acls, aclApis, allow, filterFor, valuesAt } from '../../testkit/security/acls.ts';
 
@@ -21,7 +22,7 @@ export default defineCase({
       'ACL-034',
       valuesAt(created, 'results.errorCode'),
       'error codes for pattern type 99, permission type 99 and a principal without a type',
-    ).equals([42, 42, 42]);
+    ).equals([INVALID_REQUEST, INVALID_REQUEST, INVALID_REQUEST]);
 
     await new Acls(context).set(valid);
     const fields = ['resourceTypeFilter', 'patternTypeFilter', 'operation', 'permissionType'];
@@ -31,7 +32,7 @@ export default defineCase({
       'ACL-034',
       valuesAt(deleted, 'filterResults.errorCode'),
       `error codes for 99 in ${fields.join(', ')}, and for a valid filter`,
-    ).equals([42, 42, 42, 42, 0]);
+    ).equals([INVALID_REQUEST, INVALID_REQUEST, INVALID_REQUEST, INVALID_REQUEST, NONE]);
     expect('ACL-034', valuesAt(deleted, 'filterResults.matchingAcls.resourceName'), 'deleted ACLs').equals([
       name,
     ]);

@@ -1,3 +1,7 @@
+import {
+  TOPIC_AUTHORIZATION_FAILED,
+  UNKNOWN_TOPIC_OR_PARTITION,
+} from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
 import { Acls, aclApis, allow, describeError, filterFor, prefixed } from '../../testkit/security/acls.ts';
@@ -38,9 +42,11 @@ export default defineCase({
     );
     const errorCode = await client.eventually(
       async () => await describeError(security.as(ann), other),
-      (code) => code !== 29,
+      (code) => code !== TOPIC_AUTHORIZATION_FAILED,
     );
-    expect('ACL-027', errorCode, 'error code of Metadata after another node has stored an Allow').equals(3);
+    expect('ACL-027', errorCode, 'error code of Metadata after another node has stored an Allow').equals(
+      UNKNOWN_TOPIC_OR_PARTITION,
+    );
     await client.call('DeleteAcls', {
       filters: [filterFor(allow(ann, 'Describe', 'Topic', other))],
     });

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import {
@@ -30,7 +31,7 @@ export default defineCase({
     const lag = async (value: string): Promise<void> => {
       const changes = [['min.compaction.lag.ms', SET, value]] as const;
       const errors = await errorsOf(client, [[TOPIC, table.topic, changes]]);
-      if (errors.some((code) => code !== 0)) context.untestable(`the lag cannot be changed: ${errors}`);
+      if (errors.some((code) => code !== NONE)) context.untestable(`the lag cannot be changed: ${errors}`);
     };
     // From here on nothing is cleaned, so an entry in the checkpoint can only come from the other directory.
     await lag('3600000');

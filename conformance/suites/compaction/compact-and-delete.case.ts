@@ -1,6 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { patienceFor } from '../../testkit/cluster/patience.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
 import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
 
 const hourMs = 3_600_000n;
 const pollMs = 200;
@@ -16,7 +18,7 @@ export default defineCase({
     const { client, cluster, expect, evidence, topicName } = context;
     const configs = { 'cleanup.policy': 'compact,delete', 'retention.ms': String(hourMs) };
     const table = await Table.create(context, topicName(), configs);
-    const now = BigInt(Math.floor((await client.now()).wallMs));
+    const now = await wallClock(client);
     const old = Array.from({ length: 20 }, (_, at) => ({
       key: `old${at}`,
       value: 'o'.repeat(150),
@@ -29,10 +31,10 @@ export default defineCase({
     await table.close();
     const wanted = table.survivors.filter(({ offset }) => offset >= start).map(({ offset }) => offset);
     for (let leftMs = patienceFor(cluster.waits.retentionMs); leftMs > 0; leftMs -= pollMs) {
-      if ((await client.listOffset(table.topic, 0, -2n)).offset >= start) break;
+      if ((await client.listOffset(table.topic, 0, special.earliest)).offset >= start) break;
       await client.sleep(pollMs);
     }
-    const earliest = (await client.listOffset(table.topic, 0, -2n)).offset;
+    const earliest = (await client.listOffset(table.topic, 0, special.earliest)).offset;
     expect('CMP-024', earliest, 'log start offset after the old records were deleted').equals(start).orStop();
     evidence('deleted', old.length);
     let found: bigint[] = [];

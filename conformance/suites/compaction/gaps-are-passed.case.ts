@@ -1,5 +1,7 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
 import { lastOffset } from '../../wire/batch.ts';
 
 export default defineCase({
@@ -26,12 +28,12 @@ export default defineCase({
     await table.close();
     const batches = await table.cleaned('CMP-009');
     const connection = await client.connect(await client.leaderOf(table.topic));
-    const start = (await client.listOffset(table.topic, 0, -2n)).offset;
+    const start = (await client.listOffset(table.topic, 0, special.earliest)).offset;
     const end = BigInt(table.sent.length);
     for (let from = start; from < end; from++) {
       const next = batches.find((one) => lastOffset(one) >= from);
       const answer = await client.fetch(table.topic, 0, from, { version, connection });
-      expect('CMP-009', answer.errorCode, `error code of a fetch at ${from}`).equals(0);
+      expect('CMP-009', answer.errorCode, `error code of a fetch at ${from}`).equals(NONE);
       const got = answer.batches[0]?.baseOffset;
       expect('CMP-009', got, `base offset of the first batch in a Fetch at ${from}`).equals(next?.baseOffset);
       if (next !== undefined && next.baseOffset > from) evidence('gaps');

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { type Row, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
-import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { special, untilServed } from '../../testkit/records/list-offsets.ts';
 
 const kills = 3;
 /** Large enough that the cleaner needs several reads for a segment. */
@@ -41,7 +41,7 @@ export default defineCase({
       expect('CMP-010', lost, `lost offsets after kill ${kill} that cleaning had to keep`).equals([]);
       evidence('kills');
     }
-    const end = (await client.listOffset(table.topic, 0, -1n)).offset;
+    const end = (await client.listOffset(table.topic, 0, special.latest)).offset;
     expect('CMP-010', end, 'log end offset').equals(BigInt(table.sent.length));
     table.expectWhole(await table.cleaned('CMP-010', 'remaining offsets in the end'), 'in the end');
   },

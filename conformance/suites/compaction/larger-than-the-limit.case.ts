@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { type Row, Table } from '../../testkit/records/compacted-topic.ts';
@@ -30,7 +31,7 @@ export default defineCase({
       ['cleanup.policy', SET, 'compact'],
     ] as const;
     const errors = await errorsOf(client, [[TOPIC, table.topic, changes]]);
-    if (errors.some((code) => code !== 0)) untestable(`the topic cannot be changed: ${errors}`);
+    if (errors.some((code) => code !== NONE)) untestable(`the topic cannot be changed: ${errors}`);
     table.expectWhole(await table.cleaned('CMP-014'), 'after cleaning batches above the limit');
   },
 });

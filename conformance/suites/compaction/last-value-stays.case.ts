@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'compaction/last-value-stays',
@@ -26,8 +27,8 @@ export default defineCase({
       for (const field of ['highWatermark', 'lastStableOffset'] as const)
         expect('CMP-002', after[field], `${field} after round ${round}`).equals(end);
       const ends = [
-        await client.listOffset(table.topic, 0, -2n),
-        await client.listOffset(table.topic, 0, -1n),
+        await client.listOffset(table.topic, 0, special.earliest),
+        await client.listOffset(table.topic, 0, special.latest),
       ];
       expect(
         'CMP-002',

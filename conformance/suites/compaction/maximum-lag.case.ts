@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
 import { dataOf, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 
 const hourMs = 3_600_000n;
@@ -12,7 +13,7 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName } = context;
-    const now = BigInt(Math.floor((await client.now()).wallMs));
+    const now = await wallClock(client);
     const configs = { 'min.cleanable.dirty.ratio': '1', 'max.compaction.lag.ms': String(hourMs) };
     const young = await Table.create(context, topicName('young'), configs);
     await young.send(rowsOf(20, 2, 'young'));

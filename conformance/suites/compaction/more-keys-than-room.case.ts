@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
 import { Table } from '../../testkit/records/compacted-topic.ts';
 
 /** The smallest dedupe buffer that Apache Kafka accepts, and more keys than the about 41,000 that fit into it. */
@@ -19,7 +20,7 @@ export default defineCase({
   async run(context) {
     const { client, evidence, topicName } = context;
     const table = await Table.create(context, topicName(), {}, 524_288);
-    const timestamp = BigInt(Math.floor((await client.now()).wallMs));
+    const timestamp = await wallClock(client);
     for (const [value, step] of [
       ['first', 1],
       ['second', every],

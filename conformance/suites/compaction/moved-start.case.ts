@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { transactionApis } from '../../testkit/producers/transactional-producer.ts';
@@ -32,7 +33,7 @@ export default defineCase({
     await writer.end(false);
     await table.send([['k4', 'third']]);
     const { errorCode } = await deleteRecords(client, table.topic, start);
-    if (errorCode !== 0) untestable(`DeleteRecords was answered with error ${errorCode}`);
+    if (errorCode !== NONE) untestable(`DeleteRecords was answered with error ${errorCode}`);
 
     // A Fetch also returns the records of the first batch that are below the start.
     const fromStart = (all: readonly Content[]): Content[] => all.filter(({ offset }) => offset >= start);

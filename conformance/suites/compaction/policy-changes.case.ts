@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -16,7 +17,7 @@ export default defineCase({
     const table = await Table.create(context, topicName(), { 'cleanup.policy': 'delete' });
     const change = async (policy: string): Promise<void> => {
       const errors = await errorsOf(client, [[TOPIC, table.topic, [['cleanup.policy', SET, policy]]]]);
-      if (errors.some((code) => code !== 0)) untestable(`cleanup.policy cannot be changed: ${errors}`);
+      if (errors.some((code) => code !== NONE)) untestable(`cleanup.policy cannot be changed: ${errors}`);
       evidence('changes');
     };
     const timestamp = await wallClock(client);

@@ -1,4 +1,6 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
 import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
@@ -18,7 +20,7 @@ export default defineCase({
     const { client, cluster, expect, axis, evidence, topicName } = context;
     const table = await Table.create(context, topicName());
     const { producerId, producerEpoch } = await client.initProducerId();
-    const timestamp = BigInt(Math.floor((await client.now()).wallMs));
+    const timestamp = await wallClock(client);
     const said = (baseSequence: number) => ({ producerId, producerEpoch, baseSequence });
     const records = ['k0', 'k1', 'k2'].map((key) => ({ key, value: `of-${key}`, timestamp }));
     await table.sendRecords(records, said(0));
@@ -35,7 +37,7 @@ export default defineCase({
       await untilServed(client, table.topic);
     }
     const retry = await client.produce(table.topic, 0, batch(records, said(3)));
-    expect('CMP-007', retry.errorCode, 'error code of the last batch sent again').equals(0);
+    expect('CMP-007', retry.errorCode, 'error code of the last batch sent again').equals(NONE);
     expect('CMP-007', retry.baseOffset, 'base offset of the last batch sent again').equals(base);
     if (retry.baseOffset === base) evidence('recognised');
     const gap = await client.produce(table.topic, 0, batch(records, said(9)));
@@ -43,8 +45,8 @@ export default defineCase({
       'OUT_OF_ORDER_SEQUENCE_NUMBER',
     );
     const next = await client.produce(table.topic, 0, batch(records, said(6)));
-    expect('CMP-007', next.errorCode, 'error code of the next sequence').equals(0);
-    if (next.errorCode === 0) evidence('appended');
+    expect('CMP-007', next.errorCode, 'error code of the next sequence').equals(NONE);
+    if (next.errorCode === NONE) evidence('appended');
     await client.expectAlive();
   },
 });

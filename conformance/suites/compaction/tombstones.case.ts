@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
 import { dataOf, type Row, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 
@@ -32,7 +33,7 @@ export default defineCase({
     await table.send(deleted.map(([key]) => [key, 'here']));
     await table.send([...deleted.slice(0, 3), ['kept', 'yes'], ['empty', ''], ['replaced', 'first']]);
     await table.send(deleted.slice(3));
-    const began = BigInt(Math.floor((await client.now()).wallMs));
+    const began = await wallClock(client);
     await table.close();
     let batches = await table.cleaned('CMP-004', 'remaining offsets, including tombstones');
     const first = horizons(batches);
@@ -65,7 +66,7 @@ export default defineCase({
       table.expectWhole(batches, `after round ${round + 2}`);
       evidence('roundsWithin');
     }
-    while (BigInt(Math.floor((await client.now()).wallMs)) <= last) await client.sleep(200);
+    while ((await wallClock(client)) <= last) await client.sleep(200);
     await table.send(rowsOf(20, 2, 'after'));
     await table.close();
     batches = await table.readUntil((found) => found.every(({ value }) => value !== null));

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
 import { dataOf, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 
 const hourMs = 3_600_000n;
@@ -13,7 +14,7 @@ export default defineCase({
   async run(context) {
     const { client, expect, evidence, topicName } = context;
     const aged = await Table.create(context, topicName('aged'), { 'min.compaction.lag.ms': String(hourMs) });
-    const now = BigInt(Math.floor((await client.now()).wallMs));
+    const now = await wallClock(client);
     const old = (key: string, at: number) => ({
       key,
       value: `old-${at}`.padEnd(700, 'o'),

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { errorsOf, SET, TOPIC, valuesOf, waitForConfig } from '../../testkit/admin/configs.ts';
 
@@ -18,7 +19,7 @@ export default defineCase({
     const byDefault = await valuesOf(client, fresh, keys);
 
     const anew = [['retention.ms', SET, '6000'] as const, ['flush.messages', SET, '9'] as const];
-    expect('CFG-009', await errorsOf(client, [[TOPIC, topic, anew]], options), 'error codes').equals([0]);
+    expect('CFG-009', await errorsOf(client, [[TOPIC, topic, anew]], options), 'error codes').equals([NONE]);
     await waitForConfig(client, 'CFG-009', [TOPIC, topic, 'retention.ms'], '6000');
     expect('CFG-009', await valuesOf(client, topic, keys), 'the settings of the request').equals({
       'retention.ms': '6000',
@@ -26,7 +27,7 @@ export default defineCase({
       'flush.messages': '9',
     });
 
-    expect('CFG-009', await errorsOf(client, [[TOPIC, topic, []]], options), 'no settings').equals([0]);
+    expect('CFG-009', await errorsOf(client, [[TOPIC, topic, []]], options), 'no settings').equals([NONE]);
     await waitForConfig(client, 'CFG-009', [TOPIC, topic, 'retention.ms'], (row) => row.configSource !== 1);
     expect('CFG-009', await valuesOf(client, topic, keys), 'after a request without settings').equals(
       byDefault,

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import {
   BROKER,
@@ -36,7 +37,7 @@ export default defineCase({
     const before = (await described(client, TOPIC, plain, [name])).get(name)?.value;
     const limit = String(bytes.length - 1);
     expect('CFG-022', await errorsOf(client, [[BROKER, '', [[broker, SET, limit]]]]), 'error codes')
-      .equals([0])
+      .equals([NONE])
       .orStop();
     await waitForConfig(client, 'CFG-022', [TOPIC, plain, name], limit);
     await produce(plain, 'a topic without a value of its own', 'MESSAGE_TOO_LARGE');

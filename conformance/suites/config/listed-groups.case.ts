@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { DELETE, errorsOf, SET } from '../../testkit/admin/configs.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
@@ -16,7 +17,7 @@ export default defineCase({
     const [group, topic] = [topicName('group'), topicName()];
     await client.createTopic(topic);
     const [code] = await errorsOf(client, [[GROUP, group, [[setting, SET, '50000']]]]);
-    if (code !== 0) untestable(`the subject refuses ${setting}=50000 for a group`);
+    if (code !== NONE) untestable(`the subject refuses ${setting}=50000 for a group`);
     const list = async (): Promise<unknown[]> => {
       const answer = await client.call('ListConfigResources', 1, { resourceTypes: [GROUP] });
       return rowsOf(answer.configResources).map(({ resourceName }) => resourceName);

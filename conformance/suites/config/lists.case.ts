@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import {
   APPEND,
@@ -43,7 +44,7 @@ export default defineCase({
     for (const [operation, value, list] of steps) {
       const change = [[TOPIC, topic, [['cleanup.policy', operation, value] as const]] as const];
       const what = `after operation ${operation} with ${value}`;
-      expect('CFG-008', await errorsOf(client, change, { version }), `error codes ${what}`).equals([0]);
+      expect('CFG-008', await errorsOf(client, change, { version }), `error codes ${what}`).equals([NONE]);
       const entry = await until(
         client,
         [TOPIC, topic, 'cleanup.policy'],

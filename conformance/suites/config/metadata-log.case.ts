@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
 import { DELETE, errorsOf, SET, TOPIC, waitForConfig } from '../../testkit/admin/configs.ts';
@@ -49,7 +50,7 @@ export default defineCase({
     ] as const;
     for (const change of changes) {
       const codes = await errorsOf(client, [[TOPIC, topic, change]]);
-      expect('CFG-026', codes, 'error codes').equals([0]).orStop();
+      expect('CFG-026', codes, 'error codes').equals([NONE]).orStop();
     }
     await waitForConfig(client, 'CFG-007', [TOPIC, topic, 'retention.ms'], (row) => row.configSource !== 1);
     let records: unknown[] = [];

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { BROKER, DELETE, described, errorsOf, SET, until } from '../../testkit/admin/configs.ts';
 
@@ -29,7 +30,7 @@ export default defineCase({
     ]);
     const strange = 'plugin.token';
     const set = await errorsOf(client, [[BROKER, node, [[strange, SET, 'open sesame']]]]);
-    expect('CFG-021', set, 'error codes').equals([0]).orStop();
+    expect('CFG-021', set, 'error codes').equals([NONE]).orStop();
     const row = await until(client, [BROKER, node, strange], (entry) => entry !== undefined);
     const synonyms = (row?.synonyms ?? []) as readonly { value?: unknown }[];
     expect(

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { DELETE, errorsOf, SET, TOPIC, until, untilValue, valuesOf } from '../../testkit/admin/configs.ts';
 
@@ -14,7 +15,7 @@ export default defineCase({
     await client.createTopic(topic, { configs: { 'retention.ms': '5000', 'segment.ms': '7000' } });
     const { 'cleanup.policy': policy } = await valuesOf(client, topic, ['cleanup.policy']);
     const set = [[TOPIC, topic, [['retention.ms', SET, '6000'] as const]] as const];
-    expect('CFG-007', await errorsOf(client, set, { version }), 'SET').equals([0]);
+    expect('CFG-007', await errorsOf(client, set, { version }), 'SET').equals([NONE]);
     expect(
       'CFG-007',
       await untilValue(client, [TOPIC, topic, 'retention.ms'], '6000'),
@@ -25,7 +26,7 @@ export default defineCase({
     await client.createTopic(fresh, { subjectDefaults: true });
     const byDefault = (await valuesOf(client, fresh, ['retention.ms']))['retention.ms'];
     const remove = [[TOPIC, topic, [['retention.ms', DELETE, null] as const]] as const];
-    expect('CFG-007', await errorsOf(client, remove, { version }), 'DELETE').equals([0]);
+    expect('CFG-007', await errorsOf(client, remove, { version }), 'DELETE').equals([NONE]);
     const entry = await until(
       client,
       [TOPIC, topic, 'retention.ms'],
@@ -37,7 +38,7 @@ export default defineCase({
       'CFG-007',
       await errorsOf(client, remove, { version }),
       'DELETE of a configuration that is not set',
-    ).equals([0]);
+    ).equals([NONE]);
     const others = await valuesOf(client, topic, ['segment.ms', 'cleanup.policy']);
     expect('CFG-007', others, 'configurations that were not requested').equals({
       'segment.ms': '7000',

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
 import {
@@ -50,7 +51,7 @@ export default defineCase({
     const change = async (type: number, resource: string, line: Change): Promise<void> => {
       const codes = await errorsOf(client, [[type, resource, [line]]]);
       expect('CFG-017', codes, `error codes of ${line.join(' ')}`)
-        .equals([0])
+        .equals([NONE])
         .orStop();
     };
     const inForce = async (where: string, value: string, source: number): Promise<Tree | undefined> => {

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { BROKER, described, errorsOf, SET, waitForConfig } from '../../testkit/admin/configs.ts';
 
@@ -18,7 +19,7 @@ export default defineCase({
     const [node] = cluster.nodes;
     for (const resource of ['', String(node)]) {
       const codes = await errorsOf(client, [[BROKER, resource, [[name, SET, stored]]]]);
-      expect('CFG-032', codes, `error codes for broker "${resource}"`).equals([0]).orStop();
+      expect('CFG-032', codes, `error codes for broker "${resource}"`).equals([NONE]).orStop();
     }
     await waitForConfig(client, 'CFG-017', [BROKER, String(node), name], stored);
     await cluster.stop(node!, 'clean');

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { BROKER, described, errorsOf, SET, TOPIC, until, untilValue } from '../../testkit/admin/configs.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
@@ -20,7 +21,7 @@ export default defineCase({
       [BROKER, String(node), [['log.cleaner.backoff.ms', SET, '12345']]],
       [BROKER, '', [['log.retention.ms', SET, '7654321']]],
     ]);
-    expect('CFG-015', codes, 'error codes of the changes').equals([0, 0, 0]).orStop();
+    expect('CFG-015', codes, 'error codes of the changes').equals([NONE, NONE, NONE]).orStop();
     const applied = (await untilValue(client, [TOPIC, topic, 'retention.ms'], '7654321')) === '7654321';
     await cluster.restart(node, axis.how === 'kill' ? 'kill' : 'clean');
     await untilServed(client, topic);

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import {
   type Change,
@@ -40,7 +41,7 @@ export default defineCase({
       return logAppendTimeMs;
     };
     const changeTo = async (change: Change, wanted: string): Promise<void> => {
-      expect('CFG-014', await errorsOf(client, [[TOPIC, topic, [change]]]), 'error codes').equals([0]);
+      expect('CFG-014', await errorsOf(client, [[TOPIC, topic, [change]]]), 'error codes').equals([NONE]);
       await waitForConfig(client, 'CFG-007', [TOPIC, topic, change[0]], wanted);
     };
     const before = (await until(client, [TOPIC, topic, 'max.message.bytes'], () => true))?.value;

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { change, changingApis, SET, TOPIC } from '../../testkit/admin/configs.ts';
 
@@ -26,6 +27,6 @@ export default defineCase({
     const results = await change(client, [[TOPIC, none, [['flush.messages', SET, '9']]]], {
       api: String(axis.api),
     });
-    expect('CFG-004', results[0]?.errorCode, 'once the topic exists').equals(0);
+    expect('CFG-004', results[0]?.errorCode, 'once the topic exists').equals(NONE);
   },
 });

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { describeAll, TOPIC } from '../../testkit/admin/configs.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -31,7 +32,7 @@ export default defineCase({
       'CFG-016',
       [all?.errorCode, all?.resourceType, all?.resourceName],
       'error code, type and name',
-    ).equals([0, TOPIC, topic]);
+    ).equals([NONE, TOPIC, topic]);
     const told = rowsOf(all).map((row) => String(row.name));
     expect('CFG-016', new Set(told).size, 'different names').equals(told.length);
     evidence('entries', told.length);

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { atLeaderOf, describe, threeDirectories } from '../../testkit/admin/log-dirs.ts';
 import { fill } from '../../testkit/records/fetches.ts';
@@ -40,7 +41,7 @@ export default defineCase({
       evidence('partitions');
     }
     for (const { path, errorCode, totalBytes, usableBytes } of all) {
-      expect('DIR-011', errorCode, `error code of ${path}`).equals(0);
+      expect('DIR-011', errorCode, `error code of ${path}`).equals(NONE);
       if (version < 4) continue;
       const isRoom = usableBytes >= 0n && usableBytes <= totalBytes;
       expect('DIR-012', isRoom, `${usableBytes} of ${totalBytes} bytes are left in ${path}`).equals(true);

@@ -97,7 +97,7 @@ export default defineCase({
     for (const [directory, partitions] of places) {
       for (const partition of directory === lost ? [] : partitions) {
         const sent = await client.produce(topic, partition, bytes);
-        expect('RCV-011', sent.errorCode, `error code of Produce to partition ${partition}`).equals(0);
+        expect('RCV-011', sent.errorCode, `error code of Produce to partition ${partition}`).equals(NONE);
         const count = (await served(context, topic, partition)).length;
         expect('DIR-005', count, `records of partition ${partition}`).equals(4);
         evidence('served');
@@ -106,7 +106,7 @@ export default defineCase({
     for (const { path, errorCode, replicas } of await describe(client, null)) {
       const isLost = directoryNumber(path) === lost;
       if (isLost) expect('DIR-013', errorCode, `error code of ${path}`).isError('KAFKA_STORAGE_ERROR');
-      else expect('DIR-013', errorCode, `error code of ${path}`).equals(0);
+      else expect('DIR-013', errorCode, `error code of ${path}`).equals(NONE);
       expect('DIR-013', replicas.length > 0, `whether ${path} lists replicas`).equals(!isLost);
     }
 
@@ -118,6 +118,6 @@ export default defineCase({
     const back = await served(context, topic, gone);
     expect('RCV-011', back.slice(0, 2).length, 'records that were flushed before').equals(2);
     for (const { path, errorCode } of await describe(client, null))
-      expect('DIR-013', errorCode, `error code of ${path} when it is back`).equals(0);
+      expect('DIR-013', errorCode, `error code of ${path} when it is back`).equals(NONE);
   },
 });

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { anotherThan, expectMoved, move, placeOf, threeDirectories } from '../../testkit/admin/log-dirs.ts';
 import { createInSmallSegments } from '../../testkit/files/partition-directory.ts';
@@ -39,7 +40,7 @@ export default defineCase({
       );
     }
     const again = await producer.send(5);
-    expect('DIR-014', again.errorCode, 'error code of the last batch sent again').equals(0);
+    expect('DIR-014', again.errorCode, 'error code of the last batch sent again').equals(NONE);
     expect('DIR-014', await endOffset(client, topic), 'log end offset after that').equals(
       BigInt(before.length),
     );

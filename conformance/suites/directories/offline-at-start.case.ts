@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { describe, spreadTopic, threeDirectories } from '../../testkit/admin/log-dirs.ts';
 import { expectAppended, wallClock } from '../../testkit/records/appends.ts';
@@ -29,7 +30,7 @@ export default defineCase({
     await cluster.failDirectory(node!, lost);
     await cluster.start(node!);
     const answer = await client.fetch(topic, gone, 0n);
-    expect('DIR-017', answer.errorCode === 0, `Fetch is answered with ${answer.errorCode}`).equals(false);
+    expect('DIR-017', answer.errorCode === NONE, `Fetch is answered with ${answer.errorCode}`).equals(false);
     const listed = (await describe(client, [{ topic, partitions: [gone] }])).flatMap(
       ({ replicas }) => replicas,
     );

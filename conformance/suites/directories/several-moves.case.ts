@@ -1,3 +1,4 @@
+import { LOG_DIR_NOT_FOUND, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { anotherThan, describe, hasMoved, placeOf, threeDirectories } from '../../testkit/admin/log-dirs.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -57,10 +58,10 @@ export default defineCase({
         .flatMap(({ partitions }) => partitions)
         .filter(({ partitionIndex }) => partitionIndex === partition)
         .map(({ errorCode }) => errorCode);
-    expect('DIR-015', codesOf(refused), 'error codes for an invalid path').equals([57]);
+    expect('DIR-015', codesOf(refused), 'error codes for an invalid path').equals([LOG_DIR_NOT_FOUND]);
     for (const [at, one] of plan.entries()) {
       const name = `${one.topic}-${one.partition}`;
-      expect('DIR-014', codesOf(one), `error codes of ${name}`).equals([0]).orStop();
+      expect('DIR-014', codesOf(one), `error codes of ${name}`).equals([NONE]).orStop();
       const moved = await hasMoved(client, one.path, one.topic, one.partition);
       expect('DIR-014', moved, `${name} is served from ${one.path}`).equals(true).orStop();
       expect('DIR-014', await read(one), `records of ${name}`).equals(before[at]);

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { BROKER, DELETE, errorsOf, SET, waitForConfig } from '../../testkit/admin/configs.ts';
 import {
@@ -35,13 +36,13 @@ export default defineCase({
     const before = valuesOf(await readUpTo(client, topic, BigInt(batches)));
     // Before release 3.9 the rate for all brokers has no effect.
     const codes = await errorsOf(client, [[BROKER, `${first}`, [[rate, SET, '1000']]]]);
-    expect('DIR-022', codes, 'error code of the rate').equals([0]).orStop();
+    expect('DIR-022', codes, 'error code of the rate').equals([NONE]).orStop();
     await waitForConfig(client, 'CFG-017', [BROKER, `${first}`, rate], '1000');
 
     // Requests go to the first broker, which leads or follows.
     const from = (await placeOf(context, topic)).path;
     const to = await anotherThan(context, from);
-    expect('DIR-022', (await move(client, to, topic, [0])).get(0), 'error code of the move').equals(0);
+    expect('DIR-022', (await move(client, to, topic, [0])).get(0), 'error code of the move').equals(NONE);
     const look = async () => {
       const described = await describe(client, [{ topic, partitions: [0] }]);
       const rowIn = (path: string) => described.find((one) => one.path === path)?.replicas[0];

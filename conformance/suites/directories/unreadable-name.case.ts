@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { rewriteIdentity, spreadTopic, threeDirectories } from '../../testkit/admin/log-dirs.ts';
 import { expectAppended, wallClock } from '../../testkit/records/appends.ts';
@@ -36,7 +37,7 @@ export default defineCase({
       partition: other,
     });
     const answer = await client.fetch(topic, gone, 0n);
-    const isServed = answer.errorCode === 0;
+    const isServed = answer.errorCode === NONE;
     expect('RCV-025', isServed, `Fetch is answered with ${answer.errorCode}`).equals(false);
     evidence('absent');
 

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { openSession } from '../../testkit/records/fetch-session.ts';
 import { fill } from '../../testkit/records/fetches.ts';
@@ -19,7 +20,7 @@ export default defineCase({
 
     const second = await session.fetch({ read: [] });
     expect('FSN-001', [second.errorCode, second.sessionId], 'error code and session id').equals([
-      0,
+      NONE,
       session.id,
     ]);
     expect('FSN-004', [...second.partitions.keys()], 'partitions after no change').equals([]);
@@ -27,7 +28,7 @@ export default defineCase({
     await fill(client, busy, { batches: 1, recordsEach: 2 });
     const third = await session.fetch({ read: [{ topic: busy, offset: 0n }] });
     expect('FSN-001', [third.errorCode, third.sessionId], 'error code and session id').equals([
-      0,
+      NONE,
       session.id,
     ]);
     expect('FSN-005', third.partitions.get(`${busy}-0`)?.offsets, 'offsets of new records').equals([0n, 1n]);

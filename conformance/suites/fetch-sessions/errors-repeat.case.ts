@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { openSession } from '../../testkit/records/fetch-session.ts';
 
@@ -23,7 +24,7 @@ export default defineCase({
       evidence('errors');
     }
     const mended = (await session.fetch({ read: [{ topic, offset: 0n }] })).partitions.get(key);
-    expect('FSN-006', mended?.errorCode, 'error code after the offset was corrected').equals(0);
+    expect('FSN-006', mended?.errorCode, 'error code after the offset was corrected').equals(NONE);
     expect('FSN-006', mended?.highWatermark, 'high watermark after the offset was corrected').equals(0n);
     await session.close();
   },

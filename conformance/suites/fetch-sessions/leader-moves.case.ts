@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { electingApis, moveLeader, steadyBrokers } from '../../testkit/admin/move-leader.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
@@ -28,7 +29,7 @@ export default defineCase({
     const session = new ClientSession(client, version, opening);
     const next = async (): Promise<ReadPartition | undefined> => {
       const { errorCode, partitions } = await session.fetch({}, connection);
-      if (errorCode !== 0) untestable('the broker has not kept the fetch session');
+      if (errorCode !== NONE) untestable('the broker has not kept the fetch session');
       return partitions.get(`${topic}-0`);
     };
 
@@ -42,7 +43,7 @@ export default defineCase({
         'FSN-006',
         (await next())?.errorCode ?? 0,
         `error code in the ${which} response of the former leader`,
-      ).notEquals(0);
+      ).notEquals(NONE);
 
     await fill(client, topic, { batches: 1, recordsEach: 1 });
     await untilInSync(client, topic, [first, second]);

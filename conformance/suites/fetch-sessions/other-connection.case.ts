@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { ClientSession, fetchWith } from '../../testkit/records/fetch-session.ts';
 import { fill } from '../../testkit/records/fetches.ts';
@@ -20,7 +21,7 @@ export default defineCase({
     for (const when of ['while its connection is open', 'after its connection was closed']) {
       const next = await session.fetch({}, await client.connect());
       expect('FSN-009', [next.errorCode, next.sessionId], `error code and session id ${when}`).equals([
-        0,
+        NONE,
         session.id,
       ]);
       expect('FSN-009', next.partitions.get(`${topic}-0`)?.offsets, `offsets ${when}`).equals([0n]);

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fetchWith, openSession } from '../../testkit/records/fetch-session.ts';
 import { fill } from '../../testkit/records/fetches.ts';
@@ -35,7 +36,7 @@ export default defineCase({
       const next = await session.fetch();
       await session.close();
       // Other requirements say that the Fetch is refused, and whether the session goes on.
-      if (refused.errorCode === 0 || next.errorCode !== 0) continue;
+      if (refused.errorCode === NONE || next.errorCode !== NONE) continue;
       continued++;
       const found = [moved, forgotten, added].map(
         (topic) => next.partitions.get(`${topic}-0`)?.offsets ?? [],

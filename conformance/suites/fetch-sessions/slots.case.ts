@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { ClientSession, fetchWith } from '../../testkit/records/fetch-session.ts';
 
@@ -33,7 +34,7 @@ export default defineCase({
     const replica = await fetchWith(client, { id: 0, epoch: 0 }, { read, replicaId: 99 });
     expect('FSN-018', replica.sessionId, 'session id of a replica').atLeast(1);
     let ended = 0;
-    for (const session of sessions) if ((await session.fetch()).errorCode !== 0) ended++;
+    for (const session of sessions) if ((await session.fetch()).errorCode !== NONE) ended++;
     expect('FSN-018', ended, 'sessions of consumers that ended').equals(1);
   },
 });

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { openSession } from '../../testkit/records/fetch-session.ts';
 import { fill } from '../../testkit/records/fetches.ts';
@@ -23,9 +24,9 @@ export default defineCase({
     await client.deleteTopic(topic);
     const deleted = await client.eventually(
       next,
-      ({ errorCode }) => errorCode !== 0 && errorCode !== notLeader,
+      ({ errorCode }) => errorCode !== NONE && errorCode !== notLeader,
     );
-    expect('FSN-022', deleted.errorCode, 'error code after the deletion').notEquals(0);
+    expect('FSN-022', deleted.errorCode, 'error code after the deletion').notEquals(NONE);
     expect('FSN-023', deleted.errorCode, 'error code after the deletion').isError(
       'UNKNOWN_TOPIC_OR_PARTITION',
     );
@@ -34,7 +35,7 @@ export default defineCase({
     await fill(client, topic, { batches: 1, recordsEach: 1 });
     const replaced = await next();
     expect('FSN-022', replaced.offsets, 'offsets from the new topic').equals([]);
-    expect('FSN-022', replaced.errorCode, 'error code with the new topic').notEquals(0);
+    expect('FSN-022', replaced.errorCode, 'error code with the new topic').notEquals(NONE);
     expect('FSN-023', replaced.errorCode, 'error code with the new topic').isError('INCONSISTENT_TOPIC_ID');
     await session.close();
   },

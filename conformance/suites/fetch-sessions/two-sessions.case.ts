@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { type ClientSession, openSession } from '../../testkit/records/fetch-session.ts';
 import { fill } from '../../testkit/records/fetches.ts';
@@ -34,7 +35,7 @@ export default defineCase({
       2n,
     );
     await behind.close();
-    expect('FSN-001', (await ahead.fetch()).errorCode, 'error code when the first is closed').equals(0);
+    expect('FSN-001', (await ahead.fetch()).errorCode, 'error code when the first is closed').equals(NONE);
     await ahead.close();
   },
 });

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { openSession, readResponse, sessionBody } from '../../testkit/records/fetch-session.ts';
 import { fill } from '../../testkit/records/fetches.ts';
@@ -27,7 +28,7 @@ export default defineCase({
       const reply = await connection.receive(patienceMs);
       const what = `reply after a write to the partition that ${which} has listed`;
       const answer = readResponse(expectResponse<'Fetch'>(expect, 'FET-021', reply, what));
-      if (answer.errorCode !== 0) untestable('the broker has not kept the fetch session');
+      if (answer.errorCode !== NONE) untestable('the broker has not kept the fetch session');
       session.epoch++;
       // A broker may answer before the write, and returns the record in the next response then.
       const told = answer.partitions.get(`${topic}-0`)?.offsets.length ? answer : await session.fetch();

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fetchWith, openSession } from '../../testkit/records/fetch-session.ts';
 
@@ -25,7 +26,7 @@ export default defineCase({
     }
     const next = await session.fetch();
     expect('FSN-003', [next.errorCode, next.sessionId], 'error code and session id for epoch 2').equals([
-      0,
+      NONE,
       session.id,
     ]);
     await session.close();

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { byName, metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
@@ -31,7 +32,7 @@ export default defineCase({
         'FET-010',
         [result.errorCode, result.batches.length],
         `error code and batches with epoch ${accepted}`,
-      ).equals([0, 1]);
+      ).equals([NONE, 1]);
     }
     const refused: [number, string][] = [
       [epoch + 1, 'UNKNOWN_LEADER_EPOCH'],

@@ -1,4 +1,4 @@
-import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { FENCED_LEADER_EPOCH, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
@@ -34,11 +34,10 @@ export default defineCase({
     await client.waitFor(
       preparation('the replica to learn of the new leader epoch'),
       async () => await fetchUnder(state.leaderEpoch),
-      ({ errorCode }) => errorCode === 0,
+      ({ errorCode }) => errorCode === NONE,
     );
     const { errorCode, response, partition } = await fetchUnder(before.leaderEpoch);
-    if (errorCode !== errorCodes.FENCED_LEADER_EPOCH)
-      untestable(`the old leader epoch got error ${errorCode}`);
+    if (errorCode !== FENCED_LEADER_EPOCH) untestable(`the old leader epoch got error ${errorCode}`);
     const hint = { response, partition, from: 'the new leader' };
     await expectLeaderHint(context, { given: 'FET-037', right: 'FET-038' }, hint, state);
   },

@@ -1,4 +1,4 @@
-import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { NOT_LEADER_OR_FOLLOWER } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { brokerThatKnows, expectLeaderHint } from '../../testkit/cluster/leader-hints.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
@@ -22,7 +22,7 @@ export default defineCase({
       const connection = await brokerThatKnows(client, node, topic, state);
       const options = { version: Number(axis.version), connection };
       const { errorCode, response, partition } = await client.fetch(topic, 0, 0n, options);
-      if (errorCode !== errorCodes.NOT_LEADER_OR_FOLLOWER) continue;
+      if (errorCode !== NOT_LEADER_OR_FOLLOWER) continue;
       const hint = { response, partition, from: 'a broker without a replica' };
       await expectLeaderHint(context, { given: 'FET-037', right: 'FET-038' }, hint, state);
     }

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fetchBody } from '../../driver/data-requests.ts';
 import { longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
@@ -25,6 +26,6 @@ export default defineCase({
       patienceMs,
     );
     expect('FET-023', answer.responses, 'topics').equals([]);
-    if (version >= 7) expect('FET-023', answer.errorCode, 'error code').equals(0);
+    if (version >= 7) expect('FET-023', answer.errorCode, 'error code').equals(NONE);
   },
 });

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
 import { fill } from '../../testkit/records/fetches.ts';
@@ -24,7 +25,7 @@ export default defineCase({
       'FET-001',
       [atTheEnd.errorCode, atTheEnd.records.length],
       'error code and bytes at the end',
-    ).equals([0, 0]);
+    ).equals([NONE, 0]);
     expect('FET-009', atTheEnd.highWatermark, 'high watermark').equals(6n);
     await client.expectAlive();
   },

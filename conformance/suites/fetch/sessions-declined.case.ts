@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
 import { fill } from '../../testkit/records/fetches.ts';
@@ -26,7 +27,7 @@ export default defineCase({
       'FET-025',
       [sessionless.errorCode, sessionless.sessionId],
       'error code and session id of a sessionless fetch',
-    ).equals([0, 0]);
+    ).equals([NONE, 0]);
     expect('FET-025', readFetch(sessionless).batches.length, 'batches of a sessionless fetch').equals(1);
     const opened = await ask(0, 0);
     expect('FET-025', opened.sessionId, 'session id').atLeast(0);
@@ -37,6 +38,6 @@ export default defineCase({
     ).equals(1);
     if (opened.sessionId! === 0) return;
     const again = await ask(opened.sessionId!, 1);
-    expect('FET-025', again.errorCode, 'error code of the next fetch of the session').equals(0);
+    expect('FET-025', again.errorCode, 'error code of the next fetch of the session').equals(NONE);
   },
 });

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
 import { byName, metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
@@ -28,7 +29,7 @@ export default defineCase({
       'FET-014',
       [served.errorCode, served.batches.length],
       'error code and batches under its own id',
-    ).equals([0, 1]);
+    ).equals([NONE, 1]);
     await client.deleteTopic(topic);
     const second = await client.createTopic(topic);
     expect('FET-014', second.topicId, 'id of the topic that was created again').notEquals(first.topicId);

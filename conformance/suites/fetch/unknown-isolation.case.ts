@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
 import { fill } from '../../testkit/records/fetches.ts';
@@ -17,7 +18,7 @@ export default defineCase({
     const connection = await client.connect();
     const reply = await connection.tryRequest('Fetch', version, fetchBody(version, asked));
     if (reply.kind === 'answer') {
-      expect('FET-020', readFetch(reply.body).errorCode, 'error code').notEquals(0);
+      expect('FET-020', readFetch(reply.body).errorCode, 'error code').notEquals(NONE);
     } else {
       expect('FET-020', reply, 'a response with an error, or a closed connection').isClosed();
     }

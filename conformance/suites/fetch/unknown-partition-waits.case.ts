@@ -1,3 +1,8 @@
+import {
+  NONE,
+  UNKNOWN_TOPIC_ID,
+  UNKNOWN_TOPIC_OR_PARTITION,
+} from '../../../spec/protocol/generated/error-codes.ts';
 import type { FetchResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { zeroTopicId } from '../../driver/topics.ts';
@@ -5,7 +10,7 @@ import { fewVersions, versionAt } from '../../testkit/cluster/versions.ts';
 import { fetchMany } from '../../testkit/records/fetches.ts';
 import { expectResponse } from '../../testkit/records/replies.ts';
 import { aBatch, longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
-import type { Tree } from '../../wire/tree.ts';
+import type { RequestOf } from '../../wire/messages.ts';
 
 /** A topic id that no broker creates, because only one bit is set. */
 const noTopicId = `${zeroTopicId.slice(0, -2)}BA`;
@@ -43,11 +48,12 @@ export default defineCase({
       const elapsedMs = (await client.now()).monotonicMs - monotonicMs;
       return { errors: errorsOf(answer), elapsedMs };
     };
-    const isUnknown = axis.unknown === 'topic' && version >= 13 ? UNKNOWN_TOPIC_ID : UNKNOWN_TOPIC_OR_PARTITION;
+    const isUnknown =
+      axis.unknown === 'topic' && version >= 13 ? UNKNOWN_TOPIC_ID : UNKNOWN_TOPIC_OR_PARTITION;
 
     const waited = await ask(asked(waitMs, true));
     expect('FET-031', waited.elapsedMs, 'milliseconds until the answer').atLeast(waitMs - 1);
-    expect('FET-031', waited.errors, 'error codes after the wait').equals([0, isUnknown]);
+    expect('FET-031', waited.errors, 'error codes after the wait').equals([NONE, isUnknown]);
 
     const alone = await ask(asked(longWaitMs, false));
     expect('FET-031', alone.elapsedMs, 'milliseconds when nothing exists').atMost(patienceMs);
@@ -62,7 +68,7 @@ export default defineCase({
       reply,
       'answer after an append to the partition that exists',
     );
-    expect('FET-031', errorsOf(response), 'error codes after the append').equals([0, isUnknown]);
+    expect('FET-031', errorsOf(response), 'error codes after the append').equals([NONE, isUnknown]);
     evidence('woken');
   },
 });

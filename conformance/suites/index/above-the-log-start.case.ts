@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -32,7 +33,7 @@ export default defineCase({
     for (const { offset: start } of stored.slice(1)) {
       await client.eventually(
         async () => await deleteRecords(client, place.topic, start),
-        ({ errorCode }) => errorCode === 0,
+        ({ errorCode }) => errorCode === NONE,
       );
       const earliest = await client.eventually(
         async () => await client.listOffset(place.topic, 0, special.earliest),
@@ -47,7 +48,7 @@ export default defineCase({
         const what = `for the time ${time} with the log start at ${start}`;
         if (offset >= 0n) expect('IDX-008', offset, `offset ${what}`).atLeast(start);
         expect('LOF-003', [errorCode, offset, timestamp], `error code, offset and timestamp ${what}`).equals([
-          0,
+          NONE,
           wanted.offset,
           wanted.timestamp,
         ]);

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { special, untilServed } from '../../testkit/records/list-offsets.ts';
@@ -51,7 +52,7 @@ async function expectLookups(context: CaseContext, one: Partition, when: string)
     'LOF-005',
     [errorCode, offset, timestamp],
     `error code, offset and largest timestamp ${what}`,
-  ).equals([0, newest?.offset ?? -1n, newest?.timestamp ?? -1n]);
+  ).equals([NONE, newest?.offset ?? -1n, newest?.timestamp ?? -1n]);
 
   for (const record of stored.filter((each) => each.offset > each.baseOffset)) {
     const { batches } = await client.eventually(

@@ -1,4 +1,5 @@
 /** Stores records with given timestamps, and compares lookups with them. */
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
 import { batch } from '../../testkit/records/batches.ts';
@@ -34,7 +35,7 @@ export const lookUp = (
 ): ReturnType<Client['listOffset']> =>
   client.eventually(
     async () => await client.listOffset(topic, partition, time),
-    ({ errorCode }) => errorCode === 0,
+    ({ errorCode }) => errorCode === NONE,
   );
 
 /** Expects the first of the records that has this time or a later one, or else none. */
@@ -49,5 +50,5 @@ export async function expectFound(
     wanted === undefined ? 'LOF-004' : 'LOF-003',
     [errorCode, offset, timestamp],
     `error code, offset and timestamp for the time ${time} ${what}`,
-  ).equals([0, wanted?.offset ?? -1n, wanted?.timestamp ?? -1n]);
+  ).equals([NONE, wanted?.offset ?? -1n, wanted?.timestamp ?? -1n]);
 }

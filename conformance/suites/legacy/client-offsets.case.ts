@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { contents } from '../../testkit/records/batches.ts';
@@ -32,7 +33,7 @@ export default defineCase({
     for (const [what, , bytes] of sent) {
       const result = await client.produce(topic, 0, bytes, { version: Number(axis.version) });
       expect('OLD-004', [result.errorCode, result.baseOffset], `code and base offset: ${what}`).equals([
-        0,
+        NONE,
         end,
       ]);
       end += 3n;

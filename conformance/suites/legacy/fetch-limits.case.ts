@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { FetchResult } from '../../driver/client.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -34,7 +35,7 @@ export default defineCase({
     const all = sizes.reduce((sum, size) => sum + size, 0);
     for (const limit of [sizes[0]!, sizes[0]! + 30, sizes[0]! + sizes[1]!, all - 1, all, 1 << 20]) {
       const answer = await client.fetch(topic, 0, 0n, { version, partitionMaxBytes: limit });
-      expect('OLD-019', answer.errorCode, `error code with a limit of ${limit}`).equals(0);
+      expect('OLD-019', answer.errorCode, `error code with a limit of ${limit}`).equals(NONE);
       const { tooLarge } = rest(answer);
       expect(
         'OLD-019',

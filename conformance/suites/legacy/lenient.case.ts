@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { endOffset, expectAppended, expectRefused, wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, records } from '../../testkit/records/batches.ts';
@@ -25,7 +26,7 @@ export default defineCase({
     ] as const) {
       const result = await client.produce(topic, 0, bytes, { version });
       expect('OLD-010', [result.errorCode, result.baseOffset], `code and base offset of ${what}`).equals([
-        0,
+        NONE,
         -1n,
       ]);
     }

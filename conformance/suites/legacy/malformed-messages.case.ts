@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { expectAppended, expectRefused, wallClock } from '../../testkit/records/appends.ts';
 import { concat, contents } from '../../testkit/records/batches.ts';
@@ -87,7 +88,7 @@ export default defineCase({
         what,
         version,
       });
-      if (errorCode !== 0) continue;
+      if (errorCode !== NONE) continue;
       const batches = await client.fetchAll(topic, 0, baseOffset);
       expect('OLD-001', contents(batches), `records of ${what}`).equals(seenOf(format, specs, baseOffset));
     }

@@ -50,7 +50,7 @@ export default defineCase({
     const partitionData = [{ index: 0, records: messageSet(0, set) }];
     const produce = { acks: 1, timeoutMs: 15_000, topicData: [{ name: topic, partitionData }] };
     const appended = first(first((await ask('Produce', produce)).responses).partitionResponses);
-    expect('OLD-001', [appended.errorCode, appended.baseOffset], 'Produce response').equals([0, 0n]);
+    expect('OLD-001', [appended.errorCode, appended.baseOffset], 'Produce response').equals([NONE, 0n]);
     expect('OLD-028', (await latest()).oldStyleOffsets, 'the latest offset').equals([3n]);
     const fetchPartitions = [{ partition: 0, fetchOffset: 0n, partitionMaxBytes: 65_536 }];
     const topics = [{ topic, partitions: fetchPartitions }];
@@ -59,6 +59,6 @@ export default defineCase({
     const seen = contents(parseBatches(bytes, { tolerant: true }));
     expect('OLD-012', seen, 'Fetch response').equals(seenOf(0, set));
     const deleted = first((await ask('DeleteTopics', { topicNames: [topic], timeoutMs: 30_000 })).responses);
-    if (deleted.errorCode === 0) evidence('lived');
+    if (deleted.errorCode === NONE) evidence('lived');
   },
 });

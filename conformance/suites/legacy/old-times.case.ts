@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { bytesOf, packed, plain, plant } from '../../testkit/files/legacy-segments.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -49,10 +50,10 @@ export default defineCase({
       ]);
     }
     const tooLate = await client.listOffset(timed, 0, now + 71n);
-    expect('OLD-025', [tooLate.errorCode, tooLate.offset], 'a time after all records').equals([0, -1n]);
+    expect('OLD-025', [tooLate.errorCode, tooLate.offset], 'a time after all records').equals([NONE, -1n]);
     const nothing = await client.listOffset(without, 0, 0n);
     expect('OLD-025', [nothing.errorCode, nothing.offset, nothing.timestamp], 'a log without times').equals([
-      0,
+      NONE,
       -1n,
       -1n,
     ]);

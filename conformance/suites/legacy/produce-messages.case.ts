@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { contents } from '../../testkit/records/batches.ts';
@@ -21,7 +22,7 @@ export default defineCase({
     let end = 0n;
     for (const set of sets) {
       const result = await client.produce(topic, 0, messageSet(format, set), { version });
-      expect('OLD-001', result.errorCode, 'error code of a set').equals(0);
+      expect('OLD-001', result.errorCode, 'error code of a set').equals(NONE);
       expect('OLD-001', result.baseOffset, 'base offset of a set').equals(end);
       end += BigInt(set.length);
       evidence('appended', set.length);

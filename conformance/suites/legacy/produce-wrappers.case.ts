@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { contents } from '../../testkit/records/batches.ts';
@@ -29,7 +30,7 @@ export default defineCase({
     let end = 0n;
     for (const { set: records, bytes } of sent) {
       const result = await client.produce(topic, 0, bytes, { version: Number(axis.version) });
-      expect('OLD-003', result.errorCode, 'error code of a wrapper').equals(0);
+      expect('OLD-003', result.errorCode, 'error code of a wrapper').equals(NONE);
       expect('OLD-003', result.baseOffset, 'base offset of a wrapper').equals(end);
       end += BigInt(records.length);
     }

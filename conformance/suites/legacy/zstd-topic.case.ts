@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -18,7 +19,7 @@ export default defineCase({
     if (version < 10) {
       expect('OLD-021', errorCode, 'error code').isError('UNSUPPORTED_COMPRESSION_TYPE');
       expect('OLD-021', bytes.length, 'bytes').equals(0);
-    } else expect('OLD-021', errorCode, 'error code').equals(0);
+    } else expect('OLD-021', errorCode, 'error code').equals(NONE);
     await client.expectAlive();
   },
 });

@@ -9,7 +9,7 @@ import {
 } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { special, untilServed } from '../../testkit/records/list-offsets.ts';
 import { lastOffset } from '../../wire/batch.ts';
 
 /** Where the batches in the files of a stopped node end. */
@@ -63,7 +63,7 @@ export default defineCase({
       await disk.truncate(`${last.stem}.log`, last.sizeBytes - 5);
     });
     await untilServed(client, topic);
-    const end = Number((await client.listOffset(topic, 0, -1n)).offset);
+    const end = Number((await client.listOffset(topic, 0, special.latest)).offset);
     // After its start release 2.8 waits half a minute before it writes them.
     for (const name of checkpoints)
       await client.eventually(

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import {
   cleanShutdown,
@@ -50,7 +51,7 @@ export default defineCase({
         'CKP-003',
         await endOfEpoch(client, version, { topic, leaderEpoch: first }),
         `the end of epoch ${first}`,
-      ).equals({ errorCode: 0, epoch: first, endOffset: 24n });
+      ).equals({ errorCode: NONE, epoch: first, endOffset: 24n });
     }
     const rows = await epochRows(context, topic, second);
     const wanted =

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
@@ -81,7 +82,7 @@ export default defineCase({
       client.versions('DeleteRecords') && (await deleteRecords(client, topic, 1n, { partition: 1 }));
     await cluster.restart(node!, 'clean', async (disk) => {
       await expectStopped(context, disk, topic, [20, 6]);
-      if (deleted?.errorCode !== 0) return;
+      if (deleted?.errorCode !== NONE) return;
       const [row] = checkpointRows(await textOf(disk, `${topic}-1/${leaderEpochs}`), 2) ?? [];
       expect('CKP-006', row?.[1], 'start of the first epoch after DeleteRecords').equals('1');
     });

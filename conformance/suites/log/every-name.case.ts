@@ -1,6 +1,7 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fill } from '../../testkit/records/fetches.ts';
-import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { special, untilServed } from '../../testkit/records/list-offsets.ts';
 import { expectUnchanged, served } from '../../testkit/records/log-contents.ts';
 
 /**
@@ -40,10 +41,10 @@ export default defineCase({
     }
     for (const name of names) await client.deleteTopic(name);
     for (const name of names) {
-      let { errorCode } = await client.listOffset(name, 0, -1n);
-      for (let attempt = 0; attempt < 300 && errorCode === 0; attempt++) {
+      let { errorCode } = await client.listOffset(name, 0, special.latest);
+      for (let attempt = 0; attempt < 300 && errorCode === NONE; attempt++) {
         await client.sleep(100);
-        ({ errorCode } = await client.listOffset(name, 0, -1n));
+        ({ errorCode } = await client.listOffset(name, 0, special.latest));
       }
       expect('LOG-011', errorCode, `ListOffsets of ${name} after its deletion`).isError(
         'UNKNOWN_TOPIC_OR_PARTITION',

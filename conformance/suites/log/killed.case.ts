@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { produceBody, readProduce } from '../../driver/data-requests.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -36,7 +37,7 @@ export default defineCase({
     for (let i = 0; i < acknowledgedBatches; i++) {
       const { errorCode, baseOffset } = readProduce(await connection.call('Produce', version, body(next())));
       expect('RCV-001', [errorCode, baseOffset], 'error code and base offset before the kill').equals([
-        0,
+        NONE,
         BigInt(acknowledged),
       ]);
       acknowledged += 2;

@@ -8,7 +8,7 @@ import {
   recoveryPoints,
 } from '../../testkit/files/partition-directory.ts';
 import { fill } from '../../testkit/records/fetches.ts';
-import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { special, untilServed } from '../../testkit/records/list-offsets.ts';
 import { expectUnchanged, served } from '../../testkit/records/log-contents.ts';
 
 const text = (content: string): Uint8Array => new TextEncoder().encode(content);
@@ -63,6 +63,8 @@ export default defineCase({
     await untilServed(client, strewn);
     await expectUnchanged(context, 'RCV-005', strewn, before[0]);
     await expectUnchanged(context, 'CKP-002', plain, before[1]);
-    context.expect('CKP-002', (await client.listOffset(plain, 0, -2n)).offset, 'earliest').equals(0n);
+    context
+      .expect('CKP-002', (await client.listOffset(plain, 0, special.earliest)).offset, 'earliest')
+      .equals(0n);
   },
 });

@@ -8,7 +8,7 @@ import {
 } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, records } from '../../testkit/records/batches.ts';
-import { untilServed } from '../../testkit/records/list-offsets.ts';
+import { special, untilServed } from '../../testkit/records/list-offsets.ts';
 import { expectEnd } from '../../testkit/records/log-contents.ts';
 
 const ends = 12n;
@@ -54,7 +54,7 @@ export default defineCase({
     });
     for (const [partition, [what, , start, end]] of rows.entries()) {
       await untilServed(client, topic, partition);
-      const found = (await client.listOffset(topic, partition, -2n)).offset;
+      const found = (await client.listOffset(topic, partition, special.earliest)).offset;
       expect('RCV-023', found, `earliest offset with the start ${what}`).equals(start);
       await expectEnd(context, 'RCV-023', topic, end, partition);
       const left = contents(await client.fetchAll(topic, partition, start)).filter(

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { replaceSegments, segmentsOf } from '../../testkit/files/partition-directory.ts';
 import { endOffset, wallClock } from '../../testkit/records/appends.ts';
@@ -32,7 +33,7 @@ export default defineCase({
         0,
         batch(records(1, now, `at-${offset}-`)),
       );
-      expect('LOG-006', [errorCode, baseOffset], 'error code and offset of an append').equals([0, offset]);
+      expect('LOG-006', [errorCode, baseOffset], 'error code and offset of an append').equals([NONE, offset]);
       const segments = await segmentsOf(cluster.disk(cluster.nodes[0]!), topic);
       bases.push(segments.at(-1)!.base);
     }

@@ -1,4 +1,4 @@
-import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { NONE, OFFSET_NOT_AVAILABLE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { listOffsetsBody, readListOffset } from '../../driver/data-requests.ts';
 import { preparation } from '../../driver/waits.ts';
@@ -9,7 +9,7 @@ import { wallClock } from '../../testkit/records/appends.ts';
 import { special, timed } from '../../testkit/records/list-offsets.ts';
 
 const consumer = -1;
-const notAvailable = [errorCodes.OFFSET_NOT_AVAILABLE, -1n];
+const notAvailable = [OFFSET_NOT_AVAILABLE, -1n];
 
 export default defineCase({
   id: 'offsets/above-the-high-watermark',
@@ -63,7 +63,7 @@ export default defineCase({
     await client.waitFor(
       preparation('the leader to learn of its new epoch'),
       async () => await listed(consumer, special.earliest, epoch),
-      ([code]) => code === 0,
+      ([code]) => code === NONE,
     );
     await expectOfAll('in a new epoch');
     for (const timestamp of [special.latest, now, now + 1n])

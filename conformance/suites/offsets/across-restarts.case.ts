@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -61,7 +62,7 @@ export default defineCase({
           asked === epoch ? 'OLE-001' : 'OLE-002',
           await endOfEpoch(client, version, { topic, leaderEpoch: asked }),
           `the end of epoch ${asked}; epoch ${epoch} began at ${start}`,
-        ).equals({ errorCode: 0, epoch, endOffset: next[1] });
+        ).equals({ errorCode: NONE, epoch, endOffset: next[1] });
         evidence('asked');
       }
     }
@@ -69,7 +70,7 @@ export default defineCase({
       'OLE-003',
       await endOfEpoch(client, version, { topic, leaderEpoch: current }),
       'the end of the current epoch',
-    ).equals({ errorCode: 0, epoch: current, endOffset: 5n });
+    ).equals({ errorCode: NONE, epoch: current, endOffset: 5n });
     await expectFenced(context, topic, current);
   },
 });

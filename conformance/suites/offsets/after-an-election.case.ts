@@ -1,3 +1,4 @@
+import { NONE, NOT_LEADER_OR_FOLLOWER } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { eventualPartition, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { untilStored } from '../../testkit/files/partition-directory.ts';
@@ -39,7 +40,7 @@ export default defineCase({
     const latest = async (version: number) => await client.listOffset(topic, 0, special.latest, { version });
     const led = await client.eventually(
       async () => await latest(5),
-      ({ errorCode }) => errorCode !== 6,
+      ({ errorCode }) => errorCode !== NOT_LEADER_OR_FOLLOWER,
     );
     expect('LOF-016', led.errorCode, 'error code of ListOffsets v5').isError('OFFSET_NOT_AVAILABLE');
     const older = await latest(4);
@@ -48,7 +49,7 @@ export default defineCase({
     await cluster.mend(next, last);
     const known = await client.eventually(
       async () => await latest(5),
-      ({ errorCode }) => errorCode === 0,
+      ({ errorCode }) => errorCode === NONE,
     );
     expect('LOF-016', known.offset, 'latest offset after the follower has the record').equals(3n);
   },

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
@@ -20,7 +21,7 @@ export default defineCase({
         const bound = isolationLevel === 0 ? fetched.highWatermark : fetched.lastStableOffset;
         const latest = await client.listOffset(topic, 0, special.latest, { version, isolationLevel });
         const where = `with ${records} records, isolation level ${isolationLevel}`;
-        expect('LOF-001', latest.errorCode, `error code of −1 ${where}`).equals(0);
+        expect('LOF-001', latest.errorCode, `error code of −1 ${where}`).equals(NONE);
         expect(
           'LOF-001',
           latest.offset,
@@ -33,7 +34,7 @@ export default defineCase({
       const earliest = await client.listOffset(topic, 0, special.earliest, { version });
       const fetched = await client.fetch(topic, 0, earliest.offset, { maxWaitMs: 0 });
       expect('LOF-002', [earliest.errorCode, earliest.timestamp], 'error code and timestamp of −2').equals([
-        0,
+        NONE,
         -1n,
       ]);
       expect(
@@ -42,7 +43,7 @@ export default defineCase({
         'earliest offset, compared with the log start offset from Fetch',
       ).equals(fetched.logStartOffset);
       expect('LOF-002', earliest.offset, 'earliest').equals(0n);
-      expect('LOF-002', fetched.errorCode, 'error code of a fetch at earliest').equals(0);
+      expect('LOF-002', fetched.errorCode, 'error code of a fetch at earliest').equals(NONE);
       evidence('compared');
     }
   },

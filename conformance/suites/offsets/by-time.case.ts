@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { versionAt } from '../../testkit/cluster/versions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -39,7 +40,7 @@ export default defineCase({
       const what = target < now - 100_000n ? `time ${target}` : `${now - target} ms ago`;
       const id = expected.offset < 0n ? 'LOF-004' : 'LOF-003';
       expect(id, [found.errorCode, found.offset], `error code and offset for ${what}`).equals([
-        0,
+        NONE,
         expected.offset,
       ]);
       expect('LOF-008', found.timestamp, `timestamp answered for ${what}`).equals(expected.timestamp);

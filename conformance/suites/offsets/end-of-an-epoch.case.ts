@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 import { endOfEpoch, leaderEpochOf } from '../../testkit/records/list-offsets.ts';
@@ -20,14 +21,14 @@ export default defineCase({
         'OLE-003',
         await endOfEpoch(client, version, { topic, leaderEpoch: epoch }),
         `the end of the current epoch with ${records} records`,
-      ).equals({ errorCode: 0, epoch, endOffset: BigInt(records) });
+      ).equals({ errorCode: NONE, epoch, endOffset: BigInt(records) });
     }
     for (const unknown of [epoch + 1, 2_147_483_647, -1]) {
       expect(
         'OLE-004',
         await endOfEpoch(client, version, { topic, leaderEpoch: unknown }),
         `the end of epoch ${unknown}, the leader being at ${epoch}`,
-      ).equals({ errorCode: 0, epoch: -1, endOffset: -1n });
+      ).equals({ errorCode: NONE, epoch: -1, endOffset: -1n });
     }
     await client.expectAlive();
   },

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 import { endOfEpoch, leaderEpochOf } from '../../testkit/records/list-offsets.ts';
@@ -20,7 +21,7 @@ export default defineCase({
         'OLE-006',
         await endOfEpoch(client, version, { topic, leaderEpoch, currentLeaderEpoch }),
         `the answer under epoch ${currentLeaderEpoch}`,
-      ).equals({ errorCode: 0, epoch: leaderEpoch, endOffset: 2n });
+      ).equals({ errorCode: NONE, epoch: leaderEpoch, endOffset: 2n });
     }
     const wrong: [number, string][] = [
       [leaderEpoch + 1, 'UNKNOWN_LEADER_EPOCH'],

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { absentBroker, nextLeaderEpoch } from '../../testkit/admin/leader-epochs.ts';
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
@@ -23,17 +24,17 @@ export default defineCase({
     const endOf = async (leaderEpoch: number, currentLeaderEpoch: number) =>
       await client.eventually(
         async () => await endOfEpoch(client, version, { topic, leaderEpoch, currentLeaderEpoch }),
-        ({ errorCode }) => errorCode === 0,
+        ({ errorCode }) => errorCode === NONE,
       );
 
     const first = await nextLeaderEpoch(context, topic, absent);
     const current = await endOf(first, first);
     expect('OLE-003', current, 'end of the current epoch').equals({
-      errorCode: 0,
+      errorCode: NONE,
       epoch: first,
       endOffset: 2n,
     });
-    const earlier = { errorCode: 0, epoch: first - 1, endOffset: 2n };
+    const earlier = { errorCode: NONE, epoch: first - 1, endOffset: 2n };
     expect('OLE-001', await endOf(first - 1, first), 'end of the epoch before it').equals(earlier);
     const second = await nextLeaderEpoch(context, topic, absent);
     expect('OLE-002', await endOf(first, second), 'end of an epoch without records').equals(earlier);

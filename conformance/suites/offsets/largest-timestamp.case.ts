@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { versionAt } from '../../testkit/cluster/versions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -37,7 +38,7 @@ export default defineCase({
         'LOF-005',
         [found.errorCode, found.offset, found.timestamp],
         `error code, offset and timestamp ${what}`,
-      ).equals([0, offset, timestamp]);
+      ).equals([NONE, offset, timestamp]);
       evidence('lookups');
     };
     await ask(-1n, -1n, 'of an empty log');

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 import { leaderEpochOf, special } from '../../testkit/records/list-offsets.ts';
@@ -21,7 +22,7 @@ export default defineCase({
       for (const accepted of [-1, epoch]) {
         const latest = await ask(special.latest, accepted);
         expect('LOF-011', latest.errorCode, `error code with epoch ${accepted}, ${records} records`).equals(
-          0,
+          NONE,
         );
         expect('LOF-009', latest.leaderEpoch, `leader epoch answered with ${records} records`).equals(epoch);
       }

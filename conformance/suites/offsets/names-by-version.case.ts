@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { listMany, timed } from '../../testkit/records/list-offsets.ts';
@@ -35,13 +36,13 @@ export default defineCase({
         expect('LOF-006', named?.offset, `offset beside the error of ${timestamp}`).equals(-1n);
         evidence('refused');
       } else {
-        expect('LOF-006', named?.errorCode, `error code of ${timestamp}`).equals(0);
+        expect('LOF-006', named?.errorCode, `error code of ${timestamp}`).equals(NONE);
       }
       expect(
         'LOF-006',
         [good?.errorCode, good?.offset],
         `the other partition in the request with ${timestamp}`,
-      ).equals([0, 1n]);
+      ).equals([NONE, 1n]);
     }
     await client.expectAlive();
   },

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 import { endOfEpoch, leaderEpochOf, special } from '../../testkit/records/list-offsets.ts';
@@ -24,6 +25,9 @@ export default defineCase({
     const ended = await endOfEpoch(client, version, { topic, leaderEpoch, currentLeaderEpoch });
     expect('LOF-014', ended.errorCode, `OffsetForLeaderEpoch ${under}`).isError('FENCED_LEADER_EPOCH');
     const { errorCode, batches } = await client.fetch(topic, 0, 0n, { currentLeaderEpoch, maxWaitMs: 0 });
-    expect('LOF-014', [errorCode, batches.length], `error code and batches of Fetch ${under}`).equals([0, 1]);
+    expect('LOF-014', [errorCode, batches.length], `error code and batches of Fetch ${under}`).equals([
+      NONE,
+      1,
+    ]);
   },
 });

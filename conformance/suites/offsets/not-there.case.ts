@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { listMany } from '../../testkit/records/list-offsets.ts';
 
@@ -26,7 +27,7 @@ export default defineCase({
       ] as const) {
         expect('LOF-013', row?.errorCode, `error code of ${what}`).isError('UNKNOWN_TOPIC_OR_PARTITION');
       }
-      expect('LOF-013', good?.errorCode, 'error code of the existing partition').equals(0);
+      expect('LOF-013', good?.errorCode, 'error code of the existing partition').equals(NONE);
     }
     await client.expectAlive();
   },

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { timed } from '../../testkit/records/list-offsets.ts';
@@ -20,7 +21,7 @@ export default defineCase({
         'LOF-004',
         [found.errorCode, found.offset, found.timestamp],
         `error code, offset and timestamp ${what}`,
-      ).equals([0, -1n, -1n]);
+      ).equals([NONE, -1n, -1n]);
       evidence('lookups');
     };
     await ask(0n, 'for time 0 in an empty log');

@@ -1,4 +1,4 @@
-import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { NONE, OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
 import {
@@ -30,12 +30,12 @@ export default defineCase({
         (one) => !hasRetriable(places, layout, one.topics),
       );
       for (const place of places) {
-        const [code, start] = isRefused(place) ? [errorCodes.OFFSET_OUT_OF_RANGE, 0n] : [0, offsetOf(place)];
+        const [code, start] = isRefused(place) ? [OFFSET_OUT_OF_RANGE, 0n] : [0, offsetOf(place)];
         const codes = resultsFor(place, layout, answer.topics).map(({ errorCode }) => errorCode);
         expect('DRC-009', codes, `error codes of ${place.label}`).equals([code]);
         const { offset } = await client.eventually(
           async () => await client.listOffset(place.topic, place.partition, special.earliest),
-          ({ errorCode }) => errorCode === 0,
+          ({ errorCode }) => errorCode === NONE,
         );
         expect('DRC-009', offset, `earliest offset of ${place.label}`).equals(start);
       }

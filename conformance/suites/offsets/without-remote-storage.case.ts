@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
@@ -22,7 +23,10 @@ export default defineCase({
       );
       if (version >= 9) {
         const tiered = await client.listOffset(topic, 0, special.latestTiered, { version });
-        expect('LOF-012', [tiered.errorCode, tiered.offset], 'error code and offset of −5').equals([0, -1n]);
+        expect('LOF-012', [tiered.errorCode, tiered.offset], 'error code and offset of −5').equals([
+          NONE,
+          -1n,
+        ]);
       }
     }
   },

@@ -1,7 +1,9 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
 
 export default defineCase({
   id: 'produce/answer-fields',
@@ -18,10 +20,10 @@ export default defineCase({
     for (let i = 0; i < 2; i++) {
       // If the broker supports DeleteRecords, the log start offset is moved into the first batch, because 0 proves little.
       if (i > 0 && client.versions('DeleteRecords')) await deleteRecords(client, topic, 1n);
-      const start = (await client.listOffset(topic, 0, -2n)).offset;
+      const start = (await client.listOffset(topic, 0, special.earliest)).offset;
       const bytes = batch(records(2, before - 60_000n));
       const result = await client.produce(topic, 0, bytes, { version });
-      expect('PRD-020', result.errorCode, `error code of batch ${i}`).equals(0).orStop();
+      expect('PRD-020', result.errorCode, `error code of batch ${i}`).equals(NONE).orStop();
       const time = expect('PRD-020', result.logAppendTimeMs, `log append time of batch ${i}`);
       if (axis.type === 'CreateTime') time.equals(-1n);
       else time.atLeast(before - 1_000n);

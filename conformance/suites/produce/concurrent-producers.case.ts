@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -27,7 +28,7 @@ export default defineCase({
           const values = Array.from({ length: count }, (_, i) => `p${who}-${round}-${i}`);
           const sent = records(count, now).map((record, i) => ({ ...record, value: values[i]! }));
           const result = await client.produce(topic, 0, batch(sent), { connection });
-          expect('PRD-007', result.errorCode, `error code of producer ${who}, batch ${round}`).equals(0);
+          expect('PRD-007', result.errorCode, `error code of producer ${who}, batch ${round}`).equals(NONE);
           evidence('appended');
           mine.push({ first: result.baseOffset, values });
         }

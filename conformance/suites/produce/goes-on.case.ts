@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { expectAppended, wallClock } from '../../testkit/records/appends.ts';
 import { batch, flipBit, records } from '../../testkit/records/batches.ts';
@@ -24,7 +25,7 @@ export default defineCase({
     for (const [what, bytes] of Object.entries(bad)) {
       // Whether such a batch must be refused is decided by other requirements.
       const { errorCode } = await client.produce(topic, 0, bytes);
-      if (errorCode === 0) continue;
+      if (errorCode === NONE) continue;
       evidence('refused');
       await expectAppended(context, 'PRD-021', topic, good, { what: `the good batch after ${what}` });
     }

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { endOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, flipBit, records } from '../../testkit/records/batches.ts';
@@ -38,7 +39,7 @@ export default defineCase({
       [0, 1, 2, 9],
     );
     for (const index of [0, 2])
-      expect('PRD-008', codes.get(index), `error code of good partition ${index}`).equals(0);
+      expect('PRD-008', codes.get(index), `error code of good partition ${index}`).equals(NONE);
     const refused = [1, 9].filter((index) => codes.get(index) !== 0);
     evidence('refused', refused.length);
     for (const [partition, end] of [

@@ -1,4 +1,7 @@
-import { errorCodes } from '../../../spec/protocol/errors.ts';
+import {
+  NOT_LEADER_OR_FOLLOWER,
+  UNKNOWN_TOPIC_OR_PARTITION,
+} from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { produceBody } from '../../driver/data-requests.ts';
 import { brokerThatKnows, expectLeaderHint } from '../../testkit/cluster/leader-hints.ts';
@@ -32,10 +35,10 @@ export default defineCase({
       // A broker shows a partition in Metadata a moment before it has its replica.
       const response = await client.eventually(
         async () => await connection.call('Produce', version, body),
-        (one) => partitionIn(one).errorCode !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
+        (one) => partitionIn(one).errorCode !== UNKNOWN_TOPIC_OR_PARTITION,
       );
       const partition = partitionIn(response);
-      if (partition.errorCode !== errorCodes.NOT_LEADER_OR_FOLLOWER) continue;
+      if (partition.errorCode !== NOT_LEADER_OR_FOLLOWER) continue;
       const from = replicas.includes(node) ? 'a follower' : 'a broker without a replica';
       await expectLeaderHint(
         context,

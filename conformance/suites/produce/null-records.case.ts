@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Reply } from '../../driver/client.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -33,5 +34,5 @@ function isRefusal(reply: Reply): boolean {
   if (reply.kind !== 'answer') return reply.kind === 'closed';
   const [topic] = reply.body.responses as readonly Tree[];
   const [partition] = (topic?.partitionResponses ?? []) as readonly Tree[];
-  return partition?.errorCode !== 0;
+  return partition?.errorCode !== NONE;
 }

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, codecs, contents, records } from '../../testkit/records/batches.ts';
@@ -18,7 +19,7 @@ export default defineCase({
       const codec = version >= 7 ? codecs[step]! : codecs[step % 4]!;
       const sent = records(count, now, `b${step}-`);
       const result = await client.produce(topic, 0, batch(sent, { codec }), { version });
-      expect('PRD-007', result.errorCode, `error code of batch ${step}`).equals(0).orStop();
+      expect('PRD-007', result.errorCode, `error code of batch ${step}`).equals(NONE).orStop();
       expect('PRD-007', result.baseOffset, `base offset of batch ${step}`).equals(end);
       end += BigInt(count);
     }

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents, records } from '../../testkit/records/batches.ts';
@@ -24,7 +25,7 @@ export default defineCase({
     });
     const entries = answer.responses.flatMap((one) => one.partitionResponses);
     expect('PRD-028', entries.length, 'entries in the answer').equals(1);
-    expect('PRD-028', entries[0]?.errorCode, 'error code').equals(0);
+    expect('PRD-028', entries[0]?.errorCode, 'error code').equals(NONE);
     const values = contents(await client.fetchAll(topic, 0)).map(({ value }) => value);
     expect('PRD-028', values, 'values in the log').equals(['second0']);
     evidence('appended', values.length);

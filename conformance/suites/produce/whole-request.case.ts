@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { endOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, concat, records } from '../../testkit/records/batches.ts';
@@ -60,8 +61,8 @@ export default defineCase({
       const answer = await client.call('Produce', client.version('Produce', 11), body);
       const results = answer.responses.flatMap((one) => one.partitionResponses);
       const [one, other] = [0, 1].map((index) => results.find((result) => result.index === index)?.errorCode);
-      expect('PRD-035', other, `error code for ${what}`).notEquals(0);
-      expect('PRD-035', one, `error code of the partition beside ${what}`).equals(failsAll ? other : 0);
+      expect('PRD-035', other, `error code for ${what}`).notEquals(NONE);
+      expect('PRD-035', one, `error code of the partition beside ${what}`).equals(failsAll ? other : NONE);
       if (transactionalId !== null)
         expect('PRD-035', one, `error code for ${what}`).isError('INVALID_PRODUCER_ID_MAPPING');
       if (!failsAll) appended++;

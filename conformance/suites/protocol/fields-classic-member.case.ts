@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { bytes, findGroup, groupApis, subscription } from '../../testkit/groups/classic-member.ts';
 import { expectFields, inEachVersion, inVersion, only } from './response-fields.ts';
@@ -15,7 +16,7 @@ export default defineCase({
     const group = await findGroup(context);
     const member = await group.member({ instanceId });
     const joined = await member.join();
-    if (joined.errorCode !== 0) untestable('a static member cannot join (GRP-017)');
+    if (joined.errorCode !== NONE) untestable('a static member cannot join (GRP-017)');
     expectFields(context, 'RSP-003', ['JoinGroup', client.version('JoinGroup')], joined, {
       protocolType: only('consumer', null),
       skipAssignment: [false],
@@ -36,7 +37,7 @@ export default defineCase({
     });
     await inEachVersion(context, 'RSP-002', 'DescribeGroups', {
       body,
-      expected: { 'groups.errorCode': [0] },
+      expected: { 'groups.errorCode': [NONE] },
     });
 
     // What only informs comes last, because a difference ends the case.
@@ -48,7 +49,7 @@ export default defineCase({
       body: leaving,
       expected: { 'members.memberId': [member.id], 'members.groupInstanceId': [instanceId] },
     });
-    expectFields(context, 'RSP-002', leaveGroup, left, { errorCode: [0], 'members.errorCode': [0] });
+    expectFields(context, 'RSP-002', leaveGroup, left, { errorCode: [NONE], 'members.errorCode': [NONE] });
     expectFields(
       context,
       'RSP-007',

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { findGroup } from '../../testkit/groups/classic-member.ts';
 import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
@@ -35,7 +36,7 @@ export default defineCase({
     });
     await inEachVersion(context, 'RSP-002', 'OffsetFetch', {
       ...ask,
-      expected: inBothForms({ errorCode: [0], 'topics.partitions.errorCode': [0] }),
+      expected: inBothForms({ errorCode: [NONE], 'topics.partitions.errorCode': [NONE] }),
     });
     await inEachVersion(context, 'GOF-004', 'OffsetFetch', {
       ...ask,

@@ -1,3 +1,4 @@
+import { STALE_CONTROLLER_EPOCH } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { FakeZkController } from '../../testkit/peers/fake-zk-controller.ts';
 import { inEachVersion } from './response-fields.ts';
@@ -28,7 +29,7 @@ export default defineCase({
       expected: {
         'partitionErrors.topicName': [topic],
         'partitionErrors.partitionIndex': [1],
-        'partitionErrors.errorCode': [11],
+        'partitionErrors.errorCode': [STALE_CONTROLLER_EPOCH],
         'topics.topicId': [topicId],
         'topics.partitionErrors.partitionIndex': [1],
       },

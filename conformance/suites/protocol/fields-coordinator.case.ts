@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -10,9 +11,9 @@ export default defineCase({
   async run({ client, expect, axis, topicName }) {
     const found = await client.eventually(
       async () => await client.call('FindCoordinator', Number(axis.version), { key: topicName('group') }),
-      ({ errorCode }) => errorCode === 0,
+      ({ errorCode }) => errorCode === NONE,
     );
-    if (found.errorCode !== 0) {
+    if (found.errorCode !== NONE) {
       expect('TOP-026', found.errorCode, 'error code').isError('COORDINATOR_NOT_AVAILABLE');
       return;
     }

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { expectFields, valuesAt } from './response-fields.ts';
@@ -30,7 +31,7 @@ export default defineCase({
     expectFields(context, 'RSP-006', subject, created, {
       'topics.numPartitions': [3],
       'topics.replicationFactor': [context.client.replicationFactor],
-      'topics.topicConfigErrorCode': [0],
+      'topics.topicConfigErrorCode': [NONE],
       'topics.configs.name': valuesAt(described, 'results.configs.name'),
     });
     expectFields(

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { saslApis } from '../../testkit/security/logins.ts';
 
@@ -16,7 +17,7 @@ export default defineCase({
       const { errorCode, mechanisms } = await connection.call('SaslHandshake', 1, { mechanism });
       await connection.close();
       const isListed = mechanisms.includes(mechanism);
-      expect('AUN-002', isListed, `whether ${mechanism} is listed`).equals(errorCode === 0);
+      expect('AUN-002', isListed, `whether ${mechanism} is listed`).equals(errorCode === NONE);
     }
   },
 });

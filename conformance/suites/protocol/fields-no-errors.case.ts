@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { inEachVersion, only } from './response-fields.ts';
@@ -49,7 +50,7 @@ export default defineCase({
       topics,
       timeoutMs,
     });
-    if (created.topics[0]?.errorCode !== 0) await client.createTopic(name);
+    if (created.topics[0]?.errorCode !== NONE) await client.createTopic(name);
     const [body, ...paths] = questions[api]!(name);
     const expected = Object.fromEntries(paths.map((path) => [path, only(0)]));
     if (client.version(api) < (firstWithCode[api] ?? 0))

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { ControllerConnection } from '../../testkit/cluster/controllers.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
@@ -20,11 +21,11 @@ export default defineCase({
     const controller = await ControllerConnection.open(context, cluster.controllers[0]!);
     await askController(context, 'RSP-010', [controller, 'DescribeQuorum'], {
       body: metadataLog,
-      expected: { errorCode: [0] },
+      expected: { errorCode: [NONE] },
     });
     const heartbeat = ['BrokerHeartbeat', controller.version('BrokerHeartbeat')] as const;
     expectFields(context, 'RSP-014', heartbeat, await leader.heartbeat(), {
-      errorCode: [0],
+      errorCode: [NONE],
       isCaughtUp: [true],
     });
     const change = {

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { aclApis, allow, everyAcl } from '../../testkit/security/acls.ts';
 import { inEachVersion, inVersion, only, valuesAt } from './response-fields.ts';
@@ -19,17 +20,17 @@ export default defineCase({
     await inEachVersion(context, 'RSP-002', 'DescribeAcls', {
       from: 1,
       body: filter,
-      expected: { errorCode: [0] },
+      expected: { errorCode: [NONE] },
     });
     await inVersion(context, 'RSP-002', ['DeleteAcls', client.version('DeleteAcls')], {
       isOnce: true,
       body: { filters: [filter] },
-      expected: { 'filterResults.matchingAcls.errorCode': only(0) },
+      expected: { 'filterResults.matchingAcls.errorCode': only(NONE) },
     });
     if (client.versions('DescribeUserScramCredentials'))
       await inEachVersion(context, 'RSP-002', 'DescribeUserScramCredentials', {
         body: { users: null },
-        expected: { errorCode: [0] },
+        expected: { errorCode: [NONE] },
       });
 
     const topics = [{ name }];

@@ -1,3 +1,4 @@
+import { FENCED_LEADER_EPOCH } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { ControllerConnection, metadataTopic, untilLed } from '../../testkit/cluster/controllers.ts';
 import { followersOf, patient } from '../../testkit/peers/voters.ts';
@@ -54,7 +55,7 @@ export default defineCase({
       { clusterId: null, currentLeaderEpoch: 0, voterId: sender },
       {},
       {
-        errorCode: [74],
+        errorCode: [FENCED_LEADER_EPOCH],
         'currentLeader.leaderId': [leader],
         'currentLeader.leaderEpoch': [epoch],
         'currentLeader.host': host,

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import {
   ControllerConnection,
@@ -41,7 +42,7 @@ export default defineCase({
     await askController(context, 'RSP-010', [controller, 'DescribeQuorum'], {
       body: metadataLog,
       expected: {
-        errorCode: [0],
+        errorCode: [NONE],
         'topics.topicName': [metadataTopic],
         'topics.partitions.partitionIndex': [0],
       },

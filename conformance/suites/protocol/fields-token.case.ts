@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import {
@@ -24,13 +25,13 @@ export default defineCase({
     const via = security.as(owner);
     const version = client.version('CreateDelegationToken');
     const token = await askForToken(via, { renewers: [principalOf(renewer)] }, version);
-    if (token.errorCode !== 0) untestable('the subject creates no token (AUN-033)');
+    if (token.errorCode !== NONE) untestable('the subject creates no token (AUN-033)');
 
     const body = { owners: [principalOf(owner)] };
     await inEachVersion(context, 'RSP-002', 'DescribeDelegationToken', {
       via,
       body,
-      expected: { errorCode: [0] },
+      expected: { errorCode: [NONE] },
     });
     expectFields(context, 'RSP-015', ['CreateDelegationToken', version], token, {
       tokenRequesterPrincipalType: ['User'],

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { expectFields, inVersion } from './response-fields.ts';
 
@@ -21,8 +22,8 @@ export default defineCase({
       expected: { 'results.feature': [feature] },
     });
     expectFields(context, 'RSP-002', ['UpdateFeatures', 1], answer, {
-      errorCode: [0],
-      'results.errorCode': [0],
+      errorCode: [NONE],
+      'results.errorCode': [NONE],
     });
   },
 });

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { inEachVersion } from './response-fields.ts';
@@ -22,7 +23,7 @@ export default defineCase({
       via: producer.connection,
       body: { transactions: [{ transactionalId, producerId, producerEpoch, verifyOnly: true, topics }] },
       expected: {
-        errorCode: [0],
+        errorCode: [NONE],
         'resultsByTransaction.transactionalId': [transactionalId],
         [`${results}.name`]: [topic],
         [`${results}.resultsByPartition.partitionIndex`]: [1],

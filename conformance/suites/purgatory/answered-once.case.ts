@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { readFetch } from '../../driver/data-requests.ts';
 import { aBatch, sendFetch } from '../../testkit/records/waiting-fetch.ts';
@@ -27,7 +28,7 @@ export default defineCase({
       if (first.kind !== 'frame') return;
       const { header, body } = decodeResponse('Fetch', version, first.frame);
       expect('PURG-001', header.correlationId, 'correlation id of the answer').equals(fetchId).orStop();
-      expect('PURG-001', readFetch(body).errorCode, 'error code').equals(0);
+      expect('PURG-001', readFetch(body).errorCode, 'error code').equals(NONE);
       expect('PURG-001', produced.baseOffset, 'offset of the append').equals(offset);
 
       // A second response to the Fetch would come before this one.

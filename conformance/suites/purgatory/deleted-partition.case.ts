@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { readFetch } from '../../driver/data-requests.ts';
 import { longWaitMs, patienceMs, sendFetch } from '../../testkit/records/waiting-fetch.ts';
@@ -19,7 +20,7 @@ export default defineCase({
     const reply = await connection.receive(patienceMs);
     expect('PURG-008', reply, 'Fetch of a partition that was deleted').isAnswer().orStop();
     if (reply.kind !== 'answer') return;
-    expect('PURG-008', readFetch(reply.body).errorCode, 'error code').notEquals(0);
+    expect('PURG-008', readFetch(reply.body).errorCode, 'error code').notEquals(NONE);
     evidence('woken');
     await client.expectAlive();
   },

@@ -1,4 +1,4 @@
-import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { PREFERRED_LEADER_NOT_AVAILABLE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
@@ -45,7 +45,7 @@ export default defineCase({
     if (leader !== node) untestable('the preferred leader was elected too early');
     const [withEpoch, old] = [await waiting(12, leaderEpoch), await waiting(10, -1)];
     const elected = await errorOfElection(client, topic, 'preferred');
-    if (elected === errorCodes.PREFERRED_LEADER_NOT_AVAILABLE)
+    if (elected === PREFERRED_LEADER_NOT_AVAILABLE)
       untestable('the played follower left the ISR before the election');
     await expectError(withEpoch, 'a Fetch with the former leader epoch', ['FENCED_LEADER_EPOCH']);
     await expectError(old, 'a Fetch of version 10', ['NOT_LEADER_OR_FOLLOWER']);

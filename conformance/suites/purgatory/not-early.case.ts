@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { readFetch } from '../../driver/data-requests.ts';
 import { sendFetch } from '../../testkit/records/waiting-fetch.ts';
@@ -24,7 +25,7 @@ export default defineCase({
       // One millisecond for two clocks that each round down.
       expect('PURG-002', elapsed, 'milliseconds until the answer').atLeast(waitMs - 1);
       const { errorCode, records } = readFetch(reply.body);
-      expect('PURG-002', [errorCode, records.length], 'error code and bytes of records').equals([0, 0]);
+      expect('PURG-002', [errorCode, records.length], 'error code and bytes of records').equals([NONE, 0]);
       evidence('timeouts');
     }
   },

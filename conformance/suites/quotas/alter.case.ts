@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { alterQuotas, ofClient, quotaApis, set, untilDescribed } from '../../testkit/security/quotas.ts';
 
@@ -14,7 +15,7 @@ export default defineCase({
 
     const created = await alterQuotas(client, [set(entity, values)]);
     expect('QTA-024', created, 'error codes of setting two keys')
-      .equals([[0]])
+      .equals([[NONE]])
       .orStop();
     for (const node of cluster.nodes) {
       const { found, wanted } = await untilDescribed(client, entity, values, await client.connect(node));
@@ -25,14 +26,14 @@ export default defineCase({
     const invalid = set(ofClient(topicName('invalid')), { no_such_rate: 1 });
     const checked = await alterQuotas(client, [valid, invalid], { validateOnly: true });
     expect('QTA-025', checked, 'error codes with validate_only').equals([
-      [0],
+      [NONE],
       ...(await alterQuotas(client, [invalid])),
     ]);
 
     // When this change is described, so is everything that the requests before it have changed.
     const changed = await alterQuotas(client, [set(entity, { producer_byte_rate: 5_000_000 })]);
     expect('QTA-024', changed, 'error codes of changing one key')
-      .equals([[0]])
+      .equals([[NONE]])
       .orStop();
     const after = await untilDescribed(client, entity, { ...values, producer_byte_rate: 5_000_000 });
     expect('QTA-025', after.found, 'quotas after validate_only and a change of the other key').equals(
@@ -42,7 +43,7 @@ export default defineCase({
     await alterQuotas(client, [set(entity, { ...values, producer_byte_rate: 6_000_000 })]);
     for (const time of ['first', 'second']) {
       const removed = await alterQuotas(client, [set(entity, { producer_byte_rate: null })]);
-      expect('QTA-024', removed, `error codes of removing a key for the ${time} time`).equals([[0]]);
+      expect('QTA-024', removed, `error codes of removing a key for the ${time} time`).equals([[NONE]]);
     }
     const left = await untilDescribed(client, entity, { consumer_byte_rate: values.consumer_byte_rate });
     expect('QTA-024', left.found, 'quotas after one key was removed').equals(left.wanted);

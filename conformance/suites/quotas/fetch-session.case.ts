@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../driver/destinations.ts';
 import {
@@ -56,17 +57,17 @@ export default defineCase({
         timeoutMs: 15_000,
       };
       const deleted = await client.call('DeleteRecords', deletion);
-      if (firstPartition({ responses: deleted.topics ?? [] })?.errorCode !== 0)
+      if (firstPartition({ responses: deleted.topics ?? [] })?.errorCode !== NONE)
         untestable('the broker has deleted no records');
       let response = await fetchNext();
-      if (response.errorCode !== 0) untestable('the broker has ended the fetch session');
+      if (response.errorCode !== NONE) untestable('the broker has ended the fetch session');
       if (!isThrottled(response)) continue;
       evidence('throttled responses');
       for (let tries = 0; tries < rounds && isThrottled(response); tries++) {
         await client.sleep(throttleOf(response));
         response = await fetchNext([{ topic: traffic.topic, partitions: [0] }]);
       }
-      expect('QTA-010', response.errorCode, 'error code of the next epoch').equals(0).orStop();
+      expect('QTA-010', response.errorCode, 'error code of the next epoch').equals(NONE).orStop();
       expect('QTA-010', toldLogStart, 'last log start offset that the session was told').equals(offset);
       return;
     }

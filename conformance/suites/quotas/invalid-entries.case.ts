@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { alterQuotas, ofClient, quotaApis, set, untilDescribed } from '../../testkit/security/quotas.ts';
 
@@ -21,7 +22,7 @@ export default defineCase({
         (found: unknown[]) => found.length === 1 && found[0] !== 0,
         'one error',
       );
-    expect('QTA-026', codes.at(-1), 'error codes of the valid entry').equals([0]).orStop();
+    expect('QTA-026', codes.at(-1), 'error codes of the valid entry').equals([NONE]).orStop();
     const { found, wanted } = await untilDescribed(client, valid, values);
     expect('QTA-026', found, 'quotas of the valid entry').equals(wanted);
     expect(

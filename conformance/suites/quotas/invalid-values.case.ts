@@ -1,5 +1,4 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../driver/destinations.ts';
 import type { QuotaEntry } from '../../testkit/security/quotas.ts';
 import { alterQuotas, ofClient, quotaApis, set } from '../../testkit/security/quotas.ts';
 

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
 import { expectCopied, migrates, restartWith } from '../../testkit/admin/migration.ts';
@@ -32,7 +33,7 @@ export default defineCase({
       await alterQuotas(client, [set(entity, { producer_byte_rate: 3_000_000 })]);
     const codes = await client.eventually(change, ([found]) => found?.[0] === 0);
     expect('QTA-033', codes, 'error codes of a change during the migration')
-      .equals([[0]])
+      .equals([[NONE]])
       .orStop();
     const stored = await client.eventually(
       async () =>

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { ofClient, set, setQuotas } from '../../testkit/security/quotas.ts';
@@ -45,17 +46,17 @@ export default defineCase({
     };
     const first = await mutations.create(mutationApis.CreateTopics, topic, 2);
     expect('QTA-019', first.errorCode, 'error code of a topic that is larger than the allowance')
-      .equals(0)
+      .equals(NONE)
       .orStop();
 
     const grown = await mutations.grow(mutationApis.CreatePartitions - 1, topic, 3);
-    expect('QTA-018', grown.errorCode, 'error code of CreatePartitions v2').equals(0);
+    expect('QTA-018', grown.errorCode, 'error code of CreatePartitions v2').equals(NONE);
     await expectDeficit(grown, 3, 'CreatePartitions');
     const created = await mutations.create(mutationApis.CreateTopics - 1, topicName('old'), 1);
-    expect('QTA-018', created.errorCode, 'error code of CreateTopics v5').equals(0);
+    expect('QTA-018', created.errorCode, 'error code of CreateTopics v5').equals(NONE);
     await expectDeficit(created, 4, 'CreateTopics');
     const deleted = await mutations.delete(mutationApis.DeleteTopics - 1, topic);
-    expect('QTA-018', deleted.errorCode, 'error code of DeleteTopics v4').equals(0);
+    expect('QTA-018', deleted.errorCode, 'error code of DeleteTopics v4').equals(NONE);
     await expectDeficit(deleted, 7, 'DeleteTopics');
 
     const notGrown = await mutations.grow(mutationApis.CreatePartitions, created.topic, 2);

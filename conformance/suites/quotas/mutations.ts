@@ -1,4 +1,5 @@
 /** Creates, grows and deletes topics under client ids of the case, each time on a new connection to the controller that Metadata names. */
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { rowsOf } from '../../driver/destinations.ts';
 import { throttleOf } from '../../testkit/security/quota-traffic.ts';
@@ -47,7 +48,7 @@ export class Mutations {
     for (let count = 1; ; count++) {
       const result = await this.create(mutationApis.CreateTopics, topicName(`over-${count}`), partitions);
       const isCreatedOrDue =
-        result.errorCode === 0 || (result.errorCode === exceeded && result.throttleMs === 0);
+        result.errorCode === NONE || (result.errorCode === exceeded && result.throttleMs === 0);
       if (!isCreatedOrDue || count === mostTopics) return result;
       if (count >= mostTopics / 2) await client.sleep(pauseMs); // The controller may not apply the quota yet.
     }

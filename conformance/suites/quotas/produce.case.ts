@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import {
   burstBytes,
@@ -28,7 +29,7 @@ export default defineCase({
     const throttled = await traffic.overdraw(limited);
     expect('QTA-001', throttleOf(throttled), 'throttle time above the quota').atLeast(1).orStop();
     const { errorCode, baseOffset } = firstPartition(throttled) ?? {};
-    expect('QTA-001', errorCode, 'error code of the throttled Produce').equals(0).orStop();
+    expect('QTA-001', errorCode, 'error code of the throttled Produce').equals(NONE).orStop();
     const next = await client.store(traffic.topic, 0, traffic.batch(smallBytes));
     expect('QTA-001', baseOffset, 'base offset of the throttled Produce').equals(next.baseOffset - 1n);
 

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { ofClient, set, setQuotas, waitForQuota } from '../../testkit/security/quotas.ts';
 import { Mutations, mutationApis } from './mutations.ts';
@@ -30,6 +31,6 @@ export default defineCase({
     expect('QTA-017', again.errorCode, 'error code of the second attempt')
       .notEquals(topicAlreadyExists)
       .orStop();
-    expect('QTA-020', again.errorCode, 'error code after the throttle time').equals(0);
+    expect('QTA-020', again.errorCode, 'error code after the throttle time').equals(NONE);
   },
 });

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, codecs, contents } from '../../testkit/records/batches.ts';
@@ -21,7 +22,7 @@ export default defineCase({
     for (const size of sizes) {
       const sent = Array.from({ length: size }, (_, i) => mixed(i, now, noise));
       const result = await client.produce(topic, 0, batch(sent, { codec: axis.codec as Codec }));
-      expect('BAT-008', result.errorCode, `error code of ${size} records`).equals(0).orStop();
+      expect('BAT-008', result.errorCode, `error code of ${size} records`).equals(NONE).orStop();
 
       const stored = await client.fetchAll(topic, 0, result.baseOffset);
       const used = stored.map(({ codec }) => codec);

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, concat, contents, records } from '../../testkit/records/batches.ts';
@@ -27,7 +28,7 @@ export default defineCase({
       await client.createTopic(topic, { configs: { 'compression.type': compressionType } });
       const on = `on a topic with compression.type=${compressionType}`;
       const result = await client.produce(topic, 0, batch(sent, { codec, payload }));
-      expect('BAT-014', result.errorCode, `error code ${on}`).equals(0).orStop();
+      expect('BAT-014', result.errorCode, `error code ${on}`).equals(NONE).orStop();
 
       const read = contents(await client.fetchAll(topic, 0, result.baseOffset)).map(({ value }) => value);
       expect('BAT-014', read, `values read ${on}`).equals(sent.map(({ value }) => value));

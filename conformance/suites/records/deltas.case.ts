@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, contents, records } from '../../testkit/records/batches.ts';
@@ -22,7 +23,7 @@ export default defineCase({
       0,
       batch(sent, { codec: axis.codec as Codec }),
     );
-    expect('BAT-003', errorCode, 'error code').equals(0).orStop();
+    expect('BAT-003', errorCode, 'error code').equals(NONE).orStop();
 
     const created = axis.type === 'CreateTime';
     if (!created && logAppendTimeMs < 0n) untestable('the broker sets no time of its own (VAL-008)');

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents } from '../../testkit/records/batches.ts';
@@ -22,7 +23,7 @@ export default defineCase({
 
     for (const [what, sent] of Object.entries(all)) {
       const { errorCode, baseOffset } = await client.produce(topic, 0, batch(sent, { codec }));
-      expect('BAT-001', errorCode, `error code for ${what}`).equals(0).orStop();
+      expect('BAT-001', errorCode, `error code for ${what}`).equals(NONE).orStop();
       const batches = await client.fetchAll(topic, 0, baseOffset);
       const wanted = parseBatches(batch(sent, { baseOffset }));
       expect('BAT-001', contents(batches), `records with ${what}`).equals(contents(wanted));

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { contents } from '../../testkit/records/batches.ts';
 import { fromHex } from '../../wire/bytes.ts';
@@ -31,7 +32,7 @@ export default defineCase({
     const { hex, seen } = golden[axis.batch as keyof typeof golden];
     const bytes = fromHex(hex.replaceAll(/\s/g, ''))!;
     const result = await client.produce(topic, 0, bytes);
-    expect('BAT-001', result.errorCode, 'error code').equals(0).orStop();
+    expect('BAT-001', result.errorCode, 'error code').equals(NONE).orStop();
     const { batches } = await client.fetch(topic, 0, result.baseOffset, { maxWaitMs: 500 });
     expect('BAT-001', batches.length, `batches read at ${result.baseOffset}`).equals(1).orStop();
     const [stored] = batches;

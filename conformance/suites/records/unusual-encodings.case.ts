@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { expectAppended, wallClock } from '../../testkit/records/appends.ts';
 import { batch, contents } from '../../testkit/records/batches.ts';
@@ -40,7 +41,7 @@ export default defineCase({
       const { errorCode, baseOffset: offset } = await expectAppended(context, 'BAT-015', topic, bytes, {
         what,
       });
-      if (errorCode !== 0) continue;
+      if (errorCode !== NONE) continue;
       expect('BAT-015', contents(await client.fetchAll(topic, 0, offset)), `record with ${what}`).equals([
         { offset, timestamp: now, key: 'k', value: 'v', headers: [{ key: 'h', value: 'x' }] },
       ]);

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
 import { buildBatch } from '../../wire/batch.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 import { decodeResponse, encodeRequest } from '../../wire/request.ts';
@@ -16,7 +17,7 @@ export default defineCase({
   async run({ client, expect, evidence, topicName, untestable }) {
     const topic = topicName();
     await client.createTopic(topic);
-    const timestamp = BigInt(Math.floor((await client.now()).wallMs));
+    const timestamp = await wallClock(client);
     await client.store(topic, 0, buildBatch({ records: [{ value: new Uint8Array(valueBytes), timestamp }] }));
     const version = client.version('Fetch', 12);
     const body = fetchBody(version, { topic, id: '', partition: 0, offset: 0n });

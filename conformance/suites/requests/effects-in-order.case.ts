@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { listOffsetsBody, produceBody, readListOffset } from '../../driver/data-requests.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
 import { buildBatch } from '../../wire/batch.ts';
 import { decodeResponse } from '../../wire/request.ts';
 
@@ -17,7 +18,7 @@ export default defineCase({
     await client.createTopic(topic);
     const produce = client.version('Produce', 12);
     const list = client.version('ListOffsets', 7);
-    const timestamp = BigInt(Math.floor((await client.now()).wallMs));
+    const timestamp = await wallClock(client);
     const records = buildBatch({ records: [{ value: 'x', timestamp }] });
     const connection = await client.connect();
     for (let round = 1n; round <= 10n; round++) {

@@ -1,5 +1,7 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { produceBody, readProduce } from '../../driver/data-requests.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
 import { buildBatch } from '../../wire/batch.ts';
 
 const clients = 30;
@@ -16,7 +18,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     const version = client.version('Produce', 12);
-    const timestamp = BigInt(Math.floor((await client.now()).wallMs));
+    const timestamp = await wallClock(client);
     const records = buildBatch({ records: [{ value: new Uint8Array(20_000), timestamp }] });
     const body = produceBody(version, { topic, id: '', partition: 0, records });
     const connections = await Promise.all(Array.from({ length: clients }, () => client.connect()));
@@ -30,7 +32,7 @@ export default defineCase({
         expect('PIPE-003', reply, 'answer to a Produce that had to queue').isAnswer().orStop();
         if (reply.kind !== 'answer') return;
         const { errorCode, baseOffset } = readProduce(reply.body);
-        expect('PIPE-003', errorCode, 'error code').equals(0);
+        expect('PIPE-003', errorCode, 'error code').equals(NONE);
         offsets.add(baseOffset);
         evidence('recordsAcknowledged');
       }

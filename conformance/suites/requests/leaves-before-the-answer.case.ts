@@ -1,5 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { produceBody } from '../../driver/data-requests.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
 import { buildBatch } from '../../wire/batch.ts';
 
 export default defineCase({
@@ -13,7 +15,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     const version = client.version('Produce', 12);
-    const timestamp = BigInt(Math.floor((await client.now()).wallMs));
+    const timestamp = await wallClock(client);
     const records = buildBatch({ records: [{ value: 'x', timestamp }] });
     const body = produceBody(version, { topic, id: '', partition: 0, records, acks: Number(axis.acks) });
     for (let left = 1n; left <= 5n; left++) {
@@ -23,7 +25,7 @@ export default defineCase({
       let end = -1n;
       for (let look = 0; look < 100 && end < left; look++) {
         if (look > 0) await client.sleep(20);
-        end = (await client.listOffset(topic, 0, -1n)).offset;
+        end = (await client.listOffset(topic, 0, special.latest)).offset;
       }
       await leaving.close();
       expect('PIPE-006', end, `log end after ${left} clients`).equals(left);

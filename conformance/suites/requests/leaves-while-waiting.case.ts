@@ -1,5 +1,7 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fetchBody } from '../../driver/data-requests.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
 import { buildBatch } from '../../wire/batch.ts';
 
 export default defineCase({
@@ -20,9 +22,9 @@ export default defineCase({
       await leaving.close();
       evidence('left');
     }
-    const timestamp = BigInt(Math.floor((await client.now()).wallMs));
+    const timestamp = await wallClock(client);
     const produced = await client.produce(topic, 0, buildBatch({ records: [{ value: 'x', timestamp }] }));
-    expect('PIPE-006', produced.errorCode, 'error code of a Produce after they left').equals(0);
+    expect('PIPE-006', produced.errorCode, 'error code of a Produce after they left').equals(NONE);
     const fetched = await client.fetch(topic, 0, 0n);
     expect('PIPE-006', fetched.batches.length, 'batches for another consumer').equals(1);
     evidence('recordsFetched', fetched.batches.length);

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody, produceBody, readFetch, readProduce } from '../../driver/data-requests.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
 import { buildBatch } from '../../wire/batch.ts';
 
 export default defineCase({
@@ -13,7 +14,7 @@ export default defineCase({
     await client.createTopic(topic);
     const fetch = client.version('Fetch', 12);
     const produce = client.version('Produce', 12);
-    const timestamp = BigInt(Math.floor((await client.now()).wallMs));
+    const timestamp = await wallClock(client);
     const records = buildBatch({ records: [{ value: 'x', timestamp }] });
     const connection = await client.connect();
     for (let offset = 0n; offset < 3n; offset++) {

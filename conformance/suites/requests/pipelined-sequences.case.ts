@@ -1,5 +1,7 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { produceBody, readProduce } from '../../driver/data-requests.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
 import { buildBatch } from '../../wire/batch.ts';
 
 const count = 100;
@@ -16,7 +18,7 @@ export default defineCase({
     await client.createTopic(topic);
     const { producerId, producerEpoch } = await client.initProducerId();
     const version = client.version('Produce', 12);
-    const timestamp = BigInt(Math.floor((await client.now()).wallMs));
+    const timestamp = await wallClock(client);
     const connection = await client.connect();
     for (let baseSequence = 0; baseSequence < count; baseSequence++) {
       const records = buildBatch({
@@ -37,7 +39,7 @@ export default defineCase({
       expect('PIPE-001', reply, `answer ${i}`).isAnswer().orStop();
       if (reply.kind !== 'answer') return;
       const result = readProduce(reply.body);
-      expect('PIPE-001', result.errorCode, `error code of batch ${i}`).equals(0);
+      expect('PIPE-001', result.errorCode, `error code of batch ${i}`).equals(NONE);
       offsets.push(result.baseOffset);
       evidence('recordsAcknowledged');
     }

@@ -1,6 +1,8 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
+import { wallClock } from '../../testkit/records/appends.ts';
 import { longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 import { buildBatch } from '../../wire/batch.ts';
 
@@ -29,13 +31,13 @@ export default defineCase({
       const reply = await other.tryRequest('Metadata', metadata, { topics: [] }, { timeoutMs: patienceMs });
       expect('PIPE-002', reply, `Metadata while ${waiting} Fetch requests wait`).isAnswer().orStop();
     }
-    const timestamp = BigInt(Math.floor((await client.now()).wallMs));
+    const timestamp = await wallClock(client);
     await client.store(topic, 0, buildBatch({ records: [{ value: 'x', timestamp }] }));
     for (const [i, connection] of parked.entries()) {
       const reply = await connection.receive(patienceMs);
       if (reply.kind !== 'answer')
         return untestable(`Fetch ${i} was not answered after the append (PURG-004)`);
-      expect('PIPE-002', readFetch(reply.body).errorCode, 'error code').equals(0);
+      expect('PIPE-002', readFetch(reply.body).errorCode, 'error code').equals(NONE);
       evidence('parked');
     }
   },

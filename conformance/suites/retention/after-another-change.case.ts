@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { BROKER, errorsOf, SET, TOPIC, waitForConfig } from '../../testkit/admin/configs.ts';
 import { afterRetention, dayMs, earliest, produceAged } from '../../testkit/records/retention.ts';
@@ -22,7 +23,7 @@ export default defineCase({
     await produceAged(context, topic, [10n * dayMs]);
 
     const [errorCode] = await errorsOf(client, [[BROKER, '', [['message.max.bytes', SET, limit]]]]);
-    if (errorCode !== 0)
+    if (errorCode !== NONE)
       untestable('the subject does not change message.max.bytes for all brokers (CFG-022)');
     await waitForConfig(client, 'CFG-022', [TOPIC, topic, 'max.message.bytes'], limit);
     await afterRetention(context);

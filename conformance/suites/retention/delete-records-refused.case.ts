@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -32,7 +33,10 @@ export default defineCase({
     await client.createTopic(both, { configs: { 'cleanup.policy': 'compact,delete' } });
     await client.store(both, 0, batch(records(3, await wallClock(client))));
     const allowed = await deleteRecords(client, both, 1n, { version });
-    expect('DRC-005', [allowed.errorCode, allowed.lowWatermark], 'answer for compact,delete').equals([0, 1n]);
+    expect('DRC-005', [allowed.errorCode, allowed.lowWatermark], 'answer for compact,delete').equals([
+      NONE,
+      1n,
+    ]);
     await client.expectAlive();
   },
 });

@@ -1,3 +1,4 @@
+import { NONE, OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -23,17 +24,19 @@ export default defineCase({
     // At the base offset of a batch, inside a batch, at its last record, and at the log end offset.
     for (const target of [4n, 6n, 7n, 12n]) {
       const { errorCode, lowWatermark } = await deleteRecords(client, topic, target, { version });
-      expect('DRC-001', errorCode, `error code of a deletion up to ${target}`).equals(0);
+      expect('DRC-001', errorCode, `error code of a deletion up to ${target}`).equals(NONE);
       expect('DRC-001', lowWatermark, `low watermark of a deletion up to ${target}`).atLeast(target);
       expect('DRC-001', await earliest(context, topic), 'earliest offset').equals(target);
       const below = await client.fetch(topic, 0, target - 1n);
-      expect('DRC-001', below.errorCode, `error code of a fetch at ${target - 1n}`).equals(1);
+      expect('DRC-001', below.errorCode, `error code of a fetch at ${target - 1n}`).equals(
+        OFFSET_OUT_OF_RANGE,
+      );
       const at = await client.fetch(topic, 0, target, { maxWaitMs: 0 });
       expect(
         'DRC-001',
         [at.errorCode, at.logStartOffset],
         `error code and log start of a fetch at ${target}`,
-      ).equals([0, target]);
+      ).equals([NONE, target]);
       const first = at.batches[0]?.baseOffset ?? target;
       expect('DRC-001', first, 'base offset of the batch with the target offset').atMost(target);
       for (const again of target === 7n ? [7n, 0n] : []) {
@@ -50,7 +53,7 @@ export default defineCase({
         const refused = await deleteRecords(client, topic, wrong, { version });
         const answer = [refused.errorCode, await earliest(context, topic)];
         expect('DRC-004', answer, `error and start after a deletion up to ${wrong}`).equals([1, 6n]);
-        if (refused.errorCode !== 0)
+        if (refused.errorCode !== NONE)
           expect('WIRE-021', refused.lowWatermark, 'low watermark beside an error').equals(-1n);
         evidence('refused');
       }

@@ -1,6 +1,8 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
 import {
   afterRetention,
   createSegmented,
@@ -29,7 +31,7 @@ export default defineCase({
     await afterRetention(context);
     for (const count of counts) {
       const topic = topicName(`${count}`);
-      const end = (await client.listOffset(topic, 0, -1n)).offset;
+      const end = (await client.listOffset(topic, 0, special.latest)).offset;
       expect(
         'RET-006',
         [await earliest(context, topic), end],
@@ -37,10 +39,10 @@ export default defineCase({
       ).equals([BigInt(count), BigInt(count)]);
       const next = await client.produce(topic, 0, batch(records(1, await wallClock(client))));
       expect('RET-006', [next.errorCode, next.baseOffset], 'error code and offset of the next append').equals(
-        [0, BigInt(count)],
+        [NONE, BigInt(count)],
       );
       const read = await client.fetch(topic, 0, BigInt(count));
-      expect('RET-006', [read.errorCode, read.batches.length], 'a fetch at the new start').equals([0, 1]);
+      expect('RET-006', [read.errorCode, read.batches.length], 'a fetch at the new start').equals([NONE, 1]);
     }
   },
 });

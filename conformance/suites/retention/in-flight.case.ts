@@ -1,3 +1,4 @@
+import { NONE, OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
@@ -40,13 +41,13 @@ export default defineCase({
       if (reply.kind !== 'answer') return;
       const answer = readFetch(reply.body);
       evidence('answers');
-      if (answer.errorCode === 1) {
+      if (answer.errorCode === OFFSET_OUT_OF_RANGE) {
         expect('RET-008', answer.records.length, 'bytes of records with OFFSET_OUT_OF_RANGE').equals(0);
         continue;
       }
       const [first] = answer.batches;
       expect('RET-008', [answer.errorCode, first?.baseOffset], 'error code and first batch').equals([
-        0,
+        NONE,
         BigInt(at),
       ]);
       expect(

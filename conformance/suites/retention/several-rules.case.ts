@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import {
@@ -69,7 +70,7 @@ export default defineCase({
       await produceAged(context, topic, agesMs);
       if (deletedBelow === undefined) continue;
       const { errorCode } = await deleteRecords(client, topic, deletedBelow);
-      if (errorCode !== 0 && (await earliest(context, topic)) < deletedBelow)
+      if (errorCode !== NONE && (await earliest(context, topic)) < deletedBelow)
         untestable(`DeleteRecords was answered with error ${errorCode}`);
     }
     await afterRetention(context);

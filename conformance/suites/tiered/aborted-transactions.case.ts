@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { TxnWriter } from '../../testkit/producers/writers.ts';
 import { endOffset } from '../../testkit/records/appends.ts';
@@ -44,7 +45,7 @@ export default defineCase({
 
     for (let offset = 0n; offset < end; offset++) {
       const { errorCode, batches, partition } = await topic.fetch(offset, { isolationLevel: 1 });
-      expect('TIR-026', errorCode, `error code at offset ${offset}`).equals(0).orStop();
+      expect('TIR-026', errorCode, `error code at offset ${offset}`).equals(NONE).orStop();
       expect('TIR-020', batches.length, `number of batches at offset ${offset}`).atLeast(1).orStop();
       const delivered = batches.filter(isCommitted((partition.abortedTransactions ?? []) as readonly Tree[]));
       const committed = rowsOf(batches).filter((row) => !aborted.includes(row.offset));

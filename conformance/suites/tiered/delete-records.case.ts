@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
@@ -17,7 +18,7 @@ export default defineCase({
     // Inside a remote segment, at the last and the first offset of one, and inside the local one.
     for (const start of [7n, 9n, 15n, 21n]) {
       const deleted = await deleteRecords(client, topic.name, start);
-      expect('TIR-014', deleted.errorCode, `error code of DeleteRecords to ${start}`).equals(0).orStop();
+      expect('TIR-014', deleted.errorCode, `error code of DeleteRecords to ${start}`).equals(NONE).orStop();
       if (start === 9n) await afterTiering(context);
       expect(
         'TIR-014',

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { produceBody, readProduce } from '../../driver/data-requests.ts';
 import { expectRows } from '../../testkit/tiered/rows.ts';
@@ -27,7 +28,7 @@ export default defineCase({
       const body = produceBody(version, { topic: topic.name, id: '', partition: 0, records });
       const reply = await client.tryRequest('Produce', version, body);
       const stored = reply.kind === 'answer' ? readProduce(reply.body) : undefined;
-      if (stored?.errorCode !== 0) break;
+      if (stored?.errorCode !== NONE) break;
       topic.noteStored(records, stored.baseOffset);
     }
     await client.sleep(cluster.waits.tieringMs ?? outageMs);

@@ -1,5 +1,6 @@
 /** Moves the replicas of a tiered partition, and reads its leader epochs. */
 
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { isRetriable } from '../../driver/retriable-errors.ts';
 import { electingApis } from '../../testkit/admin/move-leader.ts';
@@ -18,7 +19,7 @@ export async function moveToNewReplica(
   node: number,
 ): Promise<boolean> {
   const code = await errorOfReassignment(client, name, [node]);
-  if (code !== 0) untestable(`the reassignment was refused with error ${code}`);
+  if (code !== NONE) untestable(`the reassignment was refused with error ${code}`);
   const state = await untilPartition(
     client,
     name,

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
@@ -32,7 +33,7 @@ export default defineCase({
         const { errorCode, offset, timestamp } = (await topic.listOffset(target)) ?? {};
         const at = `result for ${target - timestamps[0]!} ms after the first record, with the log start offset ${start}`;
         expect('TIR-031', { errorCode, offset, timestamp }, at)
-          .equals({ errorCode: 0, ...firstAtOrAfter(served, target) })
+          .equals({ errorCode: NONE, ...firstAtOrAfter(served, target) })
           .orStop();
       }
     };

@@ -1,4 +1,4 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import { NONE, OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { fetchMany, partitionsOf } from '../../testkit/records/fetches.ts';
 import { rowsOf } from '../../testkit/tiered/rows.ts';
@@ -16,12 +16,14 @@ async function expectNoSkip(
 ): Promise<void> {
   const offset = BigInt(index);
   const { errorCode, batches } = await client.fetch(topic.name, 0, offset);
-  expect('TIR-034', errorCode, `error code of a Fetch without ${lost}`).notEquals(1);
+  expect('TIR-034', errorCode, `error code of a Fetch without ${lost}`).notEquals(OFFSET_OUT_OF_RANGE);
   const rows = rowsOf(batches);
   expect('TIR-034', rows, `records without ${lost}`).equals(topic.written(offset).slice(0, rows.length));
   const found = await client.listOffset(topic.name, 0, topic.timestampOf(index));
-  expect('TIR-034', found.errorCode, `error code of a lookup by time without ${lost}`).notEquals(1);
-  if (found.errorCode === 0)
+  expect('TIR-034', found.errorCode, `error code of a lookup by time without ${lost}`).notEquals(
+    OFFSET_OUT_OF_RANGE,
+  );
+  if (found.errorCode === NONE)
     expect('TIR-034', found.offset, `offset of a lookup by time without ${lost}`).equals(offset);
 }
 
@@ -37,8 +39,10 @@ async function expectOthersServed(
   const body = fetchMany(version, { name: topic.name, id: await client.topicId(topic.name) }, asked);
   const fetch = async (): Promise<ReturnType<typeof partitionsOf>> =>
     partitionsOf(await client.call('Fetch', version, body));
-  const found = await client.within(5_000, fetch, (each) => each.get(0)?.errorCode !== 0, tieringPauses);
-  expect('TIR-036', found.get(0)?.errorCode, 'error code of the partition without its object').notEquals(0);
+  const found = await client.within(5_000, fetch, (each) => each.get(0)?.errorCode !== NONE, tieringPauses);
+  expect('TIR-036', found.get(0)?.errorCode, 'error code of the partition without its object').notEquals(
+    NONE,
+  );
   const records = found.get(1)?.records ?? new Uint8Array(0);
   expect('TIR-036', found.get(1)?.errorCode, 'error code of the other partition').equals(NONE);
   expect(
@@ -61,7 +65,7 @@ async function expectNoSkipOfDamage(
   const { client, expect } = context;
   const offset = BigInt(index);
   const { errorCode, batches } = await client.fetch(topic.name, 0, offset);
-  expect('TIR-057', errorCode, `error code of a Fetch with ${damage}`).notEquals(1);
+  expect('TIR-057', errorCode, `error code of a Fetch with ${damage}`).notEquals(OFFSET_OUT_OF_RANGE);
   const offsets = rowsOf(batches)
     .map((row) => row.offset)
     .filter((each) => each >= offset);
@@ -69,8 +73,10 @@ async function expectNoSkipOfDamage(
     offsets.map((_, at) => offset + BigInt(at)),
   );
   const found = await client.listOffset(topic.name, 0, topic.timestampOf(index));
-  expect('TIR-057', found.errorCode, `error code of a lookup by time with ${damage}`).notEquals(1);
-  if (found.errorCode === 0)
+  expect('TIR-057', found.errorCode, `error code of a lookup by time with ${damage}`).notEquals(
+    OFFSET_OUT_OF_RANGE,
+  );
+  if (found.errorCode === NONE)
     expect('TIR-057', found.offset, `offset of a lookup by time with ${damage}`).equals(offset);
 }
 

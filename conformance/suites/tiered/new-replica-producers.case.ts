@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
 import { steadyBrokers } from '../../testkit/admin/move-leader.ts';
@@ -39,7 +40,7 @@ export default defineCase({
     const delivered: Row[] = [];
     for (let offset = 0n; offset <= marker.baseOffset; ) {
       const answer = await fetchCommitted(topic, offset);
-      expect('TIR-044', answer.errorCode, `error code at offset ${offset}`).equals(0).orStop();
+      expect('TIR-044', answer.errorCode, `error code at offset ${offset}`).equals(NONE).orStop();
       expect('TIR-044', answer.next, `end of the batches from offset ${offset} on`)
         .atLeast(offset + 1n)
         .orStop();

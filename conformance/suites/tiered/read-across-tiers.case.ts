@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
 import { rowsOf } from '../../testkit/tiered/rows.ts';
@@ -10,7 +11,7 @@ const versions = [4, 5, 7, 12, 13];
 async function expectEveryOffset({ expect }: CaseContext, topic: TieredTopic, end: bigint): Promise<void> {
   for (let offset = 0n; offset < end; offset++) {
     const answer = await topic.fetch(offset);
-    expect('TIR-020', answer.errorCode, `error code at offset ${offset}`).equals(0).orStop();
+    expect('TIR-020', answer.errorCode, `error code at offset ${offset}`).equals(NONE).orStop();
     const rows = rowsOf(answer.batches).filter((row) => row.offset >= offset);
     expect('TIR-020', rows, `records at offset ${offset}`)
       .equals(topic.written(offset).slice(0, Math.max(1, rows.length)))

@@ -1,3 +1,4 @@
+import { OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { TieredTopic } from '../../testkit/tiered/tiered-topic.ts';
 
@@ -17,7 +18,7 @@ export default defineCase({
       const fetchBoth = async (): Promise<void> => {
         for (const offset of [moved - 10n, moved - 1n]) {
           const { errorCode } = await client.fetch(topic.name, 0, offset, { maxWaitMs: 0 });
-          if (errorCode === 1) refused.push(offset);
+          if (errorCode === OFFSET_OUT_OF_RANGE) refused.push(offset);
         }
       };
       await topic.write(10);

@@ -1,3 +1,4 @@
+import { NONE, OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { promised } from '../../driver/waits.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
@@ -18,12 +19,14 @@ async function expectNoPartialAnswer(context: CaseContext, topic: TieredTopic, i
       ['Fetch', fetched],
       ['ListOffsets', found],
     ] as const)
-      expect('TIR-040', errorCode, `error code of ${api} after the restart`).notEquals(1).orStop();
-    if (found.errorCode === 0)
+      expect('TIR-040', errorCode, `error code of ${api} after the restart`)
+        .notEquals(OFFSET_OUT_OF_RANGE)
+        .orStop();
+    if (found.errorCode === NONE)
       expect('TIR-040', found.offset, 'offset of a lookup by time').equals(offset).orStop();
     const [first] = rowsOf(fetched.batches);
     if (first) expect('TIR-040', first, 'first record').equals(topic.written(offset)[0]).orStop();
-    return first !== undefined && found.errorCode === 0;
+    return first !== undefined && found.errorCode === NONE;
   };
   await client.waitFor(
     promised('TIR-039', 'the remote records after the restart'),

@@ -1,3 +1,4 @@
+import { NONE, OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { rowsOf } from '../../testkit/tiered/rows.ts';
 import { tieringPauses } from '../../testkit/tiered/tier.ts';
@@ -13,10 +14,12 @@ async function expectNoSkip(context: CaseContext, topic: TieredTopic, offset: bi
   const { errorCode, batches } = await client.within(
     patienceMs,
     async () => await client.fetch(topic.name, 0, offset, { maxWaitMs: 0 }),
-    (answer) => answer.errorCode !== 0 || answer.batches.length > 0,
+    (answer) => answer.errorCode !== NONE || answer.batches.length > 0,
     tieringPauses,
   );
-  expect('TIR-035', errorCode, `error code of a Fetch at the lost offset ${offset}`).notEquals(1);
+  expect('TIR-035', errorCode, `error code of a Fetch at the lost offset ${offset}`).notEquals(
+    OFFSET_OUT_OF_RANGE,
+  );
   const rows = rowsOf(batches).filter((row) => row.offset >= offset);
   const first = rows[0]?.offset ?? offset;
   expect('TIR-035', first, `first offset of a Fetch at the lost offset ${offset}`).equals(offset);

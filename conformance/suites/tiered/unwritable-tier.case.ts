@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
 import { boundaryOf, outageMs, tieringPauses } from '../../testkit/tiered/tier.ts';
@@ -22,7 +23,7 @@ export default defineCase({
     for (let offset = 8; offset < 23; offset++) {
       const bytes = topic.nextBatch();
       const { errorCode, baseOffset } = await client.produce(topic.name, 0, bytes);
-      if (!expect('TIR-009', errorCode, 'error code of Produce during the outage').equals(0).passed) break;
+      if (!expect('TIR-009', errorCode, 'error code of Produce during the outage').equals(NONE).passed) break;
       topic.noteStored(bytes, baseOffset);
     }
     await client.sleep(cluster.waits.tieringMs ?? outageMs);
@@ -33,11 +34,11 @@ export default defineCase({
       'TIR-032',
       [errorCode, offset],
       'error code and offset for a time in a segment whose copy fails',
-    ).equals([0, 12n]);
+    ).equals([NONE, 12n]);
 
     const errorOfFetch = async (): Promise<number> => (await client.fetch(topic.name, 0, 0n)).errorCode;
     const code = await client.within(outageMs, errorOfFetch, (each) => each !== 0, tieringPauses);
-    expect('TIR-036', code, 'error code of a remote Fetch during the outage').notEquals(0);
+    expect('TIR-036', code, 'error code of a remote Fetch during the outage').notEquals(NONE);
 
     await cluster.remote.setDown(false);
     (await topic.expectRead('TIR-009', 'the records after the outage')).orStop();

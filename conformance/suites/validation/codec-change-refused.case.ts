@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { expectRefused, wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, records } from '../../testkit/records/batches.ts';
@@ -31,7 +32,7 @@ export default defineCase({
     const unnumbered = { producerId, producerEpoch: -1, baseSequence: 0 };
     await refuse('a producer id with the producer epoch −1', sent, unnumbered);
     const { errorCode } = await client.produce(topic, 0, batch([{ ...sent[0]!, timestamp: -1n }]));
-    expect('VAL-020', errorCode, 'error code for the timestamp −1').equals(0);
+    expect('VAL-020', errorCode, 'error code for the timestamp −1').equals(NONE);
     await client.expectAlive();
   },
 });

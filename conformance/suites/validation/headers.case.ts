@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, contents } from '../../testkit/records/batches.ts';
@@ -38,7 +39,7 @@ export default defineCase({
       { codec: axis.codec as Codec },
     );
     const { errorCode } = await client.produce(topic, 0, bytes);
-    expect('VAL-013', errorCode, 'error code').equals(0).orStop();
+    expect('VAL-013', errorCode, 'error code').equals(NONE).orStop();
     const read = contents(await client.fetchAll(topic, 0)).map(({ key, value, headers }) => ({
       key,
       value,

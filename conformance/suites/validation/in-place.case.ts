@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, codecs, records } from '../../testkit/records/batches.ts';
@@ -18,7 +19,7 @@ export default defineCase({
     for (const [round, count] of [1, 50].entries()) {
       const bytes = batch(records(count, now, `r${round}-`), { codec: axis.codec as Codec });
       const { errorCode, baseOffset } = await client.produce(topic, 0, bytes);
-      expect('VAL-014', errorCode, `error code of batch ${round}`).equals(0).orStop();
+      expect('VAL-014', errorCode, `error code of batch ${round}`).equals(NONE).orStop();
       const { batches } = await client.fetch(topic, 0, baseOffset, { maxWaitMs: 500 });
       expect('VAL-014', batches[0]?.bytes.slice(crcAt), `bytes of batch ${round} from crc on`).equals(
         bytes.slice(crcAt),

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, records } from '../../testkit/records/batches.ts';
@@ -23,7 +24,7 @@ export default defineCase({
     for (const count of [2, 1, 3]) {
       const spec = { partitionLeaderEpoch: Number(axis.claimedEpoch), codec: axis.codec as Codec };
       const result = await client.produce(topic, 0, batch(records(count, now), spec));
-      expect('VAL-007', result.errorCode, 'error code').equals(0);
+      expect('VAL-007', result.errorCode, 'error code').equals(NONE);
       answered.push(result.baseOffset);
     }
     const stored = await client.fetchAll(topic, 0);

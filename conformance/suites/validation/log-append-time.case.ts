@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, codecs, records } from '../../testkit/records/batches.ts';
@@ -18,7 +19,7 @@ export default defineCase({
     const bytes = batch(records(3, before - 600_000n), { codec: axis.codec as Codec });
     const result = await client.produce(topic, 0, bytes);
     const after = await wallClock(client);
-    expect('VAL-008', result.errorCode, 'error code').equals(0).orStop();
+    expect('VAL-008', result.errorCode, 'error code').equals(NONE).orStop();
     expect('VAL-008', result.logAppendTimeMs, 'log append time').atLeast(before - clockSlackMs);
     expect('VAL-008', result.logAppendTimeMs, 'log append time').atMost(after + clockSlackMs);
 

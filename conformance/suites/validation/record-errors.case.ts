@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -40,7 +41,7 @@ export default defineCase({
     for (const { topic, bytes, code, bad, what } of refusals) {
       // Whether such records must be refused is decided by VAL-001 and VAL-002.
       const result = await client.produce(topic, 0, bytes, { version });
-      if (result.errorCode === 0) untestable(`the subject accepts ${what}`);
+      if (result.errorCode === NONE) untestable(`the subject accepts ${what}`);
       expect('VAL-017', result.errorCode, `error code for ${what}`).isError(code);
       const errors = (result.partition.recordErrors ?? []) as readonly Tree[];
       expect(

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { batch, contents } from '../../testkit/records/batches.ts';
 
@@ -10,7 +11,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic, { configs: { 'retention.ms': '-1' } });
     const { errorCode } = await client.produce(topic, 0, batch([{ key: 'k', value: 'v', timestamp: 0n }]));
-    expect('VAL-021', errorCode, 'error code for the timestamp 0').equals(0).orStop();
+    expect('VAL-021', errorCode, 'error code for the timestamp 0').equals(NONE).orStop();
     const timestamps = contents(await client.fetchAll(topic, 0)).map(({ timestamp }) => timestamp);
     expect('VAL-021', timestamps, 'timestamps of the stored records').equals([0n]);
   },

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, codecs, contents, records } from '../../testkit/records/batches.ts';
@@ -27,7 +28,7 @@ export default defineCase({
     for (const [i, codec] of codecs.entries()) {
       const spec = { codec: codec as Codec, producerId, producerEpoch, baseSequence: i * 4 };
       const { errorCode, baseOffset } = await client.produce(topic, 0, batch(sent, spec));
-      expect('VAL-010', errorCode, `error code of the ${codec} batch`).equals(0).orStop();
+      expect('VAL-010', errorCode, `error code of the ${codec} batch`).equals(NONE).orStop();
       const { batches } = await client.fetch(topic, 0, baseOffset, { maxWaitMs: 500 });
       const [stored] = batches;
       expect('VAL-010', stored?.codec, `stored codec of the ${codec} batch`).equals(

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, type Codec, contents, records } from '../../testkit/records/batches.ts';
@@ -23,7 +24,7 @@ export default defineCase({
 
     const stored = await client.fetchAll(topic, 0);
     const read = contents(stored).map(({ offset, value }) => ({ offset, value }));
-    const kept = [...before, ...(errorCode === 0 ? sent : []), ...records(1, now, 'after-')];
+    const kept = [...before, ...(errorCode === NONE ? sent : []), ...records(1, now, 'after-')];
     const consecutive = kept.map(({ value }, i) => ({ offset: BigInt(i), value }));
     expect('VAL-019', read, `offsets and values, where the batch was answered with ${errorCode}`).equals(
       consecutive,

@@ -3,6 +3,8 @@
  *
  * Shape   a topic, its new number of partitions, and for manual assignments the brokers of each new partition.
  */
+
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type {
   CreatePartitionsResponse,
   MetadataResponse,
@@ -47,7 +49,7 @@ export async function grown(client: Client, name: string, partitions: number): P
   const version = client.version('Metadata', 12);
   const whole = (body: MetadataResponse): boolean => {
     const rows = (topicNamed(body, name)?.partitions ?? []) as readonly Tree[];
-    return rows.length === partitions && rows.every((row) => row.errorCode === 0);
+    return rows.length === partitions && rows.every((row) => row.errorCode === NONE);
   };
   return topicNamed(await metadataUntil(client, version, { topics: [{ name }] }, whole), name);
 }

@@ -5,6 +5,8 @@
  *         the image in brackets.
  * Errors  if the broker refuses to start once the damage is undone, the case ends as a crash of the subject.
  */
+
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, type CaseDefinition, defineCase } from '../../case.ts';
 import type { Cluster, NodeDisk } from '../../driver/cluster.ts';
 import { CaseEnded, OperationFailed } from '../../driver/endings.ts';
@@ -18,7 +20,7 @@ import {
 } from '../files/partition-directory.ts';
 import { expectAppended, expectRefused } from '../records/appends.ts';
 import { type Content, contents } from '../records/batches.ts';
-import { untilServed } from '../records/list-offsets.ts';
+import { special, untilServed } from '../records/list-offsets.ts';
 import { BaseLog } from './base.ts';
 import { base, type Image } from './image.ts';
 import { PartitionFiles } from './partition-files.ts';
@@ -170,11 +172,15 @@ async function expectState(context: CaseContext, { image, log }: DamagedLog): Pr
   if (expected.anyPart) return await expectNoWrongRecord(context, image, log);
   const kept = survivors(image, log.contents);
   await expectRecords(context, image, topic, kept);
-  const earliest = await client.listOffset(topic, 0, -2n);
+  const earliest = await client.listOffset(topic, 0, special.earliest);
   const start = expected.earliest ?? BigInt((expected.from ?? 0) * base.recordsEach);
   expect(id, earliest.offset, `[${image.id}] earliest offset`).equals(start);
   const end = expected.end ?? BigInt((expected.keeps ?? base.batches) * base.recordsEach);
-  expect(id, (await client.listOffset(topic, 0, -1n)).offset, `[${image.id}] log end offset`).equals(end);
+  expect(
+    id,
+    (await client.listOffset(topic, 0, special.latest)).offset,
+    `[${image.id}] log end offset`,
+  ).equals(end);
   if (expected.times !== 'unknown') {
     const visible = kept.filter(({ offset }) => offset >= start);
     await expectTimes(context, image, log.topic, visible);
@@ -229,7 +235,11 @@ async function expectRecords(
   topic: string,
   kept: readonly Content[],
 ): Promise<void> {
-  const batches = await client.fetchAll(topic, 0, (await client.listOffset(topic, 0, -2n)).offset);
+  const batches = await client.fetchAll(
+    topic,
+    0,
+    (await client.listOffset(topic, 0, special.earliest)).offset,
+  );
   const damagedOffsets = (expected.corrupt ?? []).map((number) => BigInt(number * base.recordsEach));
   const bad = batches.filter((batch) => !batch.crcValid).map((batch) => batch.baseOffset);
   expect(requirement, bad, `[${id}] offsets of batches with a wrong checksum`).equals(damagedOffsets);
@@ -247,7 +257,7 @@ async function expectNoWrongRecord(context: CaseContext, image: Image, log: Base
   const before = new Map(log.contents.map((record) => [record.offset, record]));
   for (const { offset } of log.contents) {
     const found = await client.fetch(log.topic, 0, offset, { maxWaitMs: 0 });
-    if (found.errorCode !== 0) continue;
+    if (found.errorCode !== NONE) continue;
     const records = contents(found.batches);
     expect(image.requirement, records, `[${image.id}] records of a fetch at ${offset}`).equals(
       records.map((record) => before.get(record.offset)),

@@ -1,6 +1,7 @@
 /**
  * Checks whether a Produce request is rejected or appended, by its response and by the log end offset.
  */
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, ProduceResult } from '../../driver/client.ts';
@@ -12,7 +13,7 @@ import type { Client, ProduceResult } from '../../driver/client.ts';
 export async function endOffset(client: Client, topic: string, partition = 0): Promise<bigint> {
   const { offset } = await client.listOffset(topic, partition, -1n);
   const { errorCode, highWatermark } = await client.fetch(topic, partition, offset, { maxWaitMs: 0 });
-  return errorCode === 0 ? highWatermark : offset;
+  return errorCode === NONE ? highWatermark : offset;
 }
 
 /** The subject's wall clock in whole milliseconds. */
@@ -38,7 +39,7 @@ export async function expectRefused(
 ): Promise<ProduceResult> {
   const before = await endOffset(client, topic, partition);
   const result = await client.produce(topic, partition, bytes, options);
-  expect(id, result.errorCode, `error code for ${what}`).notEquals(0);
+  expect(id, result.errorCode, `error code for ${what}`).notEquals(NONE);
   expect(id, await endOffset(client, topic, partition), `log end offset after ${what}`).equals(before);
   evidence('refused');
   return result;
@@ -54,7 +55,7 @@ export async function expectAppended(
 ): Promise<ProduceResult> {
   const before = await endOffset(client, topic, partition);
   const result = await client.produce(topic, partition, bytes, options);
-  expect(id, result.errorCode, `error code for ${what}`).equals(0);
+  expect(id, result.errorCode, `error code for ${what}`).equals(NONE);
   expect(id, result.baseOffset, `base offset of ${what}`).equals(before);
   evidence('appended');
   return result;

@@ -6,6 +6,7 @@
  * Units   offsets and timestamps are bigint; sizes are bytes.
  * Source  spec/text/17-compaction.md.
  */
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
@@ -81,7 +82,8 @@ export class Table {
     const { client, untestable } = this.#context;
     const bytes = batch(records, spec);
     const answer = await client.produce(this.topic, 0, bytes);
-    if (answer.errorCode !== 0) untestable(`a Produce request was rejected with error ${answer.errorCode}`);
+    if (answer.errorCode !== NONE)
+      untestable(`a Produce request was rejected with error ${answer.errorCode}`);
     this.noteSent(records, answer.baseOffset);
     return answer.baseOffset;
   }

@@ -5,6 +5,7 @@
  * Units   waits are milliseconds of the subject's clock; a response is not waited for unless `maxWaitMs` says so.
  */
 
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { FetchRequest, FetchResponse } from '../../../spec/protocol/generated/message-types.ts';
 import type { Client, Requester } from '../../driver/client.ts';
 import { fetchBody } from '../../driver/data-requests.ts';
@@ -140,7 +141,7 @@ export class ClientSession {
     const { id, epoch } = this;
     const whole = { version: this.#version, ...request };
     const response = await fetchWith(this.#client, { id, epoch }, whole, connection);
-    if (response.errorCode === 0) this.epoch++;
+    if (response.errorCode === NONE) this.epoch++;
     return response;
   }
 
@@ -157,7 +158,8 @@ export async function openSession(
 ): Promise<ClientSession> {
   const version = request.version ?? defaultVersion(client);
   const opening = await fetchWith(client, { id: 0, epoch: 0 }, { ...request, version });
-  if (opening.errorCode !== 0) untestable(`the first Fetch of a session answered error ${opening.errorCode}`);
+  if (opening.errorCode !== NONE)
+    untestable(`the first Fetch of a session answered error ${opening.errorCode}`);
   if (opening.sessionId === 0) untestable('the broker created no fetch session');
   return new ClientSession(client, version, opening);
 }

@@ -7,6 +7,7 @@
  * Source  KIP-31, KIP-32; KAFKA-3160 for the header checksum of LZ4 frames in format 0.
  */
 
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { unexpected } from '../../driver/endings.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
@@ -112,7 +113,7 @@ export async function fetchOld(
   for (;;) {
     const result = await client.fetch(topic, 0, next, { version, maxWaitMs: 200 });
     const last = result.batches.at(-1);
-    if (result.errorCode !== 0 || last === undefined)
+    if (result.errorCode !== NONE || last === undefined)
       return {
         seen: contents(batches).filter(({ offset }) => offset >= from),
         batches,

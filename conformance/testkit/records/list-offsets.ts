@@ -118,7 +118,7 @@ export function firstAtOrAfter(
 async function isKnown(client: Client, topic: string): Promise<boolean> {
   const version = client.version('Metadata', 12);
   const metadata = await client.call('Metadata', version, byName(version, [topic]));
-  return topicNamed(metadata, topic)?.errorCode === 0;
+  return topicNamed(metadata, topic)?.errorCode === NONE;
 }
 
 /** Waits until the partition answers after a restart. A timeout fails the requirement that the case is about to check. */

@@ -7,6 +7,7 @@
  *         `+` commits, `-` aborts, and `!` aborts with the next producer epoch.
  * Units   a marker has 78 bytes and every other batch twice as many, so that sums of them meet limits exactly.
  */
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { unexpected } from '../../driver/endings.ts';
 import { type EndedTransaction, ProducerTable } from '../../inspect/producers.ts';
@@ -96,7 +97,7 @@ export async function writeScript(
   const whole = scripted(log, script, { now: await wallClock(client), leaderEpoch: -1 });
   for (const one of whole.slice(log.length)) {
     const errorCode = await send(context, topic, one);
-    if (errorCode !== 0)
+    if (errorCode !== NONE)
       unexpected('not-acknowledged', `the batch at ${one.baseOffset} of ${topic} got error ${errorCode}`);
   }
   return [...log, ...(await client.fetchAll(topic, 0, endOf(log)))];

@@ -10,6 +10,7 @@
 import {
   CLUSTER_AUTHORIZATION_FAILED,
   GROUP_AUTHORIZATION_FAILED,
+  NONE,
   TOPIC_AUTHORIZATION_FAILED,
   TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
 } from '../../../spec/protocol/generated/error-codes.ts';
@@ -194,7 +195,7 @@ export class Acls {
   async #change(api: string, body: Tree, results: string): Promise<void> {
     const { client } = this.#context;
     const codes = valuesAt(await client.request(api, client.version(api), body), `${results}.errorCode`);
-    if (codes.length === 0 || codes.some((code) => code !== 0))
+    if (codes.length === 0 || codes.some((code) => code !== NONE))
       throw new CaseEnded({ kind: 'inconclusive', reason: `${api} was answered with [${codes}]` });
   }
 }

@@ -3,6 +3,7 @@
 import {
   DELEGATION_TOKEN_AUTH_DISABLED,
   DELEGATION_TOKEN_NOT_FOUND,
+  NONE,
 } from '../../../spec/protocol/generated/error-codes.ts';
 import type {
   CreateDelegationTokenResponse,
@@ -50,7 +51,7 @@ export async function askForToken(requester: Requester, changes: Changes = {}, v
 /** A token that the case needs. */
 export async function tokenOf({ security }: Context, owner: Account, changes: Changes = {}): Promise<Token> {
   const token = await askForToken(security.as(owner), changes);
-  if (token.errorCode === 0) return token;
+  if (token.errorCode === NONE) return token;
   throw new CaseEnded({
     kind: 'inconclusive',
     reason: `CreateDelegationToken answered error ${token.errorCode}`,

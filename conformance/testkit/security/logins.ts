@@ -1,5 +1,5 @@
 /** Logins on connections of their own, and what a connection does afterwards. */
-import { SASL_AUTHENTICATION_FAILED } from '../../../spec/protocol/generated/error-codes.ts';
+import { NONE, SASL_AUTHENTICATION_FAILED } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Connection, Reply } from '../../driver/client.ts';
@@ -93,7 +93,7 @@ export async function replyTo(
   authBytes: Uint8Array,
 ): Promise<Uint8Array | undefined> {
   const reply = await connection.tryRequest('SaslAuthenticate', 1, { authBytes });
-  return reply.kind === 'answer' && reply.body.errorCode === 0
+  return reply.kind === 'answer' && reply.body.errorCode === NONE
     ? (reply.body.authBytes as Uint8Array)
     : undefined;
 }

@@ -5,6 +5,7 @@
  *
  * Errors  the case is untestable if the subject refuses a quota that it needs.
  */
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type {
   AlterClientQuotasRequest,
   DescribeClientQuotasRequest,
@@ -58,7 +59,7 @@ export async function setQuotas(
   { client, untestable }: CaseContext,
   entries: readonly QuotaEntry[],
 ): Promise<void> {
-  const errorCode = (await alterQuotas(client, entries)).flat().find((code) => code !== 0);
+  const errorCode = (await alterQuotas(client, entries)).flat().find((code) => code !== NONE);
   if (errorCode !== undefined)
     untestable(`the subject has refused a quota that the case needs, with error ${errorCode}`);
 }
@@ -84,7 +85,7 @@ export const entitiesIn = ({ entries }: DescribeClientQuotasResponse): string[] 
 
 /** `client-id=a: producer_byte_rate=5` for each entity of a response, or its error. */
 function described(response: DescribeClientQuotasResponse): string[] {
-  if (response.errorCode !== 0) return [`error ${response.errorCode}`];
+  if (response.errorCode !== NONE) return [`error ${response.errorCode}`];
   return (response.entries ?? []).map((entry) =>
     line(
       textOf(entry),

@@ -11,7 +11,7 @@
  */
 
 import { errorName } from '../../../spec/protocol/errors.ts';
-import { UNSUPPORTED_VERSION } from '../../../spec/protocol/generated/error-codes.ts';
+import { NONE, UNSUPPORTED_VERSION } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, FetchResult, TopicOptions } from '../../driver/client.ts';
@@ -202,7 +202,7 @@ export class TieredTopic {
   async offset(timestamp: bigint): Promise<bigint | string> {
     const answer = await this.listOffset(timestamp);
     if (answer === undefined) return nameOf(UNSUPPORTED_VERSION);
-    return answer.errorCode === 0 ? answer.offset : nameOf(answer.errorCode);
+    return answer.errorCode === NONE ? answer.offset : nameOf(answer.errorCode);
   }
 
   /** Waits until the offset for a special timestamp is at least this one, and returns the last answer for the caller to check. */
@@ -287,7 +287,7 @@ export class TieredTopic {
       this.#context,
       async () => await this.#context.client.fetch(this.name, this.#partition, offset, options),
       ({ errorCode, batches, highWatermark }) =>
-        errorCode === 0 ? batches.length > 0 || offset >= highWatermark : !isRetriableError(errorCode),
+        errorCode === NONE ? batches.length > 0 || offset >= highWatermark : !isRetriableError(errorCode),
     );
   }
 
@@ -296,7 +296,7 @@ export class TieredTopic {
     const rows: Row[] = [];
     for (let offset = from; ; ) {
       const answer = await this.fetch(offset, options);
-      if (answer.errorCode !== 0) return [...rows, { offset, content: nameOf(answer.errorCode) }];
+      if (answer.errorCode !== NONE) return [...rows, { offset, content: nameOf(answer.errorCode) }];
       rows.push(...rowsOf(answer.batches).filter((row) => row.offset >= offset));
       const next = nextOffset(answer, offset);
       if (next >= answer.highWatermark) return rows;
