@@ -6,6 +6,8 @@
  */
 
 import { errorName } from '../../spec/protocol/errors.ts';
+import { NONE } from '../../spec/protocol/generated/error-codes.ts';
+import type { RequirementId } from '../../spec/requirements/index.ts';
 import type { ParsedBatch } from '../wire/batch.ts';
 import type { Tree } from '../wire/tree.ts';
 import type {
@@ -34,19 +36,19 @@ import { deleteTopics } from './delete-topics.ts';
 import type { KeyType } from './destinations.ts';
 import { CaseEnded, unexpected, untestable } from './endings.ts';
 import { requireEmpty } from './existing-topic.ts';
-import { describeTopics } from './leaders.ts';
+import { describeTopics, isFailoverOverdue } from './leaders.ts';
 import { CaseListener } from './listener.ts';
 import type { ListenerChoice } from './operations.ts';
 import { perform } from './perform.ts';
 import { type VersionRange, versionUpTo } from './ranges.ts';
 import type { Restrictions } from './restrictions.ts';
-import { leaderErrors, type RetriableErrors } from './retriable-errors.ts';
+import { leaderErrors, type RetriableErrors, startingCoordinatorErrors } from './retriable-errors.ts';
 import { Router } from './router.ts';
 import { probe, probeAll, runningNodes, type Session } from './session.ts';
 import { createTopic, isOnOneNode, noTopic, topicIdOf, zeroTopicId } from './topics.ts';
 import type { Transcript } from './transcript.ts';
 import { highestVersion, typedCall } from './typed-calls.ts';
-import { CaseWaits } from './waits.ts';
+import { CaseWaits, endAfterTimeout, preparation, promised } from './waits.ts';
 
 type FetchOptions = NonNullable<Parameters<Client['fetch']>[3]>;
 type ListOffsetOptions = NonNullable<Parameters<Client['listOffset']>[3]>;
@@ -54,11 +56,10 @@ type OffsetAnswer = Awaited<ReturnType<Client['listOffset']>>;
 
 /** `fetchAll` ends the case after this many consecutive empty responses below the high watermark. */
 const maxEmptyResponses = 10;
-/** How often a new partition is asked for until it has a leader. */
-const mostAttempts = 1_200;
-
-/** How often a broker is asked until it knows of a new topic. One that a case has cut off never does. */
-const mostQuestions = 200;
+const leaderTimeoutMs = 60_000;
+/** Until a broker knows a new topic. One that a case has cut off never does. */
+const metadataTimeoutMs = 10_000;
+const intervalMs = 50;
 
 export class KafkaClient implements Client {
   readonly #session: Session;
@@ -123,21 +124,21 @@ export class KafkaClient implements Client {
 
   async leaderOf(topic: string, partition = 0): Promise<number> {
     if (this.#session.nodes.length === 1) return this.#connections.firstRunning;
-    for (let attempt = 0; attempt < mostAttempts; attempt++) {
-      const leader = await this.#router.leaderOf([{ topic, partition, isId: false }]);
-      if (leader !== undefined) return leader;
-      await this.sleep(50);
-    }
-    throw new CaseEnded({
-      kind: 'inconclusive',
-      reason: `Metadata names no leader of ${topic}-${partition}`,
-    });
+    const read = async (): Promise<number | undefined> =>
+      await this.#router.leaderOf([{ topic, partition, isId: false }]);
+    const leader = await this.within(leaderTimeoutMs, read, (found) => found !== undefined, { intervalMs });
+    return (
+      leader ??
+      (await this.#withoutFailover('GUA-013', `a leader of ${topic}-${partition}`, topic, partition))
+    );
   }
 
   async coordinatorOf(keyType: KeyType, id: string): Promise<number> {
     const node = await this.#router.coordinators.find(keyType, id);
     if (node !== undefined) return node;
-    throw new CaseEnded({ kind: 'inconclusive', reason: `FindCoordinator names no ${keyType} coordinator` });
+    return await (keyType === 'group'
+      ? this.#withoutFailover('GUA-029', 'a group coordinator', '__consumer_offsets')
+      : this.#withoutFailover('GUA-013', 'a transaction coordinator', '__transaction_state'));
   }
 
   /** The only node that serves requests about topics, if there is such a node. */
@@ -292,24 +293,14 @@ export class KafkaClient implements Client {
 
   async initProducerId(): Promise<{ producerId: bigint; producerEpoch: number }> {
     const version = this.version('InitProducerId', 5);
-    for (let attempt = 0; attempt < 100; attempt++) {
-      const body = await this.call('InitProducerId', version, {
-        transactionalId: null,
-        transactionTimeoutMs: 60_000,
-      });
-      if (body.errorCode === 0) {
-        return { producerId: body.producerId, producerEpoch: body.producerEpoch };
-      }
-      // A new cluster returns COORDINATOR_LOAD_IN_PROGRESS and COORDINATOR_NOT_AVAILABLE for a while.
-      if (body.errorCode !== 14 && body.errorCode !== 15) {
-        throw new CaseEnded({
-          kind: 'inconclusive',
-          reason: `InitProducerId answered error ${body.errorCode}`,
-        });
-      }
-      await this.sleep(100);
-    }
-    throw new CaseEnded({ kind: 'inconclusive', reason: 'no producer id could be obtained' });
+    const body = { transactionalId: null, transactionTimeoutMs: 60_000 };
+    const { errorCode, producerId, producerEpoch } = await this.within(
+      10_000,
+      async () => await this.call('InitProducerId', version, body),
+      (response) => !startingCoordinatorErrors.has(response.errorCode),
+    );
+    if (errorCode === NONE) return { producerId, producerEpoch };
+    throw new CaseEnded({ kind: 'inconclusive', reason: `InitProducerId answered error ${errorCode}` });
   }
 
   /** Uses new connections, because the broker may have closed the shared one. */
@@ -369,19 +360,18 @@ export class KafkaClient implements Client {
   /** A coordinator refuses offsets and transactions for a topic until its own broker has the metadata. */
   async #untilKnownEverywhere(topic: string): Promise<void> {
     for (const { id } of runningNodes(this.#session)) {
-      for (let attempt = 0; attempt < mostQuestions; attempt++) {
-        const [found] = await describeTopics(this.#session, await this.#connections.shared(id), [topic]);
-        if (found === undefined || found.errorCode === 0) break;
-        await this.sleep(50);
-      }
+      const read = async () =>
+        await describeTopics(this.#session, await this.#connections.shared(id), [topic]);
+      await this.within(metadataTimeoutMs, read, ([found]) => (found?.errorCode ?? NONE) === NONE, {
+        intervalMs,
+      });
     }
   }
 
   /** Some subjects accept an assignment and choose the brokers themselves. */
   async #requireReplicas(topic: string, wanted: readonly number[]): Promise<void> {
     const [found] = await describeTopics(this.#session, await this.#connections.shared(), [topic]);
-    const [partition] = (found?.partitions ?? []) as readonly Tree[];
-    const replicas = (partition?.replicaNodes ?? []) as readonly number[];
+    const replicas = found?.partitions[0]?.replicaNodes ?? [];
     if (replicas.some((id) => !wanted.includes(id)))
       untestable('declined', 'the subject has not put the partition on the brokers that the case named');
   }
@@ -403,13 +393,24 @@ export class KafkaClient implements Client {
     ask: () => Promise<Answer>,
     retriableErrors: RetriableErrors,
   ): Promise<Answer> {
-    for (let attempt = 0; ; attempt++) {
-      const answer = await ask();
-      if (answer.errorCode === 0) return answer;
-      const error = errorName(answer.errorCode) ?? String(answer.errorCode);
-      if (attempt === mostAttempts || !retriableErrors.has(answer.errorCode))
-        throw new CaseEnded({ kind: 'inconclusive', reason: `${reason}: ${error}` });
-      await this.sleep(50);
-    }
+    const isFinal = ({ errorCode }: Answer): boolean => errorCode === NONE || !retriableErrors.has(errorCode);
+    const answer = await this.within(leaderTimeoutMs, ask, isFinal, { intervalMs });
+    if (answer.errorCode === NONE) return answer;
+    const error = errorName(answer.errorCode) ?? answer.errorCode;
+    throw new CaseEnded({ kind: 'inconclusive', reason: `${reason}: ${error}` });
+  }
+
+  /** Ends the case after a leader or coordinator has not come. It fails only if Metadata shows that a failover was promised. */
+  async #withoutFailover(
+    requirement: RequirementId,
+    what: string,
+    topic: string,
+    partition?: number,
+  ): Promise<never> {
+    const isOverdue = await isFailoverOverdue(this.#session, this, topic, partition);
+    return endAfterTimeout(
+      isOverdue ? promised(requirement, what) : preparation(what),
+      'on a running broker',
+    );
   }
 }

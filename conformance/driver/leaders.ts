@@ -4,13 +4,15 @@
  *
  * Errors  `leaderOf` returns `undefined` if the partition has no leader, or one that is not among the nodes of the run.
  */
+import type { ResponseOf } from '../wire/messages.ts';
 import type { Tree } from '../wire/tree.ts';
 import type { Requester } from './client.ts';
-import { type NamedPartition, rowsOf } from './destinations.ts';
+import type { NamedPartition } from './destinations.ts';
 import { unexpected } from './endings.ts';
 import { perform } from './perform.ts';
 import { versionUpTo } from './ranges.ts';
 import type { Session } from './session.ts';
+import { poll } from './waits.ts';
 
 /** The fields of a CreateTopics request that assign every partition to these nodes, the preferred leader first. */
 export const assignedTo = (brokerIds: readonly number[], partitions: number): Tree => ({
@@ -22,29 +24,49 @@ export const assignedTo = (brokerIds: readonly number[], partitions: number): Tr
   })),
 });
 
-const mostAttempts = 600;
-
-/**
- * The leader of each partition. While Metadata names a node that the runner has stopped, it asks again: the cluster has not noticed yet.
- * Attempts are counted, not time, so that a busy machine gets more of it.
- */
+/** The leader of each partition. While Metadata names a node that the runner has stopped, it asks again: the cluster has not noticed yet. */
 export async function runningLeadersOf(
   session: Session,
   connection: Requester,
   partitions: readonly NamedPartition[],
 ): Promise<(number | undefined)[]> {
-  for (let attempt = 0; ; attempt++) {
-    const leaders = await leadersOf(session, connection, partitions);
-    const orphaned = partitions.find(
-      (_, at) => leaders[at] !== undefined && session.isStopped?.(leaders[at]),
-    );
-    if (!orphaned) return leaders;
-    if (attempt === mostAttempts) {
-      const { topic, partition } = orphaned;
-      unexpected('no-new-leader', `${topic}-${partition} is still led by a node that was stopped`);
-    }
-    await perform(session.subject, 'time.advance', { ms: 100 });
-  }
+  const isStopped = (leader: number | undefined): boolean =>
+    leader !== undefined && !!session.isStopped?.(leader);
+  const { value: leaders, timedOut } = await poll(
+    async (ms) => await perform(session.subject, 'time.advance', { ms }),
+    async () => await leadersOf(session, connection, partitions),
+    (found) => !found.some(isStopped),
+    { timeoutMs: 60_000 },
+  );
+  if (!timedOut) return leaders;
+  const { topic, partition } = partitions[leaders.findIndex(isStopped)]!;
+  return unexpected('no-new-leader', `${topic}-${partition} is still led by a node that was stopped`);
+}
+
+/**
+ * Whether the topic, or this partition of it, lacks a leader although the requirements promise a failover: the runner has stopped one broker,
+ * which has one of at least three replicas, and the others are in sync.
+ */
+export async function isFailoverOverdue(
+  session: Session,
+  connection: Requester,
+  topic: string,
+  partition?: number,
+): Promise<boolean> {
+  const [lost, ...others] = session.nodes.filter(({ id }) => session.isStopped?.(id));
+  const isControllerLost = [...(session.controllers ?? []), session.zookeeper].some(
+    (node) => node !== undefined && session.isStopped?.(node),
+  );
+  if (lost === undefined || others.length > 0 || isControllerLost) return false;
+  const [found] = await describeTopics(session, connection, [topic]);
+  return (found?.partitions ?? []).some(
+    ({ partitionIndex, leaderId, replicaNodes, isrNodes }) =>
+      partitionIndex === (partition ?? partitionIndex) &&
+      (leaderId === -1 || leaderId === lost.id) &&
+      replicaNodes.length >= 3 &&
+      replicaNodes.includes(lost.id) &&
+      replicaNodes.every((id) => id === lost.id || isrNodes.includes(id)),
+  );
 }
 
 /** The node that leads the partition, from one Metadata request. */
@@ -67,7 +89,7 @@ async function leadersOf(
   const described = await describeTopics(session, connection, names);
   return partitions.map(({ topic, isId, partition }) => {
     const found = described.find((each) => (isId ? each.topicId : each.name) === topic);
-    const leader = rowsOf(found?.partitions).find((row) => row.partitionIndex === partition)?.leaderId;
+    const leader = found?.partitions.find((row) => row.partitionIndex === partition)?.leaderId;
     return session.nodes.find(({ id }) => id === leader)?.id;
   });
 }
@@ -77,7 +99,7 @@ export async function describeTopics(
   session: Session,
   connection: Requester,
   names: readonly string[] | null,
-): Promise<readonly Tree[]> {
+): Promise<ResponseOf<'Metadata'>['topics']> {
   const range = session.common('Metadata');
   if (!range) return [];
   const version = versionUpTo(range, names === null ? 12 : 9);
@@ -85,5 +107,5 @@ export async function describeTopics(
     topics: names?.map((name) => ({ name })) ?? (version === 0 ? [] : null),
     ...(version >= 4 ? { allowAutoTopicCreation: false } : {}),
   });
-  return rowsOf(body.topics);
+  return body.topics;
 }

@@ -27,18 +27,28 @@ export const partitionErrors: ReadonlySet<unknown> = new Set([
 /** The controller has moved or is busy. After a timeout the request may still have taken effect. */
 export const controllerErrors: ReadonlySet<unknown> = new Set([code.NOT_CONTROLLER, code.REQUEST_TIMED_OUT]);
 
-/** The coordinator is loading or has moved. */
-export const coordinatorErrors: ReadonlySet<unknown> = new Set([
+/** The coordinator is loading, or does not exist yet. */
+export const startingCoordinatorErrors: ReadonlySet<unknown> = new Set([
   code.COORDINATOR_LOAD_IN_PROGRESS,
   code.COORDINATOR_NOT_AVAILABLE,
+]);
+
+/** Also: the coordinator has moved. */
+export const coordinatorErrors: ReadonlySet<unknown> = new Set([
+  ...startingCoordinatorErrors,
   code.NOT_COORDINATOR,
 ]);
 
-/** Also: the coordinator does not know a new topic yet, or is still completing the previous transaction. */
-export const transactionErrors: ReadonlySet<unknown> = new Set([
+/** Also: the coordinator is still completing the previous transaction. */
+export const busyCoordinatorErrors: ReadonlySet<unknown> = new Set([
   ...coordinatorErrors,
-  code.UNKNOWN_TOPIC_OR_PARTITION,
   code.CONCURRENT_TRANSACTIONS,
+]);
+
+/** Also: the coordinator does not know a new topic yet. */
+export const transactionErrors: ReadonlySet<unknown> = new Set([
+  ...busyCoordinatorErrors,
+  code.UNKNOWN_TOPIC_OR_PARTITION,
 ]);
 
 /** Also: the coordinator could not replicate its write in time. */

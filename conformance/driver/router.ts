@@ -5,6 +5,7 @@
  * Errors  the case is untestable if one request, fetch session or connection needs partitions that the subject has put on
  *         different brokers by its own choice.
  */
+import { NOT_CONTROLLER, NOT_LEADER_OR_FOLLOWER } from '../../spec/protocol/generated/error-codes.ts';
 import type { Tree } from '../wire/tree.ts';
 import type { Reply } from './client.ts';
 import type { Connections } from './connections.ts';
@@ -15,11 +16,8 @@ import { runningLeadersOf } from './leaders.ts';
 import { versionUpTo } from './ranges.ts';
 import { runningNodes, type Session } from './session.ts';
 
-/** NOT_LEADER_OR_FOLLOWER. */
-const notLeader: ReadonlySet<unknown> = new Set([6]);
-
-/** NOT_CONTROLLER. */
-const notController: ReadonlySet<unknown> = new Set([41]);
+const notLeader: ReadonlySet<unknown> = new Set([NOT_LEADER_OR_FOLLOWER]);
+const notController: ReadonlySet<unknown> = new Set([NOT_CONTROLLER]);
 const spread = 'the case needs partitions with one leader, and the subject has put them on several brokers';
 
 const isOfSession = ({ sessionId = 0, sessionEpoch = -1 }: Tree): boolean =>

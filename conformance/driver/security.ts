@@ -34,8 +34,8 @@ export interface Security {
 
 const scramIterations = 4096;
 const tokenLifetimeSeconds = 3600;
-/** How often a login is tried until a broker knows a new credential. */
-const mostLogins = 100;
+/** Until a broker knows a new credential. */
+const loginTimeoutMs = 10_000;
 
 export class CaseSecurity implements Security {
   readonly #session: Session;
@@ -115,13 +115,13 @@ export class CaseSecurity implements Security {
   }
 
   async #untilAccepted(account: Account, mechanism: ScramName, node: number): Promise<void> {
-    for (let attempt = 0; attempt < mostLogins; attempt++) {
+    const tryLogIn = async (): Promise<string> => {
       const connection = await this.connect({ node });
       const outcome = await logIn(connection, await this.mechanism(account, mechanism));
       await connection.close();
-      // Whether the rest of the login is right is for the case to judge.
-      if (outcome.kind !== 'refused') return;
-      await this.#client.sleep(100);
-    }
+      return outcome.kind;
+    };
+    // The case checks whether the login succeeds.
+    await this.#client.within(loginTimeoutMs, tryLogIn, (kind) => kind !== 'refused');
   }
 }

@@ -90,6 +90,17 @@ export async function poll<Value>(
   }
 }
 
+/** Ends the case after a wait has timed out. */
+export function endAfterTimeout(awaited: Awaited, detail: string): never {
+  const message = `timed out waiting for ${awaited.what} ${detail}`;
+  const requirement = awaited.promisedBy as RequirementId | undefined;
+  throw new CaseEnded(
+    requirement === undefined
+      ? { kind: 'inconclusive', reason: message }
+      : { kind: 'unexpected', diagnosis: 'timed-out', message, requirement },
+  );
+}
+
 /** The waits of one case. */
 export class CaseWaits implements Waiter {
   readonly #sleep: (ms: number) => Promise<unknown>;
@@ -104,14 +115,7 @@ export class CaseWaits implements Waiter {
 
   readonly waitFor: Waiter['waitFor'] = async (awaited, read, isDone = () => true, limits = {}) => {
     const { value, timeout } = await this.#poll(read, (seen) => seen !== undefined && isDone(seen), limits);
-    if (timeout === undefined) return value!;
-    const message = `timed out waiting for ${awaited.what} ${timeout}`;
-    const requirement = awaited.promisedBy as RequirementId | undefined;
-    throw new CaseEnded(
-      requirement === undefined
-        ? { kind: 'inconclusive', reason: message }
-        : { kind: 'unexpected', diagnosis: 'timed-out', message, requirement },
-    );
+    return timeout === undefined ? value! : endAfterTimeout(awaited, timeout);
   };
 
   readonly eventually: Waiter['eventually'] = async (read, isDone, limits = {}) => {

@@ -18,3 +18,6 @@ export type Draft<Part> = Part extends Uint8Array
 
 export type RequestOf<Name extends Api> = Draft<Requests[Name]>;
 export type ResponseOf<Name extends Api> = Responses[Name];
+
+/** The arguments of `call`. */
+export type Request<Name extends Api> = readonly [api: Name, version: number, body: RequestOf<Name>];

@@ -1,16 +1,14 @@
-/** The requests of a member of a group with the classic protocol, in any version. */
-
-import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
-import { subscription } from '../../testkit/groups/classic-member.ts';
-import { offsetsOf } from '../../testkit/groups/commits.ts';
-import type { Tree } from '../../wire/tree.ts';
-import type { Request, Sent } from '../scenarios/concurrent-requests.ts';
+/** A member of a group with the classic protocol in a model, which chooses the version of each request and may falsify it. */
+import { errorCodeOf } from '../../driver/response-errors.ts';
+import { ClassicRequests, subscription } from '../../testkit/groups/classic-requests.ts';
+import type { Request, RequestOf } from '../../wire/messages.ts';
+import type { Sent } from '../scenarios/concurrent-requests.ts';
 import type { Stage } from '../scenarios/model.ts';
 
 /** Longer than a scenario, so that no member is removed by a timer. */
 const timeoutMs = 300_000;
 
-/** What a request says in place of the truth. */
+/** The field of a request that gets a wrong value. */
 export type Flaw = 'none' | 'generation' | 'member';
 
 export class ClassicMember {
@@ -40,65 +38,56 @@ export class ClassicMember {
     return subscription(`${this.topic}-${protocol}`);
   }
 
-  joinRequest(wanted: number): Request {
+  joinRequest(wanted: number): Request<'JoinGroup'> {
     const version = this.#stage.version('JoinGroup', Math.max(wanted, this.instanceId ? 5 : 0));
-    return [
-      'JoinGroup',
-      version,
-      {
-        groupId: this.#groupId,
-        memberId: this.id,
-        protocolType: 'consumer',
-        protocols: this.protocols.map((name) => ({ name, metadata: this.metadataFor(name) })),
-        sessionTimeoutMs: timeoutMs,
-        ...(version >= 1 ? { rebalanceTimeoutMs: timeoutMs } : {}),
-        ...this.#instance(version >= 5),
-      },
-    ];
+    const protocols = this.protocols.map((name) => ({ name, metadata: this.metadataFor(name) }));
+    return this.#requests('none', version >= 5).joinRequest(version, { protocols });
   }
 
-  syncRequest(wanted: number, assignments: readonly Tree[] = [], flaw: Flaw = 'none'): Request {
-    const version = this.#stage.version('SyncGroup', wanted);
-    const protocol = version >= 5 ? { protocolType: 'consumer', protocolName: this.protocol } : {};
-    return ['SyncGroup', version, { ...this.#name(version >= 3, flaw), ...protocol, assignments }];
+  syncRequest(
+    wanted: number,
+    assignments: RequestOf<'SyncGroup'>['assignments'] = [],
+    flaw?: Flaw,
+  ): Request<'SyncGroup'> {
+    return this.#requests(flaw).syncRequest(this.#stage.version('SyncGroup', wanted), this.protocol, {
+      assignments,
+    });
   }
 
-  heartbeatRequest(wanted = 4, flaw: Flaw = 'none'): Request {
-    const version = this.#stage.version('Heartbeat', wanted);
-    return ['Heartbeat', version, this.#name(version >= 3, flaw)];
+  heartbeatRequest(wanted = 4, flaw?: Flaw): Request<'Heartbeat'> {
+    return this.#requests(flaw).heartbeatRequest(this.#stage.version('Heartbeat', wanted));
   }
 
   /** Each of these returns the error code. */
-  async heartbeat(wanted?: number, flaw?: Flaw): Promise<unknown> {
-    return (await this.#stage.client.request(...this.heartbeatRequest(wanted, flaw))).errorCode;
+  async heartbeat(wanted?: number, flaw?: Flaw): Promise<number> {
+    return (await this.#stage.client.call(...this.heartbeatRequest(wanted, flaw))).errorCode;
   }
 
-  async commit(topic: string, offset: bigint, wanted: number, flaw: Flaw): Promise<unknown> {
-    const version = this.#stage.version('OffsetCommit', wanted);
-    const { generationId, ...name } = this.#name(version >= 7, flaw);
-    const body = { ...name, generationIdOrMemberEpoch: generationId!, topics: offsetsOf(topic, 0, offset) };
-    return onlyRow((await this.#stage.client.request('OffsetCommit', version, body)).topics)?.errorCode;
+  async commit(topic: string, offset: bigint, wanted: number, flaw: Flaw): Promise<number> {
+    const request = this.#requests(flaw).commitRequest(
+      this.#stage.version('OffsetCommit', wanted),
+      topic,
+      offset,
+    );
+    return errorCodeOf('OffsetCommit', await this.#stage.client.call(...request));
   }
 
-  async leave(wanted: number): Promise<unknown> {
+  async leave(wanted: number): Promise<number | undefined> {
     const version = this.#stage.version('LeaveGroup', Math.max(wanted, this.instanceId ? 3 : 0));
-    const own = { memberId: this.id, ...this.#instance(version >= 3) };
-    const body = { groupId: this.#groupId, ...(version >= 3 ? { members: [own] } : own) };
-    const answer = await this.#stage.client.call('LeaveGroup', version, body);
-    return version >= 3 ? rowsOf(answer.members)[0]?.errorCode : answer.errorCode;
+    const response = await this.#stage.client.call(
+      ...this.#requests().leaveRequest(version, { byInstanceId: true }),
+    );
+    return version >= 3 ? response.members?.[0]?.errorCode : response.errorCode;
   }
 
-  #instance(isInVersion: boolean): Tree {
-    return isInVersion && this.instanceId !== undefined ? { groupInstanceId: this.instanceId } : {};
-  }
-
-  #name(hasInstance: boolean, flaw: Flaw): Tree {
-    return {
-      groupId: this.#groupId,
-      generationId: this.generation + (flaw === 'generation' ? 1 : 0),
-      ...(flaw === 'member'
-        ? { memberId: 'unknown-member' }
-        : { memberId: this.id, ...this.#instance(hasInstance) }),
-    };
+  #requests(flaw: Flaw = 'none', hasInstanceId = flaw !== 'member'): ClassicRequests {
+    const requests = new ClassicRequests(this.#groupId, {
+      instanceId: hasInstanceId ? this.instanceId : undefined,
+      sessionTimeoutMs: timeoutMs,
+      rebalanceTimeoutMs: timeoutMs,
+    });
+    requests.id = flaw === 'member' ? 'unknown-member' : this.id;
+    requests.generation = this.generation + (flaw === 'generation' ? 1 : 0);
+    return requests;
   }
 }

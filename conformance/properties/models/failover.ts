@@ -47,7 +47,7 @@ export class Failover {
     this.lost = undefined;
     await (lost.how === 'kill' ? brokers.start(lost.node) : brokers.resume(lost.node));
     for (const topic of this.#topics) {
-      const view = await brokers.settled(async () => await viewOf(brokers, topic), isInSync);
+      const view = await brokers.eventually(async () => await viewOf(brokers, topic), isInSync);
       if (lost.how === 'kill')
         this.#stage.check(
           'GUA-009',
@@ -69,7 +69,7 @@ export class Failover {
     const { brokers } = this;
     const { client } = brokers;
     const { topic, index: partitionIndex } = partition;
-    const { leader, replicas } = await brokers.needed('a leader', async () => await partition.led());
+    const { leader, replicas } = await partition.untilLed();
     const next = replica(leader, replicas);
     if (next === undefined || next === leader) return;
     const timeoutMs = 15_000;

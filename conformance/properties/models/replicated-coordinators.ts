@@ -3,14 +3,16 @@
  *
  * Shape   a cluster may abort a transaction that is open during a failover (GUA-035), so each is ended right after one.
  */
+
 import type { RequirementId } from '../../../spec/requirements/index.ts';
-import { mustSucceed } from '../../testkit/cluster/brokers.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import { createDurableTopic, viewOf } from '../../testkit/cluster/durable-topics.ts';
 import { partitionOfKey } from '../../testkit/cluster/internal-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
 import { Commits, commitApis } from '../../testkit/groups/commits.ts';
-import { TransactionalProducer, transactionApis } from '../../testkit/producers/transactional-producer.ts';
+import { openFailoverProducer, writeToEach } from '../../testkit/producers/failover-producer.ts';
+import type { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
+import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
 import { Traffic } from '../../testkit/records/traffic.ts';
 import { between, oneOf, type ValuesOf } from '../scenarios/fields.ts';
@@ -63,20 +65,20 @@ const write = stepKind(12, { producer, partition }, async ({ writers, logs }: St
   const [writer, log] = [writers[step.producer]!, logs[step.partition]!];
   const value = `t${log.records.length}`;
   writer.open ??= { result: 'open' };
-  await writer.current.write([log.partition], value);
+  await writeToEach(writer.current, [log.partition], value);
   log.records.push({ value, transaction: writer.open });
 });
 
 async function endTransaction(writer: Writer, wanted: 'commit' | 'abort'): Promise<void> {
   if (writer.open === undefined) return;
-  mustSucceed('EndTxn', await writer.current.end(wanted));
+  await writer.current.end(wanted === 'commit');
   writer.open.result = wanted;
   writer.open = undefined;
 }
 
 async function replaceProducer({ stage }: State, writer: Writer, left: Transaction['result']): Promise<void> {
   writer.fenced = writer.current;
-  writer.current = await TransactionalProducer.open(writer.coordinator);
+  writer.current = await openFailoverProducer(writer.coordinator);
   const { identity } = writer.current;
   stage.check('GUA-036', `whether ${identity} was given out before`, writer.identities.has(identity), false);
   writer.identities.add(identity);
@@ -126,11 +128,11 @@ async function verify(state: State): Promise<void> {
       stage.check(
         'GUA-036',
         'whether a fenced producer can add a partition',
-        (await writer.fenced.add(logs[0]!.partition)) === 0,
+        (await writer.fenced.tryAddOne(logs[0]!.partition.topic)) === 0,
         false,
       );
     if (writer.open === undefined) continue;
-    if ((await writer.current.end('commit')) !== 0) await replaceProducer(state, writer, 'unknown');
+    if ((await writer.current.tryEnd(true)).errorCode !== 0) await replaceProducer(state, writer, 'unknown');
     else writer.open.result = 'commit';
     writer.open = undefined;
   }
@@ -167,11 +169,10 @@ const move = stepKind(5, { ...failing, follower: between(0, 1) }, async (state: 
   await verify(state);
 });
 
-async function holderOf({ failover, group, writers, logs }: State, step: Failing): Promise<number> {
+async function holderOf({ group, writers, logs }: State, step: Failing): Promise<number> {
   if (step.role !== 'leader')
     return await (step.role === 'group-coordinator' ? group : writers[step.producer]!.coordinator).node();
-  return (await failover.brokers.needed('a leader', async () => await logs[step.producer]!.partition.led()))
-    .leader;
+  return (await logs[step.producer]!.partition.untilLed()).leader;
 }
 
 const lose = stepKind(2, { ...failing, how: lossField, delayMs: delayField }, async (state: State, step) => {
@@ -186,7 +187,7 @@ const lose = stepKind(2, { ...failing, how: lossField, delayMs: delayField }, as
   stage.check(
     'GUA-029',
     'whether the group has a coordinator',
-    (await group.successor()) !== undefined,
+    (await group.trySuccessor()) !== undefined,
     true,
   );
   for (const { coordinator } of writers) await coordinator.successor();
@@ -232,7 +233,7 @@ export const replicatedCoordinators: Model<State> = {
     const writers: Writer[] = [];
     for (const name of ['p0', 'p1']) {
       const coordinator = new Coordinator(brokers, 'transaction', stage.topicName(name));
-      const current = await TransactionalProducer.open(coordinator);
+      const current = await openFailoverProducer(coordinator);
       writers.push({ coordinator, current, identities: new Set([current.identity]) });
     }
     const logs = [0, 1].map((index): Log => {

@@ -9,20 +9,20 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { fetchBody, produceBody } from '../../driver/data-requests.ts';
-import { isRetriable } from '../../driver/retriable-errors.ts';
-import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
 import {
   Partition,
+  type ProducedRow,
   partitionApis,
   producedRow,
   succeeded,
 } from '../../testkit/cluster/partition-requests.ts';
-import type { ProducerId } from '../../testkit/producers/idempotent-producer.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { producerIdFrom } from '../../testkit/producers/producer-ids.ts';
+import { batch } from '../../testkit/records/batches.ts';
 import { missingIn, recordsOf, type StoredRecord, Traffic } from '../../testkit/records/traffic.ts';
-import type { Tree } from '../../wire/tree.ts';
-import { answersIfAny, type Request, type Sent, sendAtOnce } from '../scenarios/concurrent-requests.ts';
+import type { Request } from '../../wire/messages.ts';
+import { answersIfAny, type Sent, sendAtOnce } from '../scenarios/concurrent-requests.ts';
 import { between, oneOf } from '../scenarios/fields.ts';
 import { delayField } from '../scenarios/interruptions.ts';
 import { type Model, type Stage, stepKind } from '../scenarios/model.ts';
@@ -51,6 +51,7 @@ interface Log {
   readonly partition: Partition;
   readonly traffic: Traffic;
   readonly promised: Promised[];
+  readonly producers: readonly IdempotentProducer[];
   /** The batches of each idempotent producer; their index is their sequence. */
   readonly batches: readonly Written[][];
   latest?: { readonly offset: bigint; readonly leader: number; readonly leaderEpoch: number };
@@ -59,7 +60,6 @@ interface Log {
 interface State {
   readonly stage: Stage;
   readonly failover: Failover;
-  readonly producers: readonly ProducerId[];
   readonly logs: readonly Log[];
   /** Requests that wait at a broker which is lost or about to lose its lead. */
   readonly inFlight: { readonly sent: Sent; readonly log: Log; readonly value: string }[];
@@ -69,15 +69,10 @@ interface State {
 /** The next batch of an idempotent producer, or without one a batch that is sent only once. */
 async function nextBatch(state: State, log: Log, by?: number): Promise<Written> {
   const value = `w${state.written++}`;
-  const own = by === undefined ? undefined : log.batches[by]!;
-  const written = {
-    value,
-    bytes: await log.partition.batchOf(
-      value,
-      own ? { ...state.producers[by!], baseSequence: own.length } : {},
-    ),
-  };
-  own?.push(written);
+  const record = await log.partition.recordOf(value);
+  if (by === undefined) return { value, bytes: batch([record]) };
+  const written = { value, bytes: log.producers[by]!.nextBatch([record]) };
+  log.batches[by]!.push(written);
   return written;
 }
 
@@ -87,7 +82,7 @@ function produceRequest(
   { bytes }: Written,
   wanted = 12,
   timeoutMs = 5_000,
-): Request {
+): Request<'Produce'> {
   const version = stage.version('Produce', wanted);
   const { topic, index } = log.partition;
   return [
@@ -97,10 +92,15 @@ function produceRequest(
   ];
 }
 
-function noteAnswer(log: Log, value: string, row: Tree | undefined, requirement?: RequirementId): void {
+function noteAnswer(
+  log: Log,
+  value: string,
+  row: ProducedRow | undefined,
+  requirement?: RequirementId,
+): void {
   // A duplicate may be acknowledged without its offset.
-  if (succeeded(row) && (row!.baseOffset as bigint) >= 0n)
-    log.promised.push({ offset: row!.baseOffset as bigint, value, requirement });
+  if (succeeded(row) && row!.baseOffset >= 0n)
+    log.promised.push({ offset: row!.baseOffset, value, requirement });
 }
 
 /** Sends the batch of an idempotent producer to the leader, again after errors that clients retry. */
@@ -111,14 +111,7 @@ async function deliver(
   requirement: RequirementId,
   version?: number,
 ): Promise<void> {
-  const { brokers } = state.failover;
-  const request = produceRequest(state, log, written, version);
-  const row = await brokers.needed('a leader that answers an idempotent producer', async () => {
-    const found = await log.partition.atLeader(async (leader) =>
-      producedRow(await brokers.ask(leader, ...request)),
-    );
-    return found && !isRetriable(found.errorCode as number) ? found : undefined;
-  });
+  const row = producedRow(await log.partition.deliver(produceRequest(state, log, written, version)))!;
   if (written.mayBeForgotten && row.errorCode === errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER) return;
   const errorCode = row.errorCode === errorCodes.DUPLICATE_SEQUENCE_NUMBER ? 0 : row.errorCode;
   state.stage.check(requirement, 'the error code of an idempotent producer', errorCode, 0);
@@ -170,7 +163,7 @@ async function readAt(
     offset,
     maxWaitMs: 0,
   });
-  const row = onlyRow((await failover.brokers.ask(node, 'Fetch', version, body))?.responses);
+  const row = (await failover.brokers.ask(node, 'Fetch', version, body))?.responses[0]?.partitions[0];
   for (const record of recordsOf(row))
     if (!log.promised.some((each) => each.offset === record.offset && each.value === record.value))
       log.promised.push({ offset: record.offset, value: record.value, requirement: 'GUA-015' });
@@ -197,7 +190,7 @@ async function listLatest({ stage }: State, log: Log): Promise<void> {
   const row = succeeded(await log.partition.listLatest(leader, { currentLeaderEpoch: leaderEpoch }));
   const before = log.latest;
   if (row === undefined || (before && before.leader !== leader && before.leaderEpoch >= leaderEpoch)) return;
-  const offset = row.offset as bigint;
+  const offset = row.offset!;
   if (before)
     stage.check('GUA-022', 'the latest offset', offset, offset > before.offset ? offset : before.offset);
   log.latest = { offset, leader, leaderEpoch };
@@ -294,10 +287,7 @@ const lose = stepKind(
     const log = state.logs[step.partition]!;
     await regain(state);
     await listLatest(state, log);
-    const { leader, replicas } = await failover.brokers.needed(
-      'a leader',
-      async () => await log.partition.led(),
-    );
+    const { leader, replicas } = await log.partition.untilLed();
     const pausesLeader = step.role === 'leader' && step.how === 'pause' && stage.offers('pause');
     const connections = await failover.brokers.acceptedConnections(leader, pausesLeader ? 3 : 0);
     await sendTo(state, log, leader);
@@ -314,7 +304,7 @@ const lose = stepKind(
       state.inFlight.push({ sent: { connection, request }, log, value: written.value });
     }
     if (failover.lost!.node === leader) {
-      const record = await failover.brokers.until(log.traffic.tryWrite);
+      const record = await failover.brokers.eventually(log.traffic.tryWrite);
       stage.check(
         'GUA-013',
         'whether another broker comes to acknowledge records',
@@ -358,15 +348,16 @@ export const replicatedPartition: Model<State> = {
     const failover = new Failover(stage, [topic]);
     const { brokers } = failover;
     await createDurableTopic(brokers, topic, { partitions: 2 });
-    const producers = [
+    const ids = [
       await producerIdFrom(brokers, brokers.running[0]!),
       await producerIdFrom(brokers, brokers.running[1]!),
     ];
     const logs = [0, 1].map((index): Log => {
       const own = new Partition(brokers, topic, index);
-      return { partition: own, traffic: new Traffic(own), promised: [], batches: [[], []] };
+      const producers = ids.map((id) => new IdempotentProducer(stage.client, topic, id));
+      return { partition: own, traffic: new Traffic(own), producers, promised: [], batches: [[], []] };
     });
-    return { stage, failover, producers, logs, inFlight: [], written: 0 };
+    return { stage, failover, logs, inFlight: [], written: 0 };
   },
 
   /** Each replica becomes the leader, so that one which has other records is found. */
@@ -374,10 +365,7 @@ export const replicatedPartition: Model<State> = {
     await regain(state);
     for (const log of state.logs) {
       await verify(state, log);
-      const { leader, replicas } = await state.failover.brokers.needed(
-        'a leader',
-        async () => await log.partition.led(),
-      );
+      const { leader, replicas } = await log.partition.untilLed();
       for (const node of replicas.filter((each) => each !== leader)) {
         await state.failover.move(log.partition, () => node);
         await resend(state, log);

@@ -5,14 +5,14 @@
  *         transaction violates TXN-005. Other refusals make the case inconclusive.
  */
 
-import { produceBody, readProduce } from '../../driver/data-requests.ts';
+import { CONCURRENT_TRANSACTIONS, NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import { errorCodeOf } from '../../driver/response-errors.ts';
 import { isRetriable, transactionErrors } from '../../driver/retriable-errors.ts';
-import { mustSucceed, onlyRow } from '../../testkit/cluster/brokers.ts';
-import { classic, type Identity } from '../../testkit/producers/transactions.ts';
-import { batch } from '../../testkit/records/batches.ts';
+import { mustSucceed } from '../../testkit/cluster/retries.ts';
+import type { CommittedTopics } from '../../testkit/groups/commits.ts';
+import { classic, TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import type { RecordSpec } from '../../wire/batch.ts';
-import type { Tree } from '../../wire/tree.ts';
-import type { Request } from '../scenarios/concurrent-requests.ts';
+import type { Api, Request, ResponseOf } from '../../wire/messages.ts';
 import { between } from '../scenarios/fields.ts';
 import type { Stage } from '../scenarios/model.ts';
 
@@ -21,7 +21,6 @@ export const endVersion = between(0, classic.EndTxn);
 
 /** Longer than any restart. */
 const transactionTimeoutMs = 600_000;
-export const concurrentTransactions = 51;
 
 export interface Transaction {
   result: 'open' | 'committed' | 'aborted';
@@ -30,36 +29,27 @@ export interface Transaction {
   hasSeenRestart?: boolean;
 }
 
-type ErrorOf = (answer: Tree) => unknown;
-
-export const errorOfAdd: ErrorOf = (answer) =>
-  onlyRow(answer.resultsByTopicV3AndBelow, 'resultsByPartition')?.partitionErrorCode;
-const errorOfProduce: ErrorOf = (answer) => readProduce(answer).errorCode;
-
 export class TransactionalWriter {
-  readonly transactionalId: string;
-  identity: Identity = { producerId: -1n, producerEpoch: -1 };
+  readonly producer: TransactionalProducer;
   /** The last transaction of this instance, open or not. */
   last: Transaction | undefined;
   readonly #stage: Stage;
   readonly #topic: string;
-  readonly #sequences = new Map<number, number>();
 
   private constructor(stage: Stage, topic: string, transactionalId: string) {
     this.#stage = stage;
     this.#topic = topic;
-    this.transactionalId = transactionalId;
+    this.producer = new TransactionalProducer(stage.client, transactionalId, {
+      timeoutMs: transactionTimeoutMs,
+      send: async (request) => await this.ask(request),
+      retry: async (api, attempt) => this.#checked(api, await attempt()),
+    });
   }
 
   /** A new instance, which fences the earlier ones of its name. */
   static async open(stage: Stage, topic: string, name: string, wanted = 4): Promise<TransactionalWriter> {
     const writer = new TransactionalWriter(stage, topic, stage.topicName(name));
-    const body = { transactionalId: writer.transactionalId, transactionTimeoutMs };
-    const answer = await writer.#succeed(['InitProducerId', stage.version('InitProducerId', wanted), body]);
-    writer.identity = {
-      producerId: answer.producerId as bigint,
-      producerEpoch: answer.producerEpoch as number,
-    };
+    await writer.producer.init(stage.version('InitProducerId', wanted));
     return writer;
   }
 
@@ -73,65 +63,47 @@ export class TransactionalWriter {
     return this.last;
   }
 
-  addRequest(partition: number, wanted: number): Request {
-    return [
-      'AddPartitionsToTxn',
-      this.#stage.version('AddPartitionsToTxn', Math.min(wanted, classic.AddPartitionsToTxn)),
-      {
-        v3AndBelowTransactionalId: this.transactionalId,
-        v3AndBelowProducerId: this.identity.producerId,
-        v3AndBelowProducerEpoch: this.identity.producerEpoch,
-        v3AndBelowTopics: [{ name: this.#topic, partitions: [partition] }],
-      },
-    ];
+  addRequest(partition: number, wanted: number): Request<'AddPartitionsToTxn'> {
+    const version = this.#stage.version('AddPartitionsToTxn', Math.min(wanted, classic.AddPartitionsToTxn));
+    return this.producer.addRequest([[this.#topic, partition]], version);
   }
 
   async add(partition: number): Promise<void> {
     if (this.open?.partitions.has(partition)) return;
-    await this.#succeed(this.addRequest(partition, classic.AddPartitionsToTxn), errorOfAdd);
+    await this.producer.add(this.#topic, partition);
     this.begin().partitions.add(partition);
   }
 
   /** A Produce request with the next sequence of the partition. */
-  produceRequest(partition: number, records: readonly RecordSpec[], wanted: number): Request {
+  produceRequest(partition: number, records: readonly RecordSpec[], wanted: number): Request<'Produce'> {
     const version = this.#stage.version('Produce', wanted);
-    const baseSequence = this.#sequences.get(partition) ?? 0;
-    const bytes = batch(records, { ...this.identity, baseSequence, transactional: true });
-    const asked = { topic: this.#topic, id: '', partition, transactionalId: this.transactionalId };
-    return ['Produce', version, produceBody(version, { ...asked, records: bytes })];
+    return this.producer.produceRequest(this.#topic, records, { partition, version });
   }
 
   /** Returns the base offset. */
-  async write(partition: number, records: readonly RecordSpec[], version: number): Promise<bigint> {
+  async write(partition: number, records: readonly RecordSpec[], wanted: number): Promise<bigint> {
     await this.add(partition);
-    const answer = await this.#succeed(this.produceRequest(partition, records, version), errorOfProduce);
-    this.#sequences.set(partition, (this.#sequences.get(partition) ?? 0) + records.length);
-    return readProduce(answer).baseOffset;
+    const version = this.#stage.version('Produce', wanted);
+    return (await this.producer.write(this.#topic, records, { partition, version })).baseOffset;
   }
 
   /** Makes offsets of the group a part of the transaction. */
-  async sendOffsets(groupId: string, topics: readonly Tree[], wanted: number): Promise<void> {
+  async sendOffsets(groupId: string, topics: CommittedTopics, wanted: number): Promise<void> {
     const { version } = this.#stage;
-    const named = { transactionalId: this.transactionalId, ...this.identity, groupId };
-    await this.#succeed(['AddOffsetsToTxn', version('AddOffsetsToTxn', wanted), named]);
+    await this.producer.addOffsets(groupId, version('AddOffsetsToTxn', wanted));
     this.begin();
-    const errorOf: ErrorOf = (answer) => onlyRow(answer.topics)?.errorCode;
-    await this.#succeed(
-      ['TxnOffsetCommit', version('TxnOffsetCommit', wanted), { ...named, topics }],
-      errorOf,
-    );
+    await this.producer.commitOffsets(groupId, topics, version('TxnOffsetCommit', wanted));
   }
 
-  endRequest(committed: boolean, wanted: number): Request {
-    const body = { transactionalId: this.transactionalId, ...this.identity, committed };
-    return ['EndTxn', this.#stage.version('EndTxn', wanted), body];
+  endRequest(committed: boolean, wanted: number): Request<'EndTxn'> {
+    return this.producer.endRequest(committed, this.#stage.version('EndTxn', wanted));
   }
 
   /** Ends the open transaction, if there is one. Its markers may still be on their way afterwards. */
   async end(committed: boolean, version: number = classic.EndTxn): Promise<void> {
     const { open } = this;
     if (open === undefined) return;
-    await this.#succeed(this.endRequest(committed, version));
+    await this.producer.end(committed, this.#stage.version('EndTxn', version));
     open.result = committed ? 'committed' : 'aborted';
     if (this.#stage.avoidsRaces) await this.untilCompleted();
   }
@@ -140,24 +112,25 @@ export class TransactionalWriter {
   async untilCompleted(): Promise<void> {
     if (this.last === undefined || this.open) return;
     const { errorCode } = await this.ask(this.endRequest(this.last.result === 'committed', classic.EndTxn));
-    this.#stage.check('TXN-006', 'the error code of a repeated EndTxn', errorCode, 0);
+    this.#stage.check('TXN-006', 'the error code of a repeated EndTxn', errorCode, NONE);
   }
 
-  /** Repeats the request after errors that pass. */
-  async ask(request: Request, errorOf: ErrorOf = ({ errorCode }) => errorCode): Promise<Tree> {
+  /** Repeats the request after retriable errors. */
+  async ask<Name extends Api>(request: Request<Name>): Promise<ResponseOf<Name>> {
     const { client, eventually } = this.#stage;
-    const isFinal = (answer: Tree): boolean =>
-      !transactionErrors.has(errorOf(answer)) && !isRetriable(Number(errorOf(answer)));
-    return await eventually(async () => await client.request(...request), isFinal);
+    const isFinal = (response: ResponseOf<Name>): boolean => {
+      const errorCode = errorCodeOf(request[0], response);
+      return !transactionErrors.has(errorCode) && !isRetriable(errorCode);
+    };
+    return await eventually(async () => await client.call(...request), isFinal);
   }
 
-  async #succeed(request: Request, errorOf: ErrorOf = ({ errorCode }) => errorCode): Promise<Tree> {
-    const answer = await this.ask(request, errorOf);
-    const [what, errorCode] = [`the error code of ${request[0]}`, errorOf(answer)];
-    if (this.open?.hasSeenRestart) this.#stage.check('TXN-011', what, errorCode, 0);
-    else if (errorCode === concurrentTransactions) this.#stage.check('TXN-005', what, errorCode, 0);
-    mustSucceed(request[0], errorCode);
-    return answer;
+  #checked<Result extends { readonly errorCode: number }>(api: string, result: Result): Result {
+    const [what, { errorCode }] = [`the error code of ${api}`, result];
+    if (this.open?.hasSeenRestart) this.#stage.check('TXN-011', what, errorCode, NONE);
+    else if (errorCode === CONCURRENT_TRANSACTIONS) this.#stage.check('TXN-005', what, errorCode, NONE);
+    mustSucceed(api, errorCode);
+    return result;
   }
 }
 

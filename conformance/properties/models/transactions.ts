@@ -4,12 +4,19 @@
  *
  * Units   a place in a partition is thousandths of its records.
  */
+import {
+  INVALID_PRODUCER_EPOCH,
+  NONE,
+  PRODUCER_FENCED,
+} from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { readProduce } from '../../driver/data-requests.ts';
+import { errorCodeOf } from '../../driver/response-errors.ts';
 import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
 import { findGroup } from '../../testkit/groups/classic-member.ts';
 import { offsetsOf } from '../../testkit/groups/commits.ts';
-import { classic, transactionApis } from '../../testkit/producers/transactions.ts';
+import { classic } from '../../testkit/producers/transactional-producer.ts';
+import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
 import { special, untilServed } from '../../testkit/records/list-offsets.ts';
@@ -21,7 +28,6 @@ import { interrupt, interruptions } from '../scenarios/interruptions.ts';
 import { type Model, racing, type Stage, stepKind } from '../scenarios/model.ts';
 import {
   endVersion,
-  errorOfAdd,
   prepareRestart,
   produceVersion,
   type Transaction,
@@ -224,15 +230,15 @@ const endAndBegin = stepKind(
     const writer = writers[step.producer]!;
     const { open } = writer;
     if (open === undefined) return;
-    const coordinator = await stage.client.coordinatorOf('transaction', writer.transactionalId);
+    const coordinator = await stage.client.coordinatorOf('transaction', writer.producer.transactionalId);
     const requests = [
       writer.endRequest(step.commit, step.version),
       writer.addRequest(step.partition, step.version),
     ];
     const [ended, added] = await answersTo(await sendInOrder(stage, coordinator, requests));
-    if (ended!.errorCode === 0) {
+    if (ended!.errorCode === NONE) {
       open.result = step.commit ? 'committed' : 'aborted';
-      if (errorOfAdd(added!) === 0) writer.begin().partitions.add(step.partition);
+      if (errorCodeOf('AddPartitionsToTxn', added!) === NONE) writer.begin().partitions.add(step.partition);
     } else await writer.end(step.commit, step.version);
     await writeRecord(
       state,
@@ -253,14 +259,16 @@ const replace = stepKind(2, { producer, version: endVersion }, async (state: Sta
   const { open } = former;
   writers[step.producer] = await TransactionalWriter.open(stage, topic, `p${step.producer}`, step.version);
   if (open) open.result = 'aborted';
-  for (const request of [former.addRequest(0, step.version), former.endRequest(true, step.version)]) {
-    const answer = await stage.client.request(...request);
-    const errorCode = request[0] === 'EndTxn' ? answer.errorCode : errorOfAdd(answer);
+  for (const [api, version, body] of [
+    former.addRequest(0, step.version),
+    former.endRequest(true, step.version),
+  ]) {
+    const errorCode = errorCodeOf(api, await stage.client.request(api, version, body));
     stage.check(
       'TXN-003',
-      `the error code of ${request[0]} of the former producer`,
+      `the error code of ${api} of the former producer`,
       errorCode,
-      request[1] <= 1 ? 47 : 90,
+      version <= 1 ? INVALID_PRODUCER_EPOCH : PRODUCER_FENCED,
     );
   }
   for (const at of open?.partitions ?? []) {
@@ -271,7 +279,7 @@ const replace = stepKind(2, { producer, version: endVersion }, async (state: Sta
       'TXN-003',
       'the error code of Produce of the former producer',
       readProduce(answer).errorCode,
-      47,
+      INVALID_PRODUCER_EPOCH,
     );
   }
   await verifyAll(state, { open: 'MARK-003', aborted: 'TXN-004', lacking: 'TXN-004' });
@@ -286,9 +294,9 @@ const read = stepKind(
 
 async function verifyDescription({ stage, topic }: State, writer: TransactionalWriter): Promise<void> {
   const { client, check } = stage;
-  const { open, transactionalId, identity } = writer;
+  const { open, producer: own } = writer;
   if (open === undefined || client.versions('DescribeTransactions') === undefined) return;
-  const answer = await client.call('DescribeTransactions', 0, { transactionalIds: [transactionalId] });
+  const answer = await client.call('DescribeTransactions', 0, { transactionalIds: [own.transactionalId] });
   const { transactionState, producerId, producerEpoch, topics } = rowsOf(answer.transactionStates)[0] ?? {};
   const partitions = rowsOf(rowsOf(topics).find((each) => each.topic === topic)?.partitions).toSorted();
   check(
@@ -297,6 +305,7 @@ async function verifyDescription({ stage, topic }: State, writer: TransactionalW
     [transactionState, partitions],
     ['Ongoing', [...open.partitions].sort()],
   );
+  const identity = { producerId: own.producerId, producerEpoch: own.producerEpoch };
   check('TXN-017', 'its producer id and epoch', { producerId, producerEpoch }, identity);
 }
 

@@ -18,13 +18,13 @@ export interface Stage extends CaseContext {
   readonly advise: Check;
   /** The common version of the API that is nearest to the wanted one. */
   version(api: string, wanted: number): number;
-  /** Looks again until the value is as wanted, and returns the last one. */
-  eventually<Value>(look: () => Promise<Value>, isWanted: (value: Value) => boolean): Promise<Value>;
+  /** Reads until `isDone` accepts the value, and returns the last one for a check. */
+  eventually<Value>(read: () => Promise<Value>, isDone: (value: Value) => boolean): Promise<Value>;
   /** Checks a value that a broker may reach with a delay. */
   reaches(
     requirement: RequirementId,
     what: string,
-    look: () => Promise<unknown>,
+    read: () => Promise<unknown>,
     expected: unknown,
   ): Promise<void>;
   /** Each step waits for the work that it has begun, so that the answers of two subjects can be compared. */

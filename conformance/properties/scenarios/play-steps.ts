@@ -52,8 +52,7 @@ export interface Played {
   readonly failure: Failure | undefined;
 }
 
-const betweenLooksMs = 100;
-const mostLooks = { patient: 600, impatient: 40 };
+const timeoutsMs = { patient: 60_000, impatient: 4_000 };
 
 const isFailure = (error: unknown): error is Failure['error'] =>
   error instanceof Violation ||
@@ -104,25 +103,15 @@ function stageOf(
   const check = comparing((violation) => {
     if (!play.isCompared) throw violation;
   });
-  const eventually: Stage['eventually'] = async (look, isWanted) => {
-    let value = await look();
-    for (
-      let left = mostLooks[play.isImpatient ? 'impatient' : 'patient'];
-      left > 0 && !isWanted(value);
-      left--
-    ) {
-      await client.sleep(betweenLooksMs);
-      value = await look();
-    }
-    return value;
-  };
+  const eventually: Stage['eventually'] = async (read, isDone) =>
+    await client.within(timeoutsMs[play.isImpatient ? 'impatient' : 'patient'], read, isDone);
   return {
     ...context,
     check,
     advise: comparing(warn),
     eventually,
-    async reaches(requirement, what, look, expected) {
-      check(requirement, what, await eventually(look, (now) => isDeepStrictEqual(now, expected)), expected);
+    async reaches(requirement, what, read, expected) {
+      check(requirement, what, await eventually(read, (now) => isDeepStrictEqual(now, expected)), expected);
     },
     topicName: (suffix = 't') => topicName(`${play.attempt}-${suffix}`),
     version: (api, wanted) => client.version(api, Math.max(wanted, client.versions(api)?.min ?? 0)),

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
 import { coordinatorErrors } from '../../driver/retriable-errors.ts';
@@ -57,10 +58,9 @@ export default defineCase({
     if (ofMember !== killed) await cluster.restart(ofMember, 'kill');
     await cluster.restart(killed, 'kill');
     const codes = new Set<unknown>();
-    for (let attempt = 0; attempt < 600 && !codes.has(0); attempt++) {
+    const read = async () =>
       codes.add(await groupError(client, await client.coordinatorOf('group', simple.id), simple.id, topic));
-      if (!codes.has(0)) await client.sleep(50);
-    }
+    await client.within(30_000, read, () => codes.has(NONE), { intervalMs: 50 });
     const found = await fetchOffset(client, simple.id, topic);
     const others = [...codes].filter((code) => code !== 0 && !coordinatorErrors.has(code));
     expect(

@@ -40,11 +40,7 @@ export default defineCase({
       const { offset } = await client.listOffset(internal, 0, -2n);
       return (await client.fetchAll(internal, 0, offset)).flatMap(({ records }) => records).length;
     };
-    let left = await countRecords();
-    for (let attempt = 0; attempt < 100 && left >= commits; attempt++) {
-      await client.sleep(300);
-      left = await countRecords();
-    }
+    const left = await client.within(30_000, countRecords, (count) => count < commits, { intervalMs: 300 });
     if (left < commits) evidence('cleaned');
 
     await storeOffsets(client, kept.id, [{ topic: other, offset: 3n }]);

@@ -38,11 +38,11 @@ export default defineCase({
     await member!.leave();
     await client.deleteTopic(read);
     await client.createTopic(read);
-    let offset = await offsetOf(read);
-    for (let attempt = 0; attempt < 100 && offset !== -1n; attempt++) {
-      await client.sleep(100);
-      offset = await offsetOf(read);
-    }
+    const offset = await client.eventually(
+      async () => await offsetOf(read),
+      (found) => found === -1n,
+      { timeoutMs: 10_000 },
+    );
     expect('GOF-009', offset, 'offset of the topic that was created again').equals(-1n);
     evidence('deleted');
   },

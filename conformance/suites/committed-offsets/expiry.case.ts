@@ -89,11 +89,11 @@ export default defineCase({
       'state, protocol type and old offset of a group whose member has just left',
     ).equals(['Empty', 'consumer', 2n]);
     for (const group of [left, short, unused]) {
-      let { groupState } = await group.describe();
-      for (let attempt = 0; attempt < 50 && groupState !== 'Dead'; attempt++) {
-        await client.sleep(100);
-        groupState = (await group.describe()).groupState;
-      }
+      const { groupState } = await client.eventually(
+        async () => await group.describe(),
+        (row) => row.groupState === 'Dead',
+        { timeoutMs: 5_000 },
+      );
       expect('GOF-011', groupState, 'state of a group without members and offsets').equals('Dead');
     }
   },

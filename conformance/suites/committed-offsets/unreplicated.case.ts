@@ -3,8 +3,8 @@ import { untilInSync } from '../../testkit/cluster/replicas.ts';
 import { bytes, findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 import { fetchOffset, offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { markersIn } from '../../testkit/producers/describe-transactions.ts';
-import { transactionApis } from '../../testkit/producers/transactional-producer.ts';
-import { classic, openProducer } from '../../testkit/producers/transactions.ts';
+import { classic } from '../../testkit/producers/transactional-producer.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 
 /** Long enough for a coordinator that does not wait for its followers to answer. */
@@ -104,7 +104,7 @@ export default defineCase({
         producerEpoch,
         committed: true,
       });
-      const add = async (): Promise<unknown> => Object.values(await producer.tryAdd([[topic, 0]]))[0];
+      const add = async (): Promise<unknown> => await producer.tryAddOne(topic);
       const busy = 'CONCURRENT_TRANSACTIONS';
       expect(
         'TXN-034',

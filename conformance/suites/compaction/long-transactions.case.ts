@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { transactionApis } from '../../testkit/producers/transactional-producer.ts';
+import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { type Row, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
 import { Writer } from './writer.ts';

@@ -1,7 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
-import { transactionApis } from '../../testkit/producers/transactional-producer.ts';
+import { transactionApis } from '../../testkit/producers/transactions.ts';
 import type { Content } from '../../testkit/records/batches.ts';
 import { dataOf, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 import { earliest } from '../../testkit/records/retention.ts';

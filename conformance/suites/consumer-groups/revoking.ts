@@ -12,11 +12,11 @@ export async function untilToldToRevoke(
   partitions: number,
 ): Promise<void> {
   await untilAssigned(context, [owner], partitions);
-  for (let beat = 0; beat < mostBeats; beat++) {
+  const beat = async (): Promise<boolean> => {
     await newcomer.beat();
     await owner.beat({ topicPartitions: null });
-    if (owner.has().length < partitions) return;
-    await context.client.sleep(beatMs);
-  }
+    return owner.has().length < partitions;
+  };
+  if (await context.client.within(mostBeats * beatMs, beat, Boolean, { intervalMs: beatMs })) return;
   context.untestable('the first member is not told to give up partitions (CGP-003)');
 }

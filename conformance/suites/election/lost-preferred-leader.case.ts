@@ -1,5 +1,6 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
+import { preparation, promised } from '../../driver/waits.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { createDurableTopic, type PartitionView, topicApis } from '../../testkit/cluster/durable-topics.ts';
@@ -24,8 +25,8 @@ export default defineCase({
     const partition = new Partition(brokers, topic);
     if (leader !== preferred) {
       await errorOfElection(client, topic, 'preferred');
-      await brokers.needed(
-        'the preferred leader',
+      await brokers.waitFor(
+        preparation('the preferred leader'),
         async () => (await partition.led())?.leader === preferred || undefined,
       );
     }
@@ -39,20 +40,26 @@ export default defineCase({
     }
 
     await brokers.kill(preferred);
-    const elected = await brokers.needed('a new leader', async () => await partition.led());
+    const elected = await brokers.waitFor(
+      promised('GUA-013', 'a new leader'),
+      async () => await partition.led(),
+    );
     if (elected.replicas[0] !== preferred) untestable('the cluster has chosen another preferred replica');
     evidence('lostLeaders');
     // The lost broker may have been the controller.
-    const errorCode = await brokers.needed('a controller that answers ElectLeaders', async () => {
-      const found = await errorOfElection(client, topic, 'preferred');
-      return found === errorCodes.NOT_CONTROLLER || found === errorCodes.REQUEST_TIMED_OUT
-        ? undefined
-        : found;
-    });
+    const errorCode = await brokers.waitFor(
+      preparation('a controller that answers ElectLeaders'),
+      async () => {
+        const found = await errorOfElection(client, topic, 'preferred');
+        return found === errorCodes.NOT_CONTROLLER || found === errorCodes.REQUEST_TIMED_OUT
+          ? undefined
+          : found;
+      },
+    );
     expect('ELE-021', errorCode, 'error code while the preferred replica is lost').isError(
       'PREFERRED_LEADER_NOT_AVAILABLE',
     );
-    const kept = await brokers.needed('a leader', async () => await partition.led());
+    const kept = await partition.untilLed();
     expect('ELE-021', kept.leader, 'leader after the refused election').equals(elected.leader);
   },
 });

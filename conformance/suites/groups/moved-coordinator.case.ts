@@ -4,8 +4,12 @@ import { partitionOfKey, partitionsOf } from '../../testkit/cluster/internal-top
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 import { offsetApis } from '../../testkit/groups/committed-offsets.ts';
 import { stableOffset } from '../../testkit/producers/transactional-offsets.ts';
-import { transactionApis } from '../../testkit/producers/transactional-producer.ts';
-import { newProducer, openProducer } from '../../testkit/producers/transactions.ts';
+import {
+  endedWith,
+  newProducer,
+  openProducer,
+  transactionApis,
+} from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 
 /** Makes another running broker the leader of the partition that stores this id, by a reassignment. */
@@ -92,7 +96,7 @@ export default defineCase({
       await moveCoordinator(context, 'transaction', producer.transactionalId);
       const former = producer;
       // The former coordinator may learn of the change a moment later than the broker that FindCoordinator has asked.
-      const look = async (): Promise<unknown> => Object.values(await former.tryAdd([[topic, 0]]))[0];
+      const look = async (): Promise<unknown> => await former.tryAddOne(topic);
       expect(
         'TXN-032',
         await client.eventually(look, (code) => code !== 0),
@@ -102,7 +106,7 @@ export default defineCase({
       producer.goOnAs(former);
       expect(
         'TXN-032',
-        await producer.endedWith(value === 'b'),
+        await endedWith(client, producer, value === 'b'),
         'error code of EndTxn at the next coordinator',
       )
         .equals(0)

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 
@@ -15,13 +16,12 @@ export default defineCase({
     const group = await findGroup(context);
     const session = { sessionTimeoutMs: 6_000, rebalanceTimeoutMs: 30_000 };
     const [beating, committing, silent] = await group.stable(session, session, session);
-    let code: unknown = 0;
-    let committed: unknown = 0;
-    for (let second = 0; second < 20 && code === 0; second++) {
-      await client.sleep(1_000);
-      committed = await committing!.commit(topic, 1n);
-      code = await beating!.heartbeat();
-    }
+    await client.sleep(1_000);
+    const { committed, code } = await client.eventually(
+      async () => ({ committed: await committing!.commit(topic, 1n), code: await beating!.heartbeat() }),
+      (found) => found.code !== NONE,
+      { timeoutMs: 19_000, intervalMs: 1_000 },
+    );
     expect('GRP-007', code, 'Heartbeat after a member was silent').isError('REBALANCE_IN_PROGRESS');
     expect('GRP-007', committed, 'OffsetCommit of a member that only commits').equals(0);
     expect('GRP-007', await silent!.heartbeat(), 'Heartbeat of the silent one').isError('UNKNOWN_MEMBER_ID');

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { findGroup, groupApis } from '../../testkit/groups/classic-member.ts';
 
@@ -30,11 +31,12 @@ export default defineCase({
     // The leader of this generation never sends SyncGroup; the other one waits.
     const [leader, waiting] = a!.joined.leader === a!.id ? [a!, c] : [c, a!];
     await waiting.sendSync();
-    let code: unknown = 0;
-    for (let second = 0; second < 15 && code === 0; second++) {
-      await client.sleep(1_000);
-      code = await leader.heartbeat();
-    }
+    await client.sleep(1_000);
+    const code = await client.eventually(
+      async () => await leader.heartbeat(),
+      (found) => found !== NONE,
+      { timeoutMs: 14_000, intervalMs: 1_000 },
+    );
     expect('GRP-011', code, 'Heartbeat of a leader without SyncGroup').isError('UNKNOWN_MEMBER_ID');
     const { errorCode } = await waiting.receiveSync();
     expect('GRP-011', errorCode, 'SyncGroup that waited for it').isError('REBALANCE_IN_PROGRESS');

@@ -27,7 +27,7 @@ export default defineCase({
     const brokers = new Brokers(context);
     const topic = topicName();
     const settledAt = async (node: number, isWanted: (view: View) => boolean): Promise<View | undefined> =>
-      await brokers.settled(async () => await viewOf(brokers, topic, node), isWanted);
+      await brokers.eventually(async () => await viewOf(brokers, topic, node), isWanted);
 
     await createTopic(brokers, { name: topic, partitions, replicationFactor: 3 });
     const [asked, ...others] = cluster.nodes as [number, ...number[]];

@@ -44,7 +44,7 @@ export default defineCase({
     await brokers.kill(await coordinator.node());
     await coordinator.successor();
     const beat = async (consumer: Consumer): Promise<unknown> =>
-      await brokers.needed('a coordinator that answers a heartbeat', async () => {
+      await brokers.waitFor(coordinator.awaited('a coordinator that answers a heartbeat'), async () => {
         consumer.connection = await client.connect(await coordinator.node());
         const { errorCode } = await consumer.beat();
         await consumer.connection.close();

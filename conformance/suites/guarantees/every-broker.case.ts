@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import {
   createDurableTopic,
@@ -34,7 +35,7 @@ const shapeOf = ({ topicId, partitions }: View) => ({ id: topicId, partitions: p
 /** Creates one topic, and deletes the one of the round before. */
 async function changeTopics(brokers: Brokers, topics: Topics, name: string, former?: string): Promise<void> {
   await createTopic(brokers, { name, partitions: 2, replicationFactor: 1, configs });
-  const view = await brokers.needed(`${name} in Metadata`, async () => {
+  const view = await brokers.waitFor(promised('GUA-002', `${name} in Metadata`), async () => {
     const found = await viewOf(brokers, name);
     return found?.partitions.length === 2 ? found : undefined;
   });
@@ -48,7 +49,7 @@ async function expectTopics({ expect }: CaseContext, brokers: Brokers, topics: T
   for (const node of brokers.running) {
     for (const [topic, wanted] of topics) {
       const look = async (): Promise<unknown> => await described(brokers, node, topic);
-      const found = await brokers.settled(look, (value) => isDeepStrictEqual(value, wanted));
+      const found = await brokers.eventually(look, (value) => isDeepStrictEqual(value, wanted));
       expect('GUA-010', found, `${topic} at broker ${node}`).equals(wanted).orStop();
     }
   }
@@ -61,7 +62,7 @@ async function expectGone(
   lost: number,
 ): Promise<void> {
   for (const node of brokers.running) {
-    const view = await brokers.settled(
+    const view = await brokers.eventually(
       async () => await viewOf(brokers, topic, node),
       (found) => !isListed(found, lost),
     );
@@ -78,7 +79,7 @@ async function expectBack(
   back: number,
 ): Promise<void> {
   for (const node of brokers.running) {
-    const view = await brokers.settled(
+    const view = await brokers.eventually(
       async () => await viewOf(brokers, topic, node),
       (found) => isListed(found, back) && isInSync(found),
     );

@@ -1,16 +1,10 @@
 import { defineCase } from '../../case.ts';
+import { errorCodeOf } from '../../driver/response-errors.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
 import { findGroup, groupApis, type Member, text } from '../../testkit/groups/classic-member.ts';
-import {
-  Commits,
-  commitApis,
-  commitRequest,
-  errorOfCommit,
-  errorOfFetch,
-  offsetsOf,
-} from '../../testkit/groups/commits.ts';
+import { Commits, commitApis, commitRequest, offsetsOf } from '../../testkit/groups/commits.ts';
 
 const partitions = 3;
 /** Longer than a failover, and within what brokers usually allow. */
@@ -46,18 +40,19 @@ export default defineCase({
     await brokers.kill(lost);
     await commits.collect();
 
-    const served = async () => await ofOffsets.tryAsk(commits.fetchRequest, errorOfFetch);
-    const fetched = (await ofOffsets.successor()) === undefined ? undefined : await brokers.until(served);
+    const served = async () => await ofOffsets.tryAsk(commits.fetchRequest);
+    const fetched =
+      (await ofOffsets.trySuccessor()) === undefined ? undefined : await brokers.eventually(served);
     expect(
       'GUA-029',
-      fetched && errorOfFetch(fetched),
+      fetched && errorCodeOf('OffsetFetch', fetched),
       `error code of OffsetFetch after broker ${lost} was killed`,
     )
       .equals(0)
       .orStop();
     if (isOnLost) evidence('newCoordinators');
     expect('GUA-030', commits.wrongIn(fetched!), 'wrong offsets at the new coordinator').equals([]);
-    const node = await brokers.until(async () => await commits.tryCommit());
+    const node = await brokers.eventually(async () => await commits.tryCommit());
     expect('GUA-029', node, 'broker that acknowledges a commit').oneOf(brokers.running);
 
     const groupId = group.id;
@@ -79,7 +74,7 @@ export default defineCase({
       memberId,
       generation: generation - 1,
     });
-    const refused = errorOfCommit(await ofMembers.ask(late, errorOfCommit));
+    const refused = errorCodeOf('OffsetCommit', await ofMembers.ask(late));
     expect('GUA-032', refused, 'error code of a commit with the generation before').notEquals(0);
   },
 });

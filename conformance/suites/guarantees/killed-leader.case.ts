@@ -1,10 +1,14 @@
+import { DUPLICATE_SEQUENCE_NUMBER, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { Brokers, mustSucceed } from '../../testkit/cluster/brokers.ts';
+import { errorCodeOf } from '../../driver/response-errors.ts';
+import { preparation } from '../../driver/waits.ts';
+import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis, succeeded } from '../../testkit/cluster/partition-requests.ts';
+import { mustSucceed } from '../../testkit/cluster/retries.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { producerIdFrom } from '../../testkit/producers/producer-ids.ts';
 import { missingIn, Traffic } from '../../testkit/records/traffic.ts';
-import { IdempotentProducer } from './idempotent-producer.ts';
 
 export default defineCase({
   id: 'guarantees/killed-leader',
@@ -22,42 +26,54 @@ export default defineCase({
     const partition = new Partition(brokers, topicName());
     await createDurableTopic(brokers, partition.topic);
     const traffic = await Traffic.begin(partition);
-    const producer = new IdempotentProducer(partition, await producerIdFrom(brokers, cluster.nodes[0]!));
+    const producer = new IdempotentProducer(
+      client,
+      partition.topic,
+      await producerIdFrom(brokers, cluster.nodes[0]!),
+    );
+    const values: string[] = [];
+    const batches: Uint8Array[] = [];
+    const nextBatch = async (): Promise<Uint8Array> => {
+      values.push(`sequence-${values.length}`);
+      batches.push(producer.nextBatch([await partition.recordOf(values.at(-1)!)]));
+      return batches.at(-1)!;
+    };
+    const deliver = async (batch: Uint8Array): Promise<number> => {
+      const errorCode = errorCodeOf('Produce', await partition.deliver(partition.produceRequest(batch)));
+      return errorCode === DUPLICATE_SEQUENCE_NUMBER ? NONE : errorCode;
+    };
     const latest = async (): Promise<bigint | undefined> => {
       const row = await partition.atLeader(async (leader) => succeeded(await partition.listLatest(leader)));
-      return row?.offset as bigint | undefined;
+      return row?.offset;
     };
 
-    for (let count = 0; count < 3; count++)
-      mustSucceed('Produce', await producer.deliver(await producer.nextBatch()));
-    const latestBefore = await brokers.needed('the latest offset', latest);
+    for (let count = 0; count < 3; count++) mustSucceed('Produce', await deliver(await nextBatch()));
+    const latestBefore = await brokers.waitFor(preparation('the latest offset'), latest);
     // The producer never learns what became of this batch.
     const unanswered = await client.connect(traffic.leader);
-    await unanswered.send(...partition.produceRequest(await producer.nextBatch()));
+    await unanswered.send(...partition.produceRequest(await nextBatch()));
     const killed = await traffic.killLeader();
 
-    const latestAfter = await brokers.until(latest);
-    const record = latestAfter === undefined ? undefined : await brokers.until(traffic.tryWrite);
+    const latestAfter = await brokers.eventually(latest);
+    const record = latestAfter === undefined ? undefined : await brokers.eventually(traffic.tryWrite);
     expect('GUA-013', record, `record at a new leader after broker ${killed} was killed`)
       .holds((found) => found !== undefined, 'an acknowledged record')
       .orStop();
     evidence('elections');
     expect('GUA-022', latestAfter, 'first latest offset of the new leader').atLeast(latestBefore);
 
-    for (const batch of producer.last(3))
-      expect('GUA-020', await producer.deliver(batch), 'error code of a batch that is sent again').isError(
-        'NONE',
-      );
-    const next = await producer.deliver(await producer.nextBatch());
+    for (const batch of batches.slice(-3))
+      expect('GUA-020', await deliver(batch), 'error code of a batch that is sent again').isError('NONE');
+    const next = await deliver(await nextBatch());
     expect('GUA-021', next, 'error code of the next batch').isError('NONE');
 
     const log = await traffic.finalLog();
     expect('GUA-014', missingIn(log, traffic.acknowledged), 'acknowledged records that are lost').equals([]);
     expect('GUA-015', missingIn(log, traffic.read), 'records that were read and are lost').equals([]);
-    const stored = [...log.values()].filter((value) => producer.values.includes(value!));
-    const newest = producer.values.at(-1);
+    const stored = [...log.values()].filter((value) => values.includes(value!));
+    const newest = values.at(-1);
     const earlier = stored.filter((value) => value !== newest);
-    expect('GUA-020', earlier, 'records of the idempotent producer').equals(producer.values.slice(0, -1));
+    expect('GUA-020', earlier, 'records of the idempotent producer').equals(values.slice(0, -1));
     expect('GUA-021', stored.at(-1), 'last record of the idempotent producer').equals(newest);
   },
 });

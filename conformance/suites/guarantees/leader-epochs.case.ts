@@ -1,6 +1,7 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
 import { isRetriable } from '../../driver/retriable-errors.ts';
+import { preparation, promised } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis } from '../../testkit/cluster/partition-requests.ts';
@@ -30,11 +31,11 @@ export default defineCase({
 
     const isServedByAll = (await traffic.writeAt(brokers.others(traffic.leader)[0]!)) !== undefined;
     const last = await traffic.write();
-    const before = await brokers.needed('a broker that names itself as leader', ownView);
+    const before = await brokers.waitFor(preparation('a broker that names itself as leader'), ownView);
     if (before.leaderEpoch === -1) untestable('Metadata has no leader epochs');
     await traffic.killLeader();
     const first = await traffic.write();
-    const after = await brokers.needed('a new leader that names itself', ownView);
+    const after = await brokers.waitFor(partition.awaited('a new leader that names itself'), ownView);
     evidence('elections');
     const least = before.leaderEpoch + (isServedByAll ? 0 : 1);
     expect('GUA-023', after.leaderEpoch, 'leader epoch of the new leader').atLeast(least).orStop();
@@ -49,19 +50,22 @@ export default defineCase({
         await partition.endOfEpoch(leader, before.leaderEpoch, before.leaderEpoch),
     };
     for (const [api, ask] of Object.entries(requests)) {
-      const { errorCode } = await brokers.needed(`an answer of the leader to ${api}`, async () => {
-        const row = await partition.atLeader(ask);
-        return row?.errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER ? undefined : row;
-      });
+      const { errorCode } = await brokers.waitFor(
+        promised('GUA-024', `a response of the leader to ${api}`),
+        async () => {
+          const row = await partition.atLeader<{ errorCode: number }>(ask);
+          return row?.errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER ? undefined : row;
+        },
+      );
       expect('GUA-024', errorCode, `error code of ${api} with the former epoch`).isError(
         'FENCED_LEADER_EPOCH',
       );
     }
 
-    const end = await brokers.needed('an answer to OffsetForLeaderEpoch', async () => {
+    const end = await brokers.waitFor(promised('GUA-025', 'the end of the former epoch'), async () => {
       const now = await partition.led();
       const row = now && (await partition.endOfEpoch(now.leader, before.leaderEpoch, now.leaderEpoch));
-      return row && !isRetriable(row.errorCode as number) ? row : undefined;
+      return row && !isRetriable(row.errorCode) ? row : undefined;
     });
     expect('GUA-025', end.errorCode, 'error code of OffsetForLeaderEpoch').isError('NONE').orStop();
     expect('GUA-025', end.endOffset, 'end offset of the former epoch').atLeast(last.offset + 1n);

@@ -87,7 +87,7 @@ export default defineCase({
           hint: { ...hint, address: hint.address ?? wanted.address },
         }));
       };
-      const found = await brokers.settled(look, (all) =>
+      const found = await brokers.eventually(look, (all) =>
         all.every(({ hint, wanted }) => isDeepStrictEqual(hint, wanted)),
       );
       for (const { api, hint, wanted } of found ?? []) {

@@ -29,7 +29,7 @@ export default defineCase({
     const { leader } = traffic;
     const connections = await brokers.acceptedConnections(leader, writes);
     const latestAt = async (node: number): Promise<bigint | undefined> =>
-      succeeded(await partition.listLatest(node))?.offset as bigint | undefined;
+      succeeded(await partition.listLatest(node))?.offset;
     const safeEnd = (await traffic.write()).offset + 1n;
     if (traffic.leader !== leader) return; // An election came in between; the evidence is missing then.
 
@@ -55,7 +55,8 @@ export default defineCase({
     const latestWithout = hasPromised ? await brokers.within(2 * brokers.failoverMs, latest) : undefined;
     // The cluster may wait for the broker that has the records.
     if (hasPromised && latestWithout === undefined) await brokers.start(leader);
-    const latestAfter = latestWithout ?? (await brokers.needed('the latest offset', latest));
+    const latestAfter =
+      latestWithout ?? (await brokers.waitFor(partition.awaited('a leader with the latest offset'), latest));
     expect('GUA-022', latestAfter, 'latest offset after the other brokers have returned').atLeast(
       latestAlone,
     );

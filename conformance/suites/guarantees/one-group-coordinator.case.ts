@@ -1,9 +1,11 @@
 import { defineCase } from '../../case.ts';
+import { errorCodeOf } from '../../driver/response-errors.ts';
+import { preparation } from '../../driver/waits.ts';
 import { Brokers, rowsOf } from '../../testkit/cluster/brokers.ts';
 import { Coordinator, elsewhere } from '../../testkit/cluster/coordinator.ts';
 import { createDurableTopic } from '../../testkit/cluster/durable-topics.ts';
 import { findGroup, groupApis, Member } from '../../testkit/groups/classic-member.ts';
-import { Commits, commitApis, errorOfFetch } from '../../testkit/groups/commits.ts';
+import { Commits, commitApis } from '../../testkit/groups/commits.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 /** Longer than the first rebalance of a group waits by default. */
@@ -28,14 +30,14 @@ export default defineCase({
 
     const commits = new Commits(new Coordinator(brokers, 'group', topicName('offsets')), topic, 1);
     for (const node of brokers.others(await commits.commitAll())) {
-      const fetched = await brokers.needed(
-        'an answer to OffsetFetch',
+      const fetched = await brokers.waitFor(
+        preparation('an answer to OffsetFetch'),
         async () => await brokers.ask(node, ...commits.fetchRequest),
       );
-      if (!isRefused(errorOfFetch(fetched), `OffsetFetch at broker ${node}`))
+      if (!isRefused(errorCodeOf('OffsetFetch', fetched), `OffsetFetch at broker ${node}`))
         expect('GUA-027', commits.wrongIn(fetched), `wrong offsets at broker ${node}`).equals([]);
-      const errorCode = await brokers.needed(
-        'an answer to OffsetCommit',
+      const errorCode = await brokers.waitFor(
+        preparation('an answer to OffsetCommit'),
         async () => await commits.commitAt(node),
       );
       isRefused(errorCode, `OffsetCommit at broker ${node}`);

@@ -23,7 +23,7 @@ export default defineCase({
       const partition = new Partition(brokers, topic, index);
       const traffic = new Traffic(partition);
       for (const node of cluster.nodes) {
-        const record = await brokers.until(async () => {
+        const record = await brokers.eventually(async () => {
           const named = await partition.led(node);
           return named && (await traffic.writeAt(named.leader));
         });

@@ -1,9 +1,10 @@
 import { defineCase } from '../../case.ts';
+import { preparation } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { Coordinator, elsewhere } from '../../testkit/cluster/coordinator.ts';
 import { createDurableTopic, topicApis } from '../../testkit/cluster/durable-topics.ts';
-import { Partition } from '../../testkit/cluster/partition-requests.ts';
-import { TransactionalProducer, transactionApis } from '../../testkit/producers/transactional-producer.ts';
+import { openFailoverProducer } from '../../testkit/producers/failover-producer.ts';
+import { transactionApis } from '../../testkit/producers/transactions.ts';
 
 export default defineCase({
   id: 'guarantees/one-transaction-coordinator',
@@ -20,13 +21,13 @@ export default defineCase({
     const coordinator = new Coordinator(brokers, 'transaction', topicName('producer'));
 
     for (const node of brokers.others(await coordinator.node())) {
-      const first = await TransactionalProducer.open(coordinator);
-      const { errorCode } = await brokers.needed(
-        'an answer to InitProducerId',
-        async () => await brokers.ask(node, ...first.initRequest),
+      const first = await openFailoverProducer(coordinator);
+      const { errorCode } = await brokers.waitFor(
+        preparation('an answer to InitProducerId'),
+        async () => await brokers.ask(node, ...first.initRequest()),
       );
       if (errorCode === 0) {
-        const added = await first.add(new Partition(brokers, topic));
+        const added = await first.tryAddOne(topic);
         const what = `error code for the first producer after broker ${node} has admitted a second`;
         expect('GUA-028', added, what).notEquals(0);
       } else

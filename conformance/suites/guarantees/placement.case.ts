@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { createTopic, type PartitionView, topicApis, viewOf } from '../../testkit/cluster/durable-topics.ts';
 
@@ -22,7 +23,7 @@ export default defineCase({
     ): Promise<readonly PartitionView[]> => {
       const name = topicName(`factor-${replicationFactor}`);
       await createTopic(brokers, { name, partitions, replicationFactor });
-      return await brokers.needed(`a leader of each partition of ${name}`, async () => {
+      return await brokers.waitFor(promised('GUA-003', `a leader of each partition of ${name}`), async () => {
         const found = (await viewOf(brokers, name))?.partitions;
         return found?.length === partitions && found.every(({ leader }) => leader >= 0) ? found : undefined;
       });

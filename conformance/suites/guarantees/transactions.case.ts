@@ -1,10 +1,12 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { Brokers, mustSucceed } from '../../testkit/cluster/brokers.ts';
+import { Brokers } from '../../testkit/cluster/brokers.ts';
 import { Coordinator } from '../../testkit/cluster/coordinator.ts';
 import { createDurableTopic, untilInSync } from '../../testkit/cluster/durable-topics.ts';
 import { Partition, partitionApis, succeeded } from '../../testkit/cluster/partition-requests.ts';
-import { Commits, commitApis, errorOfFetch, offsetIn, offsetsOf } from '../../testkit/groups/commits.ts';
-import { TransactionalProducer, transactionApis } from '../../testkit/producers/transactional-producer.ts';
+import { Commits, commitApis, offsetIn, offsetsOf } from '../../testkit/groups/commits.ts';
+import { openFailoverProducer, writeToEach } from '../../testkit/producers/failover-producer.ts';
+import type { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
+import { transactionApis } from '../../testkit/producers/transactions.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
 import { Traffic } from '../../testkit/records/traffic.ts';
 
@@ -19,17 +21,17 @@ async function visibleIn(
   awaited: string | null,
 ): Promise<(string | null)[]> {
   const look = async () => (await committedIn(brokers.client, topic, index)).map(({ value }) => value);
-  return (await brokers.settled(look, (values) => values.includes(awaited))) ?? [];
+  return (await brokers.eventually(look, (values) => values.includes(awaited))) ?? [];
 }
 
 /** The offsets of the group, once that of this partition is there or the wait is over. */
 async function offsetsAt(group: Coordinator, topic: string, awaited: number): Promise<unknown[]> {
   const { unstableFetchRequest } = new Commits(group, topic, partitionCount);
   const look = async (): Promise<unknown[]> => {
-    const answer = await group.ask(unstableFetchRequest, errorOfFetch);
+    const answer = await group.ask(unstableFetchRequest);
     return [committed, aborted, open].map((partition) => offsetIn(answer, partition));
   };
-  return (await group.brokers.settled(look, (offsets) => offsets[awaited] === offset)) ?? [];
+  return (await group.brokers.eventually(look, (offsets) => offsets[awaited] === offset)) ?? [];
 }
 
 interface KillSteps {
@@ -65,11 +67,15 @@ async function expectFenced(
 ): Promise<void> {
   expect(
     'GUA-036',
-    await fenced.add(partition),
+    await fenced.tryAddOne(partition.topic),
     'error code of AddPartitionsToTxn of a fenced producer',
   ).notEquals(0);
-  expect('GUA-036', await fenced.end('commit'), 'error code of EndTxn of a fenced producer').notEquals(0);
-  const { identity } = await TransactionalProducer.open(coordinator);
+  expect(
+    'GUA-036',
+    (await fenced.tryEnd(true)).errorCode,
+    'error code of EndTxn of a fenced producer',
+  ).notEquals(0);
+  const { identity } = await openFailoverProducer(coordinator);
   for (const earlier of [fenced, successor])
     expect('GUA-036', identity, 'answer to the next InitProducerId').notEquals(earlier.identity);
 }
@@ -97,14 +103,17 @@ export default defineCase({
     const group = await on('group', 'group');
     const begin = async (name: string, partition?: number) => {
       const coordinator = await on('transaction', name);
-      const producer = await TransactionalProducer.open(coordinator);
-      await producer.write(partitions, name);
-      if (partition !== undefined) await producer.sendOffsets(group, offsetsOf(topic, partition, offset));
+      const producer = await openFailoverProducer(coordinator);
+      await writeToEach(producer, partitions, name);
+      if (partition !== undefined) {
+        await producer.addOffsets(group.key);
+        await producer.commitOffsets(group.key, offsetsOf(topic, partition, offset));
+      }
       return { coordinator, producer };
     };
 
     const fenced = await begin('fenced');
-    const successor = await TransactionalProducer.open(fenced.coordinator);
+    const successor = await openFailoverProducer(fenced.coordinator);
     const aborting = await begin('aborted', aborted);
     const committing = await begin('committed', committed);
     const staying = await begin('open', open);
@@ -112,11 +121,11 @@ export default defineCase({
     const holders = [
       async () => await staying.coordinator.node(),
       async () => await group.node(),
-      async () => (await brokers.needed('a leader', async () => await partitions[0]!.led())).leader,
+      async () => (await partitions[0]!.untilLed()).leader,
     ];
-    mustSucceed('EndTxn', await aborting.producer.end('abort'));
+    await aborting.producer.end(false);
     await killEach(brokers, holders, {
-      beforeFirst: async () => mustSucceed('EndTxn', await committing.producer.end('commit')),
+      beforeFirst: async () => await committing.producer.end(true),
       untilWhole: async () => {
         await untilInSync(brokers, topic);
         for (const coordinator of [group, staying.coordinator]) await coordinator.untilReplicated();
@@ -142,12 +151,12 @@ export default defineCase({
     await expectFenced(context, fenced.coordinator, [fenced.producer, successor], partitions[0]!);
 
     // A cluster may abort what was open. The application then begins again, with InitProducerId.
-    const isCommitted = (await staying.producer.end('commit')) === 0;
-    if (!isCommitted) await TransactionalProducer.open(staying.coordinator);
+    const isCommitted = (await staying.producer.tryEnd(true)).errorCode === 0;
+    if (!isCommitted) await openFailoverProducer(staying.coordinator);
     const found: boolean[] = [];
     for (const partition of partitions) {
       const behind = await partition.batchOf('behind');
-      await brokers.needed('an acknowledged record', async () =>
+      await brokers.waitFor(partition.awaited('an acknowledged record'), async () =>
         succeeded(await partition.atLeader(async (leader) => await partition.produce(leader, behind))),
       );
       const visible = await visibleIn(partition, 'behind');

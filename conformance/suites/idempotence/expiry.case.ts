@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import { expectAppended, expectRefused, wallClock } from '../../testkit/records/appends.ts';
@@ -41,11 +42,12 @@ export default defineCase({
     });
     await expectAppended(context, 'IDM-009', topic, latest, { what: 'sequence 1' });
 
-    let errorCode = 45;
-    for (let attempt = 0; attempt < 120 && errorCode !== 0; attempt++) {
-      await client.sleep(500);
-      errorCode = (await producer.send(9)).errorCode;
-    }
+    await client.sleep(500);
+    const { errorCode } = await client.eventually(
+      async () => await producer.send(9),
+      (result) => result.errorCode === NONE,
+      { timeoutMs: 60_000, intervalMs: 500 },
+    );
     expect('IDM-009', errorCode, 'error code of the same batch after the producer expired').equals(0);
     expect(
       'IDM-021',

@@ -1,29 +1,30 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
+import { busyCoordinatorErrors } from '../../driver/retriable-errors.ts';
 import { raiseTransactionVersion } from '../../testkit/admin/features.ts';
+import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import { endOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
-/** Codes of a coordinator that is still being set up: 14, 15, 16 and 51. */
-const notYet = new Set([14, 15, 16, 51]);
-
 /** A transactional producer id, or `undefined` if no coordinator returns one within 20 seconds. */
 async function initTransactional(client: Client, transactionalId: string) {
-  for (let attempt = 0; attempt < 100; attempt++) {
-    const lookup = { key: transactionalId, keyType: 1 };
-    await client.call('FindCoordinator', client.version('FindCoordinator', 3), lookup);
-    const body = await client.call('InitProducerId', client.version('InitProducerId', 4), {
-      transactionalId,
-      transactionTimeoutMs: 60_000,
-      producerId: -1n,
-      producerEpoch: -1,
+  const init = async () => {
+    await client.call('FindCoordinator', client.version('FindCoordinator', 3), {
+      key: transactionalId,
+      keyType: 1,
     });
-    const { errorCode, producerId, producerEpoch } = body;
-    if (errorCode === 0) return { producerId: producerId, producerEpoch: producerEpoch };
-    if (!notYet.has(errorCode)) return undefined;
-    await client.sleep(200);
-  }
-  return undefined;
+    return await new TransactionalProducer(client, transactionalId).tryInit(
+      client.version('InitProducerId', 4),
+    );
+  };
+  const { errorCode, ...id } = await client.within(
+    20_000,
+    init,
+    (result) => !busyCoordinatorErrors.has(result.errorCode),
+    { intervalMs: 200 },
+  );
+  return errorCode === NONE ? id : undefined;
 }
 
 export default defineCase({

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { endsOf } from '../../testkit/producers/markers.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
@@ -24,12 +25,14 @@ export default defineCase({
     await plain.send(0, { transactional: false });
     const first = await open.add(1);
     // When the other producer has expired, this one has been checked too and was kept.
-    let gap = 45;
-    for (let attempt = 0; attempt < 120 && gap !== 0; attempt++) {
-      await client.sleep(500);
-      gap = (await plain.send(9, { transactional: false })).errorCode;
-    }
-    if (gap === 0) evidence('forgotten');
+    await client.sleep(500);
+    const gap = await client.within(
+      60_000,
+      async () => await plain.send(9, { transactional: false }),
+      ({ errorCode }) => errorCode === NONE,
+      { intervalMs: 500 },
+    );
+    if (gap.errorCode === NONE) evidence('forgotten');
     const strange = await open.send(5);
     expect(
       'MARK-025',

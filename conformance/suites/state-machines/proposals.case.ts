@@ -1,8 +1,9 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
-import { mustSucceed, onlyRow } from '../../testkit/cluster/brokers.ts';
+import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
+import { mustSucceed } from '../../testkit/cluster/retries.ts';
 import { createAssigned, statePath, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
 import { joined } from '../../testkit/peers/fake-zk-brokers.ts';
 import type { Tree } from '../../wire/tree.ts';

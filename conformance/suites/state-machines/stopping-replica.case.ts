@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { mustSucceed } from '../../testkit/cluster/brokers.ts';
+import { mustSucceed } from '../../testkit/cluster/retries.ts';
 import { createAssigned, storedPartition } from '../../testkit/cluster/zk-topics.ts';
 import { errorOfProposal, isStopped, joined } from '../../testkit/peers/fake-zk-brokers.ts';
 

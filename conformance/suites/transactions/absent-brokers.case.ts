@@ -3,17 +3,17 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { produceBody } from '../../driver/data-requests.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { listedBrokers, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { untilDone } from '../../testkit/cluster/retries.ts';
 import { findGroup } from '../../testkit/groups/classic-member.ts';
 import { groupOffsetApis, stableOffset } from '../../testkit/producers/transactional-offsets.ts';
+import { classic, type TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import {
-  classic,
+  endedWith,
   findCoordinator,
   fixedCoordinator,
   newProducer,
   openProducer,
-  type Producer,
   transactionApis,
-  untilDone,
 } from '../../testkit/producers/transactions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -29,7 +29,7 @@ const offerMs = 500;
 
 async function commitWithoutFollower(
   context: CaseContext,
-  producer: Producer,
+  producer: TransactionalProducer,
   coordinator: number,
 ): Promise<void> {
   const { client, cluster, expect, topicName } = context;
@@ -54,7 +54,7 @@ async function commitWithoutFollower(
 
   const again = await newProducer(context, { timeoutMs });
   again.goOnAs(producer);
-  expect('TXN-041', await again.endedWith(true), 'error code of the repeated EndTxn')
+  expect('TXN-041', await endedWith(client, again, true), 'error code of the repeated EndTxn')
     .equals(0)
     .orStop();
   expect('TXN-041', await committedValues(client, topic, 1), 'committed records')

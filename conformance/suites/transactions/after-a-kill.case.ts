@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
 import {
+  endedWith,
   findCoordinator,
   fixedCoordinator,
   newProducer,
   openProducer,
   transactionApis,
-  untilDone,
 } from '../../testkit/producers/transactions.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
@@ -60,9 +60,9 @@ export default defineCase({
       await moveCoordinatorOffLeader();
       await producer.add(topic, ...partitions);
       await writeAll(value);
-      await untilDone(client, 'EndTxn', async () => await producer.tryEnd(committed));
+      await producer.end(committed);
       await crash();
-      expect('TXN-011', await producer.endedWith(committed), 'error code of the repeated EndTxn')
+      expect('TXN-011', await endedWith(client, producer, committed), 'error code of the repeated EndTxn')
         .equals(0)
         .orStop();
     }

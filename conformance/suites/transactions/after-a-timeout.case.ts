@@ -1,11 +1,9 @@
+import { CONCURRENT_TRANSACTIONS } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { requireRaisedEpochs } from '../../testkit/admin/features.ts';
-import {
-  type Initialized,
-  openProducer,
-  transactionApis,
-  untilDone,
-} from '../../testkit/producers/transactions.ts';
+import { untilDone } from '../../testkit/cluster/retries.ts';
+import type { Initialized } from '../../testkit/producers/transactional-producer.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 
 const endVersion = 5;
@@ -41,7 +39,7 @@ export default defineCase({
       untestable('the transaction is not aborted (TXN-010)');
 
     const settled = async (ask: () => Promise<Initialized>): Promise<Initialized> =>
-      await client.eventually(ask, ({ errorCode }) => errorCode !== 51);
+      await client.eventually(ask, ({ errorCode }) => errorCode !== CONCURRENT_TRANSACTIONS);
     const committed = await settled(async () => await slow.tryEnd(true, endVersion));
     expect('TXN-021', committed.errorCode, 'error code of the late commit').isError('INVALID_TXN_STATE');
     const next = await settled(async () =>
@@ -54,7 +52,7 @@ export default defineCase({
     slow.take(next);
     const written = await client.eventually(
       async () => await slow.tryWrite(topic, 'again ', { version: produceVersion }),
-      ({ errorCode }) => errorCode !== 51,
+      ({ errorCode }) => errorCode !== CONCURRENT_TRANSACTIONS,
     );
     expect('TXN-021', written.errorCode, 'error code of Produce in the next transaction').equals(0);
   },

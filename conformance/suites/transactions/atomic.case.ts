@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { openProducer, transactionApis, untilDone } from '../../testkit/producers/transactions.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 
 const partitions = [0, 1, 2] as const;
@@ -27,7 +27,7 @@ export default defineCase({
     ] as const) {
       await producer.add(topic, ...partitions);
       for (const partition of partitions) await producer.write(topic, value, { partition });
-      await untilDone(client, 'EndTxn', async () => await producer.tryEnd(isCommitted));
+      await producer.end(isCommitted);
       const repeated = new Set<number>();
       await client.eventually(
         async () => {

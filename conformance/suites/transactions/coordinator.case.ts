@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { partitionOfKey, partitionsOf } from '../../testkit/cluster/internal-topics.ts';
-import { findCoordinator, Producer, transactionApis } from '../../testkit/producers/transactions.ts';
+import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
+import { findCoordinator, transactionApis } from '../../testkit/producers/transactions.ts';
 
 export default defineCase({
   id: 'transactions/coordinator',
@@ -23,7 +24,7 @@ export default defineCase({
       expect('TXN-001', found, `coordinator of an id in partition ${wanted}`).equals(leader);
 
       const other = cluster.nodes.find((node) => node !== found)!;
-      const stray = new Producer(client, await client.connect(other), id, 60_000);
+      const stray = new TransactionalProducer(client, id, { connection: await client.connect(other) });
       stray.take({ producerId: 1n, producerEpoch: 0 });
       const addOffsets = await stray.connection.call(
         'AddOffsetsToTxn',
@@ -37,7 +38,7 @@ export default defineCase({
       );
       const codes = {
         InitProducerId: (await stray.tryInit()).errorCode,
-        AddPartitionsToTxn: Object.values(await stray.tryAdd([[topic, 0]]))[0],
+        AddPartitionsToTxn: await stray.tryAddOne(topic),
         AddOffsetsToTxn: addOffsets.errorCode,
         EndTxn: (await stray.tryEnd(true)).errorCode,
       };

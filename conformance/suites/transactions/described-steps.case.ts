@@ -1,8 +1,10 @@
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { untilDone } from '../../testkit/cluster/retries.ts';
 import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
-import { openProducer, Producer, transactionApis, untilDone } from '../../testkit/producers/transactions.ts';
+import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 
 /** Lets the clock of the coordinator go on between two steps. */
 const pauseMs = 50;
@@ -61,7 +63,7 @@ export default defineCase({
     }
 
     timeoutMs = 90_000;
-    producer = new Producer(client, connection, transactionalId, timeoutMs);
+    producer = new TransactionalProducer(client, transactionalId, { connection, timeoutMs });
     await producer.init();
     await startAfter('InitProducerId with another timeout', 'Empty');
 

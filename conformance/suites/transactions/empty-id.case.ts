@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
-import { openProducer, Producer, transactionApis } from '../../testkit/producers/transactions.ts';
+import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -15,10 +16,10 @@ export default defineCase({
     await client.createTopic(topic);
     const known = await openProducer(context);
     const { connection } = known;
-    const nameless = new Producer(client, connection, '', 60_000);
+    const nameless = new TransactionalProducer(client, '', { connection });
     nameless.take(known);
     const codes: Record<string, unknown> = {
-      AddPartitionsToTxn: Object.values(await nameless.tryAdd([[topic, 0]]))[0],
+      AddPartitionsToTxn: await nameless.tryAddOne(topic),
       AddOffsetsToTxn: await nameless.tryAddOffsets(topicName('group')),
       EndTxn: (await nameless.tryEnd(false)).errorCode,
     };

@@ -2,11 +2,9 @@ import { defineCase } from '../../case.ts';
 import {
   classic,
   type Initialized,
-  newProducer,
-  Producer,
-  settled,
-  transactionApis,
-} from '../../testkit/producers/transactions.ts';
+  TransactionalProducer,
+} from '../../testkit/producers/transactional-producer.ts';
+import { newProducer, settled, transactionApis } from '../../testkit/producers/transactions.ts';
 import { endOffset } from '../../testkit/records/appends.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -32,7 +30,9 @@ export default defineCase({
     const first = await init();
     expect('TXN-002', first.producerId, 'producer id').atLeast(0n);
     expect('TXN-002', first.producerEpoch, 'first epoch').equals(0);
-    const old = new Producer(client, current.connection, current.transactionalId, 60_000);
+    const old = new TransactionalProducer(client, current.transactionalId, {
+      connection: current.connection,
+    });
     old.take(first);
     for (const producerEpoch of [1, 2]) {
       const { errorCode: _, ...next } = await init();

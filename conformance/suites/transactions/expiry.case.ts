@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { openProducer, transactionApis, untilDone } from '../../testkit/producers/transactions.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 
 const expirationMs = 2_000;
 /** The clocks of broker and case do not run at exactly the same rate. */
@@ -52,7 +52,7 @@ export default defineCase({
     expect('TXN-019', unused.producerId, 'its producer id').notEquals(before);
 
     const endedMs = await nowMs();
-    await untilDone(client, 'EndTxn', async () => await open.tryEnd(false));
+    await open.end(false);
     await expectExpiry(open.transactionalId, endedMs, 'an id whose transaction has ended');
   },
 });

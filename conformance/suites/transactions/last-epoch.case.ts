@@ -2,15 +2,9 @@ import { type CaseContext, defineCase } from '../../case.ts';
 import { produceBody, readProduce } from '../../driver/data-requests.ts';
 import { partitionOfKey, partitionsOf } from '../../testkit/cluster/internal-topics.ts';
 import { markersIn } from '../../testkit/producers/describe-transactions.ts';
-import {
-  type Identity,
-  type Initialized,
-  newProducer,
-  openProducer,
-  type Producer,
-  settled,
-  transactionApis,
-} from '../../testkit/producers/transactions.ts';
+import type { ProducerId } from '../../testkit/producers/idempotent-producer.ts';
+import type { Initialized, TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
+import { newProducer, openProducer, settled, transactionApis } from '../../testkit/producers/transactions.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
@@ -56,7 +50,7 @@ export default defineCase({
       abandoning: lastEpoch,
       ending: lastEpoch,
     };
-    const identities = new Map<string, Identity>();
+    const identities = new Map<string, ProducerId>();
     const coordinators = new Set<number>();
     for (const [name, producerEpoch] of Object.entries(epochs)) {
       const { transactionalId, producerId } = await openProducer(context, { name });
@@ -66,24 +60,24 @@ export default defineCase({
     }
     for (const node of coordinators) await cluster.restart(node, 'clean');
 
-    const reopen = async (name: string): Promise<Producer> => {
+    const reopen = async (name: string): Promise<TransactionalProducer> => {
       const producer = await newProducer(context, { name });
       producer.take(identities.get(name)!);
       return producer;
     };
-    const expectNewId = (before: Identity, after: Identity, what: string): void => {
+    const expectNewId = (before: ProducerId, after: ProducerId, what: string): void => {
       const isNew = after.producerId >= 0n && after.producerId !== before.producerId;
       expect('TXN-039', [isNew, after.producerEpoch], `new producer id, and epoch, of ${what}`).equals([
         true,
         0,
       ]);
     };
-    const succeeded = async (api: string, ask: () => Promise<Initialized>): Promise<Identity> => {
+    const succeeded = async (api: string, ask: () => Promise<Initialized>): Promise<ProducerId> => {
       const answer = await settled(client, ask);
       expect('TXN-039', answer.errorCode, `error code of ${api}`).equals(0).orStop();
       return answer;
     };
-    const init = async (producer: Producer, known?: Identity): Promise<Identity> =>
+    const init = async (producer: TransactionalProducer, known?: ProducerId): Promise<ProducerId> =>
       await succeeded('InitProducerId', async () => await producer.tryInit(undefined, known));
 
     const restarting = await reopen('restarting');
@@ -99,7 +93,7 @@ export default defineCase({
     expectNewId(recovering, recovered, 'InitProducerId with the last epoch');
     expect('TXN-039', await init(recovering, recovering), 'response to its repetition').equals(recovered);
     // Only the former id together with the last epoch is a repetition.
-    const wrongProducersOf = (producer: Producer): Record<string, Producer> => ({
+    const wrongProducersOf = (producer: TransactionalProducer): Record<string, TransactionalProducer> => ({
       'the former producer id and an earlier epoch': producer.claiming({ producerEpoch: lastEpoch - 1 }),
       'another producer id and the last epoch': producer.claiming({
         producerId: producer.producerId + 1_000_000n,
@@ -133,7 +127,7 @@ export default defineCase({
 
     if ((client.versions('EndTxn')?.max ?? 0) < 5) return;
     const ending = await reopen('ending');
-    const end = async (): Promise<Identity> =>
+    const end = async (): Promise<ProducerId> =>
       await succeeded('EndTxn', async () => await ending.tryEnd(true, 5));
     await ending.add(topic);
     await ending.write(topic, 'last');

@@ -5,7 +5,6 @@ import {
   fixedCoordinator,
   openProducer,
   transactionApis,
-  untilDone,
 } from '../../testkit/producers/transactions.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
 
@@ -31,7 +30,7 @@ export default defineCase({
     await producer.write(topic, 'a');
     await cluster.stop(leader, 'kill');
     await untilPartition(client, topic, (state) => state.leader === -1);
-    await untilDone(client, 'EndTxn', async () => await producer.tryEnd(true));
+    await producer.end(true);
     await cluster.start(leader);
     await untilPartition(client, topic, (state) => state.leader === leader);
 

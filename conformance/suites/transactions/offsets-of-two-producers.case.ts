@@ -1,15 +1,11 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { untilDone } from '../../testkit/cluster/retries.ts';
 import { findGroup } from '../../testkit/groups/classic-member.ts';
 import { offsetApis, storeOffsets } from '../../testkit/groups/committed-offsets.ts';
 import { groupOffsetApis } from '../../testkit/producers/transactional-offsets.ts';
-import {
-  classic,
-  openProducer,
-  type Producer,
-  transactionApis,
-  untilDone,
-} from '../../testkit/producers/transactions.ts';
+import { classic, type TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 const unstable = 'error 88';
@@ -41,7 +37,7 @@ export default defineCase({
       }));
 
     const send = async (
-      { transactionalId, producerId, producerEpoch }: Producer,
+      { transactionalId, producerId, producerEpoch }: TransactionalProducer,
       ...partitions: readonly Tree[]
     ): Promise<unknown[]> => {
       const body = {

@@ -7,12 +7,8 @@ import {
   groupOffsetApis,
   stableOffset,
 } from '../../testkit/producers/transactional-offsets.ts';
-import {
-  classic,
-  openProducer,
-  type Producer,
-  transactionApis,
-} from '../../testkit/producers/transactions.ts';
+import { classic, type TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -32,7 +28,7 @@ export default defineCase({
     const producer = await openProducer(context);
     await producer.init();
     const send = async (
-      { transactionalId, producerId, producerEpoch }: Producer,
+      { transactionalId, producerId, producerEpoch }: TransactionalProducer,
       changes: Tree = {},
       atMost: number = classic.TxnOffsetCommit,
     ): Promise<unknown> => {

@@ -1,7 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
-import { openProducer, type Producer, transactionApis } from '../../testkit/producers/transactions.ts';
+import type { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -20,7 +21,10 @@ export default defineCase({
       await openProducer(context, { name: 'adding' }),
     ];
     await asking.add(topic, 0);
-    const entry = ({ transactionalId, producerId, producerEpoch }: Producer, verifyOnly: boolean): Tree => ({
+    const entry = (
+      { transactionalId, producerId, producerEpoch }: TransactionalProducer,
+      verifyOnly: boolean,
+    ): Tree => ({
       transactionalId,
       producerId,
       producerEpoch,
@@ -29,7 +33,7 @@ export default defineCase({
     });
     const transactions = [entry(asking, true), entry(adding, false)];
     /** Each coordinator gets both entries, and answers for its own. */
-    const codesOf = async ({ connection, transactionalId }: Producer): Promise<unknown[]> => {
+    const codesOf = async ({ connection, transactionalId }: TransactionalProducer): Promise<unknown[]> => {
       const answer = await connection.call('AddPartitionsToTxn', {
         transactions,
       });

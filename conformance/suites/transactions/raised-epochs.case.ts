@@ -1,12 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { raiseTransactionVersion } from '../../testkit/admin/features.ts';
-import {
-  type Initialized,
-  openProducer,
-  type Producer,
-  transactionApis,
-  untilDone,
-} from '../../testkit/producers/transactions.ts';
+import { untilDone } from '../../testkit/cluster/retries.ts';
+import type { Initialized, TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 
 const endVersion = 5;
@@ -29,7 +25,7 @@ export default defineCase({
     await client.createTopic(topic, { partitions: 2 });
     await raiseTransactionVersion(client);
     const producer = await openProducer(context);
-    const end = async (one: Producer, committed: boolean): Promise<Initialized> =>
+    const end = async (one: TransactionalProducer, committed: boolean): Promise<Initialized> =>
       await untilDone(client, 'EndTxn', async () => await one.tryEnd(committed, endVersion));
     for (const [value, committed] of [
       ['a', true],

@@ -1,7 +1,8 @@
 import { defineCase } from '../../case.ts';
 import { expectNoEffect, type Refusal } from '../../testkit/cluster/no-effect.ts';
 import { describeTransaction, markersIn } from '../../testkit/producers/describe-transactions.ts';
-import { openProducer, type Producer, transactionApis } from '../../testkit/producers/transactions.ts';
+import type { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
+import { endedWith, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 
 const fenced = ['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH'];
@@ -25,12 +26,12 @@ export default defineCase({
     const { producerId, producerEpoch, transactionalId } = producer;
 
     const id = 'TXN-028';
-    const requestsOf = (whose: string, other: Producer, error: Refusal['error']): Refusal[] => [
+    const requestsOf = (whose: string, other: TransactionalProducer, error: Refusal['error']): Refusal[] => [
       {
         id,
         what: `AddPartitionsToTxn with ${whose}`,
         error,
-        send: async () => Object.values(await other.tryAdd([[topic, 1]]))[0],
+        send: async () => await other.tryAddOne(topic, 1),
       },
       {
         id,
@@ -69,7 +70,7 @@ export default defineCase({
     // The first partition is named again, beside a new one.
     await producer.add(topic, 0, 1);
     await producer.write(topic, 'b', { partition: 1 });
-    expect(id, await producer.endedWith(true), 'error code of the commit')
+    expect(id, await endedWith(client, producer, true), 'error code of the commit')
       .equals(0)
       .orStop();
     for (const [partition, value] of ['a0', 'b0'].entries()) {

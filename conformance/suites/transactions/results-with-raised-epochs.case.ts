@@ -2,16 +2,12 @@ import { defineCase } from '../../case.ts';
 import { requireRaisedEpochs } from '../../testkit/admin/features.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
+import { untilDone } from '../../testkit/cluster/retries.ts';
 import { findGroup } from '../../testkit/groups/classic-member.ts';
 import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
 import { stableOffset } from '../../testkit/producers/transactional-offsets.ts';
-import {
-  type Initialized,
-  openProducer,
-  type Producer,
-  transactionApis,
-  untilDone,
-} from '../../testkit/producers/transactions.ts';
+import type { Initialized, TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 
 const endVersion = 5;
@@ -41,7 +37,7 @@ export default defineCase({
     const { id: groupId } = await findGroup(context);
     const producer = await openProducer(context);
     const { transactionalId, producerId, producerEpoch } = producer;
-    const end = async (one: Producer, result: boolean): Promise<Initialized> =>
+    const end = async (one: TransactionalProducer, result: boolean): Promise<Initialized> =>
       await client.eventually(
         async () => await one.tryEnd(result, endVersion),
         ({ errorCode }) => errorCode !== 51,

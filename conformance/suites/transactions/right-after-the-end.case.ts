@@ -1,19 +1,15 @@
 import { defineCase } from '../../case.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { markersIn } from '../../testkit/producers/describe-transactions.ts';
-import {
-  classic,
-  openProducer,
-  type Producer,
-  transactionApis,
-} from '../../testkit/producers/transactions.ts';
+import { classic, type TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
+import { endedWith, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 const rounds = 4;
 
 /** What the producer sends behind its EndTxn, without waiting for the response. */
-function nextRequest(api: string, producer: Producer, topic: string): Tree {
+function nextRequest(api: string, producer: TransactionalProducer, topic: string): Tree {
   const { transactionalId, producerId, producerEpoch } = producer;
   if (api === 'InitProducerId') return { transactionalId, transactionTimeoutMs: 60_000 };
   if (api === 'AddOffsetsToTxn') return { transactionalId, producerId, producerEpoch, groupId: topic };
@@ -69,7 +65,7 @@ export default defineCase({
       if (api === 'InitProducerId') await producer.init();
       await producer.add(topic, 1);
       await producer.write(topic, 'aborted', { partition: 1 });
-      expect('TXN-023', await producer.endedWith(false), 'error code of the abort')
+      expect('TXN-023', await endedWith(client, producer, false), 'error code of the abort')
         .equals(0)
         .orStop();
     }

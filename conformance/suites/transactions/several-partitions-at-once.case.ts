@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
-import { classic, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
+import { classic } from '../../testkit/producers/transactional-producer.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { endOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 

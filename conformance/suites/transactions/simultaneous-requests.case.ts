@@ -4,8 +4,8 @@ import type { Connection } from '../../driver/client.ts';
 import { unexpected } from '../../driver/endings.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { markersIn } from '../../testkit/producers/describe-transactions.ts';
+import { classic } from '../../testkit/producers/transactional-producer.ts';
 import {
-  classic,
   findCoordinator,
   newProducer,
   openProducer,

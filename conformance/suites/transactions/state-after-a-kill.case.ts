@@ -6,10 +6,11 @@ import {
   groupOffsetApis,
   stableOffset,
 } from '../../testkit/producers/transactional-offsets.ts';
+import type { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import {
+  endedWith,
   newProducer,
   openProducer,
-  type Producer,
   transactionApis,
 } from '../../testkit/producers/transactions.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
@@ -33,7 +34,7 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [one, other, groupId] = [topicName('one'), topicName('other'), topicName('group')];
     for (const topic of [one, other]) await client.createTopic(topic, { partitions: 2 });
-    const before: Producer[] = [];
+    const before: TransactionalProducer[] = [];
     for (const name of names) {
       const producer = await openProducer(context, { name, timeoutMs });
       await producer.init();
@@ -62,31 +63,39 @@ export default defineCase({
       for (const partition of [0, 1]) await untilServed(client, topic, partition);
 
     expect('TXN-027', await describe(), 'DescribeTransactions after the kill').equals(described);
-    const after: Producer[] = [];
+    const after: TransactionalProducer[] = [];
     for (const [index, name] of names.entries()) {
       after.push(await newProducer(context, { name, timeoutMs }));
       after[index]!.goOnAs(before[index]!);
     }
-    const [fenced, open, committed, aborted] = after as [Producer, Producer, Producer, Producer];
+    const [fenced, open, committed, aborted] = after as [
+      TransactionalProducer,
+      TransactionalProducer,
+      TransactionalProducer,
+      TransactionalProducer,
+    ];
     const old = fenced.claiming({ producerEpoch: fenced.producerEpoch - 1 });
-    expect('TXN-027', await old.endedWith(true), 'error code of EndTxn with the epoch before').isOneOfErrors([
-      'PRODUCER_FENCED',
-      'INVALID_PRODUCER_EPOCH',
-    ]);
+    expect(
+      'TXN-027',
+      await endedWith(client, old, true),
+      'error code of EndTxn with the epoch before',
+    ).isOneOfErrors(['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH']);
     for (const [producer, result] of [
       [committed, true],
       [aborted, false],
     ] as const) {
-      expect('TXN-027', await producer.endedWith(result), 'error code of a repeated EndTxn').equals(0);
+      expect('TXN-027', await endedWith(client, producer, result), 'error code of a repeated EndTxn').equals(
+        0,
+      );
       expect(
         'TXN-027',
-        await producer.endedWith(!result),
+        await endedWith(client, producer, !result),
         'error code of EndTxn with the other result',
       ).isError('INVALID_TXN_STATE');
     }
     const { committedOffset } = await fetchOffset(client, groupId, one);
     expect('TXN-027', committedOffset, 'offset of the open transaction').equals(-1n);
-    expect('TXN-027', await open.endedWith(true), 'error code of the commit of the open transaction')
+    expect('TXN-027', await endedWith(client, open, true), 'error code of the commit of the open transaction')
       .equals(0)
       .orStop();
     expect('TXN-027', await committedValues(client, other, 2, 1), 'committed records').equals([

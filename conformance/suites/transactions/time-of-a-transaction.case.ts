@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { openProducer, type Producer, transactionApis } from '../../testkit/producers/transactions.ts';
+import type { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 
 const timeoutMs = 6_000;
 /** Several checks for late transactions, where the broker takes the setting. */
@@ -18,7 +19,8 @@ export default defineCase({
     const { client, expect, topicName, untestable } = context;
     const topic = topicName();
     await client.createTopic(topic, { partitions: 2 });
-    const open = async (name: string): Promise<Producer> => await openProducer(context, { name, timeoutMs });
+    const open = async (name: string): Promise<TransactionalProducer> =>
+      await openProducer(context, { name, timeoutMs });
     const [idle, second, growing] = [await open('idle'), await open('second'), await open('growing')];
     await second.add(topic);
     await second.finish(true);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
-import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
+import { endedWith, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 
 export default defineCase({
@@ -28,11 +28,15 @@ export default defineCase({
         'INVALID_TRANSACTION_TIMEOUT',
       );
 
-    expect('TXN-024', await producer.endedWith(true), 'error code of the commit after the refused requests')
+    expect(
+      'TXN-024',
+      await endedWith(client, producer, true),
+      'error code of the commit after the refused requests',
+    )
       .equals(0)
       .orStop();
     expect('TXN-024', await committedValues(client, topic, 1), 'committed records').equals(['a0']);
-    await producer.endedWith(true);
+    await endedWith(client, producer, true);
     for (const timeoutMs of [1, ...(hasLimit ? [limitMs] : [])])
       expect(
         'TXN-024',

@@ -2,13 +2,13 @@ import { defineCase } from '../../case.ts';
 import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
 import { partitionState, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { describeTransaction, markersIn } from '../../testkit/producers/describe-transactions.ts';
+import type { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
 import {
+  endedWith,
   newProducer,
   openProducer,
-  type Producer,
   settled,
   transactionApis,
-  untilDone,
 } from '../../testkit/producers/transactions.ts';
 import { committedValues } from '../../testkit/records/read-committed.ts';
 
@@ -33,7 +33,7 @@ export default defineCase({
 
   async run(context) {
     const { client, cluster, expect, topicName } = context;
-    const begin = async (name: string): Promise<Producer> =>
+    const begin = async (name: string): Promise<TransactionalProducer> =>
       await openProducer(context, { name, timeoutMs: 600_000 });
     const [ending, open, replaced, idle] = [
       await begin('ending'),
@@ -74,7 +74,7 @@ export default defineCase({
     };
     // This transaction is decided, and its marker has to wait for the third broker.
     await stop(third, strict);
-    await untilDone(client, 'EndTxn', async () => await ending.tryEnd(true));
+    await ending.end(true);
     await stop(follower, internal);
 
     const [id, error] = ['TXN-043', 'COORDINATOR_NOT_AVAILABLE'] as const;
@@ -102,7 +102,7 @@ export default defineCase({
     await client.sleep(applyMs);
     await cluster.start(follower);
     await untilInSync(client, internal, replicas);
-    expect(id, await open.endedWith(true), 'error code of EndTxn when the follower is back')
+    expect(id, await endedWith(client, open, true), 'error code of EndTxn when the follower is back')
       .equals(0)
       .orStop();
     expect(id, await committedValues(client, topic, 1), 'committed records').equals(['a0']);

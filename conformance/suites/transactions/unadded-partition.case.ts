@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { classic, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
+import { classic } from '../../testkit/producers/transactional-producer.ts';
+import { openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { endOffset } from '../../testkit/records/appends.ts';
 
 export default defineCase({

@@ -1,9 +1,11 @@
 import { defineCase } from '../../case.ts';
 import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
+import { untilDone } from '../../testkit/cluster/retries.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { describeTransaction } from '../../testkit/producers/describe-transactions.ts';
-import { classic, openProducer, transactionApis, untilDone } from '../../testkit/producers/transactions.ts';
+import { classic } from '../../testkit/producers/transactional-producer.ts';
+import { endedWith, openProducer, transactionApis } from '../../testkit/producers/transactions.ts';
 import { endOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -47,7 +49,7 @@ export default defineCase({
       'a transactional Produce',
       async () => await client.produce(topic, 0, bytes, written),
     );
-    await untilDone(client, 'EndTxn', async () => await producer.tryEnd(true));
+    await producer.end(true);
 
     // The follower confirms the record, and not the marker behind it.
     await client.eventually(
@@ -65,7 +67,7 @@ export default defineCase({
         id: 'TXN-023',
         what: 'AddPartitionsToTxn',
         error,
-        send: async () => Object.values(await producer.tryAdd([[topic, 0]]))[0],
+        send: async () => await producer.tryAddOne(topic),
       },
       {
         id: 'TXN-023',
@@ -106,7 +108,7 @@ export default defineCase({
     await confirm(2n);
     expect(
       'TXN-033',
-      await producer.endedWith(true),
+      await endedWith(client, producer, true),
       'error code of EndTxn when the follower has the marker',
     ).equals(0);
     expect('TXN-033', await ends(), 'high watermark and last stable offset in the end').equals([2n, 2n]);

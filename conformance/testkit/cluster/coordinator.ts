@@ -6,16 +6,16 @@
 
 import type { CaseContext } from '../../case.ts';
 import { untestable } from '../../driver/endings.ts';
+import { errorCodeOf } from '../../driver/response-errors.ts';
 import { coordinatorFailoverErrors } from '../../driver/retriable-errors.ts';
-import type { Tree } from '../../wire/tree.ts';
+import { type Awaited, endAfterTimeout, preparation } from '../../driver/waits.ts';
+import type { Api, Request, ResponseOf } from '../../wire/messages.ts';
 import type { Brokers } from './brokers.ts';
-import { isInSync, viewOf } from './durable-topics.ts';
-import type { Request } from './partition-requests.ts';
+import { isInSync, replicasInSync, survivesOneLoss, viewOf } from './durable-topics.ts';
 
 const kinds = {
-  group: { keyType: 0, topic: '__consumer_offsets', setting: 'offsets.topic.replication.factor' },
+  group: { topic: '__consumer_offsets', setting: 'offsets.topic.replication.factor' },
   transaction: {
-    keyType: 1,
     topic: '__transaction_state',
     setting: 'transaction.state.log.replication.factor',
   },
@@ -32,17 +32,17 @@ export const elsewhere = [
 /** With three brokers, all of so many keys have other coordinators only if a broker coordinates nothing. */
 const mostKeys = 40;
 
-export type ErrorOf = (answer: Tree) => unknown;
-
 export class Coordinator {
   readonly brokers: Brokers;
   readonly key: string;
-  readonly #kind: (typeof kinds)[Kind];
+  /** Of a transaction coordinator: a failover is promised only for an open transaction. */
+  hasOpenTransaction = false;
+  readonly #kind: Kind;
 
   constructor(brokers: Brokers, kind: Kind, key: string) {
     this.brokers = brokers;
     this.key = key;
-    this.#kind = kinds[kind];
+    this.#kind = kind;
   }
 
   /** The coordinator of a new key: on this broker, if it coordinates any. */
@@ -61,46 +61,71 @@ export class Coordinator {
 
   /** The broker that FindCoordinator names, if it runs. */
   async find(): Promise<number | undefined> {
-    const version = this.brokers.client.version('FindCoordinator', 3);
-    const body = { key: this.key, ...(version >= 1 ? { keyType: this.#kind.keyType } : {}) };
-    const answer = await this.brokers.askAny('FindCoordinator', version, body);
-    return this.brokers.running.find((node) => answer?.errorCode === 0 && node === answer.nodeId);
+    const { brokers } = this;
+    const node = await brokers.findCoordinator(this.#kind, this.key);
+    if (brokers.replicatedTopics.has(kinds[this.#kind].topic)) brokers.noteHolder(this.#role, node);
+    return node;
+  }
+
+  /** What the timeout of a wait for the coordinator means now. */
+  awaited(what: string): Awaited {
+    if (this.#kind === 'group') return this.brokers.failoverOf(this.#role, 'GUA-029', what);
+    return this.hasOpenTransaction ? this.brokers.failoverOf(this.#role, 'GUA-035', what) : preparation(what);
   }
 
   /** Waits until there is one. */
   async node(): Promise<number> {
-    return await this.brokers.needed(`a coordinator of ${this.key}`, async () => await this.find());
+    return await this.brokers.waitFor(
+      this.awaited(`a coordinator of ${this.key}`),
+      async () => await this.find(),
+    );
   }
 
-  /** One request; `undefined` also for an error that passes. */
-  async tryAsk(request: Request, errorOf: ErrorOf = ({ errorCode }) => errorCode): Promise<Tree | undefined> {
+  /** One request; `undefined` also for a retriable error. */
+  async tryAsk<Name extends Api>(request: Request<Name>): Promise<ResponseOf<Name> | undefined> {
     const node = await this.find();
-    const answer = node === undefined ? undefined : await this.brokers.ask(node, ...request);
-    return answer && !coordinatorFailoverErrors.has(errorOf(answer)) ? answer : undefined;
+    const response = node === undefined ? undefined : await this.brokers.ask(node, ...request);
+    return response && !coordinatorFailoverErrors.has(errorCodeOf(request[0], response))
+      ? response
+      : undefined;
   }
 
-  /** Repeats the request until it succeeds or gets an error that does not pass. */
-  async ask(request: Request, errorOf?: ErrorOf): Promise<Tree> {
-    const what = `a coordinator that answers ${request[0]}`;
-    return await this.brokers.needed(what, async () => await this.tryAsk(request, errorOf));
+  /** Repeats the request until it succeeds or gets an error that is not retriable. */
+  async ask<Name extends Api>(request: Request<Name>): Promise<ResponseOf<Name>> {
+    const awaited = this.awaited(`a coordinator that answers ${request[0]}`);
+    return await this.brokers.waitFor(awaited, async () => await this.tryAsk(request));
   }
 
   /** Where the state is in a topic of Kafka's name, waits until its replicas are in sync. */
   async untilReplicated(): Promise<void> {
-    await this.brokers.needed(`all replicas of ${this.#kind.topic} in sync`, async () => {
-      const view = await viewOf(this.brokers, this.#kind.topic);
-      return view && (view.partitions.length === 0 || isInSync(view)) ? view : undefined;
-    });
+    const { brokers } = this;
+    const { topic } = kinds[this.#kind];
+    const { partitions } = await brokers.waitFor(
+      replicasInSync(brokers, topic),
+      async () => await viewOf(brokers, topic),
+      (view) => view.partitions.length === 0 || isInSync(view),
+    );
+    if (partitions.every(survivesOneLoss)) brokers.replicatedTopics.add(topic);
   }
 
-  /** Waits for a coordinator after the loss of the last one. On shared storage one replica is enough for that, so it is no reason not to wait. */
-  async successor(): Promise<number | undefined> {
-    const node = await this.brokers.until(async () => await this.find());
+  /** Waits for a coordinator after the loss of the last one. */
+  async successor(): Promise<number> {
+    const awaited = this.awaited(`a new coordinator of ${this.key}`);
+    return (await this.trySuccessor()) ?? endAfterTimeout(awaited, 'in FindCoordinator');
+  }
+
+  /** The same for a case that checks the result. It also waits with one replica, which is enough on shared storage. */
+  async trySuccessor(): Promise<number | undefined> {
+    const node = await this.brokers.eventually(async () => await this.find());
     if (node !== undefined) return node;
-    const { topic, setting } = this.#kind;
+    const { topic, setting } = kinds[this.#kind];
     const view = await viewOf(this.brokers, topic);
     if (view?.partitions.some(({ replicas }) => replicas.length < 3))
       untestable('declined', `${topic} has fewer than three replicas; set ${setting} to 3`);
     return undefined;
+  }
+
+  get #role(): string {
+    return `${this.#kind} coordinator of ${this.key}`;
   }
 }

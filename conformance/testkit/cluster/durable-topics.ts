@@ -7,8 +7,9 @@
 import { errorCodes, errorName } from '../../../spec/protocol/errors.ts';
 import { CaseEnded, untestable } from '../../driver/endings.ts';
 import { controllerErrors } from '../../driver/retriable-errors.ts';
-import type { Tree } from '../../wire/tree.ts';
-import { type Brokers, rowsOf } from './brokers.ts';
+import { type Awaited, preparation, promised } from '../../driver/waits.ts';
+import type { Api, RequestOf, ResponseOf } from '../../wire/messages.ts';
+import type { Brokers } from './brokers.ts';
 import { byName } from './metadata.ts';
 
 export const topicApis = { Metadata: 4, CreateTopics: 1 };
@@ -29,12 +30,12 @@ export interface PartitionView {
 
 /** A Metadata response about one topic. */
 export interface View {
-  readonly clusterId: unknown;
+  readonly clusterId: string | null | undefined;
   readonly controllerId: number;
   /** Sorted by id. */
   readonly brokers: readonly { readonly id: number; readonly address: string }[];
-  readonly errorCode: unknown;
-  readonly topicId: unknown;
+  readonly errorCode: number | undefined;
+  readonly topicId: string | undefined;
   /** Sorted by number. */
   readonly partitions: readonly PartitionView[];
 }
@@ -45,28 +46,40 @@ export async function viewOf(brokers: Brokers, topic: string, node?: number): Pr
   const request = ['Metadata', version, byName(version, [topic])] as const;
   const answer = await (node === undefined ? brokers.askAny(...request) : brokers.ask(node, ...request));
   if (answer === undefined) return undefined;
-  const [found] = rowsOf(answer.topics);
+  const [found] = answer.topics;
+  const partitions = (found?.partitions ?? []).map(partitionView).sort((a, b) => a.partition - b.partition);
+  for (const one of partitions)
+    brokers.noteHolder(`${topic}-${one.partition}`, survivesOneLoss(one) ? one.leader : undefined);
   return {
     clusterId: answer.clusterId,
-    controllerId: answer.controllerId as number,
-    brokers: rowsOf(answer.brokers)
-      .map(({ nodeId, host, port }) => ({ id: nodeId as number, address: `${host}:${port}` }))
+    controllerId: answer.controllerId ?? -1,
+    brokers: answer.brokers
+      .map(({ nodeId, host, port }) => ({ id: nodeId, address: `${host}:${port}` }))
       .sort((a, b) => a.id - b.id),
     errorCode: found?.errorCode,
     topicId: found?.topicId,
-    partitions: rowsOf(found?.partitions)
-      .map(partitionView)
-      .sort((a, b) => a.partition - b.partition),
+    partitions,
   };
 }
 
-const partitionView = (row: Tree): PartitionView => ({
-  partition: row.partitionIndex as number,
-  leader: row.leaderId as number,
-  leaderEpoch: (row.leaderEpoch ?? -1) as number,
-  replicas: row.replicaNodes as readonly number[],
-  isr: row.isrNodes as readonly number[],
+const partitionView = (
+  row: ResponseOf<'Metadata'>['topics'][number]['partitions'][number],
+): PartitionView => ({
+  partition: row.partitionIndex,
+  leader: row.leaderId,
+  leaderEpoch: row.leaderEpoch ?? -1,
+  replicas: row.replicaNodes,
+  isr: row.isrNodes,
 });
+
+export const survivesOneLoss = ({ replicas, isr }: PartitionView): boolean =>
+  replicas.length >= 3 && replicas.every((id) => isr.includes(id));
+
+/** Replicas that get in sync are promised after a restart. */
+export const replicasInSync = ({ lastReturn }: Brokers, topic: string): Awaited => {
+  const what = `all replicas of ${topic} in sync`;
+  return lastReturn === 'start' ? promised('GUA-009', what) : preparation(what);
+};
 
 export const isListed = (view: View, node: number): boolean => view.brokers.some(({ id }) => id === node);
 
@@ -78,13 +91,11 @@ export const isInSync = ({ partitions }: View): boolean =>
 /** Waits until every broker says so: only then may the loss of one of them be expected to do no harm. */
 export async function untilInSync(brokers: Brokers, topic: string): Promise<View> {
   const views: View[] = [];
+  const isComplete = (view: View): boolean =>
+    isInSync(view) && brokers.running.every((id) => isListed(view, id));
   for (const node of brokers.running) {
-    const look = async (): Promise<View | undefined> => {
-      const view = await viewOf(brokers, topic, node);
-      const isWhole = view && isInSync(view) && brokers.running.every((id) => isListed(view, id));
-      return isWhole ? view : undefined;
-    };
-    views.push(await brokers.needed(`all brokers, and all replicas of ${topic} in sync`, look));
+    const read = async (): Promise<View | undefined> => await viewOf(brokers, topic, node);
+    views.push(await brokers.waitFor(replicasInSync(brokers, topic), read, isComplete));
   }
   return views[0]!;
 }
@@ -126,18 +137,18 @@ async function errorOfCreation(brokers: Brokers, topic: NewTopic, validateOnly: 
   const configs = Object.entries(topic.configs ?? {}).map(([key, value]) => ({ name: key, value }));
   const topics = [{ name, numPartitions, replicationFactor, assignments: [], configs }];
   const version = brokers.client.version('CreateTopics', 7);
-  return await brokers.needed('an answer to CreateTopics', async () => {
+  return await brokers.waitFor(preparation('an answer to CreateTopics'), async () => {
     const answer = await askController(brokers, 'CreateTopics', version, { topics, timeoutMs, validateOnly });
-    const errorCode = rowsOf(answer?.topics)[0]?.errorCode as number | undefined;
+    const errorCode = answer?.topics[0]?.errorCode;
     return controllerErrors.has(errorCode) ? undefined : errorCode;
   });
 }
 
 export async function deleteTopic(brokers: Brokers, name: string): Promise<void> {
   const version = brokers.client.version('DeleteTopics', 5);
-  await brokers.needed(`the deletion of ${name}`, async () => {
+  await brokers.waitFor(preparation(`the deletion of ${name}`), async () => {
     const answer = await askController(brokers, 'DeleteTopics', version, { topicNames: [name], timeoutMs });
-    const errorCode = rowsOf(answer?.responses)[0]?.errorCode;
+    const errorCode = answer?.responses[0]?.errorCode;
     if (errorCode === errorCodes.TOPIC_DELETION_DISABLED)
       untestable('declined', 'the subject does not delete topics');
     return errorCode === errorCodes.NONE || errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION || undefined;
@@ -150,19 +161,19 @@ export async function settingOf(
   node: number,
   topic: string,
   key: string,
-): Promise<unknown> {
+): Promise<string | null | undefined> {
   const resources = [{ resourceType: 2, resourceName: topic, configurationKeys: [key] }];
   const version = brokers.client.version('DescribeConfigs', 4);
   const answer = await brokers.ask(node, 'DescribeConfigs', version, { resources });
-  return rowsOf(rowsOf(answer?.results)[0]?.configs).find(({ name }) => name === key)?.value;
+  return answer?.results[0]?.configs.find(({ name }) => name === key)?.value;
 }
 
-async function askController(
+async function askController<Name extends Api>(
   brokers: Brokers,
-  api: string,
+  api: Name,
   version: number,
-  body: Tree,
-): Promise<Tree | undefined> {
+  body: RequestOf<Name>,
+): Promise<ResponseOf<Name> | undefined> {
   const metadata = await brokers.askAny('Metadata', brokers.client.version('Metadata', 12), { topics: [] });
   const controller = brokers.running.find((node) => node === metadata?.controllerId);
   return await (controller === undefined

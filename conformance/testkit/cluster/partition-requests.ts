@@ -3,8 +3,13 @@
  *
  * Shape   each method returns the partition's row of the response, or `undefined` if there is no response or no such row.
  */
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { fetchBody, listOffsetsBody, produceBody } from '../../driver/data-requests.ts';
-import { type BatchSpec, type ParsedBatch, parseBatches } from '../../wire/batch.ts';
+import { errorCodeOf } from '../../driver/response-errors.ts';
+import { partitionErrors, type RetriableErrors } from '../../driver/retriable-errors.ts';
+import { type Awaited, promised } from '../../driver/waits.ts';
+import { type ParsedBatch, parseBatches, type RecordSpec } from '../../wire/batch.ts';
+import type { Request, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { wallClock } from '../records/appends.ts';
 import { batch } from '../records/batches.ts';
@@ -16,12 +21,16 @@ export const partitionApis = { ...topicApis, Produce: 3, Fetch: 4, ListOffsets: 
 /** The last version in which transactional producers add their partitions themselves. */
 const lastProduceVersion = 11;
 
-export type Request = readonly [api: string, version: number, body: Tree];
+export const produceTimeoutMs = 5_000;
+
+export type ProducedRow = ResponseOf<'Produce'>['responses'][number]['partitionResponses'][number];
+export type FetchedRow = ResponseOf<'Fetch'>['responses'][number]['partitions'][number];
+type ListedRow = ResponseOf<'ListOffsets'>['topics'][number]['partitions'][number];
+type EpochEndRow = ResponseOf<'OffsetForLeaderEpoch'>['topics'][number]['partitions'][number];
 
 export interface WriteOptions {
   readonly acks?: number;
   readonly timeoutMs?: number;
-  readonly transactionalId?: string;
 }
 
 export interface ReadOptions {
@@ -47,44 +56,79 @@ export class Partition {
     return found && this.brokers.running.includes(found.leader) ? found : undefined;
   }
 
+  /** What the timeout of a wait for the leader means now. */
+  awaited(what: string): Awaited {
+    if (this.brokers.lastReturn) return promised('GUA-003', `${what} after all brokers have returned`);
+    return this.brokers.failoverOf(`${this.topic}-${this.index}`, 'GUA-013', what);
+  }
+
+  /** Waits until Metadata names a leader that runs. */
+  async untilLed(): Promise<PartitionView> {
+    return await this.brokers.waitFor(this.awaited('a leader'), async () => await this.led());
+  }
+
+  /** Sends the request to the leader, again after a retriable error or without a response. */
+  async deliver(
+    request: Request<'Produce'>,
+    retriableErrors: RetriableErrors = partitionErrors,
+  ): Promise<ResponseOf<'Produce'>> {
+    return await this.brokers.waitFor(
+      this.awaited('a leader that accepts the batch'),
+      async () => await this.atLeader(async (leader) => await this.brokers.ask(leader, ...request)),
+      (response) => !retriableErrors.has(errorCodeOf('Produce', response)),
+    );
+  }
+
   /** Asks the broker that Metadata names, if there is one. */
   async atLeader<Value>(ask: (leader: number) => Promise<Value | undefined>): Promise<Value | undefined> {
     const found = await this.led();
     return found && (await ask(found.leader));
   }
 
-  /** A batch with one record. Its key is its value, so that compaction keeps it. */
-  async batchOf(value: string, spec: BatchSpec = {}): Promise<Uint8Array> {
-    return batch([{ key: value, value, timestamp: await wallClock(this.brokers.client) }], spec);
+  /** The key of the record is its value, so that compaction keeps it. */
+  async recordOf(value: string): Promise<RecordSpec> {
+    return { key: value, value, timestamp: await wallClock(this.brokers.client) };
   }
 
-  produceRequest(records: Uint8Array, options: WriteOptions = {}): Request {
+  async batchOf(value: string): Promise<Uint8Array> {
+    return batch([await this.recordOf(value)]);
+  }
+
+  produceRequest(records: Uint8Array, options: WriteOptions = {}): Request<'Produce'> {
     const version = this.brokers.client.version('Produce', lastProduceVersion);
-    const asked = { ...this.#place, records, timeoutMs: 5_000, ...options };
+    const asked = { ...this.#place, records, timeoutMs: produceTimeoutMs, ...options };
     return ['Produce', version, produceBody(version, asked)];
   }
 
-  async produce(node: number, records: Uint8Array, options: WriteOptions = {}): Promise<Tree | undefined> {
+  async produce(
+    node: number,
+    records: Uint8Array,
+    options: WriteOptions = {},
+  ): Promise<ProducedRow | undefined> {
     return producedRow(await this.brokers.ask(node, ...this.produceRequest(records, options)));
   }
 
-  async fetch(node: number, offset: bigint, options: ReadOptions = {}): Promise<Tree | undefined> {
+  async fetch(node: number, offset: bigint, options: ReadOptions = {}): Promise<FetchedRow | undefined> {
     const version = this.brokers.client.version('Fetch', 12);
     const body = fetchBody(version, { ...this.#place, offset, maxWaitMs: 0, ...options });
-    return onlyRow((await this.brokers.ask(node, 'Fetch', version, body))?.responses);
+    return (await this.brokers.ask(node, 'Fetch', version, body))?.responses[0]?.partitions[0];
   }
 
-  async listLatest(node: number, options: ReadOptions = {}): Promise<Tree | undefined> {
+  async listLatest(node: number, options: ReadOptions = {}): Promise<ListedRow | undefined> {
     const version = this.brokers.client.version('ListOffsets', 7);
     const body = listOffsetsBody(version, { ...this.#place, timestamp: -1n, ...options });
-    return onlyRow((await this.brokers.ask(node, 'ListOffsets', version, body))?.topics);
+    return (await this.brokers.ask(node, 'ListOffsets', version, body))?.topics[0]?.partitions[0];
   }
 
-  async endOfEpoch(node: number, leaderEpoch: number, currentLeaderEpoch: number): Promise<Tree | undefined> {
+  async endOfEpoch(
+    node: number,
+    leaderEpoch: number,
+    currentLeaderEpoch: number,
+  ): Promise<EpochEndRow | undefined> {
     const version = this.brokers.client.version('OffsetForLeaderEpoch', 4);
     const partitions = [{ partition: this.index, leaderEpoch, currentLeaderEpoch }];
     const body = { ...(version >= 3 ? { replicaId: -1 } : {}), topics: [{ topic: this.topic, partitions }] };
-    return onlyRow((await this.brokers.ask(node, 'OffsetForLeaderEpoch', version, body))?.topics);
+    return (await this.brokers.ask(node, 'OffsetForLeaderEpoch', version, body))?.topics[0]?.partitions[0];
   }
 
   get #place(): { topic: string; id: string; partition: number } {
@@ -92,13 +136,14 @@ export class Partition {
   }
 }
 
-export const producedRow = (answer: Tree | undefined): Tree | undefined =>
-  onlyRow(answer?.responses, 'partitionResponses');
+export const producedRow = (answer: Tree | undefined): ProducedRow | undefined =>
+  onlyRow(answer?.responses, 'partitionResponses') as ProducedRow | undefined;
 
 /** The row if it has no error. */
-export const succeeded = (row: Tree | undefined): Tree | undefined =>
-  row?.errorCode === 0 ? row : undefined;
+export const succeeded = <Row extends { readonly errorCode: number }>(
+  row: Row | undefined,
+): Row | undefined => (row?.errorCode === NONE ? row : undefined);
 
 /** The whole batches in a row of a Fetch response. */
-export const batchesOf = (row: Tree | undefined): readonly ParsedBatch[] =>
-  row?.errorCode === 0 && row.records ? parseBatches(row.records as Uint8Array, { tolerant: true }) : [];
+export const batchesOf = (row: FetchedRow | undefined): readonly ParsedBatch[] =>
+  row?.errorCode === NONE && row.records ? parseBatches(row.records, { tolerant: true }) : [];

@@ -11,12 +11,18 @@
  * Errors  a broker without group APIs ends the case as inapplicable; a coordinator that does not come as inconclusive.
  */
 
-import { errorName } from '../../../spec/protocol/errors.ts';
+import { MEMBER_ID_REQUIRED, NONE, UNKNOWN_MEMBER_ID } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, Connection } from '../../driver/client.ts';
 import { CaseEnded, unexpected, untestable } from '../../driver/endings.ts';
+import { errorCodeOf } from '../../driver/response-errors.ts';
 import { coordinatorErrors } from '../../driver/retriable-errors.ts';
+import type { Api, Request, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
+import { untilDone } from '../cluster/retries.ts';
+import { bytes, ClassicRequests, type MemberOptions } from './classic-requests.ts';
+
+export { bytes, type MemberOptions, subscription } from './classic-requests.ts';
 
 export const groupApis = {
   FindCoordinator: 0,
@@ -27,195 +33,128 @@ export const groupApis = {
   OffsetFetch: 1,
 };
 /** Longer than the first rebalance of a group waits with any usual setting. */
-const patienceMs = 40_000;
-const mostCommits = 300;
-const mostJoins = 10;
-const unknownMember = 25;
+const responseTimeoutMs = 40_000;
+const maxJoins = 10;
 
-/**
- * Repeats a commit that the case needs while the coordinator is not ready. The case is inconclusive if the offsets are not stored; `commit`
- * returns their error codes.
- */
+/** Repeats a commit that the case needs while the coordinator is not ready. `commit` returns the error codes. */
 export async function untilCommitted(
-  client: Pick<Client, 'sleep'>,
+  client: Client,
   commit: () => Promise<readonly unknown[]>,
 ): Promise<void> {
-  for (let attempt = 0; ; attempt++) {
-    const refused = (await commit()).find((code) => code !== 0);
-    if (refused === undefined) return;
-    if (attempt === mostCommits || !coordinatorErrors.has(refused)) {
-      const reason = `the offsets that the case needs were not committed: ${errorName(Number(refused)) ?? refused}`;
-      throw new CaseEnded({ kind: 'inconclusive', reason });
-    }
-    await client.sleep(100);
-  }
+  const attempt = async () => {
+    const failed = (await commit()).filter((code) => code !== NONE);
+    return { errorCode: failed.length === 0 ? NONE : Number(failed[0]) };
+  };
+  await untilDone(client, 'OffsetCommit', attempt, coordinatorErrors, 100);
 }
 
-export const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 export const text = (value: Tree[string] | undefined): string =>
   new TextDecoder().decode(value as Uint8Array);
 
-/** The metadata of a consumer: version 0, its topics, no user data. */
-export function subscription(...topics: readonly string[]): Uint8Array {
-  const names = topics.map(bytes);
-  const size = 2 + 4 + names.reduce((sum, name) => sum + 2 + name.length, 0) + 4;
-  const view = new DataView(new ArrayBuffer(size));
-  view.setInt32(2, names.length);
-  let at = 6;
-  for (const name of names) {
-    view.setInt16(at, name.length);
-    new Uint8Array(view.buffer).set(name, at + 2);
-    at += 2 + name.length;
-  }
-  view.setInt32(at, -1);
-  return new Uint8Array(view.buffer);
-}
+type Joined = ResponseOf<'JoinGroup'>;
+type Assignments = Readonly<Record<string, Uint8Array>>;
 
-export interface MemberOptions {
-  readonly instanceId?: string;
-  readonly protocolType?: string;
-  readonly protocols?: readonly { readonly name: string; readonly metadata: Uint8Array }[];
-  readonly sessionTimeoutMs?: number;
-  readonly rebalanceTimeoutMs?: number;
-  readonly joinVersion?: number;
-}
-
-export class Member {
-  /** The member id, once the coordinator has given one. */
-  id = '';
-  generation = -1;
+export class Member extends ClassicRequests {
   /** The last response to JoinGroup. */
-  joined: Tree = {};
-  options: MemberOptions;
+  joined: Partial<Joined> = {};
   readonly connection: Connection;
   readonly #client: Client;
-  readonly #groupId: string;
 
   constructor(client: Client, connection: Connection, groupId: string, options: MemberOptions) {
+    super(groupId, options);
     this.#client = client;
     this.connection = connection;
-    this.#groupId = groupId;
-    this.options = options;
   }
 
   get #joinVersion(): number {
     return this.options.joinVersion ?? this.#client.version('JoinGroup');
   }
 
-  /** Joins, and returns the response of the generation, or the first error other than 79. */
-  async join(): Promise<Tree> {
+  /** Joins, and returns the response of the generation, or the first error other than MEMBER_ID_REQUIRED. */
+  async join(): Promise<Joined> {
     await this.sendJoin();
     return await this.receiveJoin();
   }
 
   /** Asks for the id that a new member without instance id has to join with. */
   async takeId(): Promise<void> {
-    const { errorCode, memberId } = await this.#request('JoinGroup', this.#joinVersion, this.#joinBody());
-    if (errorCode === 79) this.id = memberId as string;
+    const { errorCode, memberId } = await this.#call(this.joinRequest(this.#joinVersion));
+    if (errorCode === MEMBER_ID_REQUIRED) this.id = memberId;
   }
 
   /** Sends a JoinGroup that will be answered when the rebalance ends; a new member gets its id first. */
   async sendJoin(): Promise<void> {
     const isDynamic = this.options.instanceId === undefined;
     if (this.id === '' && isDynamic && this.#joinVersion >= 4) await this.takeId();
-    await this.connection.send('JoinGroup', this.#joinVersion, this.#joinBody());
+    await this.connection.send(...this.joinRequest(this.#joinVersion));
   }
 
-  async receiveJoin(): Promise<Tree> {
+  async receiveJoin(): Promise<Joined> {
     return this.took(await this.#receive('JoinGroup', this.#joinVersion));
   }
 
   /** Remembers a response to JoinGroup. */
-  took(joined: Tree): Tree {
+  took(response: Tree): Joined {
+    const joined = response as Joined;
     this.joined = joined;
-    if (this.joined.errorCode === 0) {
-      this.id = this.joined.memberId as string;
-      this.generation = this.joined.generationId as number;
+    if (joined.errorCode === NONE) {
+      this.id = joined.memberId;
+      this.generation = joined.generationId;
     }
-    return this.joined;
-  }
-
-  #joinBody(): Tree {
-    const { instanceId, protocolType = 'consumer', sessionTimeoutMs = 60_000 } = this.options;
-    const protocols = this.options.protocols ?? [{ name: 'range', metadata: subscription('ktck') }];
-    return {
-      groupId: this.#groupId,
-      memberId: this.id,
-      protocolType,
-      protocols,
-      sessionTimeoutMs,
-      ...(this.#joinVersion >= 1 ? { rebalanceTimeoutMs: this.options.rebalanceTimeoutMs ?? 60_000 } : {}),
-      ...(instanceId === undefined ? {} : { groupInstanceId: instanceId }),
-    };
+    return joined;
   }
 
   /** `assignments` by member id, from the leader. */
-  async sync(assignments: Readonly<Record<string, Uint8Array>> = {}, changes: Tree = {}): Promise<Tree> {
+  async sync(assignments?: Assignments, changes?: RequestOf<'SyncGroup'>): Promise<ResponseOf<'SyncGroup'>> {
     await this.sendSync(assignments, changes);
     return await this.receiveSync();
   }
 
-  async sendSync(assignments: Readonly<Record<string, Uint8Array>> = {}, changes: Tree = {}): Promise<void> {
+  async sendSync(byMember: Assignments = {}, changes: RequestOf<'SyncGroup'> = {}): Promise<void> {
     const version = this.#client.version('SyncGroup');
-    const { protocolType = 'consumer' } = this.options;
-    const protocolName = (this.joined.protocolName ?? null) as string | null;
-    await this.connection.send('SyncGroup', version, {
-      ...this.#name(version >= 3),
-      ...(version >= 5 ? { protocolType, protocolName } : {}),
-      assignments: Object.entries(assignments).map(([memberId, assignment]) => ({ memberId, assignment })),
-      ...changes,
-    });
+    const assignments = Object.entries(byMember).map(([memberId, assignment]) => ({ memberId, assignment }));
+    await this.connection.send(
+      ...this.syncRequest(version, this.joined.protocolName ?? null, { assignments, ...changes }),
+    );
   }
 
   /** The response to the request that waits, if it comes within this time. */
   async poll(timeoutMs: number): Promise<Tree | undefined> {
     const reply = await this.connection.receive(timeoutMs);
     if (reply.kind === 'closed')
-      unexpected('closed', `the connection of a member of ${this.#groupId} was closed`);
+      unexpected('closed', `the connection of a member of ${this.groupId} was closed`);
     return reply.kind === 'answer' ? reply.body : undefined;
   }
 
-  async receiveSync(): Promise<Tree> {
+  async receiveSync(): Promise<ResponseOf<'SyncGroup'>> {
     return await this.#receive('SyncGroup', this.#client.version('SyncGroup'));
   }
 
   /** The error code. */
-  async heartbeat(changes: Tree = {}): Promise<unknown> {
-    const version = this.#client.version('Heartbeat');
-    const body = { ...this.#name(version >= 3), ...changes };
-    return (await this.#request('Heartbeat', version, body)).errorCode;
+  async heartbeat(changes?: RequestOf<'Heartbeat'>): Promise<number> {
+    return (await this.#call(this.heartbeatRequest(this.#client.version('Heartbeat'), changes))).errorCode;
   }
 
-  /** The first error code other than 0: a request on another connection may take a moment to have its effect. */
-  async heartbeatUntilError(): Promise<unknown> {
-    for (let attempt = 0; attempt < 50; attempt++) {
-      const code = await this.heartbeat();
-      if (code !== 0) return code;
-      await this.#client.sleep(100);
-    }
-    return 0;
+  /** The first error, or NONE after five seconds: a request on another connection may take a moment to have its effect. */
+  async heartbeatUntilError(): Promise<number> {
+    return await this.#client.within(
+      5_000,
+      async () => await this.heartbeat(),
+      (code) => code !== NONE,
+    );
   }
 
   /** The error code of this member. */
-  async leave(): Promise<unknown> {
+  async leave(): Promise<number | undefined> {
     const version = this.#client.version('LeaveGroup');
-    const { id: memberId } = this;
-    const groupId = this.#groupId;
-    const body = version >= 3 ? { groupId, members: [{ memberId }] } : { groupId, memberId };
-    const answer = await this.#request('LeaveGroup', version, body);
-    return version >= 3 ? (answer.members as readonly Tree[])[0]?.errorCode : answer.errorCode;
+    const response = await this.#call(this.leaveRequest(version));
+    return version >= 3 ? response.members?.[0]?.errorCode : response.errorCode;
   }
 
-  /** Commits an offset of one partition and returns its error code. */
-  async commit(topic: string, committedOffset: bigint, changes: Tree = {}): Promise<unknown> {
+  /** Commits an offset of partition 0 and returns its error code. */
+  async commit(topic: string, offset: bigint, changes?: RequestOf<'OffsetCommit'>): Promise<number> {
     const version = this.#client.version('OffsetCommit', 9);
-    const { generationId, ...name } = this.#name(version >= 7);
-    const partitions = [{ partitionIndex: 0, committedOffset, committedMetadata: '' }];
-    const topics = [{ name: topic, partitions }];
-    const body = { ...name, generationIdOrMemberEpoch: generationId!, topics, ...changes };
-    const [answer] = (await this.#request('OffsetCommit', version, body)).topics as readonly Tree[];
-    const [partition] = (answer?.partitions ?? []) as readonly Tree[];
-    return partition?.errorCode;
+    return errorCodeOf('OffsetCommit', await this.#call(this.commitRequest(version, topic, offset, changes)));
   }
 
   /** Commits an offset that the case needs. */
@@ -223,26 +162,16 @@ export class Member {
     await untilCommitted(this.#client, async () => [await this.commit(topic, offset)]);
   }
 
-  #name(hasInstance: boolean): Tree {
-    const { instanceId } = this.options;
-    return {
-      groupId: this.#groupId,
-      generationId: this.generation,
-      memberId: this.id,
-      ...(hasInstance && instanceId !== undefined ? { groupInstanceId: instanceId } : {}),
-    };
+  async #call<Name extends Api>(request: Request<Name>): Promise<ResponseOf<Name>> {
+    return await this.connection.call(...request, { timeoutMs: responseTimeoutMs });
   }
 
-  async #request(api: string, version: number, body: Tree): Promise<Tree> {
-    return await this.connection.request(api, version, body, { timeoutMs: patienceMs });
-  }
-
-  async #receive(api: string, version: number): Promise<Tree> {
-    const reply = await this.connection.receive(patienceMs);
-    if (reply.kind === 'answer') return reply.body;
+  async #receive<Name extends Api>(api: Name, version: number): Promise<ResponseOf<Name>> {
+    const reply = await this.connection.receive(responseTimeoutMs);
+    if (reply.kind === 'answer') return reply.body as ResponseOf<Name>;
     if (reply.kind === 'closed')
       unexpected('closed', `the connection was closed instead of answering ${api} v${version}`);
-    return unexpected('no-answer', `a member of ${this.#groupId} got no response to ${api} v${version}`);
+    return unexpected('no-answer', `a member of ${this.groupId} got no response to ${api} v${version}`);
   }
 }
 
@@ -292,7 +221,7 @@ export class Group {
   }
 
   /** The group in DescribeGroups. */
-  async describe(): Promise<Tree> {
+  async describe(): Promise<ResponseOf<'DescribeGroups'>['groups'][number]> {
     const version = this.#client.version('DescribeGroups');
     const connection = await this.#client.connect(this.#node);
     const answer = await connection.call('DescribeGroups', version, { groups: [this.id] });
@@ -306,7 +235,7 @@ export class Group {
  * delete it. Clients ask for another id then.
  */
 async function joinAgainIfForgotten(member: Member): Promise<void> {
-  for (let attempt = 0; attempt < mostJoins && member.joined.errorCode === unknownMember; attempt++) {
+  for (let attempt = 0; attempt < maxJoins && member.joined.errorCode === UNKNOWN_MEMBER_ID; attempt++) {
     member.id = '';
     await member.join();
   }
@@ -320,14 +249,13 @@ export async function findGroup(
   suffix = 'group',
 ): Promise<Group> {
   const id = topicName(suffix);
-  for (let attempt = 0; attempt < 300; attempt++) {
-    const { errorCode, nodeId } = await client.call('FindCoordinator', client.version('FindCoordinator', 3), {
-      key: id,
-    });
-    if (errorCode === 0 && (await isReady(client, id, nodeId!))) return new Group(client, id, nodeId!);
-    await client.sleep(100);
-  }
-  return untestable('no coordinator can be found');
+  const find = async (): Promise<number | undefined> => {
+    const version = client.version('FindCoordinator', 3);
+    const { errorCode, nodeId } = await client.call('FindCoordinator', version, { key: id });
+    return errorCode === NONE && (await isReady(client, id, nodeId!)) ? nodeId : undefined;
+  };
+  const node = await client.within(30_000, find, (found) => found !== undefined);
+  return node === undefined ? untestable('no coordinator can be found') : new Group(client, id, node);
 }
 
 async function isReady(client: Client, groupId: string, node: number): Promise<boolean> {

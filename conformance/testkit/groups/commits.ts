@@ -3,12 +3,15 @@
  *
  * Shape   a partition has one commit at a time. A commit that got an error or no answer may take effect at any later time.
  */
+
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Connection } from '../../driver/client.ts';
+import { errorCodeOf } from '../../driver/response-errors.ts';
+import type { Request, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
-import { type Brokers, onlyRow, rowsOf } from '../cluster/brokers.ts';
+import type { Brokers } from '../cluster/brokers.ts';
 import type { Coordinator } from '../cluster/coordinator.ts';
 import { topicApis } from '../cluster/durable-topics.ts';
-import type { Request } from '../cluster/partition-requests.ts';
 
 export const commitApis = { ...topicApis, FindCoordinator: 0, OffsetCommit: 2, OffsetFetch: 2 };
 
@@ -41,7 +44,7 @@ export class Commits {
   }
 
   /** One commit at this broker; returns its error code. */
-  async commitAt(node: number, partition = 0): Promise<unknown> {
+  async commitAt(node: number, partition = 0): Promise<number | undefined> {
     const commit = this.#next(partition);
     return this.#note(commit, await this.#brokers.ask(node, ...this.#request(commit)));
   }
@@ -49,15 +52,15 @@ export class Commits {
   /** One commit at the coordinator, if there is one; returns that broker if it acknowledges. */
   async tryCommit(partition = 0): Promise<number | undefined> {
     const node = await this.#coordinator.find();
-    return node !== undefined && (await this.commitAt(node, partition)) === 0 ? node : undefined;
+    return node !== undefined && (await this.commitAt(node, partition)) === NONE ? node : undefined;
   }
 
   /** Commits until an offset of each partition is acknowledged, and returns the coordinator. */
   async commitAll(): Promise<number> {
     let node = -1;
     for (const partition of this.#partitions)
-      node = await this.#brokers.needed(
-        'an acknowledged commit',
+      node = await this.#brokers.waitFor(
+        this.#coordinator.awaited('an acknowledged commit'),
         async () => await this.tryCommit(partition),
       );
     return node;
@@ -81,20 +84,20 @@ export class Commits {
   }
 
   /** With RequireStable, as consumers send it. Without it a new coordinator of Apache Kafka 4.x answers from its high watermark, which may lag. */
-  get fetchRequest(): Request {
+  get fetchRequest(): Request<'OffsetFetch'> {
     const [api, version, body] = this.unstableFetchRequest;
     return [api, version, version < stableSince ? body : { ...body, requireStable: true }];
   }
 
   /** Also gets an answer while a transaction has offsets pending. */
-  get unstableFetchRequest(): Request {
+  get unstableFetchRequest(): Request<'OffsetFetch'> {
     const topics = [{ name: this.#topic, partitionIndexes: [...this.#partitions] }];
     const version = this.#brokers.client.version('OffsetFetch', 7);
     return ['OffsetFetch', version, { groupId: this.#coordinator.key, topics }];
   }
 
   /** The offsets in a response to `fetchRequest` that contradict the acknowledged commits. */
-  wrongIn(answer: Tree): string[] {
+  wrongIn(answer: ResponseOf<'OffsetFetch'>): string[] {
     return this.#partitions.flatMap((partition) => {
       const found = offsetIn(answer, partition);
       const last = this.#last.get(partition) ?? noOffset;
@@ -109,7 +112,7 @@ export class Commits {
 
   /** The same for what the coordinator returns now. */
   async wrongAtCoordinator(): Promise<string[]> {
-    return this.wrongIn(await this.#coordinator.ask(this.fetchRequest, errorOfFetch));
+    return this.wrongIn(await this.#coordinator.ask(this.fetchRequest));
   }
 
   #next(partition: number): Commit {
@@ -118,13 +121,13 @@ export class Commits {
     return commit;
   }
 
-  #request({ partition, offset }: Commit): Request {
+  #request({ partition, offset }: Commit): Request<'OffsetCommit'> {
     return commitRequest(this.#brokers, this.#coordinator.key, offsetsOf(this.#topic, partition, offset));
   }
 
-  #note(commit: Commit, answer: Tree | undefined): unknown {
-    const errorCode = answer && errorOfCommit(answer);
-    if (errorCode !== 0) return errorCode;
+  #note(commit: Commit, answer: Tree | undefined): number | undefined {
+    const errorCode = answer && errorCodeOf('OffsetCommit', answer);
+    if (errorCode !== NONE) return errorCode;
     this.#unknown.delete(commit);
     this.#last.set(commit.partition, commit.offset);
     this.acknowledged += 1;
@@ -132,27 +135,24 @@ export class Commits {
   }
 }
 
+export type CommittedTopics = NonNullable<RequestOf<'OffsetCommit'>['topics']>;
+
 /** The topics of OffsetCommit and TxnOffsetCommit for one offset. */
-export const offsetsOf = (name: string, partitionIndex: number, committedOffset: bigint): Tree[] => [
+export const offsetsOf = (name: string, partitionIndex: number, committedOffset: bigint): CommittedTopics => [
   { name, partitions: [{ partitionIndex, committedOffset, committedMetadata: '' }] },
 ];
 
 export function commitRequest(
   { client }: Brokers,
   groupId: string,
-  topics: Tree[],
+  topics: CommittedTopics,
   { memberId = '', generation = -1 } = {},
-): Request {
+): Request<'OffsetCommit'> {
   const body = { groupId, memberId, generationIdOrMemberEpoch: generation, topics };
   return ['OffsetCommit', client.version('OffsetCommit', 8), body];
 }
 
-export const errorOfCommit = ({ topics }: Tree): unknown => onlyRow(topics)?.errorCode;
-
-export const errorOfFetch = ({ errorCode, topics }: Tree): unknown =>
-  errorCode || (onlyRow(topics)?.errorCode ?? 0);
-
 /** The offset of a partition in a response to OffsetFetch for one topic. */
-export const offsetIn = ({ topics }: Tree, partition: number): unknown =>
-  rowsOf(rowsOf(topics)[0]?.partitions).find(({ partitionIndex }) => partitionIndex === partition)
-    ?.committedOffset ?? noOffset;
+export const offsetIn = ({ topics }: ResponseOf<'OffsetFetch'>, partition: number): bigint =>
+  topics?.[0]?.partitions.find(({ partitionIndex }) => partitionIndex === partition)?.committedOffset ??
+  noOffset;

@@ -3,8 +3,9 @@
  *
  * Units   offsets are bigint.
  */
+
 import type { Client } from '../../driver/client.ts';
-import type { Tree } from '../../wire/tree.ts';
+import type { RequestOf, ResponseOf } from '../../wire/messages.ts';
 import { untilCommitted } from './classic-member.ts';
 
 export const offsetApis = { FindCoordinator: 0, OffsetCommit: 2, OffsetFetch: 1 };
@@ -26,8 +27,8 @@ export async function commit(
   groupId: string,
   offsets: readonly Offset[],
   version = client.version('OffsetCommit', 9),
-  changes: Tree = {},
-): Promise<unknown[]> {
+  changes: RequestOf<'OffsetCommit'> = {},
+): Promise<(number | undefined)[]> {
   const topics = [];
   for (const topic of new Set(offsets.map((each) => each.topic))) {
     const name = version >= 10 ? { topicId: await client.topicId(topic) } : { name: topic };
@@ -36,7 +37,7 @@ export async function commit(
   }
   const body = { groupId, generationIdOrMemberEpoch: -1, memberId: '', topics, ...changes };
   const answers = (await client.call('OffsetCommit', version, body)).topics;
-  const codes = new Map<string, unknown>();
+  const codes = new Map<string, number>();
   for (const { name, partitions } of answers) {
     for (const { partitionIndex, errorCode } of partitions)
       codes.set(version >= 10 ? `${partitionIndex}` : `${partitionIndex} ${name}`, errorCode);
@@ -50,13 +51,19 @@ export async function commit(
 export const storeOffsets = async (...asked: Parameters<typeof commit>): Promise<void> =>
   await untilCommitted(asked[0], async () => await commit(...asked));
 
-function entry({ partition = 0, offset, metadata = '', leaderEpoch = -1 }: Offset, version: number): Tree {
+function entry({ partition = 0, offset, metadata = '', leaderEpoch = -1 }: Offset, version: number) {
   const epoch = version >= 6 ? { committedLeaderEpoch: leaderEpoch } : {};
   return { partitionIndex: partition, committedOffset: offset, committedMetadata: metadata, ...epoch };
 }
 
+type FetchedOffset = NonNullable<ResponseOf<'OffsetFetch'>['topics']>[number]['partitions'][number];
+
 /** The answer for partition 0 of a topic. */
-export async function fetchOffset(client: Client, groupId: string, topic: string): Promise<Tree> {
+export async function fetchOffset(
+  client: Client,
+  groupId: string,
+  topic: string,
+): Promise<Partial<FetchedOffset>> {
   const version = client.version('OffsetFetch', lastWithOneGroup);
   const topics = [{ name: topic, partitionIndexes: [0] }];
   const answer = await client.call('OffsetFetch', version, { groupId, topics });

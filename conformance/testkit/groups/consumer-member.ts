@@ -9,9 +9,10 @@
  * Units   milliseconds.
  * Errors  a broker without this protocol ends the case as inapplicable.
  */
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, Connection } from '../../driver/client.ts';
-import type { Tree } from '../../wire/tree.ts';
+import type { RequestOf, ResponseOf } from '../../wire/messages.ts';
 import { findGroup } from './classic-member.ts';
 
 export const consumerApis = { FindCoordinator: 0, OffsetFetch: 1, ConsumerGroupHeartbeat: 0 };
@@ -30,6 +31,8 @@ interface Part {
   readonly topicId: string;
   readonly partitions: readonly number[];
 }
+
+type Heartbeat = ResponseOf<'ConsumerGroupHeartbeat'>;
 
 export class Consumer {
   id: string;
@@ -61,7 +64,7 @@ export class Consumer {
   }
 
   /** One heartbeat. Returns the answer. */
-  async beat(changes: Tree = {}): Promise<Tree> {
+  async beat(changes: RequestOf<'ConsumerGroupHeartbeat'> = {}): Promise<Heartbeat> {
     const version = this.#client.version('ConsumerGroupHeartbeat');
     const { topics = [], expression, instanceId, assignor, rebalanceTimeoutMs = 60_000 } = this.options;
     const answer = await this.connection.call('ConsumerGroupHeartbeat', version, {
@@ -75,24 +78,20 @@ export class Consumer {
       subscribedTopicNames: [...topics],
       // Clients send an empty text where they have no expression.
       ...(version >= 1 ? { subscribedTopicRegex: expression ?? '' } : {}),
-      topicPartitions: this.owned.map(({ topicId, partitions }) => ({
-        topicId,
-        partitions: [...partitions],
-      })),
+      topicPartitions: this.owned,
       ...changes,
     });
-    if (answer.errorCode === 0) this.#take(answer);
+    if (answer.errorCode === NONE) this.#take(answer);
     return answer;
   }
 
-  #take(answer: Tree): void {
-    this.epoch = answer.memberEpoch as number;
-    const assignment = answer.assignment as Tree | null | undefined;
-    if (assignment && !this.hangs) this.owned = assignment.topicPartitions as unknown as readonly Part[];
+  #take({ memberEpoch, assignment }: Heartbeat): void {
+    this.epoch = memberEpoch;
+    if (assignment && !this.hangs) this.owned = assignment.topicPartitions;
   }
 
   /** Leaves with this member epoch. */
-  async leave(memberEpoch = -1): Promise<unknown> {
+  async leave(memberEpoch = -1): Promise<number> {
     const { errorCode } = await this.beat({ memberEpoch });
     this.begin();
     return errorCode;
@@ -148,7 +147,7 @@ export const memberId = ({ random }: Pick<CaseContext, 'random'>, index: number)
 
 /** How often members send heartbeats here, and for how long a group may need to come to rest. */
 const beatMs = 250;
-const mostBeats = 160;
+const maxBeats = 160;
 /** Longer than the broker waits between two assignments by default. */
 const calmBeats = 6;
 
@@ -163,7 +162,7 @@ export async function settle(
   watch: () => void = () => undefined,
 ): Promise<boolean> {
   let calm = 0;
-  for (let beat = 0; beat < mostBeats && calm < calmBeats; beat++) {
+  for (let beat = 0; beat < maxBeats && calm < calmBeats; beat++) {
     const before = members.map((member) => `${member.epoch} ${member.has()}`).join();
     for (const member of members) {
       await member.beat();
@@ -194,12 +193,12 @@ export async function beatUntil(
   member: Consumer,
   wanted: readonly string[],
 ): Promise<string[]> {
-  for (let beat = 0; beat < mostBeats; beat++) {
+  const beat = async (): Promise<string[]> => {
     await member.beat();
-    if (member.has().join() === [...wanted].sort().join()) break;
-    await client.sleep(beatMs);
-  }
-  return member.has();
+    return member.has();
+  };
+  const isDone = (owned: string[]): boolean => owned.join() === [...wanted].sort().join();
+  return await client.within(maxBeats * beatMs, beat, isDone, { intervalMs: beatMs });
 }
 
 /** The same for partitions that the case needs. */

@@ -1,7 +1,12 @@
 /** Offsets of a group inside a transaction, for partition 0 of a topic. */
+
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Client } from '../../driver/client.ts';
-import type { Tree } from '../../wire/tree.ts';
-import { classic, type Producer, untilDone } from './transactions.ts';
+import { errorCodeOf } from '../../driver/response-errors.ts';
+import type { RequestOf } from '../../wire/messages.ts';
+import { untilDone } from '../cluster/retries.ts';
+import { offsetsOf } from '../groups/commits.ts';
+import type { TransactionalProducer } from './transactional-producer.ts';
 
 export const groupOffsetApis = { AddOffsetsToTxn: 0, TxnOffsetCommit: 3, OffsetFetch: 7 };
 
@@ -10,35 +15,22 @@ interface GroupOffset {
   readonly topic: string;
   readonly offset: bigint;
   /** The fields that name a member. */
-  readonly member?: Tree;
+  readonly member?: RequestOf<'TxnOffsetCommit'>;
 }
-
-const firstPartitionOf = ({ topics }: Tree): Tree | undefined =>
-  ((topics as readonly Tree[])[0]?.partitions as readonly Tree[] | undefined)?.[0];
 
 /** Adds the group to the transaction, and returns the error code of TxnOffsetCommit. */
 export async function tryCommitOffset(
   client: Client,
-  { transactionalId, producerId, producerEpoch }: Producer,
+  producer: TransactionalProducer,
   { groupId, topic, offset, member }: GroupOffset,
 ): Promise<{ readonly errorCode: number }> {
-  const identity = { transactionalId, producerId, producerEpoch, groupId };
-  await untilDone(client, 'AddOffsetsToTxn', async () => {
-    const { errorCode } = await client.call(
-      'AddOffsetsToTxn',
-      client.version('AddOffsetsToTxn', 3),
-      identity,
-    );
-    return { errorCode: errorCode };
-  });
-  const partitions = [{ partitionIndex: 0, committedOffset: offset, committedMetadata: '' }];
-  const body = { ...identity, ...member, topics: [{ name: topic, partitions }] };
-  const answer = await client.call(
-    'TxnOffsetCommit',
-    client.version('TxnOffsetCommit', classic.TxnOffsetCommit),
-    body,
+  await untilDone(
+    client,
+    'AddOffsetsToTxn',
+    async () => await client.call(...producer.addOffsetsRequest(groupId)),
   );
-  return { errorCode: firstPartitionOf(answer)?.errorCode as number };
+  const request = producer.commitOffsetsRequest({ groupId, ...member, topics: offsetsOf(topic, 0, offset) });
+  return { errorCode: errorCodeOf('TxnOffsetCommit', await client.call(...request)) };
 }
 
 /** The same for an offset that the case needs. */
@@ -47,10 +39,11 @@ export async function commitOffset(...asked: Parameters<typeof tryCommitOffset>)
 }
 
 /** The offset, once no transaction is open for it. */
-export async function stableOffset(client: Client, groupId: string, topic: string): Promise<unknown> {
+export async function stableOffset(client: Client, groupId: string, topic: string): Promise<bigint | string> {
   const body = { groupId, topics: [{ name: topic, partitionIndexes: [0] }], requireStable: true };
-  const look = async (): Promise<Tree | undefined> =>
-    firstPartitionOf(await client.call('OffsetFetch', 7, body));
-  const found = await client.eventually(look, (partition) => partition?.errorCode === 0);
-  return found?.errorCode === 0 ? found.committedOffset : `error ${found?.errorCode}`;
+  const found = await client.eventually(
+    async () => (await client.call('OffsetFetch', 7, body)).topics?.[0]?.partitions[0],
+    (partition) => partition?.errorCode === NONE,
+  );
+  return found?.errorCode === NONE ? found.committedOffset : `error ${found?.errorCode}`;
 }

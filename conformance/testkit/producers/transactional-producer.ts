@@ -1,111 +1,282 @@
 /**
- * A transactional producer that follows its coordinator and the leaders of its partitions through a failover.
+ * A transactional producer. The caller says where its requests go and how they are retried.
  *
- * Shape   methods repeat a request after errors that pass, and return the first other error code.
+ *     const producer = new TransactionalProducer(client, transactionalId);
+ *     await producer.init();                                  // InitProducerId
+ *     await producer.add(topic);                              // AddPartitionsToTxn
+ *     await producer.write(topic, 'a');                       // Produce
+ *     await producer.end(true);                               // EndTxn
+ *
+ * Shape   `…Request` builds a request, `try…` sends it and returns its error code, and the other methods retry until it succeeds.
  */
-import type { Tree } from '../../wire/tree.ts';
-import { mustSucceed, onlyRow } from '../cluster/brokers.ts';
-import type { Coordinator } from '../cluster/coordinator.ts';
-import { type Partition, type Request, succeeded } from '../cluster/partition-requests.ts';
-import { errorOfCommit } from '../groups/commits.ts';
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import type { Client, Connection, ProduceResult } from '../../driver/client.ts';
+import { produceBody, readProduce } from '../../driver/data-requests.ts';
+import { errorCodeOf } from '../../driver/response-errors.ts';
+import type { RecordSpec } from '../../wire/batch.ts';
+import type { Api, Request, RequestOf, ResponseOf } from '../../wire/messages.ts';
+import { untilDone } from '../cluster/retries.ts';
+import { wallClock } from '../records/appends.ts';
+import { batch, records } from '../records/batches.ts';
+import type { ProducerId } from './idempotent-producer.ts';
 
-export const transactionApis = { FindCoordinator: 1, InitProducerId: 0, AddPartitionsToTxn: 0, EndTxn: 0 };
-
-/** Longer than a case, so that no transaction ends by itself. */
-const transactionTimeoutMs = 600_000;
-
-/** Up to these versions a producer adds its partitions itself and keeps its epoch (KIP-890). */
-const lastVersions = {
-  InitProducerId: 4,
+/** The last versions in which clients add partitions to a transaction themselves and keep their epoch (KIP-890). */
+export const classic = {
+  InitProducerId: 5,
   AddPartitionsToTxn: 3,
+  Produce: 11,
   AddOffsetsToTxn: 3,
-  TxnOffsetCommit: 3,
-  EndTxn: 3,
-};
+  TxnOffsetCommit: 4,
+  EndTxn: 4,
+} as const;
 
-export class TransactionalProducer {
+type TransactionApi = keyof typeof classic;
+type Partitions = readonly (readonly [topic: string, partition: number])[];
+type Offsets = NonNullable<RequestOf<'TxnOffsetCommit'>['topics']>;
+
+export interface TransactionOptions {
+  /** transaction.timeout.ms, by default one minute. */
+  readonly timeoutMs?: number;
+  /** The highest versions to use, by default those of `classic`. */
+  readonly versions?: Readonly<Partial<Record<TransactionApi, number>>>;
+  /** Takes the requests for the transaction coordinator. Without it the client finds the coordinator. */
+  readonly connection?: Connection;
+  /** Sends each request, in place of `connection` and the client. */
+  readonly send?: <Name extends Api>(request: Request<Name>) => Promise<ResponseOf<Name>>;
+  /** Returns the result of a successful attempt, or throws. By default `untilDone`. */
+  readonly retry?: <Result extends { readonly errorCode: number }>(
+    api: TransactionApi,
+    attempt: () => Promise<Result>,
+  ) => Promise<Result>;
+}
+
+export interface Initialized extends ProducerId {
+  readonly errorCode: number;
+}
+
+export interface WriteOptions {
+  readonly partition?: number;
+  readonly version?: number;
+  /** By default the next one. */
+  readonly sequence?: number;
+  readonly epoch?: number;
+  readonly transactional?: boolean;
+}
+
+export class TransactionalProducer implements ProducerId {
+  readonly transactionalId: string;
   producerId = -1n;
   producerEpoch = -1;
-  readonly #coordinator: Coordinator;
-  readonly #sequences = new Map<Partition, number>();
+  readonly #client: Client;
+  readonly #options: TransactionOptions;
+  /** The next sequence, by `topic-partition`. */
+  readonly #sequences = new Map<string, number>();
 
-  private constructor(coordinator: Coordinator) {
-    this.#coordinator = coordinator;
+  constructor(client: Client, transactionalId: string, options: TransactionOptions = {}) {
+    this.#client = client;
+    this.transactionalId = transactionalId;
+    this.#options = options;
   }
 
-  /** A new instance, which fences the earlier ones with this transactional id. */
-  static async open(coordinator: Coordinator): Promise<TransactionalProducer> {
-    const producer = new TransactionalProducer(coordinator);
-    const answer = await coordinator.ask(producer.initRequest);
-    mustSucceed('InitProducerId', answer.errorCode);
-    producer.producerId = answer.producerId as bigint;
-    producer.producerEpoch = answer.producerEpoch as number;
-    return producer;
+  get connection(): Connection {
+    if (this.#options.connection === undefined) throw new Error('this producer has no connection of its own');
+    return this.#options.connection;
   }
 
   get identity(): string {
     return `producer id ${this.producerId}, epoch ${this.producerEpoch}`;
   }
 
-  get initRequest(): Request {
-    return this.#request('InitProducerId', { transactionalId: this.#coordinator.key, transactionTimeoutMs });
+  /** Continues with this producer id and epoch, from sequence 0. */
+  take({ producerId, producerEpoch }: ProducerId): void {
+    this.producerId = producerId;
+    this.producerEpoch = producerEpoch;
+    this.#sequences.clear();
   }
 
-  async add({ topic, index }: Partition): Promise<unknown> {
-    const errorOf = (answer: Tree): unknown =>
-      onlyRow(answer.resultsByTopicV3AndBelow, 'resultsByPartition')?.partitionErrorCode;
-    const request = this.#request('AddPartitionsToTxn', {
-      v3AndBelowTransactionalId: this.#coordinator.key,
+  /** Takes over the identity and the sequences of the same producer on another connection. */
+  goOnAs(before: TransactionalProducer): void {
+    this.take(before);
+    for (const [place, sequence] of before.#sequences) this.#sequences.set(place, sequence);
+  }
+
+  /** A producer with this transactional id and connection that has another producer id or epoch. */
+  claiming(identity: Partial<ProducerId>): TransactionalProducer {
+    const other = new TransactionalProducer(this.#client, this.transactionalId, this.#options);
+    other.take({ producerId: this.producerId, producerEpoch: this.producerEpoch, ...identity });
+    return other;
+  }
+
+  /** `known` is the identity that the producer had before, from version 3 on. */
+  initRequest(version = this.#version('InitProducerId'), known?: ProducerId): Request<'InitProducerId'> {
+    const body = {
+      transactionalId: this.transactionalId,
+      transactionTimeoutMs: this.#options.timeoutMs ?? 60_000,
+      ...(known ? { producerId: known.producerId, producerEpoch: known.producerEpoch } : {}),
+    };
+    return ['InitProducerId', version, body];
+  }
+
+  /** The producer keeps its identity. */
+  async tryInit(version?: number, known?: ProducerId): Promise<Initialized> {
+    const { errorCode, producerId, producerEpoch } = await this.#send(this.initRequest(version, known));
+    return { errorCode, producerId, producerEpoch };
+  }
+
+  /** Gets a producer id and an epoch, which fences the earlier producers with this transactional id. */
+  async init(version?: number): Promise<void> {
+    this.take(await this.#retry('InitProducerId', async () => await this.tryInit(version)));
+  }
+
+  addRequest(
+    partitions: Partitions,
+    version = this.#version('AddPartitionsToTxn'),
+  ): Request<'AddPartitionsToTxn'> {
+    const topics = [...new Set(partitions.map(([topic]) => topic))].map((name) => ({
+      name,
+      partitions: partitions.filter(([topic]) => topic === name).map(([, partition]) => partition),
+    }));
+    const body = {
+      v3AndBelowTransactionalId: this.transactionalId,
       v3AndBelowProducerId: this.producerId,
       v3AndBelowProducerEpoch: this.producerEpoch,
-      v3AndBelowTopics: [{ name: topic, partitions: [index] }],
-    });
-    return errorOf(await this.#coordinator.ask(request, errorOf));
+      v3AndBelowTopics: topics,
+    };
+    return ['AddPartitionsToTxn', version, body];
   }
 
-  /** Adds each partition to the transaction and stores a record with this value in it. */
-  async write(partitions: readonly Partition[], value: string): Promise<void> {
-    const { producerId, producerEpoch } = this;
-    const { brokers, key: transactionalId } = this.#coordinator;
-    for (const partition of partitions) {
-      mustSucceed('AddPartitionsToTxn', await this.add(partition));
-      const baseSequence = this.#sequences.get(partition) ?? 0;
-      const batch = await partition.batchOf(value, {
-        producerId,
-        producerEpoch,
-        baseSequence,
-        transactional: true,
-      });
-      const produce = async (leader: number): Promise<Tree | undefined> =>
-        succeeded(await partition.produce(leader, batch, { transactionalId }));
-      await brokers.needed(
-        'an acknowledged transactional record',
-        async () => await partition.atLeader(produce),
-      );
-      this.#sequences.set(partition, baseSequence + 1);
-    }
+  /** The error code of each partition, by `topic-partition`. */
+  async tryAdd(partitions: Partitions, version?: number): Promise<Record<string, number>> {
+    const { resultsByTopicV3AndBelow: topics = [] } = await this.#send(this.addRequest(partitions, version));
+    return Object.fromEntries(
+      topics.flatMap(({ name, resultsByPartition }) =>
+        resultsByPartition.map((row) => [`${name}-${row.partitionIndex}`, row.partitionErrorCode]),
+      ),
+    );
   }
 
-  /** Makes offsets of the group a part of the transaction. */
-  async sendOffsets(group: Coordinator, topics: Tree[]): Promise<void> {
-    const named = { ...this.#name, groupId: group.key };
-    const added = await this.#coordinator.ask(this.#request('AddOffsetsToTxn', named));
-    mustSucceed('AddOffsetsToTxn', added.errorCode);
-    const answer = await group.ask(this.#request('TxnOffsetCommit', { ...named, topics }), errorOfCommit);
-    mustSucceed('TxnOffsetCommit', errorOfCommit(answer));
+  async tryAddOne(topic: string, partition = 0): Promise<number> {
+    return await this.#errorCode(this.addRequest([[topic, partition]]));
   }
 
-  async end(result: 'commit' | 'abort'): Promise<unknown> {
-    const request = this.#request('EndTxn', { ...this.#name, committed: result === 'commit' });
-    return (await this.#coordinator.ask(request)).errorCode;
+  /** Adds partitions of one topic, by default its first. */
+  async add(topic: string, ...partitions: readonly number[]): Promise<void> {
+    const added = (partitions.length === 0 ? [0] : partitions).map((each) => [topic, each] as const);
+    await this.#succeed(this.addRequest(added));
   }
 
-  get #name(): Tree {
-    const { producerId, producerEpoch } = this;
-    return { transactionalId: this.#coordinator.key, producerId, producerEpoch };
+  /** Does not advance the sequence. From version 13 on it needs `topicId`. */
+  produceRequest(
+    topic: string,
+    content: readonly RecordSpec[],
+    options: WriteOptions & { readonly topicId?: string; readonly timeoutMs?: number } = {},
+  ): Request<'Produce'> {
+    const { partition = 0, version = this.#version('Produce'), transactional = true } = options;
+    const { epoch: producerEpoch = this.producerEpoch, topicId: id = '', timeoutMs = 15_000 } = options;
+    const baseSequence = this.#sequenceOf(topic, options);
+    const bytes = batch(content, { producerId: this.producerId, producerEpoch, baseSequence, transactional });
+    const transactionalId = transactional ? this.transactionalId : null;
+    const body = produceBody(version, { topic, id, partition, records: bytes, timeoutMs, transactionalId });
+    return ['Produce', version, body];
   }
 
-  #request(api: keyof typeof lastVersions, body: Tree): Request {
-    return [api, this.#coordinator.brokers.client.version(api, lastVersions[api]), body];
+  /** One batch. A text is the prefix of the value of its only record. */
+  async tryWrite(
+    topic: string,
+    content: string | readonly RecordSpec[],
+    options: WriteOptions = {},
+  ): Promise<ProduceResult> {
+    const { partition = 0, version = this.#version('Produce') } = options;
+    const written =
+      typeof content === 'string' ? records(1, await wallClock(this.#client), content) : content;
+    const topicId = version >= 13 ? await this.#client.topicId(topic) : '';
+    const nextSequence = this.#sequenceOf(topic, options) + written.length;
+    const result = readProduce(
+      await this.#send(this.produceRequest(topic, written, { ...options, topicId })),
+    );
+    if (result.errorCode === NONE) this.#sequences.set(`${topic}-${partition}`, nextSequence);
+    return result;
   }
+
+  async write(...written: Parameters<TransactionalProducer['tryWrite']>): Promise<ProduceResult> {
+    return await this.#retry('Produce', async () => await this.tryWrite(...written));
+  }
+
+  addOffsetsRequest(groupId: string, version = this.#version('AddOffsetsToTxn')): Request<'AddOffsetsToTxn'> {
+    return ['AddOffsetsToTxn', version, { ...this.#name, groupId }];
+  }
+
+  async tryAddOffsets(groupId: string): Promise<number> {
+    return await this.#errorCode(this.addOffsetsRequest(groupId));
+  }
+
+  async addOffsets(groupId: string, version?: number): Promise<void> {
+    await this.#succeed(this.addOffsetsRequest(groupId, version));
+  }
+
+  commitOffsetsRequest(
+    fields: RequestOf<'TxnOffsetCommit'>,
+    version = this.#version('TxnOffsetCommit'),
+  ): Request<'TxnOffsetCommit'> {
+    return ['TxnOffsetCommit', version, { ...this.#name, ...fields }];
+  }
+
+  /** Commits offsets of a group that `addOffsets` has added to the transaction. */
+  async commitOffsets(groupId: string, topics: Offsets, version?: number): Promise<void> {
+    await this.#succeed(this.commitOffsetsRequest({ groupId, topics }, version));
+  }
+
+  endRequest(committed: boolean, version = this.#version('EndTxn')): Request<'EndTxn'> {
+    return ['EndTxn', version, { ...this.#name, committed }];
+  }
+
+  /** From version 5 on the result has a new identity. */
+  async tryEnd(committed: boolean, version?: number): Promise<Initialized> {
+    const response = await this.#send(this.endRequest(committed, version));
+    const { errorCode, producerId = -1n, producerEpoch = -1 } = response;
+    return { errorCode, producerId, producerEpoch };
+  }
+
+  /** Commits or aborts. The coordinator may respond before it has written the markers. */
+  async end(committed: boolean, version = this.#version('EndTxn')): Promise<void> {
+    const result = await this.#retry('EndTxn', async () => await this.tryEnd(committed, version));
+    if (version > classic.EndTxn) this.take(result);
+  }
+
+  /** Also waits for the markers: until then a repeated EndTxn of a `classic` version gets CONCURRENT_TRANSACTIONS. */
+  async finish(committed: boolean): Promise<void> {
+    await this.end(committed);
+    await this.end(committed);
+  }
+
+  get #name(): ProducerId & { readonly transactionalId: string } {
+    const { transactionalId, producerId, producerEpoch } = this;
+    return { transactionalId, producerId, producerEpoch };
+  }
+
+  #sequenceOf(topic: string, { sequence, partition = 0 }: WriteOptions): number {
+    return sequence ?? this.#sequences.get(`${topic}-${partition}`) ?? 0;
+  }
+
+  #version(api: TransactionApi): number {
+    return this.#client.version(api, this.#options.versions?.[api] ?? classic[api]);
+  }
+
+  async #send<Name extends TransactionApi>(request: Request<Name>): Promise<ResponseOf<Name>> {
+    const { send, connection = this.#client } = this.#options;
+    if (send) return await send(request);
+    const isForCoordinator = request[0] !== 'Produce' && request[0] !== 'TxnOffsetCommit';
+    return await (isForCoordinator ? connection : this.#client).call(...request);
+  }
+
+  async #errorCode<Name extends TransactionApi>(request: Request<Name>): Promise<number> {
+    return errorCodeOf(request[0], await this.#send(request));
+  }
+
+  async #succeed<Name extends TransactionApi>(request: Request<Name>): Promise<void> {
+    await this.#retry(request[0], async () => ({ errorCode: await this.#errorCode(request) }));
+  }
+
+  readonly #retry: NonNullable<TransactionOptions['retry']> = async (api, attempt) =>
+    await (this.#options.retry?.(api, attempt) ?? untilDone(this.#client, api, attempt));
 }

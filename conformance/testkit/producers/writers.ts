@@ -3,21 +3,22 @@
  *
  * Shape   `TxnWriter.add` begins or continues a transaction; `end` returns its marker once the coordinator has written it. Cases take
  *         offsets from these results, because a broker may store control batches of its own between the records.
- * Errors  the case is inconclusive if a batch that it needs is refused, or a marker never arrives.
+ * Errors  the case is inconclusive if a batch that it needs is refused.
  */
+
 import type { CaseContext } from '../../case.ts';
 import type { ProduceResult } from '../../driver/client.ts';
-import { CaseEnded } from '../../driver/endings.ts';
+import { promised } from '../../driver/waits.ts';
 import type { ParsedBatch, RecordSpec } from '../../wire/batch.ts';
 import { endOffset, wallClock } from '../records/appends.ts';
 import { batch, records } from '../records/batches.ts';
 import { type Ends, endsOf } from './markers.ts';
-import { classic, newProducer, openProducer, type Producer, untilDone } from './transactions.ts';
+import type { TransactionalProducer } from './transactional-producer.ts';
+import { newProducer, openProducer } from './transactions.ts';
 
 /** Longer than any case, so that the coordinator aborts no transaction. */
 const timeoutMs = 600_000;
-/** How often the last stable offset is read after a marker, and the pause in between. */
-const [mostReads, betweenReadsMs] = [100, 50];
+const stableWithinMs = 5_000;
 
 interface Sent {
   readonly count?: number;
@@ -33,11 +34,11 @@ export class TxnWriter {
   readonly #context: CaseContext;
   readonly #topic: string;
   readonly #name: string;
-  #producer: Producer;
+  #producer: TransactionalProducer;
   #sequence = 0;
   #isOpen = false;
 
-  private constructor(context: CaseContext, topic: string, name: string, producer: Producer) {
+  private constructor(context: CaseContext, topic: string, name: string, producer: TransactionalProducer) {
     this.#context = context;
     this.#topic = topic;
     this.#name = name;
@@ -73,7 +74,7 @@ export class TxnWriter {
   /** Sends one batch with this base sequence; the case checks the response. */
   async send(sequence: number, sent: Sent = {}): Promise<ProduceResult> {
     const content = contentOf(sequence, await wallClock(this.#context.client), sent);
-    return await this.#produce(content, sequence, sent);
+    return await this.#producer.tryWrite(this.#topic, content, { ...sent, sequence });
   }
 
   /** Stores the next records of the transaction, and returns the offset of the first. */
@@ -84,18 +85,14 @@ export class TxnWriter {
 
   async addRecords(content: readonly RecordSpec[]): Promise<bigint> {
     await this.begin();
-    const { baseOffset } = await untilDone(
-      this.#context.client,
-      'a transactional Produce',
-      async () => await this.#produce(content, this.#sequence, {}),
-    );
+    const { baseOffset } = await this.#producer.write(this.#topic, content, { sequence: this.#sequence });
     this.#sequence += content.length;
     return baseOffset;
   }
 
   /** Sends EndTxn. The coordinator may answer before it has written the marker. */
   async askToEnd(committed: boolean): Promise<void> {
-    await untilDone(this.#context.client, 'EndTxn', async () => await this.#producer.tryEnd(committed));
+    await this.#producer.end(committed);
     this.#isOpen = false;
   }
 
@@ -104,25 +101,11 @@ export class TxnWriter {
     const { client } = this.#context;
     const from = await endOffset(client, this.#topic);
     await this.askToEnd(committed);
-    const marker = await client.eventually(
-      async () =>
-        (await client.fetch(this.#topic, 0, from)).batches.find(
-          ({ control, producerId }) => control && producerId === this.id,
-        ),
-      (found) => found !== undefined,
+    return await client.waitFor(promised('MARK-001', 'the marker after EndTxn'), async () =>
+      (await client.fetch(this.#topic, 0, from)).batches.find(
+        ({ control, producerId }) => control && producerId === this.id,
+      ),
     );
-    if (marker !== undefined) return marker;
-    throw new CaseEnded({ kind: 'inconclusive', reason: 'no marker was appended after EndTxn (MARK-001)' });
-  }
-
-  async #produce(content: readonly RecordSpec[], baseSequence: number, sent: Sent): Promise<ProduceResult> {
-    const { client } = this.#context;
-    const { epoch: producerEpoch = this.epoch, transactional = true } = sent;
-    const bytes = batch(content, { producerId: this.id, producerEpoch, baseSequence, transactional });
-    return await client.produce(this.#topic, 0, bytes, {
-      version: client.version('Produce', classic.Produce),
-      transactionalId: transactional ? this.#producer.transactionalId : null,
-    });
   }
 }
 
@@ -138,10 +121,10 @@ export async function endsOnceStable(
   stable: bigint,
   version?: number,
 ): Promise<Ends> {
-  for (let reads = 1; ; reads++) {
-    const ends = await endsOf(context, topic, version);
-    const isStable = ends.lastStableOffset >= stable && ends.latestCommitted >= stable;
-    if (isStable || reads === mostReads) return ends;
-    await context.client.sleep(betweenReadsMs);
-  }
+  return await context.client.within(
+    stableWithinMs,
+    async () => await endsOf(context, topic, version),
+    (ends) => ends.lastStableOffset >= stable && ends.latestCommitted >= stable,
+    { intervalMs: 50 },
+  );
 }

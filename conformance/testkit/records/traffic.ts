@@ -8,14 +8,17 @@
  *
  * Shape   every record has a value of its own and is sent once, so a record that got an error or no answer may or may not be in the log.
  */
+
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Connection } from '../../driver/client.ts';
+import { preparation } from '../../driver/waits.ts';
 import { lastOffset } from '../../wire/batch.ts';
-import type { Tree } from '../../wire/tree.ts';
 import type { Brokers } from '../cluster/brokers.ts';
 import {
   batchesOf,
+  type FetchedRow,
   type Partition,
+  type ProducedRow,
   producedRow,
   succeeded,
   type WriteOptions,
@@ -54,7 +57,7 @@ export class Traffic {
   static async begin(partition: Partition): Promise<Traffic> {
     const traffic = new Traffic(partition);
     await traffic.write(firstRecords);
-    await partition.brokers.needed('the first records in a Fetch', async () => {
+    await partition.brokers.waitFor(preparation('the first records in a Fetch'), async () => {
       await traffic.readAt(traffic.leader);
       return traffic.read[0];
     });
@@ -81,7 +84,10 @@ export class Traffic {
   /** Writes until this many more records are acknowledged, and returns the last. */
   async write(count = 1): Promise<StoredRecord> {
     for (let left = count; ; left--) {
-      const record = await this.#brokers.needed('a leader that acknowledges a record', this.tryWrite);
+      const record = await this.#brokers.waitFor(
+        this.#partition.awaited('a leader that acknowledges a record'),
+        this.tryWrite,
+      );
       if (left <= 1) return record;
     }
   }
@@ -139,7 +145,9 @@ export class Traffic {
     const { offset: end } = await this.write();
     const log = new Map<bigint, string | null>();
     let next = 0n;
-    await this.#brokers.needed(`the records up to offset ${end}, which was acknowledged`, async () => {
+    const { topic, index } = this.#partition;
+    const what = `the records up to the acknowledged offset ${end}`;
+    await this.#brokers.waitFor(this.#brokers.failoverOf(`${topic}-${index}`, 'GUA-014', what), async () => {
       while (next <= end) {
         const row = await this.#partition.atLeader(
           async (leader) => await this.#partition.fetch(leader, next),
@@ -158,23 +166,23 @@ export class Traffic {
     return `r${this.#sent++}`;
   }
 
-  #note(value: string, row: Tree | undefined): StoredRecord | undefined {
+  #note(value: string, row: ProducedRow | undefined): StoredRecord | undefined {
     if (!succeeded(row)) return undefined;
-    const record = { offset: row!.baseOffset as bigint, value };
+    const record = { offset: row!.baseOffset, value };
     this.acknowledged.push(record);
     return record;
   }
 }
 
 /** Where to go on after a Fetch: behind its batches, or at the start of a log that has lost its beginning. */
-function offsetAfter(row: Tree | undefined): bigint | undefined {
-  if (row?.errorCode === errorCodes.OFFSET_OUT_OF_RANGE) return row.logStartOffset as bigint | undefined;
+function offsetAfter(row: FetchedRow | undefined): bigint | undefined {
+  if (row?.errorCode === errorCodes.OFFSET_OUT_OF_RANGE) return row.logStartOffset;
   const last = batchesOf(row).at(-1);
   return last && lastOffset(last) + 1n;
 }
 
 /** The records in a row of a Fetch response. */
-export const recordsOf = (row: Tree | undefined): StoredRecord[] =>
+export const recordsOf = (row: FetchedRow | undefined): StoredRecord[] =>
   contents(batchesOf(row).filter(({ control }) => !control));
 
 /** The records that the log does not have at their offsets, each with what it has there. */
