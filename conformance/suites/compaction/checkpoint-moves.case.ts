@@ -1,6 +1,5 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { setTopicConfigs } from '../../testkit/admin/configs.ts';
 import {
   anotherThan,
   directoryNumber,
@@ -10,7 +9,7 @@ import {
   threeDirectories,
 } from '../../testkit/admin/log-dirs.ts';
 import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
-import { borderIn, untilBorder } from './borders.ts';
+import { firstDirtyOffset, untilDirtyOffset } from './cleaner-checkpoint.ts';
 
 export default defineCase({
   id: 'compaction/checkpoint-moves',
@@ -28,32 +27,29 @@ export default defineCase({
     for (let at = 0; at < 4; at++) await table.send(rowsOf(20, 4, at));
     await table.close();
     await table.cleaned('CMP-027', 'remaining offsets before the move');
-    const lag = async (value: string): Promise<void> => {
-      const changes = [['min.compaction.lag.ms', SET, value]] as const;
-      const errors = await errorsOf(client, [[TOPIC, table.topic, changes]]);
-      if (errors.some((code) => code !== NONE)) context.untestable(`the lag cannot be changed: ${errors}`);
-    };
+
     // From here on nothing is cleaned, so an entry in the checkpoint can only come from the other directory.
-    await lag('3600000');
+    await setTopicConfigs(context, table.topic, { 'min.compaction.lag.ms': '3600000' });
     for (const round of [1, 2]) {
       const from = await placeOf(context, table.topic);
       const to = await anotherThan(context, from.path);
       const [left, entered] = [directoryNumber(from.path), directoryNumber(to)];
-      const before = await untilBorder(context, table.topic, left, (border) => border !== undefined);
+      const before = await untilDirtyOffset(context, table.topic, left, (offset) => offset !== undefined);
       expect('CMP-027', before !== undefined, `the entry in cleaner-offset-checkpoint before move ${round}`)
         .equals(true)
         .orStop();
       await move(client, to, table.topic, [0]);
       if (!(await hasMoved(client, to, table.topic))) context.untestable(`the replica did not move to ${to}`);
-      const after = await untilBorder(context, table.topic, entered, (border) => border === before);
+      const after = await untilDirtyOffset(context, table.topic, entered, (offset) => offset === before);
       expect('CMP-027', after, `checkpoint offset in the new directory after move ${round}`).equals(before);
-      await untilBorder(context, table.topic, left, (border) => border === undefined);
-      const stale = await borderIn(context, table.topic, left);
+      await untilDirtyOffset(context, table.topic, left, (offset) => offset === undefined);
+      const stale = await firstDirtyOffset(context, table.topic, left);
       expect('CMP-027', stale, `checkpoint offset in the old directory after move ${round}`).isAbsent();
     }
-    await lag('0');
-    await table.send(rowsOf(40, 4, 'again'));
-    await table.close();
-    table.expectWhole(await table.cleaned('CMP-027', 'remaining offsets after the moves'), 'after the moves');
+    await setTopicConfigs(context, table.topic, { 'min.compaction.lag.ms': '0' });
+    table.expectWhole(
+      await table.cleanRound('CMP-027', rowsOf(40, 4, 'again'), 'remaining offsets after the moves'),
+      'after the moves',
+    );
   },
 });

@@ -1,16 +1,10 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import {
-  checkpointBytes,
-  checkpointRows,
-  segmentsOf,
-  textOf,
-} from '../../testkit/files/partition-directory.ts';
+import { preparation } from '../../driver/waits.ts';
+import { checkpointBytes, cleanerOffsets, segmentsOf } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { dataOf, type Row, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import { untilBorder } from './borders.ts';
-
-const file = 'cleaner-offset-checkpoint';
+import { firstDirtyOffset, untilDirtyOffset } from './cleaner-checkpoint.ts';
 
 const hourMs = 3_600_000n;
 const cleanRecords = 200;
@@ -26,9 +20,12 @@ async function mostlyClean(context: CaseContext): Promise<Table> {
     await table.sendRecords(rows.map(([key, value]) => ({ key, value, timestamp: now - hoursAgo * hourMs })));
   await segment(6n, rowsOf(cleanRecords, cleanRecords, 'once', 'only'));
   await segment(3n, rowsOf(10, 2, 'few'));
-  const isClean = (border: bigint | undefined): boolean => border === BigInt(cleanRecords);
-  if (!isClean(await untilBorder(context, table.topic, 0, isClean)))
-    context.untestable(`the dirty part of a new log did not begin at offset ${cleanRecords} in time`);
+  await context.client.waitFor(
+    preparation(`the first dirty offset ${cleanRecords}`),
+    () => firstDirtyOffset(context, table.topic),
+    (offset) => offset === BigInt(cleanRecords),
+    { timeoutMs: 60_000 },
+  );
   await segment(0n, rowsOf(1, 1, 'end'));
   return table;
 }
@@ -49,29 +46,27 @@ export default defineCase({
     for (let at = 0; at < 4; at++) await table.send(rowsOf(20, 4, at));
     await table.close();
     await table.cleaned('CMP-020', 'remaining offsets after the first round');
-    const rowOf = async (): Promise<readonly string[] | undefined> => {
-      const rows = checkpointRows(await textOf(cluster.disk(node), file), 3);
-      return rows?.find(([topic, partition]) => topic === table.topic && partition === '0');
-    };
-    for (let attempt = 0; attempt < 600 && (await rowOf()) === undefined; attempt++) await client.sleep(100);
+    await untilDirtyOffset(context, table.topic, 0, (offset) => offset !== undefined);
     const active = (await segmentsOf(cluster.disk(node), table.topic)).at(-1)!.base;
-    const row = await rowOf();
-    expect('CMP-020', row !== undefined, `${file} is valid and has an entry for the partition`)
+    const dirty = await firstDirtyOffset(context, table.topic);
+    expect('CMP-020', dirty !== undefined, `${cleanerOffsets} is valid and has an entry for the partition`)
       .equals(true)
       .orStop();
-    expect('CMP-020', BigInt(row![2]!), 'first dirty offset').atLeast(1n);
-    expect('CMP-020', BigInt(row![2]!), 'first dirty offset').atMost(active);
+    expect('CMP-020', dirty, 'first dirty offset').atLeast(1n);
+    expect('CMP-020', dirty, 'first dirty offset').atMost(active);
 
     const clean = await mostlyClean(context);
     await cluster.restart(node, 'clean', async (disk) => {
       const planted = [table.topic, 0, 1_000_000] as const;
       const valid = [clean.topic, 0, cleanRecords] as const;
-      await disk.write(file, checkpointBytes(axis.planted === 'none' ? [valid] : [valid, planted]));
+      await disk.write(cleanerOffsets, checkpointBytes(axis.planted === 'none' ? [valid] : [valid, planted]));
     });
     await untilServed(client, table.topic);
-    await table.send(rowsOf(40, 4, 'again'));
-    await table.close();
-    await table.cleaned('CMP-020', `remaining offsets, the entry of the checkpoint being ${axis.planted}`);
+    await table.cleanRound(
+      'CMP-020',
+      rowsOf(40, 4, 'again'),
+      `remaining offsets with the checkpoint entry "${axis.planted}"`,
+    );
     await untilServed(client, clean.topic);
     const left = dataOf(await clean.read()).length;
     expect('CMP-020', left, 'records of a log that is clean enough by its entry').equals(clean.sent.length);

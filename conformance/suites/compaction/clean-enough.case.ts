@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { dataOf, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { recordOffsets, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 
 const hourMs = 3_600_000;
 
@@ -30,13 +30,15 @@ export default defineCase({
     // Another topic shows that the cleaner has run more than once.
     const control = await Table.create(context, topicName('control'));
     for (let round = 0; round < 3; round++) {
-      await control.send(rowsOf(30, 3, round));
-      await control.close();
-      await control.cleaned('CMP-019', 'remaining offsets in a topic with another ratio');
+      await control.cleanRound(
+        'CMP-019',
+        rowsOf(30, 3, round),
+        'remaining offsets in a topic with another ratio',
+      );
       evidence('rounds');
     }
     const dirty = table.sent.filter(({ offset }) => offset >= 250n && offset < table.closedBelow);
-    const found = dataOf(await table.read()).map(({ offset }) => offset);
+    const found = recordOffsets(await table.read());
     expect(
       'CMP-011',
       found.filter((offset) => offset >= 250n && offset < table.closedBelow),

@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
 import { patienceFor } from '../../testkit/cluster/patience.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
+import { recordOffsets, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { earliest } from '../../testkit/records/retention.ts';
 
 const hourMs = 3_600_000n;
-const pollMs = 200;
+const intervalMs = 200;
 
 export default defineCase({
   id: 'compaction/compact-and-delete',
@@ -29,23 +29,27 @@ export default defineCase({
     const start = BigInt(table.sent.length);
     await table.send(rowsOf(40, 2, 'young'));
     await table.close();
-    const wanted = table.survivors.filter(({ offset }) => offset >= start).map(({ offset }) => offset);
-    for (let leftMs = patienceFor(cluster.waits.retentionMs); leftMs > 0; leftMs -= pollMs) {
-      if ((await client.listOffset(table.topic, 0, special.earliest)).offset >= start) break;
-      await client.sleep(pollMs);
-    }
-    const earliest = (await client.listOffset(table.topic, 0, special.earliest)).offset;
-    expect('CMP-024', earliest, 'log start offset after the old records were deleted').equals(start).orStop();
+    const wanted = table.survivingOffsets.filter((offset) => offset >= start);
+    await client.within(
+      patienceFor(cluster.waits.retentionMs),
+      () => earliest(context, table.topic),
+      (offset) => offset >= start,
+      { intervalMs },
+    );
+    expect(
+      'CMP-024',
+      await earliest(context, table.topic),
+      'log start offset after the old records were deleted',
+    )
+      .equals(start)
+      .orStop();
     evidence('deleted', old.length);
-    let found: bigint[] = [];
-    for (let leftMs = patienceFor(cluster.waits.compactionMs); leftMs > 0; leftMs -= pollMs) {
-      found = (await client.fetchAll(table.topic, 0, start)).flatMap(({ records }) =>
-        records.map(({ offset }) => offset),
-      );
-      if (found.length <= wanted.length) break;
-      await client.sleep(pollMs);
-    }
-    expect('CMP-024', found, 'remaining offsets of the young rows').equals(wanted);
+    const found = await client.eventually(
+      async () => recordOffsets(await client.fetchAll(table.topic, 0, start)),
+      ({ length }) => length <= wanted.length,
+      { timeoutMs: patienceFor(cluster.waits.compactionMs), intervalMs },
+    );
+    expect('CMP-024', found, 'remaining offsets of the newer records').equals(wanted);
     evidence('cleaned', table.sent.length - Number(start) - found.length);
   },
 });

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
-import { untilBorder } from './borders.ts';
+import { untilDirtyOffset } from './cleaner-checkpoint.ts';
 
 export default defineCase({
   id: 'compaction/deleted-partition',
@@ -16,12 +16,12 @@ export default defineCase({
     for (let at = 0; at < 4; at++) await first.send(rowsOf(20, 4, at));
     await first.close();
     await first.cleaned('CMP-028', 'remaining offsets of the first log');
-    const border = await untilBorder(context, topic, 0, (at) => at !== undefined);
-    expect('CMP-028', border !== undefined, 'the cleaned log has an entry in cleaner-offset-checkpoint')
+    const offset = await untilDirtyOffset(context, topic, 0, (at) => at !== undefined);
+    expect('CMP-028', offset !== undefined, 'the cleaned log has an entry in cleaner-offset-checkpoint')
       .equals(true)
       .orStop();
     await client.deleteTopic(topic);
-    const left = await untilBorder(context, topic, 0, (at) => at === undefined);
+    const left = await untilDirtyOffset(context, topic, 0, (at) => at === undefined);
     expect('CMP-028', left, 'checkpoint offset of the deleted partition').isAbsent();
     const second = await Table.create(context, topic);
     for (let at = 0; at < 2; at++) await second.send(rowsOf(20, 4, `again${at}`));

@@ -1,10 +1,9 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { filesOf, segmentsOf } from '../../testkit/files/partition-directory.ts';
-import { wallClock } from '../../testkit/records/appends.ts';
-import { batch } from '../../testkit/records/batches.ts';
-import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
+
+import { replacedProducer } from './replaced-producer.ts';
 
 export default defineCase({
   id: 'compaction/emptied-batch',
@@ -17,20 +16,17 @@ export default defineCase({
   minEvidence: { emptied: 1, recognised: 1 },
 
   async run(context) {
-    const { client, cluster, expect, evidence, topicName } = context;
-    const table = await Table.create(context, topicName());
-    const { producerId, producerEpoch } = await client.initProducerId();
-    const timestamp = await wallClock(client);
-    const said = (baseSequence: number) => ({ producerId, producerEpoch, baseSequence });
-    const records = ['k0', 'k1', 'k2'].map((key) => ({ key, value: `of-${key}`, timestamp }));
-    await table.sendRecords(records, said(0));
-    await table.sendRecords(records, said(3));
-    const last = table.sent.length;
-    await table.send(rowsOf(30, 3, 'other'));
-    await table.close();
+    const { client, cluster, expect, evidence } = context;
+    const {
+      table,
+      producerId,
+      producerEpoch,
+      timestamp,
+      baseOffset: base,
+      produce,
+    } = await replacedProducer(context);
     const found = await table.cleaned('CMP-007');
 
-    const base = BigInt(last - 3);
     const node = cluster.nodes[0]!;
     const onDisk = (await segmentsOf(cluster.disk(node), table.topic)).flatMap(
       ({ stream }) => stream.batches,
@@ -60,7 +56,7 @@ export default defineCase({
       for (const name of derived) await disk.remove(`${table.topic}-0/${name}`);
     });
     await untilServed(client, table.topic);
-    const retry = await client.produce(table.topic, 0, batch(records, said(3)));
+    const retry = await produce(3);
     expect('CMP-007', retry.errorCode, 'error code of the last batch sent again').equals(NONE);
     expect('CMP-007', retry.baseOffset, 'base offset of the last batch sent again').equals(base);
     if (retry.baseOffset === base) evidence('recognised');

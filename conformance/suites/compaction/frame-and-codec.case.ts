@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import type { Codec } from '../../testkit/records/batches.ts';
 import { codecs } from '../../testkit/records/batches.ts';
 import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
@@ -17,7 +18,7 @@ export default defineCase({
     const { client, expect, axis, evidence, topicName } = context;
     const stamp = String(axis.stamp);
     const table = await Table.create(context, topicName(), { 'message.timestamp.type': stamp });
-    const codec = axis.codec as ParsedBatch['codec'] & string;
+    const codec = axis.codec as Codec;
     const { producerId, producerEpoch } = await client.initProducerId();
     for (let at = 0; at < 3; at++) {
       // Only the first, the last or a middle record of each batch remains.
@@ -25,12 +26,12 @@ export default defineCase({
         index === at * 4 ? `stays${at}` : key,
         value,
       ]);
-      await table.send(rows, { codec: codec as never, producerId, producerEpoch, baseSequence: at * 9 });
+      await table.send(rows, { codec, producerId, producerEpoch, baseSequence: at * 9 });
     }
     const before = await table.read();
     await table.send(rowsOf(18, 9, 'last'));
     await table.close();
-    const wanted = table.survivors.map(({ offset }) => offset);
+    const wanted = table.survivingOffsets;
     const after = await table.readUntil((found) => found.length <= wanted.length);
     for (const [at, old] of before.entries()) {
       const now = after.find(({ baseOffset }) => baseOffset === old.baseOffset);
@@ -42,7 +43,7 @@ export default defineCase({
       expect('CMP-016', left, `offsets ${what}`).equals(
         wanted.filter((one) => one >= old.baseOffset && one <= old.baseOffset + 8n),
       );
-      expect('CMP-016', frameOf(now!), `frame ${what}`).equals(frameOf(old));
+      expect('CMP-016', headerOf(now!), `header ${what}`).equals(headerOf(old));
       expect('CMP-016', [now!.recordsCount, now!.crcValid], `record count and checksum ${what}`).equals([
         1,
         true,
@@ -57,7 +58,7 @@ export default defineCase({
   },
 });
 
-const frameOf = (one: ParsedBatch) => ({
+const headerOf = (one: ParsedBatch) => ({
   lastOffsetDelta: one.lastOffsetDelta,
   producerId: one.producerId,
   producerEpoch: one.producerEpoch,

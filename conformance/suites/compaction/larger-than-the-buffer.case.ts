@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import type { Codec } from '../../testkit/records/batches.ts';
 import { codecs } from '../../testkit/records/batches.ts';
 import { type Row, Table } from '../../testkit/records/compacted-topic.ts';
 
@@ -18,7 +19,7 @@ export default defineCase({
       // Digits that no codec compresses below the size of the buffer.
       const digits = () => Array.from({ length: 2_000 }, () => random(36).toString(36)).join('');
       const rows = Array.from({ length: 12 }, (_, index): Row => [`k${(index * (at + 1)) % 7}`, digits()]);
-      await table.send(rows, { codec: axis.codec as never });
+      await table.send(rows, { codec: axis.codec as Codec });
       evidence('batches');
     }
     await table.close();

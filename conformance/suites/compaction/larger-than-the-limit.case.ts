@@ -1,6 +1,6 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { setTopicConfigs } from '../../testkit/admin/configs.ts';
+import type { Codec } from '../../testkit/records/batches.ts';
 import { type Row, Table } from '../../testkit/records/compacted-topic.ts';
 
 /** Smaller than every batch of the case. */
@@ -17,21 +17,19 @@ export default defineCase({
   minEvidence: { batches: 6 },
 
   async run(context) {
-    const { axis, client, evidence, random, topicName, untestable } = context;
+    const { axis, evidence, random, topicName } = context;
     const table = await Table.create(context, topicName(), { 'cleanup.policy': 'delete' }, 65_536);
     for (let at = 0; at < 6; at++) {
       const digits = () => Array.from({ length: 1_000 }, () => random(36).toString(36)).join('');
       const rows = Array.from({ length: 12 }, (_, index): Row => [`k${(index * (at + 1)) % 7}`, digits()]);
-      await table.send(rows, { codec: axis.codec as never });
+      await table.send(rows, { codec: axis.codec as Codec });
       evidence('batches');
     }
     await table.close();
-    const changes = [
-      ['max.message.bytes', SET, lowered],
-      ['cleanup.policy', SET, 'compact'],
-    ] as const;
-    const errors = await errorsOf(client, [[TOPIC, table.topic, changes]]);
-    if (errors.some((code) => code !== NONE)) untestable(`the topic cannot be changed: ${errors}`);
+    await setTopicConfigs(context, table.topic, {
+      'max.message.bytes': lowered,
+      'cleanup.policy': 'compact',
+    });
     table.expectWhole(await table.cleaned('CMP-014'), 'after cleaning batches above the limit');
   },
 });

@@ -6,7 +6,7 @@ import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 import { expectProducers } from '../../testkit/records/derived-state.ts';
 import { type Log, replayed, writeScript } from '../../testkit/records/log-scripts.ts';
 import { deleteHorizonMs, lastOffset, type ParsedBatch } from '../../wire/batch.ts';
-import { untilBorder } from './borders.ts';
+import { untilDirtyOffset } from './cleaner-checkpoint.ts';
 
 /** The last transactions of `a` and `b` have data, and those of `c` and `d` end with the next producer epoch. */
 const script = 'a1 b2 a- i1 b+ c1 a2 b1 c+ b- a+ d! i2 c2 a1 b1 a1 c! a- b+ b+ b-';
@@ -17,7 +17,7 @@ const rounds = 4;
 const shown = (offset: bigint, isEmpty: boolean, hasHorizon: boolean): string =>
   `${offset}${isEmpty ? ' empty' : ''}${hasHorizon ? ' with horizon' : ''}`;
 
-/** What stays of the log when all its keys have later values. */
+/** The batches that remain when all its keys have later values. */
 function remains(log: Log, isPastHorizon: boolean): string[] {
   const { producers } = replayed(log);
   const withData = new Set<bigint>();
@@ -70,7 +70,7 @@ export default defineCase({
     for (let round = 0; round < rounds; round++) {
       await table.send(rowsOf(7, 7, round));
       await table.close();
-      await untilBorder(context, topic, 0, (border) => border === table.closedBelow);
+      await untilDirtyOffset(context, topic, 0, (offset) => offset === table.closedBelow);
     }
 
     const left = (await client.fetchAll(topic, 0)).filter(hasProducer);

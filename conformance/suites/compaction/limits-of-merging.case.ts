@@ -9,7 +9,7 @@ import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, concat, contents } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
 import { parseBatches } from '../../wire/batch.ts';
-import { untilBorder } from './borders.ts';
+import { untilDirtyOffset } from './cleaner-checkpoint.ts';
 
 const span = 2n ** 31n;
 const batchBytes = 100;
@@ -88,7 +88,7 @@ export default defineCase({
 
     for (const { topic, bases, files } of all) {
       await untilServed(client, topic);
-      await untilBorder(context, topic, 0, (border) => border === bases.at(-1));
+      await untilDirtyOffset(context, topic, 0, (offset) => offset === bases.at(-1));
       const found = (await segmentsOf(cluster.disk(node), topic)).map(({ base }) => base);
       expect('CMP-023', found, `base offsets of ${topic}`).equals(bases);
       const kept = files.map((bytes) => parseBatches(bytes).at(-1)!);

@@ -67,7 +67,7 @@ export default defineCase({
       }
       const found = (await committedIn(client, table.topic)).map(({ offset }) => offset);
       expect('CMP-006', found, `offsets for a read_committed consumer ${when}`).equals(
-        table.survivors.map(({ offset }) => offset),
+        table.survivingOffsets,
       );
     }
   },

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { dataOf, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { recordOffsets, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 
 const hourMs = 3_600_000n;
 
@@ -27,7 +27,7 @@ export default defineCase({
     // Only the time between the records makes the segment roll; without that the old records are never cleaned.
     await old.sendRecords(at(0n));
     await old.cleaned('CMP-012', 'remaining offsets of records that are older than the lag');
-    const cleanedOnce = old.survivors.map(({ offset }) => offset);
+    const cleanedOnce = old.survivingOffsets;
     await old.close();
 
     // The old records are not in the first segment of this log. Its cleaning also shows that the cleaner has run again.
@@ -37,7 +37,7 @@ export default defineCase({
     await behind.sendRecords(at(3n * hourMs));
     await behind.close();
     await behind.cleaned('CMP-012', 'remaining offsets if old records follow young ones');
-    const found = dataOf(await old.read()).map(({ offset }) => offset);
+    const found = recordOffsets(await old.read());
     expect('CMP-011', found, 'remaining offsets if only the clean part has old records').equals([
       ...cleanedOnce,
       old.closedBelow,

@@ -18,9 +18,7 @@ export default defineCase({
     const { client, expect, topicName, untestable } = context;
     const table = await Table.create(context, topicName(), { 'cleanup.policy': 'compact,delete' });
     const writer = await Writer.open(context, table, 'lost');
-    await table.send(rowsOf(20, 4, 'first'));
-    await table.close();
-    await table.cleaned('CMP-019', 'remaining offsets before DeleteRecords');
+    await table.cleanRound('CMP-019', rowsOf(20, 4, 'first'), 'remaining offsets before DeleteRecords');
 
     // These records are in the active segment, so they are still dirty when the start moves.
     await writer.send([['k0', 'lost']]);

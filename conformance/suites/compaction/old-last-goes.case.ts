@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { bytesOf, plain, plant, seenIn } from '../../testkit/files/legacy-segments.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { dataOf, rowsOf, segmentBytes, Table } from '../../testkit/records/compacted-topic.ts';
+import { recordOffsets, rowsOf, segmentBytes, Table } from '../../testkit/records/compacted-topic.ts';
 
 export default defineCase({
   id: 'compaction/old-last-goes',
@@ -29,15 +29,13 @@ export default defineCase({
     await table.close();
     // The table is dirtier than the control topic, so it is cleaned before the control topic's second round.
     for (let round = 0; round < 2; round++) {
-      await control.send(rowsOf(20, 2, round));
-      await control.close();
-      await control.cleaned('CMP-030', 'remaining offsets in the control topic');
+      await control.cleanRound('CMP-030', rowsOf(20, 2, round), 'remaining offsets in the control topic');
       evidence('rounds');
     }
     const batches = await table.read();
-    const found = dataOf(batches).map(({ offset }) => offset);
+    const found = recordOffsets(batches);
     const all = table.sent.map(({ offset }) => offset);
-    const survivors = table.survivors.map(({ offset }) => offset);
+    const survivors = table.survivingOffsets;
     expect('CMP-030', found, 'remaining offsets').oneOf([survivors, all], 'AMB-CMP-2');
     table.expectWhole(batches, 'of the log that ends in an old message');
     await client.expectAlive();

@@ -104,7 +104,7 @@ export async function plantOldTables(context: CaseContext): Promise<OldTable[]> 
 
 /** The remaining records of each message or wrapper; without those that have none. */
 export function keptOf({ form, table, pieces }: OldTable): Content[][] {
-  const left = new Set(table.survivors.map(({ offset }) => offset));
+  const left = new Set(table.survivingOffsets);
   const kept = pieces.map(({ seen }) => seen.filter(({ offset }) => left.has(offset)));
   const entries = form.codec === 'none' ? kept.flat().map((one) => [one]) : kept;
   return entries.filter(({ length }) => length > 0);

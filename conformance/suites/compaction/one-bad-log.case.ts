@@ -39,9 +39,11 @@ export default defineCase({
     const disk = cluster.disk(node);
     const before = await segmentsOf(disk, bad.topic);
     await good.cleaned('CMP-022', 'remaining offsets of the valid log');
-    await good.send(rowsOf(40, 2, 'more'));
-    await good.close();
-    await good.cleaned('CMP-022', 'remaining offsets of the valid log, a round later');
+    await good.cleanRound(
+      'CMP-022',
+      rowsOf(40, 2, 'more'),
+      'remaining offsets of the valid log, a round later',
+    );
     const closed = (await segmentsOf(disk, bad.topic)).map(({ base, sizeBytes }) => [base, sizeBytes]);
     expect('CMP-022', closed, 'bases and sizes of the segments of the damaged log').equals(
       before.map(({ base, sizeBytes }) => [base, sizeBytes]),

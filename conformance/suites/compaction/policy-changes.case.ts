@@ -1,8 +1,7 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
+import { setTopicConfigs } from '../../testkit/admin/configs.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { recordOffsets, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 
 export default defineCase({
   id: 'compaction/policy-changes',
@@ -13,11 +12,10 @@ export default defineCase({
   minEvidence: { keyless: 5, changes: 3 },
 
   async run(context) {
-    const { client, expect, evidence, topicName, untestable } = context;
+    const { client, expect, evidence, topicName } = context;
     const table = await Table.create(context, topicName(), { 'cleanup.policy': 'delete' });
     const change = async (policy: string): Promise<void> => {
-      const errors = await errorsOf(client, [[TOPIC, table.topic, [['cleanup.policy', SET, policy]]]]);
-      if (errors.some((code) => code !== NONE)) untestable(`cleanup.policy cannot be changed: ${errors}`);
+      await setTopicConfigs(context, table.topic, { 'cleanup.policy': policy });
       evidence('changes');
     };
     const timestamp = await wallClock(client);
@@ -35,18 +33,14 @@ export default defineCase({
     const before = table.survivors;
     const control = await Table.create(context, topicName('control'));
     // When the cleaner has run on the other topic again, it has also seen the change.
-    await control.send(rowsOf(20, 2, 'change'));
-    await control.close();
-    await control.cleaned('CMP-015', 'remaining offsets in the control topic');
+    await control.cleanRound('CMP-015', rowsOf(20, 2, 'change'), 'remaining offsets in the control topic');
     const from = table.sent.length;
     for (let at = 0; at < 4; at++) await table.send(rowsOf(15, 2, `again${at}`));
     await table.close();
     for (let round = 0; round < 2; round++) {
-      await control.send(rowsOf(20, 2, round));
-      await control.close();
-      await control.cleaned('CMP-015', 'remaining offsets in the control topic');
+      await control.cleanRound('CMP-015', rowsOf(20, 2, round), 'remaining offsets in the control topic');
     }
-    const offsets = (await table.read()).flatMap(({ records }) => records.map(({ offset }) => offset));
+    const offsets = recordOffsets(await table.read());
     const expected = [...before, ...table.sent.slice(from)].map(({ offset }) => offset);
     expect('CMP-015', offsets, 'offsets after the change back to delete').equals(expected);
 

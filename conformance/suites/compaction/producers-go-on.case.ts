@@ -1,9 +1,8 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { wallClock } from '../../testkit/records/appends.ts';
-import { batch } from '../../testkit/records/batches.ts';
-import { rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
+
+import { replacedProducer } from './replaced-producer.ts';
 
 export default defineCase({
   id: 'compaction/producers-go-on',
@@ -17,34 +16,24 @@ export default defineCase({
   minEvidence: { recognised: 1, appended: 1 },
 
   async run(context) {
-    const { client, cluster, expect, axis, evidence, topicName } = context;
-    const table = await Table.create(context, topicName());
-    const { producerId, producerEpoch } = await client.initProducerId();
-    const timestamp = await wallClock(client);
-    const said = (baseSequence: number) => ({ producerId, producerEpoch, baseSequence });
-    const records = ['k0', 'k1', 'k2'].map((key) => ({ key, value: `of-${key}`, timestamp }));
-    await table.sendRecords(records, said(0));
-    await table.sendRecords(records, said(3));
-    const last = table.sent.length;
-    await table.send(rowsOf(30, 3, 'other'));
-    await table.close();
+    const { client, cluster, expect, axis, evidence } = context;
+    const { table, baseOffset: base, produce } = await replacedProducer(context);
     await table.cleaned('CMP-007');
 
-    const base = BigInt(last - 3);
     if (axis.how !== 'none') {
       const leader = await client.leaderOf(table.topic);
       await cluster.restart(leader, axis.how === 'kill' ? 'kill' : 'clean');
       await untilServed(client, table.topic);
     }
-    const retry = await client.produce(table.topic, 0, batch(records, said(3)));
+    const retry = await produce(3);
     expect('CMP-007', retry.errorCode, 'error code of the last batch sent again').equals(NONE);
     expect('CMP-007', retry.baseOffset, 'base offset of the last batch sent again').equals(base);
     if (retry.baseOffset === base) evidence('recognised');
-    const gap = await client.produce(table.topic, 0, batch(records, said(9)));
+    const gap = await produce(9);
     expect('CMP-007', gap.errorCode, 'error code after a gap in the sequence').isError(
       'OUT_OF_ORDER_SEQUENCE_NUMBER',
     );
-    const next = await client.produce(table.topic, 0, batch(records, said(6)));
+    const next = await produce(6);
     expect('CMP-007', next.errorCode, 'error code of the next sequence').equals(NONE);
     if (next.errorCode === NONE) evidence('appended');
     await client.expectAlive();

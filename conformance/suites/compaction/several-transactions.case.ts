@@ -28,12 +28,13 @@ export default defineCase({
     }
 
     for (const name of ['after the first cleaning', 'after the second cleaning']) {
-      await table.send(rowsOf(12, 1, name, 'b'));
-      await table.close();
-      table.expectWhole(await table.cleaned('CMP-006', `remaining offsets ${name}`), name);
+      table.expectWhole(
+        await table.cleanRound('CMP-006', rowsOf(12, 1, name, 'b'), `remaining offsets ${name}`),
+        name,
+      );
       const found = (await committedIn(client, table.topic)).map(({ offset }) => offset);
       expect('CMP-006', found, `offsets for a read_committed consumer ${name}`).equals(
-        table.survivors.map(({ offset }) => offset),
+        table.survivingOffsets,
       );
     }
   },

@@ -1,18 +1,17 @@
 import { defineCase } from '../../case.ts';
+import { preparation } from '../../driver/waits.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { dataOf, type Row, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { dataOf, type Row, recordOffsets, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
+import { deleteHorizonMs } from '../../wire/batch.ts';
 
 const leastRetentionMs = 10_000;
-const horizonBit = 0x40;
 
 /** Delete horizons of the batches with tombstones, by the offset of the tombstone. */
 function horizons(batches: readonly ParsedBatch[]): Map<bigint, bigint | undefined> {
   return new Map(
     batches.flatMap((one) =>
-      one.records
-        .filter(({ value }) => value === null)
-        .map(({ offset }) => [offset, (one.attributes & horizonBit) === 0 ? undefined : one.baseTimestamp]),
+      one.records.filter(({ value }) => value === null).map(({ offset }) => [offset, deleteHorizonMs(one)]),
     ),
   );
 }
@@ -56,17 +55,22 @@ export default defineCase({
       // A batch that has a delete horizon loses a record.
       await table.send([...rowsOf(20, 2, round), ['replaced', 'again']]);
       await table.close();
-      const expected = table.survivors.map(({ offset }) => offset);
+      const expected = table.survivingOffsets;
       batches = await table.readUntil((found) => found.length <= expected.length);
       const now = BigInt(Math.ceil((await client.now()).wallMs));
       if (now >= earliest) break; // The machine was too slow: from now on a tombstone may be removed.
-      const found = dataOf(batches).map(({ offset }) => offset);
+      const found = recordOffsets(batches);
       expect('CMP-004', found, `remaining offsets ${earliest - now} ms before the horizon`).equals(expected);
       expect('CMP-005', horizons(batches), `horizons after round ${round + 2}`).equals(first);
       table.expectWhole(batches, `after round ${round + 2}`);
       evidence('roundsWithin');
     }
-    while ((await wallClock(client)) <= last) await client.sleep(200);
+    await client.waitFor(
+      preparation('the last delete horizon to pass'),
+      () => wallClock(client),
+      (now) => now > last,
+      { timeoutMs: 2 * retentionMs + 60_000, intervalMs: 200 },
+    );
     await table.send(rowsOf(20, 2, 'after'));
     await table.close();
     batches = await table.readUntil((found) => found.every(({ value }) => value !== null));

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { transactionApis } from '../../testkit/producers/transactions.ts';
 import type { Content } from '../../testkit/records/batches.ts';
-import { dataOf, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
+import { recordOffsets, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 import { committedIn } from '../../testkit/records/read-committed.ts';
 import type { ParsedBatch } from '../../wire/batch.ts';
 import { Writer } from './writer.ts';
@@ -35,9 +35,11 @@ export default defineCase({
       batches.filter((one) => one.control && one.producerId === kept.id).length;
     /** A cleaning that must change nothing for a read_committed consumer. */
     const round = async (name: string): Promise<ParsedBatch[]> => {
-      await table.send(rowsOf(12, 1, name, 'b'));
-      await table.close();
-      const batches = await table.cleaned('CMP-006', `remaining offsets ${name}`);
+      const batches = await table.cleanRound(
+        'CMP-006',
+        rowsOf(12, 1, name, 'b'),
+        `remaining offsets ${name}`,
+      );
       table.expectWhole(batches, name);
       const rows = Object.fromEntries([...table.rows].map(([key, { value }]) => [key, value]));
       const committed = byKey(await committedIn(client, table.topic));
@@ -58,9 +60,9 @@ export default defineCase({
     // Only records below the open transaction are cleaned.
     const end = table.closedBelow;
     table.closedBelow = undecided; // It starts a new segment, because the previous one is full.
-    const stays = table.survivors.map(({ offset }) => offset);
+    const stays = table.survivingOffsets;
     const batches = await table.readUntil((found) => found.length <= stays.length);
-    const left = dataOf(batches).map(({ offset }) => offset);
+    const left = recordOffsets(batches);
     expect(
       'CMP-003',
       left.filter((one) => one >= undecided),

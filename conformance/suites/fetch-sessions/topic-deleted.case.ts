@@ -1,4 +1,4 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import { NONE, NOT_LEADER_OR_FOLLOWER } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { openSession } from '../../testkit/records/fetch-session.ts';
 import { fill } from '../../testkit/records/fetches.ts';
@@ -19,12 +19,12 @@ export default defineCase({
       const [partition] = partitions.values();
       return { errorCode: errorCode || (partition?.errorCode ?? 0), offsets: partition?.offsets ?? [] };
     };
-    const notLeader = 6; // While the replica is being removed.
+    // NOT_LEADER_OR_FOLLOWER comes while the replica is being removed.
 
     await client.deleteTopic(topic);
     const deleted = await client.eventually(
       next,
-      ({ errorCode }) => errorCode !== NONE && errorCode !== notLeader,
+      ({ errorCode }) => errorCode !== NONE && errorCode !== NOT_LEADER_OR_FOLLOWER,
     );
     expect('FSN-022', deleted.errorCode, 'error code after the deletion').notEquals(NONE);
     expect('FSN-023', deleted.errorCode, 'error code after the deletion').isError(

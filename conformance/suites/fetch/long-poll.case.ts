@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { readFetch } from '../../driver/data-requests.ts';
+import { expectResponse } from '../../testkit/records/replies.ts';
 import { aBatch, longWaitMs, patienceMs, sendFetch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
@@ -46,9 +47,8 @@ export default defineCase({
       .orStop();
     await client.store(topic, 0, small);
     const reply = await connection.receive(patienceMs);
-    expect('FET-021', reply, 'answer after the second batch').isAnswer().orStop();
-    if (reply.kind !== 'answer') return;
-    expect('FET-007', readFetch(reply.body).records.length, 'bytes').atLeast(small.length * 2);
+    const response = expectResponse(expect, 'FET-021', reply, 'answer after the second batch');
+    expect('FET-007', readFetch(response).records.length, 'bytes').atLeast(small.length * 2);
     evidence('woken');
   },
 });

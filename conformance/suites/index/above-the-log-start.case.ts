@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { preparation, promised } from '../../driver/waits.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
@@ -15,32 +16,28 @@ export default defineCase({
   apis: { DeleteRecords: 0 },
   minEvidence: { deletedMatches: 20 },
 
-  async run({ client, expect, evidence, topicName, untestable }) {
+  async run({ client, expect, evidence, topicName }) {
     const place = { topic: topicName(), partition: 0 };
     await client.createTopic(place.topic, { configs: { 'index.interval.bytes': '200' } });
     const now = await wallClock(client);
     const stored: Stored[] = [];
-    for (const ages of agesS)
-      stored.push(
-        ...(await storeTimes(
-          client,
-          place,
-          ages.map((age) => now - BigInt(age) * 1_000n),
-        )),
-      );
+    for (const ages of agesS) {
+      const timestamps = ages.map((age) => now - BigInt(age) * 1_000n);
+      stored.push(...(await storeTimes(client, place, timestamps)));
+    }
     const times = [0n, ...stored.map(({ timestamp }) => timestamp)];
 
     for (const { offset: start } of stored.slice(1)) {
-      await client.eventually(
-        async () => await deleteRecords(client, place.topic, start),
+      await client.waitFor(
+        preparation(`DeleteRecords to ${start}`),
+        () => deleteRecords(client, place.topic, start),
         ({ errorCode }) => errorCode === NONE,
       );
-      const earliest = await client.eventually(
-        async () => await client.listOffset(place.topic, 0, special.earliest),
+      await client.waitFor(
+        promised('DRC-001', `the log start offset ${start}`),
+        () => client.listOffset(place.topic, 0, special.earliest),
         ({ offset }) => offset === start,
       );
-      if (earliest.offset !== start)
-        untestable(`DeleteRecords did not move the log start offset to ${start}`);
       for (const time of times) {
         const matching = stored.filter(({ timestamp }) => timestamp >= time);
         const wanted = matching.find(({ offset }) => offset >= start)!;

@@ -1,10 +1,14 @@
-/** Everything a client can ask a partition that leads through an index. */
+/** The responses of a partition that depend on its indexes. */
+
+import type { RequirementId } from '../../../spec/requirements/index.ts';
+import type { CaseContext } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch } from '../../testkit/records/batches.ts';
+import { special } from '../../testkit/records/list-offsets.ts';
 import type { RecordSpec } from '../../wire/batch.ts';
 
-/** What is answered for each offset and for each of some times. */
+/** The results of Fetch by offset and of ListOffsets by time. */
 export interface Answers {
   /** Base offset of the batch that a fetch at each of the offsets begins with. */
   readonly batchAt: readonly (bigint | undefined)[];
@@ -30,8 +34,7 @@ export async function fillUnevenly(client: Client, topic: string, batches: numbe
 }
 
 /**
- * Asks a fetch for every `step`th offset, and a lookup for the time of each of these records and for one
- * millisecond after it.
+ * Fetches at every `step`th offset, and looks up the timestamp of each of these records and the millisecond after it.
  */
 export async function answersOf(
   client: Client,
@@ -50,11 +53,28 @@ export async function answersOf(
     time + 1n,
   ]);
   const range = client.versions('ListOffsets');
-  if (range && range.max >= 7) times.push(-3n);
+  if (range && range.max >= 7) times.push(special.largest);
   const byTime: [bigint, bigint][] = [];
   for (const time of times) {
     const { offset, timestamp } = await client.listOffset(topic, partition, time);
     byTime.push([offset, timestamp]);
   }
   return { batchAt, byTime };
+}
+
+/** Expects the same answers as before, and returns their number. */
+export function expectSameAnswers(
+  { expect }: CaseContext,
+  id: RequirementId,
+  after: Answers,
+  before: Answers,
+  partition = 0,
+): number {
+  expect(id, after.batchAt, `first batch of a Fetch at each offset of partition ${partition}`).equals(
+    before.batchAt,
+  );
+  expect(id, after.byTime, `offset and timestamp for each time in partition ${partition}`).equals(
+    before.byTime,
+  );
+  return after.batchAt.length + after.byTime.length;
 }

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { createInSmallSegments, indexedSegmentsOf } from '../../testkit/files/partition-directory.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import { answersOf, fillUnevenly } from './answers.ts';
+import { answersOf, expectSameAnswers, fillUnevenly } from './answers.ts';
 
 /** The content of the last segment's indexes after the crash. */
 const garbage: readonly ((sizeBytes: number) => Uint8Array)[] = [
@@ -19,7 +19,7 @@ export default defineCase({
   minEvidence: { damaged: 6, answers: 120 },
 
   async run(context) {
-    const { client, cluster, expect, evidence, topicName } = context;
+    const { client, cluster, evidence, topicName } = context;
     const topic = topicName();
     await createInSmallSegments(context, topic, 5_000, {
       partitions: garbage.length,
@@ -40,15 +40,7 @@ export default defineCase({
     for (const partition of garbage.keys()) {
       await untilServed(client, topic, partition);
       const after = await answersOf(client, topic, { partition, step: 5 });
-      expect(
-        'IDX-005',
-        after.batchAt,
-        `the batch that a fetch at each offset of partition ${partition} begins with`,
-      ).equals(before.batchAt);
-      expect('IDX-005', after.byTime, `offset and timestamp for each time in partition ${partition}`).equals(
-        before.byTime,
-      );
-      evidence('answers', after.batchAt.length + after.byTime.length);
+      evidence('answers', expectSameAnswers(context, 'IDX-005', after, before, partition));
     }
   },
 });

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { createInSmallSegments, filesOf } from '../../testkit/files/partition-directory.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import { answersOf, fillUnevenly } from './answers.ts';
+import { answersOf, expectSameAnswers, fillUnevenly } from './answers.ts';
 
 export default defineCase({
   id: 'index/lost',
@@ -13,7 +13,7 @@ export default defineCase({
   minEvidence: { removed: 8, answers: 60 },
 
   async run(context) {
-    const { client, cluster, expect, axis, evidence, topicName } = context;
+    const { client, cluster, axis, evidence, topicName } = context;
     const topic = topicName();
     await createInSmallSegments(context, topic, 4_096, { configs: { 'index.interval.bytes': '300' } });
     await fillUnevenly(client, topic, 50);
@@ -27,10 +27,6 @@ export default defineCase({
     });
     await untilServed(client, topic);
     const after = await answersOf(client, topic, { step: 3 });
-    expect('IDX-004', after.batchAt, 'the batch that a fetch at each offset begins with').equals(
-      before.batchAt,
-    );
-    expect('IDX-004', after.byTime, 'offset and timestamp for each time').equals(before.byTime);
-    evidence('answers', after.batchAt.length + after.byTime.length);
+    evidence('answers', expectSameAnswers(context, 'IDX-004', after, before));
   },
 });

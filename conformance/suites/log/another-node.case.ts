@@ -14,19 +14,19 @@ export default defineCase({
   async run(context) {
     const { cluster, expect, evidence } = context;
     const { topic, before } = await writtenTopic(context);
-    const [node] = cluster.nodes;
-    await cluster.stop(node!, 'clean');
-    const disk = cluster.disk(node!);
+    const node = cluster.nodes[0]!;
+    await cluster.stop(node, 'clean');
+    const disk = cluster.disk(node);
     const own = (await textOf(disk, 'meta.properties')) ?? '';
-    const strange = own.replace(/^(node|broker)\.id=.*$/m, '$1.id=4711');
-    expect('RCV-010', strange, 'meta.properties contains a node id').notEquals(own).orStop();
-    await disk.write('meta.properties', new TextEncoder().encode(strange));
-    const refused = await refusesToStart(cluster, node!);
+    const foreign = own.replace(/^(node|broker)\.id=.*$/m, '$1.id=4711');
+    expect('RCV-010', foreign, 'meta.properties contains a node id').notEquals(own).orStop();
+    await disk.write('meta.properties', new TextEncoder().encode(foreign));
+    const refused = await refusesToStart(cluster, node);
     expect('RCV-010', refused, 'the start on the directory of node 4711 is refused').equals(true);
-    if (!refused) await cluster.stop(node!, 'clean');
+    if (!refused) await cluster.stop(node, 'clean');
     else evidence('refused');
     await disk.write('meta.properties', new TextEncoder().encode(own));
-    await cluster.start(node!);
+    await cluster.start(node);
     await expectUnchanged(context, 'RCV-010', topic, before);
   },
 });

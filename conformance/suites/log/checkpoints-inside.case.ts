@@ -1,11 +1,10 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
 import {
-  checkpointRows,
+  checkpointOffset,
   highWatermarks,
   recoveryPoints,
   segmentsOf,
-  textOf,
 } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -13,26 +12,20 @@ import { special, untilServed } from '../../testkit/records/list-offsets.ts';
 import { lastOffset } from '../../wire/batch.ts';
 
 /** Where the batches in the files of a stopped node end. */
-async function endInFiles(disk: NodeDisk, topic: string): Promise<number> {
+async function endInFiles(disk: NodeDisk, topic: string): Promise<bigint> {
   const batches = (await segmentsOf(disk, topic)).flatMap(({ stream }) => stream.batches);
-  return batches.length === 0 ? 0 : Number(lastOffset(batches.at(-1)!)) + 1;
+  return batches.length === 0 ? 0n : lastOffset(batches.at(-1)!) + 1n;
 }
 
 const checkpoints = [recoveryPoints, highWatermarks];
 
-async function offsetIn(disk: NodeDisk, checkpoint: string, topic: string): Promise<number | undefined> {
-  const rows = checkpointRows(await textOf(disk, checkpoint), 3) ?? [];
-  const found = rows.find(([named]) => named === topic);
-  return found === undefined ? undefined : Number(found[2]);
-}
-
 async function expectInside({ expect, evidence }: CaseContext, disk: NodeDisk, topic: string): Promise<void> {
   const end = await endInFiles(disk, topic);
   for (const name of checkpoints) {
-    const offset = await offsetIn(disk, name, topic);
+    const offset = await checkpointOffset(disk, name, topic);
     if (offset === undefined) continue;
-    expect('CKP-004', offset, `what ${name} says of a log that ends at ${end}`).atMost(end);
-    evidence('looks');
+    expect('CKP-004', offset, `offset in ${name} of a log that ends at ${end}`).atMost(end);
+    evidence('entries');
   }
 }
 
@@ -47,31 +40,32 @@ export default defineCase({
     'log.initial.task.delay.ms': '200',
   },
   destructive: true,
-  minEvidence: { looks: 4 },
+  minEvidence: { entries: 4 },
 
   async run(context) {
     const { client, cluster, topicName } = context;
-    const [node] = cluster.nodes;
+    const node = cluster.nodes[0]!;
     const topic = topicName();
     await client.createTopic(topic, { configs: { 'flush.messages': '1' } });
     for (let at = 0; at < 3; at++) await client.store(topic, 0, batch(records(2, await wallClock(client))));
-    await cluster.restart(node!, 'clean', async (disk) => await expectInside(context, disk, topic));
+    await cluster.restart(node, 'clean', async (disk) => await expectInside(context, disk, topic));
     await untilServed(client, topic);
-    await cluster.restart(node!, 'kill', async (disk) => {
+    await cluster.restart(node, 'kill', async (disk) => {
       await expectInside(context, disk, topic);
       const last = (await segmentsOf(disk, topic)).at(-1)!;
       await disk.truncate(`${last.stem}.log`, last.sizeBytes - 5);
     });
     await untilServed(client, topic);
-    const end = Number((await client.listOffset(topic, 0, special.latest)).offset);
-    // After its start release 2.8 waits half a minute before it writes them.
+    const { offset: end } = await client.listOffset(topic, 0, special.latest);
+    // After its start release 2.8 waits half a minute before it writes them. The next check fails if they stay above the end.
     for (const name of checkpoints)
-      await client.eventually(
-        async () => (await offsetIn(cluster.disk(node!), name, topic)) ?? 0,
-        (offset) => offset <= end,
+      await client.within(
+        90_000,
+        () => checkpointOffset(cluster.disk(node), name, topic),
+        (offset = 0n) => offset <= end,
       );
-    await cluster.restart(node!, 'kill', async (disk) => await expectInside(context, disk, topic));
+    await cluster.restart(node, 'kill', async (disk) => await expectInside(context, disk, topic));
     await untilServed(client, topic);
-    await cluster.restart(node!, 'clean', async (disk) => await expectInside(context, disk, topic));
+    await cluster.restart(node, 'clean', async (disk) => await expectInside(context, disk, topic));
   },
 });

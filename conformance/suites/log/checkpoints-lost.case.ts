@@ -27,15 +27,15 @@ export default defineCase({
     const { client, cluster, expect, evidence, topicName } = context;
     const topic = topicName();
     await createInSmallSegments(context, topic, 2_048);
-    const [node] = cluster.nodes;
+    const node = cluster.nodes[0]!;
     const first = await leaderEpochOf(client, topic);
     await fill(client, topic, { batches: 12, recordsEach: 2, valueBytes: 150 });
-    await cluster.restart(node!, 'clean');
+    await cluster.restart(node, 'clean');
     await untilServed(client, topic);
     const second = await leaderEpochOf(client, topic);
     await fill(client, topic, { batches: 3, recordsEach: 2, valueBytes: 150 });
     const before = await served(context, topic);
-    await cluster.restart(node!, 'clean', async (disk) => {
+    await cluster.restart(node, 'clean', async (disk) => {
       const all = await namesIn(disk, '.');
       for (const name of [cleanShutdown, recoveryPoints, highWatermarks, logStarts]) {
         if (!all.includes(name)) continue;

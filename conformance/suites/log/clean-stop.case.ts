@@ -25,11 +25,15 @@ async function expectStopped(
   topic: string,
   ends: readonly number[],
 ): Promise<void> {
-  expect('RCV-007', (await textOf(disk, cleanShutdown)) !== undefined, 'the marker is there').equals(true);
+  expect(
+    'RCV-007',
+    (await textOf(disk, cleanShutdown)) !== undefined,
+    'the clean shutdown marker exists',
+  ).equals(true);
   for (const name of [recoveryPoints, highWatermarks]) {
     const rows = checkpointRows(await textOf(disk, name), 3);
     const mine = rows?.filter(([named]) => named === topic).sort();
-    expect('CKP-001', mine, `what ${name} says of the topic`).equals(
+    expect('CKP-001', mine, `entries of the topic in ${name}`).equals(
       ends.map((end, partition) => [topic, String(partition), String(end)]),
     );
   }
@@ -62,7 +66,7 @@ export default defineCase({
       partitions: 2,
       configs: { 'index.interval.bytes': '256' },
     });
-    const [node] = cluster.nodes;
+    const node = cluster.nodes[0]!;
     const now = await wallClock(client);
     for (const [i, codec] of [...codecs, ...codecs].entries()) {
       const content = records(2, now, `${i}-`.padEnd(300, 'x')).map((record) => ({
@@ -75,12 +79,12 @@ export default defineCase({
     }
     expect(
       'RCV-007',
-      await textOf(cluster.disk(node!), cleanShutdown),
+      await textOf(cluster.disk(node), cleanShutdown),
       'the marker, while the broker runs',
     ).isAbsent();
     const deleted =
       client.versions('DeleteRecords') && (await deleteRecords(client, topic, 1n, { partition: 1 }));
-    await cluster.restart(node!, 'clean', async (disk) => {
+    await cluster.restart(node, 'clean', async (disk) => {
       await expectStopped(context, disk, topic, [20, 6]);
       if (deleted?.errorCode !== NONE) return;
       const [row] = checkpointRows(await textOf(disk, `${topic}-1/${leaderEpochs}`), 2) ?? [];
@@ -89,7 +93,7 @@ export default defineCase({
     await untilServed(client, topic);
     expect(
       'RCV-007',
-      await textOf(cluster.disk(node!), cleanShutdown),
+      await textOf(cluster.disk(node), cleanShutdown),
       'the marker after the next start',
     ).isAbsent();
     await client.store(topic, 0, batch(records(1, await wallClock(client))));
@@ -117,7 +121,7 @@ export default defineCase({
     // In ZooKeeper mode a restart begins no epoch, so that there is no second one to wait for.
     evidence('epochs', epochs.length + (cluster.zookeeper === undefined ? 0 : 1));
 
-    await cluster.restart(node!, 'kill', async (disk) => {
+    await cluster.restart(node, 'kill', async (disk) => {
       expect('RCV-007', await textOf(disk, cleanShutdown), 'the marker after a kill').isAbsent();
     });
   },

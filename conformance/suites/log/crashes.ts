@@ -1,4 +1,4 @@
-/** What a crash leaves of a log with transactions, on both sides of its recovery point. */
+/** Damage that a crash leaves in a log with transactions, on both sides of its recovery point. */
 import type { PartitionFiles } from '../../testkit/corruption/partition-files.ts';
 import { leaderEpochs } from '../../testkit/files/partition-directory.ts';
 import { flipBit } from '../../testkit/records/batches.ts';

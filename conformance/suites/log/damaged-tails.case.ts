@@ -95,9 +95,9 @@ export default defineCase({
     const topics = await prepare(context);
     const whole = await served(context, topics.torn);
     const padded = await served(context, topics.padded);
-    const [node] = cluster.nodes;
-    await cluster.restart(node!, 'kill', (disk) => damage(disk, topics));
-    const disk = cluster.disk(node!);
+    const node = cluster.nodes[0]!;
+    await cluster.restart(node, 'kill', (disk) => damage(disk, topics));
+    const disk = cluster.disk(node);
     const lastBase = BigInt((batches - 1) * recordsEach);
     for (const partition of cuts.keys()) {
       await untilServed(client, topics.torn, partition);

@@ -18,20 +18,20 @@ export default defineCase({
     const sent = await fill(client, topic, { batches: 3, recordsEach: 2 });
     for (const bytes of sent) await client.store(topic, 1, bytes);
     const disk = cluster.disk(cluster.nodes[0]!);
-    const mine = async (): Promise<string[]> =>
+    const directories = async (): Promise<string[]> =>
       (await namesIn(disk, '.')).filter((name) => name.startsWith(`${topic}-`));
-    expect('LOG-009', await mine(), 'directories before').equals([`${topic}-0`, `${topic}-1`]);
+    expect('LOG-009', await directories(), 'directories before').equals([`${topic}-0`, `${topic}-1`]);
     await client.deleteTopic(topic);
-    for (let attempt = 0; attempt < 600; attempt++) {
-      const left = await mine();
-      if (!left.includes(`${topic}-0`) && !left.includes(`${topic}-1`)) break;
-      await client.sleep(100);
-    }
-    const left = await mine();
+    const isRenamed = (names: readonly string[]) =>
+      !names.includes(`${topic}-0`) && !names.includes(`${topic}-1`);
+    await client.within(60_000, directories, isRenamed);
+    const left = await directories();
     for (const partition of [0, 1]) {
-      expect('LOG-009', left.includes(`${topic}-${partition}`), `partition ${partition} has its name`).equals(
-        false,
-      );
+      expect(
+        'LOG-009',
+        left.includes(`${topic}-${partition}`),
+        `partition ${partition} keeps its directory name`,
+      ).equals(false);
       evidence('renamed');
     }
     expect(

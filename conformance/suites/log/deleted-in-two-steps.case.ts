@@ -39,7 +39,12 @@ export default defineCase({
       '00000000000000000001.log.deleted',
     ]);
     evidence('renamed', logs.length);
-    for (let tries = 0; tries < 300 && (await files('soon')).length > 0; tries++) await client.sleep(200);
+    await client.within(
+      60_000,
+      () => files('soon'),
+      ({ length }) => length === 0,
+      { intervalMs: 200 },
+    );
     expect('LOG-010', await files('soon'), `files at least ${soonMs} ms after their deletion`).equals([]);
     expect(
       'LOG-010',

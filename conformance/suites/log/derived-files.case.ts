@@ -21,9 +21,7 @@ interface Topics {
   readonly sequenced: string;
 }
 
-/**
- * Empties one directory, says too high a watermark of another, and damages each producer snapshot of a third.
- */
+/** Empties one partition, raises the high watermark of another beyond its end, and damages each producer snapshot of a third. */
 async function damage({ evidence }: CaseContext, disk: NodeDisk, topics: Topics): Promise<void> {
   for (const name of await filesOf(disk, topics.emptied)) {
     if (/^\d{20}\./.test(name)) await disk.remove(`${topics.emptied}-0/${name}`);

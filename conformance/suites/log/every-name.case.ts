@@ -41,11 +41,11 @@ export default defineCase({
     }
     for (const name of names) await client.deleteTopic(name);
     for (const name of names) {
-      let { errorCode } = await client.listOffset(name, 0, special.latest);
-      for (let attempt = 0; attempt < 300 && errorCode === NONE; attempt++) {
-        await client.sleep(100);
-        ({ errorCode } = await client.listOffset(name, 0, special.latest));
-      }
+      const { errorCode } = await client.eventually(
+        () => client.listOffset(name, 0, special.latest),
+        (result) => result.errorCode !== NONE,
+        { timeoutMs: 30_000 },
+      );
       expect('LOG-011', errorCode, `ListOffsets of ${name} after its deletion`).isError(
         'UNKNOWN_TOPIC_OR_PARTITION',
       );

@@ -43,10 +43,7 @@ export default defineCase({
       await client.store(topicName(name), 0, batch(records(2, await wallClock(client))));
     }
     const wanted = logs.map(([, , point]) => point);
-    for (let tries = 0; tries < 300; tries++) {
-      if (String(await pointsOf()) === String(wanted)) break;
-      await client.sleep(200);
-    }
+    await client.within(60_000, pointsOf, (points) => String(points) === String(wanted), { intervalMs: 200 });
     const found = await pointsOf();
     for (const [at, [name, configs, point]] of logs.entries()) {
       expect('LOG-015', found[at], `recovery point of ${name} with ${JSON.stringify(configs)}`).equals(point);

@@ -13,9 +13,7 @@ import { expectUnchanged, served } from '../../testkit/records/log-contents.ts';
 
 const text = (content: string): Uint8Array => new TextEncoder().encode(content);
 
-/**
- * What crashes leave in the directory of a partition: name and content, given the bytes of its first segment.
- */
+/** Files that crashes leave in the directory of a partition, given the bytes of its first segment. */
 const strays = (log: Uint8Array): readonly (readonly [string, Uint8Array])[] => [
   ['00000000000000009999.index', new Uint8Array(64).fill(7)],
   ['00000000000000009999.timeindex', new Uint8Array(24).fill(7)],
@@ -39,32 +37,32 @@ export default defineCase({
 
   async run(context) {
     const { client, cluster, axis, evidence, topicName } = context;
-    const strewn = topicName('strewn');
+    const littered = topicName('strewn');
     const plain = topicName('plain');
-    await createInSmallSegments(context, strewn, 2_048);
+    await createInSmallSegments(context, littered, 2_048);
     await client.createTopic(plain);
-    for (const topic of [strewn, plain])
+    for (const topic of [littered, plain])
       await fill(client, topic, { batches: 12, recordsEach: 2, valueBytes: 150 });
-    const before = [await served(context, strewn), await served(context, plain)] as const;
+    const before = [await served(context, littered), await served(context, plain)] as const;
     await cluster.restart(cluster.nodes[0]!, axis.how === 'kill' ? 'kill' : 'clean', async (disk) => {
-      const [first] = (await filesOf(disk, strewn)).filter((name) => name.endsWith('.log'));
-      for (const [name, bytes] of strays(await disk.read(`${strewn}-0/${first}`))) {
-        await disk.write(`${strewn}-0/${name}`, bytes);
+      const [first] = (await filesOf(disk, littered)).filter((name) => name.endsWith('.log'));
+      for (const [name, bytes] of strays(await disk.read(`${littered}-0/${first}`))) {
+        await disk.write(`${littered}-0/${name}`, bytes);
         evidence('strays');
       }
-      const lies = checkpointBytes([[plain, 0, 5]]);
+      const wrongOffsets = checkpointBytes([[plain, 0, 5]]);
       for (const name of [logStarts, highWatermarks, recoveryPoints]) {
-        await disk.write(`${name}.tmp`, lies);
+        await disk.write(`${name}.tmp`, wrongOffsets);
         evidence('halfWritten');
       }
       await disk.write(`${plain}-0/leader-epoch-checkpoint.tmp`, text('0\n1\n99'));
       evidence('halfWritten');
     });
-    await untilServed(client, strewn);
-    await expectUnchanged(context, 'RCV-005', strewn, before[0]);
+    await untilServed(client, littered);
+    await expectUnchanged(context, 'RCV-005', littered, before[0]);
     await expectUnchanged(context, 'CKP-002', plain, before[1]);
     context
-      .expect('CKP-002', (await client.listOffset(plain, 0, special.earliest)).offset, 'earliest')
+      .expect('CKP-002', (await client.listOffset(plain, 0, special.earliest)).offset, 'log start offset')
       .equals(0n);
   },
 });

@@ -46,11 +46,8 @@ export default defineCase({
       const others = (checkpointRows(await textOf(disk, logStarts), 3) ?? []).filter(
         ([named]) => named !== topic,
       );
-      const mine = rows.map(([, start], partition) => [topic, partition, start]);
-      await disk.write(
-        logStarts,
-        checkpointBytes([...others, ...mine.filter(([, , start]) => start !== -1n)] as never),
-      );
+      const own = rows.flatMap(([, start], partition) => (start === -1n ? [] : [[topic, partition, start]]));
+      await disk.write(logStarts, checkpointBytes([...others, ...own]));
     });
     for (const [partition, [what, , start, end]] of rows.entries()) {
       await untilServed(client, topic, partition);

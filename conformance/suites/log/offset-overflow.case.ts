@@ -28,11 +28,8 @@ export default defineCase({
     );
     await cluster.restart(cluster.nodes[0]!, 'kill', async (disk) => {
       await replaceSegments(disk, topic, concat(...all));
-      expect(
-        'RCV-024',
-        (await disk.list('.')).some(({ name }) => name === cleanShutdown),
-        'a marker',
-      ).equals(false);
+      const hasMarker = (await disk.list('.')).some(({ name }) => name === cleanShutdown);
+      expect('RCV-024', hasMarker, 'the clean shutdown marker exists after a kill').equals(false);
     });
     await untilServed(client, topic);
     const segments = await segmentsOf(cluster.disk(cluster.nodes[0]!), topic);

@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { deleteRecords } from '../../testkit/admin/delete-records.ts';
-import { namesIn, segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { baseOffsetsOf, namesIn } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 import { special, timed, untilServed } from '../../testkit/records/list-offsets.ts';
@@ -38,7 +39,7 @@ export default defineCase({
 
     await untilServed(client, rolling);
     for (const afterMs of [hourMs, hourMs + 1n]) await client.store(rolling, 0, timed([first + afterMs]));
-    const bases = (await segmentsOf(disk, rolling)).map(({ base }) => base);
+    const bases = await baseOffsetsOf(context, rolling);
     expect('LOG-005', bases, 'base offsets of a log that began before the restart').equals([0n, 4n]);
     const isThere = await client.eventually(
       async () => (await namesIn(disk, '.')).includes(leftover),
@@ -49,8 +50,9 @@ export default defineCase({
     );
 
     await client.deleteTopic(topic);
-    await client.eventually(
-      async () => await namesIn(disk, '.'),
+    await client.waitFor(
+      promised('LOG-009', 'the directory of the deleted topic to be renamed'),
+      () => namesIn(disk, '.'),
       (names) => !names.includes(`${topic}-0`),
     );
     await client.createTopic(topic);

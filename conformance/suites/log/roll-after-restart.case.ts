@@ -1,5 +1,5 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { createInSmallSegments, segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { baseOffsetsOf, createInSmallSegments } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { sizedBatch } from '../../testkit/records/batches.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
@@ -85,7 +85,7 @@ async function expectRolls(context: CaseContext, how: 'clean' | 'kill'): Promise
     await untilServed(client, topic);
     await store(topic, after);
     const last = BigInt(before.length + after.length - 1);
-    const bases = (await segmentsOf(cluster.disk(node), topic)).map(({ base }) => base);
+    const bases = await baseOffsetsOf(context, topic);
     const earlier = bases.filter((base) => base < last);
     // After an earlier roll the last batch may fit into the active segment.
     if (earlier.length <= 1)

@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { baseOffsetsOf } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { timed } from '../../testkit/records/list-offsets.ts';
 
@@ -33,11 +33,10 @@ export default defineCase({
     for (const [at, [afterMs, rolls]] of steps.entries()) {
       await client.store(topic, 0, timed([first + afterMs]));
       if (rolls) bases.push(BigInt(at));
-      const segments = await segmentsOf(cluster.disk(cluster.nodes[0]!), topic);
       expect(
         'LOG-005',
-        segments.map(({ base }) => base),
-        `base offsets after a record ${afterMs} ms behind the first`,
+        await baseOffsetsOf({ cluster }, topic),
+        `base offsets after a record ${afterMs} ms later`,
       ).equals(bases);
       if (rolls) evidence('rolls');
     }

@@ -1,12 +1,9 @@
 import { type CaseContext, defineCase } from '../../case.ts';
-import { segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { baseOffsetsOf } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { timed } from '../../testkit/records/list-offsets.ts';
 
 const segmentMs = 1_500;
-
-const basesOf = async ({ cluster }: CaseContext, topic: string): Promise<bigint[]> =>
-  (await segmentsOf(cluster.disk(cluster.nodes[0]!), topic)).map(({ base }) => base);
 
 /** Only a segment whose first batch has no timestamp is rolled by the clock. */
 async function expectRollByClock(context: CaseContext): Promise<void> {
@@ -19,15 +16,17 @@ async function expectRollByClock(context: CaseContext): Promise<void> {
   for (let at = 0; at < 2; at++) await client.store(none, 0, timed([-1n]));
   const isInTime = (await client.now()).monotonicMs - began.monotonicMs < segmentMs;
   if (isInTime)
-    expect('LOG-020', await basesOf(context, none), 'base offsets before segment.ms').equals([0n]);
+    expect('LOG-020', await baseOffsetsOf(context, none), 'base offsets before segment.ms').equals([0n]);
 
   await client.sleep(segmentMs + 100);
   await client.store(zero, 0, timed([0n]));
   await client.store(none, 0, timed([-1n]));
-  expect('LOG-020', (await basesOf(context, none)).at(-1), 'base offset after segment.ms').equals(2n);
-  expect('LOG-018', await basesOf(context, zero), 'base offsets of records with the timestamp 0').equals([
-    0n,
-  ]);
+  expect('LOG-020', (await baseOffsetsOf(context, none)).at(-1), 'base offset after segment.ms').equals(2n);
+  expect(
+    'LOG-018',
+    await baseOffsetsOf(context, zero),
+    'base offsets of records with the timestamp 0',
+  ).equals([0n]);
 }
 
 /** max.compaction.lag.ms rolls only the segments of compacted topics. */
@@ -38,7 +37,7 @@ async function expectNoRollByLag(context: CaseContext): Promise<void> {
   for (const ageMs of [100_000n, 50_000n]) await client.store(topic, 0, timed([now - ageMs]));
   expect(
     'LOG-018',
-    await basesOf(context, topic),
+    await baseOffsetsOf(context, topic),
     'base offsets with a compaction lag, without compaction',
   ).equals([0n]);
 }

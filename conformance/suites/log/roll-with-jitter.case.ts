@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { segmentsOf } from '../../testkit/files/partition-directory.ts';
+import { baseOffsetsOf } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { timed } from '../../testkit/records/list-offsets.ts';
 
@@ -14,17 +14,17 @@ export default defineCase({
   minEvidence: { logs: 8 },
 
   async run(context) {
-    const { client, cluster, expect, evidence, topicName } = context;
+    const { client, expect, evidence, topicName } = context;
     const topic = topicName();
     const configs = { 'segment.ms': String(segmentMs), 'segment.jitter.ms': String(jitterMs) };
     await client.createTopic(topic, { partitions, configs });
     const first = (await wallClock(client)) - 6n * segmentMs;
-    const disk = cluster.disk(cluster.nodes[0]!);
+
     for (let partition = 0; partition < partitions; partition++) {
       for (const afterMs of [0n, segmentMs - jitterMs, segmentMs + 1n]) {
         await client.store(topic, partition, timed([first + afterMs]));
       }
-      const bases = (await segmentsOf(disk, topic, partition)).map(({ base }) => base);
+      const bases = await baseOffsetsOf(context, topic, partition);
       expect(
         'LOG-016',
         bases,
@@ -36,7 +36,7 @@ export default defineCase({
     let rolled = 0;
     for (let partition = 0; partition < partitions; partition++) {
       await client.store(topic, partition, timed([first + 2n * segmentMs]));
-      rolled += (await segmentsOf(disk, topic, partition)).length - 2;
+      rolled += (await baseOffsetsOf(context, topic, partition)).length - 2;
     }
     expect('LOG-016', rolled, 'partitions that roll 1 ms before segment.ms').atLeast(1);
   },

@@ -56,7 +56,7 @@ async function expectAsWritten(context: CaseContext, { topic, log }: Written): P
   }
 }
 
-/** Goes on after a clean stop with another index interval, under which indexes that were made anew have other entries. */
+/** Continues after a clean stop with another index interval, so that a rebuilt index would have other entries. */
 async function continueAfterCleanStop(context: CaseContext, all: readonly Written[]): Promise<void> {
   const { client, cluster, expect } = context;
   const change = [[interval, SET, String(secondIntervalBytes)] as const];
@@ -163,10 +163,10 @@ export default defineCase({
     await crashAll(context, all);
     for (const written of all) await expectRecovered(context, written);
 
-    const sound = all.filter(({ crash }) => crash !== damageBelowRecoveryPoint);
-    for (const { topic, log } of sound) await writeScript(context, topic, scripts[2], log);
+    const undamaged = all.filter(({ crash }) => crash !== damageBelowRecoveryPoint);
+    for (const { topic, log } of undamaged) await writeScript(context, topic, scripts[2], log);
     await cluster.stop(cluster.nodes[0]!, 'clean');
-    const topics = sound.map(({ topic }) => topic);
+    const topics = undamaged.map(({ topic }) => topic);
     await expectInspected(
       context,
       cluster.disk(cluster.nodes[0]!),

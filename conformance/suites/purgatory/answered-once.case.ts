@@ -1,6 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { readFetch } from '../../driver/data-requests.ts';
+import { expectFrame } from '../../testkit/records/replies.ts';
 import { aBatch, sendFetch } from '../../testkit/records/waiting-fetch.ts';
 import { decodeResponse } from '../../wire/request.ts';
 
@@ -23,10 +24,8 @@ export default defineCase({
       const fetchId = await sendFetch(client, connection, { topic, offset, maxWaitMs: waitMs });
       await client.sleep(waitMs - 6 + random(12));
       const produced = await client.produce(topic, 0, records);
-      const first = await connection.receiveFrame();
-      expect('PURG-001', first, 'answer to the Fetch').isAnswer().orStop();
-      if (first.kind !== 'frame') return;
-      const { header, body } = decodeResponse('Fetch', version, first.frame);
+      const frame = expectFrame(expect, 'PURG-001', await connection.receiveFrame(), 'answer to the Fetch');
+      const { header, body } = decodeResponse('Fetch', version, frame);
       expect('PURG-001', header.correlationId, 'correlation id of the answer').equals(fetchId).orStop();
       expect('PURG-001', readFetch(body).errorCode, 'error code').equals(NONE);
       expect('PURG-001', produced.baseOffset, 'offset of the append').equals(offset);

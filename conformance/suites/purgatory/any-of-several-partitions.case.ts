@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { fetchBody } from '../../driver/data-requests.ts';
+import { fetchMany, partitionsOf } from '../../testkit/records/fetches.ts';
+import { expectResponse } from '../../testkit/records/replies.ts';
 import { aBatch, longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'purgatory/any-of-several-partitions',
@@ -16,28 +16,27 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic, { partitions: 3 });
     const version = client.version('Fetch', 12);
-    const one = fetchBody(version, { topic, id: '', partition: 0, offset: 0n, maxWaitMs: longWaitMs });
-    const [asked] = one.topics![0]!.partitions! as [Tree];
-    const topics = [{ topic, partitions: [0, 1, 2].map((index) => ({ ...asked, partition: index })) }];
+    const partitions = [0, 1, 2].map((index) => ({ index, offset: 0n }));
     const connection = await client.connect();
-    await connection.send('Fetch', version, { ...one, topics });
+    await connection.send(
+      'Fetch',
+      version,
+      fetchMany(version, { name: topic, id: '' }, partitions, { maxWaitMs: longWaitMs }),
+    );
     // Gives the Fetch time to start waiting; the response must not depend on it.
     await client.sleep(50);
     await client.store(topic, partition, await aBatch(client));
     const reply = await connection.receive(patienceMs);
-    expect('PURG-006', reply, `Fetch of three partitions after an append to partition ${partition}`)
-      .isAnswer()
-      .orStop();
-    if (reply.kind !== 'answer') return;
-    const rows = (reply.body.responses as readonly Tree[]).flatMap(
-      (row) => row.partitions as readonly Tree[],
-    );
-    const filled = rows.filter((row) => ((row.records ?? new Uint8Array(0)) as Uint8Array).length > 0);
-    expect(
+    const response = expectResponse<'Fetch'>(
+      expect,
       'PURG-006',
-      filled.map((row) => row.partitionIndex),
-      'partitions with records',
-    ).equals([partition]);
+      reply,
+      `Fetch after an append to partition ${partition}`,
+    );
+    const filled = [...partitionsOf(response)]
+      .filter(([, { records }]) => records?.length)
+      .map(([index]) => index);
+    expect('PURG-006', filled, 'partitions with records').equals([partition]);
     evidence('woken');
   },
 });

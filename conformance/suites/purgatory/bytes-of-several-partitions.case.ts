@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { fetchBody } from '../../driver/data-requests.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
+import { fetchMany, partitionsOf } from '../../testkit/records/fetches.ts';
+import { expectResponse } from '../../testkit/records/replies.ts';
 import { aBatch, longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 
 const partitions = [0, 1, 2];
@@ -18,26 +18,20 @@ export default defineCase({
     const bytes = await aBatch(client, new Uint8Array(valueBytes));
     const version = client.version('Fetch', 12);
     const minBytes = partitions.length * bytes.length;
-    const one = fetchBody(version, {
-      topic,
-      id: '',
-      partition: 0,
-      offset: 0n,
-      maxWaitMs: longWaitMs,
-      minBytes,
-    });
-    const [asked] = rowsOf(rowsOf(one.topics)[0]?.partitions);
-    const topics = [{ topic, partitions: partitions.map((partition) => ({ ...asked, partition })) }];
+    const asked = partitions.map((index) => ({ index, offset: 0n }));
+    const body = fetchMany(version, { name: topic, id: '' }, asked, { maxWaitMs: longWaitMs, minBytes });
     const connection = await client.connect();
-    await connection.send('Fetch', version, { ...one, topics });
+    await connection.send('Fetch', version, body);
     // Gives the Fetch time to start waiting; the response must not depend on it.
     await client.sleep(50);
     for (const partition of partitions) await client.store(topic, partition, bytes);
 
     const reply = await connection.receive(patienceMs);
-    expect('FET-021', reply, 'reply when the partitions have exactly min_bytes together').isAnswer().orStop();
-    const rows = rowsOf(rowsOf(reply.kind === 'answer' ? reply.body.responses : [])[0]?.partitions);
-    const total = rows.reduce((sum, { records }) => sum + ((records as Uint8Array | null)?.length ?? 0), 0);
+    const response = expectResponse<'Fetch'>(expect, 'FET-021', reply, 'reply at exactly min_bytes in all');
+    const total = [...partitionsOf(response).values()].reduce(
+      (sum, { records }) => sum + (records?.length ?? 0),
+      0,
+    );
     expect('FET-007', total, 'bytes of records in the response').atLeast(minBytes);
   },
 });

@@ -1,6 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { readFetch } from '../../driver/data-requests.ts';
+import { expectResponse } from '../../testkit/records/replies.ts';
 import { longWaitMs, patienceMs, sendFetch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
@@ -18,9 +19,8 @@ export default defineCase({
     await client.sleep(100);
     await client.deleteTopic(topic);
     const reply = await connection.receive(patienceMs);
-    expect('PURG-008', reply, 'Fetch of a partition that was deleted').isAnswer().orStop();
-    if (reply.kind !== 'answer') return;
-    expect('PURG-008', readFetch(reply.body).errorCode, 'error code').notEquals(NONE);
+    const response = expectResponse(expect, 'PURG-008', reply, 'Fetch of a partition that was deleted');
+    expect('PURG-008', readFetch(response).errorCode, 'error code').notEquals(NONE);
     evidence('woken');
     await client.expectAlive();
   },

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { readFetch } from '../../driver/data-requests.ts';
+import { expectResponse } from '../../testkit/records/replies.ts';
 import { aBatch, longWaitMs, patienceMs, sendFetch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
@@ -24,9 +25,12 @@ export default defineCase({
     }
     await client.store(topic, 0, records);
     evidence('appends');
-    const reply = await connection.receive(patienceMs);
-    expect('PURG-007', reply, 'Fetch after the third batch').isAnswer().orStop();
-    if (reply.kind !== 'answer') return;
-    expect('PURG-007', readFetch(reply.body).batches.length, 'batches in the answer').equals(3);
+    const response = expectResponse(
+      expect,
+      'PURG-007',
+      await connection.receive(patienceMs),
+      'Fetch after the third batch',
+    );
+    expect('PURG-007', readFetch(response).batches.length, 'batches in the answer').equals(3);
   },
 });

@@ -6,6 +6,7 @@ import { errorOfElection, reorder } from '../../testkit/admin/elections.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { eventualPartition } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { expectResponse } from '../../testkit/records/replies.ts';
 import { longWaitMs, patienceMs } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
@@ -34,10 +35,13 @@ export default defineCase({
       what: string,
       errors: readonly string[],
     ): Promise<void> => {
-      const reply = await connection.receive(patienceMs);
-      expect('PURG-009', reply, `reply to ${what}`).isAnswer().orStop();
-      if (reply.kind === 'answer')
-        expect('PURG-009', readFetch(reply.body).errorCode, `error code of ${what}`).isOneOfErrors(errors);
+      const response = expectResponse(
+        expect,
+        'PURG-009',
+        await connection.receive(patienceMs),
+        `reply to ${what}`,
+      );
+      expect('PURG-009', readFetch(response).errorCode, `error code of ${what}`).isOneOfErrors(errors);
     };
 
     await reorder(client, topic, [next.id, node]);
@@ -46,7 +50,7 @@ export default defineCase({
     const [withEpoch, old] = [await waiting(12, leaderEpoch), await waiting(10, -1)];
     const elected = await errorOfElection(client, topic, 'preferred');
     if (elected === PREFERRED_LEADER_NOT_AVAILABLE)
-      untestable('the played follower left the ISR before the election');
+      untestable('the fake follower left the ISR before the election');
     await expectError(withEpoch, 'a Fetch with the former leader epoch', ['FENCED_LEADER_EPOCH']);
     await expectError(old, 'a Fetch of version 10', ['NOT_LEADER_OR_FOLLOWER']);
 

@@ -1,6 +1,13 @@
 import { defineCase } from '../../case.ts';
-import { produceBody, readFetch } from '../../driver/data-requests.ts';
-import { aBatch, longWaitMs, patienceMs, sendFetch } from '../../testkit/records/waiting-fetch.ts';
+import { readFetch } from '../../driver/data-requests.ts';
+import { expectResponse } from '../../testkit/records/replies.ts';
+import {
+  aBatch,
+  longWaitMs,
+  patienceMs,
+  sendFetch,
+  sendProduce,
+} from '../../testkit/records/waiting-fetch.ts';
 
 const rounds = 150;
 
@@ -13,29 +20,24 @@ export default defineCase({
   async run({ client, expect, evidence, topicName, random }) {
     const topic = topicName();
     await client.createTopic(topic);
-    const version = client.version('Produce', 12);
+
     const consumer = await client.connect();
     const producer = await client.connect();
-    const produce = produceBody(version, {
-      topic,
-      id: '',
-      partition: 0,
-      records: await aBatch(client),
-      acks: 1,
-    });
+    const records = await aBatch(client);
     for (let offset = 0n; offset < BigInt(rounds); offset++) {
-      const append = (): Promise<unknown> => producer.send('Produce', version, produce);
-      const wait = (): Promise<unknown> =>
-        sendFetch(client, consumer, { topic, offset, maxWaitMs: longWaitMs });
+      const append = () => sendProduce(client, producer, { topic, records, acks: 1 });
+      const wait = () => sendFetch(client, consumer, { topic, offset, maxWaitMs: longWaitMs });
       // Sends both requests without a pause, in both orders, so that the broker handles them at the same time.
       await Promise.all(random(2) === 0 ? [append(), wait()] : [wait(), append()]);
       const woken = await consumer.receive(patienceMs);
-      expect('PURG-004', woken, `Fetch at offset ${offset} during an append`).isAnswer().orStop();
-      if (woken.kind !== 'answer') return;
-      expect('PURG-004', readFetch(woken.body).batches.length, 'batches in the answer').equals(1);
-      expect('PURG-004', await producer.receive(), 'answer to the Produce')
-        .isAnswer()
-        .orStop();
+      const response = expectResponse(
+        expect,
+        'PURG-004',
+        woken,
+        `Fetch at offset ${offset} during an append`,
+      );
+      expect('PURG-004', readFetch(response).batches.length, 'batches in the answer').equals(1);
+      expectResponse(expect, 'PURG-004', await producer.receive(), 'answer to the Produce');
       evidence('races');
     }
   },

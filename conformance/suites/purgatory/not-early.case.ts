@@ -1,6 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { readFetch } from '../../driver/data-requests.ts';
+import { expectResponse } from '../../testkit/records/replies.ts';
 import { sendFetch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
@@ -20,11 +21,10 @@ export default defineCase({
       await sendFetch(client, connection, { topic, maxWaitMs: waitMs });
       const reply = await connection.receive();
       const elapsed = (await client.now()).monotonicMs - begin;
-      expect('PURG-002', reply, 'answer').isAnswer().orStop();
-      if (reply.kind !== 'answer') return;
+      const response = expectResponse(expect, 'PURG-002', reply, 'answer');
       // One millisecond for two clocks that each round down.
       expect('PURG-002', elapsed, 'milliseconds until the answer').atLeast(waitMs - 1);
-      const { errorCode, records } = readFetch(reply.body);
+      const { errorCode, records } = readFetch(response);
       expect('PURG-002', [errorCode, records.length], 'error code and bytes of records').equals([NONE, 0]);
       evidence('timeouts');
     }

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { readFetch } from '../../driver/data-requests.ts';
+import { expectResponse } from '../../testkit/records/replies.ts';
 import { aBatch, longWaitMs, patienceMs, sendFetch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
@@ -15,10 +16,13 @@ export default defineCase({
     for (let i = 0; i < 2; i++) await client.store(topic, 0, await aBatch(client));
     const connection = await client.connect();
     await sendFetch(client, connection, { topic, maxWaitMs: longWaitMs, minBytes: Number(axis.minBytes) });
-    const reply = await connection.receive(patienceMs);
-    expect('PURG-005', reply, 'Fetch of existing records').isAnswer().orStop();
-    if (reply.kind !== 'answer') return;
-    const { batches } = readFetch(reply.body);
+    const response = expectResponse(
+      expect,
+      'PURG-005',
+      await connection.receive(patienceMs),
+      'Fetch of existing records',
+    );
+    const { batches } = readFetch(response);
     // The broker decides how many of them a response contains.
     expect('PURG-005', batches.length, 'batches').atLeast(1);
     evidence('recordsFetched', batches.length);

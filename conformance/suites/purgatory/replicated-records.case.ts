@@ -1,8 +1,16 @@
 import { defineCase } from '../../case.ts';
-import { fetchBody, produceBody, readFetch, readProduce } from '../../driver/data-requests.ts';
+import type { Connection } from '../../driver/client.ts';
+import { fetchBody, readFetch, readProduce } from '../../driver/data-requests.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
-import { aBatch, longWaitMs, patienceMs, sendFetch } from '../../testkit/records/waiting-fetch.ts';
+import { expectResponse } from '../../testkit/records/replies.ts';
+import {
+  aBatch,
+  longWaitMs,
+  patienceMs,
+  sendFetch,
+  sendProduce,
+} from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'purgatory/replicated-records',
@@ -32,30 +40,20 @@ export default defineCase({
     });
     // Gives both time to start waiting; the responses must not depend on it.
     await client.sleep(100);
-    const version = client.version('Produce', 12);
-    const records = await aBatch(client);
-    await producer.send(
-      'Produce',
-      version,
-      produceBody(version, { topic, id, partition: 0, records, timeoutMs: longWaitMs }),
-    );
+    await sendProduce(client, producer, { topic, records: await aBatch(client), timeoutMs: longWaitMs });
+    const responseOn = async (connection: Connection, what: string) =>
+      expectResponse(expect, 'PURG-004', await connection.receive(patienceMs), what);
 
-    const copied = await replica.receive(patienceMs);
-    expect('PURG-004', copied, 'reply to the follower after the append').isAnswer().orStop();
-    if (copied.kind === 'answer')
-      expect('PURG-004', readFetch(copied.body).batches.length, 'batches for the follower')
-        .equals(1)
-        .orStop();
+    const copied = readFetch(await responseOn(replica, 'reply to the follower after the append'));
+    expect('PURG-004', copied.batches.length, 'batches for the follower').equals(1).orStop();
 
     if (axis.follower === 'confirms') await fetchAsFollower(context, follower, { node, topic, offset: 1n });
     else await follower.heartbeat({ wantFence: true });
-    const read = await consumer.receive(patienceMs);
-    expect('PURG-004', read, 'reply to the consumer when the record is committed').isAnswer().orStop();
-    if (read.kind === 'answer')
-      expect('PURG-007', readFetch(read.body).batches.length, 'batches for the consumer').equals(1);
-    const written = await producer.receive(patienceMs);
-    expect('PURG-004', written, 'reply to the producer when the record is committed').isAnswer().orStop();
-    if (written.kind === 'answer')
-      expect('PURG-004', readProduce(written.body).errorCode, 'error code of Produce').isError('NONE');
+    const read = readFetch(await responseOn(consumer, 'reply to the consumer when the record is committed'));
+    expect('PURG-007', read.batches.length, 'batches for the consumer').equals(1);
+    const written = readProduce(
+      await responseOn(producer, 'reply to the producer when the record is committed'),
+    );
+    expect('PURG-004', written.errorCode, 'error code of Produce').isError('NONE');
   },
 });

@@ -1,8 +1,7 @@
+import { INVALID_REQUEST } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { QuotaEntry } from '../../testkit/security/quotas.ts';
 import { alterQuotas, ofClient, quotaApis, set } from '../../testkit/security/quotas.ts';
-
-const invalidRequest = 42;
 
 export default defineCase({
   id: 'quotas/invalid-values',
@@ -31,7 +30,7 @@ export default defineCase({
     };
     for (const [name, entries] of Object.entries(requests))
       expect('QTA-027', (await alterQuotas(client, entries))[0], `error codes for ${name}`).equals([
-        invalidRequest,
+        INVALID_REQUEST,
       ]);
     // These entities are not the case's own.
     const foreign = {
@@ -44,7 +43,7 @@ export default defineCase({
         'QTA-027',
         await alterQuotas(client, [entry], { validateOnly: true }),
         `error codes for ${name}`,
-      ).equals([[invalidRequest]]);
+      ).equals([[INVALID_REQUEST]]);
     await client.expectAlive();
   },
 });

@@ -1,5 +1,5 @@
 /** Creates, grows and deletes topics under client ids of the case, each time on a new connection to the controller that Metadata names. */
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import { NONE, THROTTLING_QUOTA_EXCEEDED } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { rowsOf } from '../../driver/destinations.ts';
 import { throttleOf } from '../../testkit/security/quota-traffic.ts';
@@ -8,7 +8,6 @@ import type { Tree } from '../../wire/tree.ts';
 
 export const mutationApis = { ...quotaApis, CreateTopics: 6, CreatePartitions: 3, DeleteTopics: 5 };
 /** THROTTLING_QUOTA_EXCEEDED */
-export const exceeded = 89;
 const timeoutMs = 30_000;
 const mostTopics = 8;
 const pauseMs = 200;
@@ -48,7 +47,8 @@ export class Mutations {
     for (let count = 1; ; count++) {
       const result = await this.create(mutationApis.CreateTopics, topicName(`over-${count}`), partitions);
       const isCreatedOrDue =
-        result.errorCode === NONE || (result.errorCode === exceeded && result.throttleMs === 0);
+        result.errorCode === NONE ||
+        (result.errorCode === THROTTLING_QUOTA_EXCEEDED && result.throttleMs === 0);
       if (!isCreatedOrDue || count === mostTopics) return result;
       if (count >= mostTopics / 2) await client.sleep(pauseMs); // The controller may not apply the quota yet.
     }

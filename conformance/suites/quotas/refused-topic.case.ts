@@ -1,11 +1,10 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import { NONE, TOPIC_ALREADY_EXISTS } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { ofClient, set, setQuotas, waitForQuota } from '../../testkit/security/quotas.ts';
 import { Mutations, mutationApis } from './mutations.ts';
 
 const partitions = 3;
 const roundingMs = 100;
-const topicAlreadyExists = 36;
 
 export default defineCase({
   id: 'quotas/refused-topic',
@@ -29,7 +28,7 @@ export default defineCase({
     await client.sleep(throttleMs + roundingMs);
     const again = await mutations.create(mutationApis.CreateTopics, topic, partitions);
     expect('QTA-017', again.errorCode, 'error code of the second attempt')
-      .notEquals(topicAlreadyExists)
+      .notEquals(TOPIC_ALREADY_EXISTS)
       .orStop();
     expect('QTA-020', again.errorCode, 'error code after the throttle time').equals(NONE);
   },

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
+import { BROKER, SET } from '../../testkit/admin/configs.ts';
 import { patienceMs } from '../../testkit/records/waiting-fetch.ts';
 
 const limit = 10;
@@ -13,7 +14,7 @@ async function isServed(connection: Connection): Promise<boolean> {
 
 export default defineCase({
   id: 'requests/connections-of-a-broker',
-  why: 'A client above the limit waits for its turn instead of connecting again and again.',
+  why: 'A connection above max.connections waits until another one is closed, so its client need not reconnect.',
   checks: ['PIPE-010'],
   needs: ['config'],
   apis: { IncrementalAlterConfigs: 0 },
@@ -38,10 +39,9 @@ export default defineCase({
     )
       evidence('waited');
 
-    const resource = { resourceType: 4, resourceName: String(cluster.nodes[0]) };
-    const configs = [{ name: 'max.connections', configOperation: 0, value: '2' }];
-    const body = { resources: [{ ...resource, configs }], validateOnly: false };
-    await last.call('IncrementalAlterConfigs', client.version('IncrementalAlterConfigs', 1), body);
+    const configs = [{ name: 'max.connections', configOperation: SET, value: '2' }];
+    const resources = [{ resourceType: BROKER, resourceName: String(cluster.nodes[0]), configs }];
+    await last.call('IncrementalAlterConfigs', client.version('IncrementalAlterConfigs', 1), { resources });
     const gone = await connections[0]!.receiveFrame(patienceMs);
     if (expect('PIPE-010', gone, 'the connection that was idle longest').isClosed().passed)
       evidence('closed');

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
-import { wallClock } from '../../testkit/records/appends.ts';
-import { buildBatch } from '../../wire/batch.ts';
+import { expectFrame } from '../../testkit/records/replies.ts';
+import { aBatch } from '../../testkit/records/waiting-fetch.ts';
 import { joinBytes } from '../../wire/bytes.ts';
 import { decodeResponse, encodeRequest } from '../../wire/request.ts';
 
@@ -17,27 +17,29 @@ export default defineCase({
   async run({ client, expect, evidence, topicName, untestable }) {
     const topic = topicName();
     await client.createTopic(topic);
-    const timestamp = await wallClock(client);
-    await client.store(topic, 0, buildBatch({ records: [{ value: new Uint8Array(valueBytes), timestamp }] }));
+    await client.store(topic, 0, await aBatch(client, new Uint8Array(valueBytes)));
     const version = client.version('Fetch', 12);
     const body = fetchBody(version, { topic, id: '', partition: 0, offset: 0n });
     const requests = Array.from({ length: fetches }, (_, correlationId) => {
       const payload = encodeRequest('Fetch', version, body, { correlationId, clientId: 'ktck' });
       return joinBytes([Uint8Array.of(0, 0, payload.length >> 8, payload.length & 0xff), payload]);
     });
-    const sleeper = await client.connect();
-    await sleeper.sendBytes(joinBytes(requests));
+    const reader = await client.connect();
+    await reader.sendBytes(joinBytes(requests));
 
     for (let i = 0; i < 5; i++) {
       const other = await client.tryRequest('ApiVersions', 0, {});
-      expect('PIPE-008', other, 'another client meanwhile').isAnswer().orStop();
+      expect('PIPE-008', other, 'reply to another client meanwhile').isAnswer().orStop();
       await client.sleep(20);
     }
     for (let i = 0; i < fetches; i++) {
-      const reply = await sleeper.receiveFrame();
-      expect('PIPE-008', reply, `answer ${i} after waking`).isAnswer().orStop();
-      if (reply.kind !== 'frame') return;
-      const answer = decodeResponse('Fetch', version, reply.frame);
+      const frame = expectFrame(
+        expect,
+        'PIPE-008',
+        await reader.receiveFrame(),
+        `response ${i} when the client reads`,
+      );
+      const answer = decodeResponse('Fetch', version, frame);
       expect('PIPE-008', answer.header.correlationId, 'correlation id of the answer').equals(i).orStop();
       if (Number(answer.body.throttleTimeMs) > 0)
         untestable('the account was throttled: the case reads 5 MB at once');

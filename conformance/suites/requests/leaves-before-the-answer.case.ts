@@ -1,8 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { produceBody } from '../../driver/data-requests.ts';
-import { wallClock } from '../../testkit/records/appends.ts';
 import { special } from '../../testkit/records/list-offsets.ts';
-import { buildBatch } from '../../wire/batch.ts';
+import { aBatch, sendProduce } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'requests/leaves-before-the-answer',
@@ -14,19 +12,18 @@ export default defineCase({
   async run({ client, expect, evidence, axis, topicName }) {
     const topic = topicName();
     await client.createTopic(topic);
-    const version = client.version('Produce', 12);
-    const timestamp = await wallClock(client);
-    const records = buildBatch({ records: [{ value: 'x', timestamp }] });
-    const body = produceBody(version, { topic, id: '', partition: 0, records, acks: Number(axis.acks) });
+
+    const records = await aBatch(client);
+
+    const logEnd = async (): Promise<bigint> => (await client.listOffset(topic, 0, special.latest)).offset;
     for (let left = 1n; left <= 5n; left++) {
       const leaving = await client.connect();
-      await leaving.send('Produce', version, body);
+      await sendProduce(client, leaving, { topic, records, acks: Number(axis.acks) });
       // Its effect shows that the request was received; then the client disconnects without reading.
-      let end = -1n;
-      for (let look = 0; look < 100 && end < left; look++) {
-        if (look > 0) await client.sleep(20);
-        end = (await client.listOffset(topic, 0, special.latest)).offset;
-      }
+      const end = await client.eventually(logEnd, (offset) => offset >= left, {
+        timeoutMs: 2_000,
+        intervalMs: 20,
+      });
       await leaving.close();
       expect('PIPE-006', end, `log end after ${left} clients`).equals(left);
       evidence('left');

@@ -1,8 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { fetchBody } from '../../driver/data-requests.ts';
-import { wallClock } from '../../testkit/records/appends.ts';
-import { buildBatch } from '../../wire/batch.ts';
+import { aBatch, sendFetch } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'requests/leaves-while-waiting',
@@ -13,17 +11,15 @@ export default defineCase({
   async run({ client, expect, evidence, topicName }) {
     const topic = topicName();
     await client.createTopic(topic);
-    const version = client.version('Fetch', 12);
-    const body = fetchBody(version, { topic, id: '', partition: 0, offset: 0n, maxWaitMs: 30_000 });
+
     for (let i = 0; i < 10; i++) {
       const leaving = await client.connect();
-      await leaving.send('Fetch', version, body);
+      await sendFetch(client, leaving, { topic, maxWaitMs: 30_000 });
       await client.sleep(10); // Gives the requests time to start waiting.
       await leaving.close();
       evidence('left');
     }
-    const timestamp = await wallClock(client);
-    const produced = await client.produce(topic, 0, buildBatch({ records: [{ value: 'x', timestamp }] }));
+    const produced = await client.produce(topic, 0, await aBatch(client));
     expect('PIPE-006', produced.errorCode, 'error code of a Produce after they left').equals(NONE);
     const fetched = await client.fetch(topic, 0, 0n);
     expect('PIPE-006', fetched.batches.length, 'batches for another consumer').equals(1);

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { fetchBody, produceBody, readFetch, readProduce } from '../../driver/data-requests.ts';
-import { wallClock } from '../../testkit/records/appends.ts';
-import { buildBatch } from '../../wire/batch.ts';
+import { readFetch, readProduce } from '../../driver/data-requests.ts';
+import { expectResponse } from '../../testkit/records/replies.ts';
+import { aBatch, sendFetch, sendProduce } from '../../testkit/records/waiting-fetch.ts';
 
 export default defineCase({
   id: 'requests/one-at-a-time',
@@ -12,29 +12,22 @@ export default defineCase({
   async run({ client, expect, evidence, topicName }) {
     const topic = topicName();
     await client.createTopic(topic);
-    const fetch = client.version('Fetch', 12);
-    const produce = client.version('Produce', 12);
-    const timestamp = await wallClock(client);
-    const records = buildBatch({ records: [{ value: 'x', timestamp }] });
+
+    const records = await aBatch(client);
     const connection = await client.connect();
     for (let offset = 0n; offset < 3n; offset++) {
-      const wait = fetchBody(fetch, { topic, id: '', partition: 0, offset, maxWaitMs: 250 });
-      await connection.send('Fetch', fetch, wait);
-      await connection.send(
-        'Produce',
-        produce,
-        produceBody(produce, { topic, id: '', partition: 0, records }),
+      await sendFetch(client, connection, { topic, offset, maxWaitMs: 250 });
+      await sendProduce(client, connection, { topic, records });
+      const fetched = expectResponse(expect, 'PIPE-001', await connection.receive(), 'answer to the Fetch');
+      const produced = expectResponse(
+        expect,
+        'PIPE-001',
+        await connection.receive(),
+        'answer to the Produce',
       );
-      const first = await connection.receive();
-      expect('PIPE-001', first, 'answer to the Fetch').isAnswer().orStop();
-      const second = await connection.receive();
-      expect('PIPE-001', second, 'answer to the Produce').isAnswer().orStop();
-      if (first.kind !== 'answer' || second.kind !== 'answer') return;
       // If the broker had handled the Produce already, it would have completed the Fetch.
-      expect('PIPE-001', readFetch(first.body).records.length, 'bytes that the Fetch found').equals(0);
-      expect('PIPE-001', readProduce(second.body).baseOffset, 'offset of the Produce after it').equals(
-        offset,
-      );
+      expect('PIPE-001', readFetch(fetched).records.length, 'bytes that the Fetch found').equals(0);
+      expect('PIPE-001', readProduce(produced).baseOffset, 'offset of the Produce after it').equals(offset);
       evidence('rounds');
     }
   },

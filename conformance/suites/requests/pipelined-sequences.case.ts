@@ -1,8 +1,10 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { produceBody, readProduce } from '../../driver/data-requests.ts';
+import { readProduce } from '../../driver/data-requests.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
-import { buildBatch } from '../../wire/batch.ts';
+import { batch } from '../../testkit/records/batches.ts';
+import { expectResponse } from '../../testkit/records/replies.ts';
+import { sendProduce } from '../../testkit/records/waiting-fetch.ts';
 
 const count = 100;
 
@@ -17,28 +19,18 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic);
     const { producerId, producerEpoch } = await client.initProducerId();
-    const version = client.version('Produce', 12);
+
     const timestamp = await wallClock(client);
     const connection = await client.connect();
     for (let baseSequence = 0; baseSequence < count; baseSequence++) {
-      const records = buildBatch({
-        producerId,
-        producerEpoch,
-        baseSequence,
-        records: [{ value: 'x', timestamp }],
-      });
-      await connection.send(
-        'Produce',
-        version,
-        produceBody(version, { topic, id: '', partition: 0, records }),
-      );
+      const records = batch([{ value: 'x', timestamp }], { producerId, producerEpoch, baseSequence });
+      await sendProduce(client, connection, { topic, records });
     }
     const offsets: bigint[] = [];
     for (let i = 0; i < count; i++) {
-      const reply = await connection.receive();
-      expect('PIPE-001', reply, `answer ${i}`).isAnswer().orStop();
-      if (reply.kind !== 'answer') return;
-      const result = readProduce(reply.body);
+      const result = readProduce(
+        expectResponse(expect, 'PIPE-001', await connection.receive(), `answer ${i}`),
+      );
       expect('PIPE-001', result.errorCode, `error code of batch ${i}`).equals(NONE);
       offsets.push(result.baseOffset);
       evidence('recordsAcknowledged');

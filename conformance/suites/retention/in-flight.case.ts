@@ -5,6 +5,7 @@ import { deleteRecords } from '../../testkit/admin/delete-records.ts';
 import { createInSmallSegments } from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { sizedBatch } from '../../testkit/records/batches.ts';
+import { expectResponse } from '../../testkit/records/replies.ts';
 import { afterRetention, earliest } from '../../testkit/records/retention.ts';
 
 const [segmentBytes, batchBytes, batches, fetches] = [1_100_000, 500_000, 16, 6];
@@ -37,9 +38,13 @@ export default defineCase({
     expect('RET-008', await earliest(context, topic), 'earliest offset').equals(BigInt(batches - 1));
     for (let at = 0; at < fetches; at++) {
       const reply = await connection.receive(60_000);
-      expect('RET-008', reply, `answer ${at} of a connection that was not read`).isAnswer().orStop();
-      if (reply.kind !== 'answer') return;
-      const answer = readFetch(reply.body);
+      const response = expectResponse(
+        expect,
+        'RET-008',
+        reply,
+        `answer ${at} of a connection that was not read`,
+      );
+      const answer = readFetch(response);
       evidence('answers');
       if (answer.errorCode === OFFSET_OUT_OF_RANGE) {
         expect('RET-008', answer.records.length, 'bytes of records with OFFSET_OUT_OF_RANGE').equals(0);

@@ -137,6 +137,10 @@ export class Table {
     );
   }
 
+  get survivingOffsets(): bigint[] {
+    return this.survivors.map(({ offset }) => offset);
+  }
+
   /** Reads from the log start offset, so that a broker whose cleaning moves it fails only CMP-002. */
   async read(): Promise<ParsedBatch[]> {
     const { client } = this.#context;
@@ -172,9 +176,9 @@ export class Table {
 
   /** Waits until all closed segments are cleaned, and expects exactly the remaining offsets. */
   async cleaned(id: RequirementId, what = 'remaining offsets'): Promise<ParsedBatch[]> {
-    const expected = this.survivors.map(({ offset }) => offset);
+    const expected = this.survivingOffsets;
     const batches = await this.readUntil((found) => found.length <= expected.length);
-    const found = dataOf(batches).map(({ offset }) => offset);
+    const found = recordOffsets(batches);
     const outcome = this.#context.expect(id, found, what).equals(expected);
     if (found.length > expected.length) outcome.orStop(); // The log is not cleaned; later checks would only wait again.
     return batches;
@@ -209,6 +213,9 @@ export class Table {
 /** The records of data batches. */
 export const dataOf = (batches: readonly ParsedBatch[]): Content[] =>
   contents(batches.filter(({ control }) => !control));
+
+export const recordOffsets = (batches: readonly ParsedBatch[]): bigint[] =>
+  dataOf(batches).map(({ offset }) => offset);
 
 /** `count` rows with the keys `<prefix>0` … in turn, and different values of at least 40 characters. */
 export const rowsOf = (count: number, keys: number, generation: number | string, prefix = 'k'): Row[] =>
