@@ -1,4 +1,7 @@
-/** The directories of clusters that released versions have written open with their groups and transactions, and the open one can end. */
+/**
+ * The directories of clusters that released versions have written open with their groups and transactions, and the open one can end.
+ * From version 3 on they also have a remote tier, ACLs and credentials.
+ */
 import { execFileSync } from 'node:child_process';
 import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,12 +14,23 @@ import { startNode } from '../../reference/hosts/node/launch/start-node.ts';
 import { startZooKeeper } from '../../reference/hosts/node/launch/start-zookeeper.ts';
 import { Brokers } from './brokers.ts';
 import { endTransaction, settingsOf, stateOf } from './cluster-state.ts';
+import { PASSWORD, tierAndAccessOf, tierAndAccessSettings, topicsSeenWith } from './tier-and-access.ts';
 
 const here = import.meta.dirname;
 
+const withTierAndAccess = (shape, directory) => ({
+  ...settingsOf(shape),
+  ...tierAndAccessSettings(shape),
+  'remote.log.storage.system.enable': 'true',
+  'rsm.config.dir': join(directory, 'remote'),
+  listeners: 'PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0',
+  'sasl.enabled.mechanisms': 'SCRAM-SHA-256',
+});
+
+const portOf = ({ listeners }, name) => Number(listeners[name].split(':').at(-1));
+
 /** The brokers. What `onTestFinished` gets runs in reverse order. */
-async function start(shape, dataDirectory) {
-  const config = settingsOf(shape);
+async function start(shape, dataDirectory, config) {
   if (shape !== 'zk') {
     const cluster = await startCluster({ dataDirectory, config, brokers: shape === 'single' ? 1 : 2 });
     onTestFinished(() => cluster.stop());
@@ -37,7 +51,10 @@ async function start(shape, dataDirectory) {
       config: settings,
     });
     onTestFinished(broker.stop);
-    return broker;
+    return {
+      ...broker,
+      listeners: Object.fromEntries(broker.listeners.map(({ name, port }) => [name, `:${port}`])),
+    };
   };
   return await Promise.all([1, 2].map(startBroker));
 }
@@ -46,17 +63,28 @@ test.each(globSync('cluster-*.tar.gz', { cwd: here }))(
   '%s has its records, groups and transactions',
   { timeout: 180_000 },
   async (file) => {
-    const [, name, shape] = /^(cluster-\d+-(\w+))/.exec(file);
+    const [, name, version, shape] = /^(cluster-(\d+)-(\w+))/.exec(file);
+    const hasTier = Number(version) >= 3;
     const directory = mkdtempSync(join(tmpdir(), 'ktck-stored-'));
     onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
     execFileSync('tar', ['xzf', join(here, file), '--no-same-owner', '-C', directory]);
-    const brokers = await Brokers.connect(await start(shape, directory));
+    const nodes = hasTier
+      ? await start(shape, join(directory, 'data'), withTierAndAccess(shape, directory))
+      : await start(shape, directory, settingsOf(shape));
+    const brokers = await Brokers.connect(
+      hasTier ? nodes.map((node) => ({ port: portOf(node, 'PLAINTEXT') })) : nodes,
+    );
     onTestFinished(() => brokers.close());
-    expect(await stateOf(brokers, shape)).toEqual(
+    expect([...(await stateOf(brokers, shape)), ...(hasTier ? await tierAndAccessOf(brokers) : [])]).toEqual(
       readFileSync(join(here, `${name}.txt`), 'utf8')
         .trimEnd()
         .split('\n'),
     );
+    for (const node of hasTier ? nodes : []) {
+      const port = portOf(node, 'SASL_PLAINTEXT');
+      expect(await topicsSeenWith(port, PASSWORD)).toEqual(['archive']);
+      expect(await topicsSeenWith(port, 'another')).toBeUndefined();
+    }
 
     await endTransaction(brokers, 'open', true);
     const committed = ['stable up to 7, aborted from 3', 'group transactional has offset 3, "at 3"'];

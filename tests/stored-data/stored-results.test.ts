@@ -1,9 +1,11 @@
-/** Baselines and histories that released versions have written have the same effect in today's `ktck`. */
+/** Baselines, histories and scenarios that released versions have written have the same effect in today's `ktck`. */
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
+import { Ajv2020 } from 'ajv/dist/2020.js';
 import { afterAll, expect, test } from 'vitest';
+import { scenarioSchema } from '../../conformance/properties/scenarios/models.ts';
 import { start } from '../support/children.ts';
 
 const here = import.meta.dirname;
@@ -37,5 +39,40 @@ test.each(globSync('history-*.ndjson.gz', { cwd: here }))(
     expect(JSON.parse(stdout)).toMatchObject(
       JSON.parse(readFileSync(join(here, file.replace('ndjson.gz', 'txt')), 'utf8')),
     );
+  },
+);
+
+test.each(globSync('scenario-*.json', { cwd: here }))(
+  '%s fails on its mutant, and on no other broker',
+  async (file) => {
+    const run = (subject) =>
+      start([
+        'run',
+        subject,
+        '--cases',
+        join(here, file),
+        '--select',
+        'own/*',
+        '--out',
+        join(folder, 'scenario'),
+      ]).ended;
+    expect(await run('builtin:mutant/GOF-004-a')).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining('GOF-004'),
+    });
+    expect(await run('builtin:reference')).toMatchObject({
+      status: 0,
+      stderr: expect.stringContaining('1 pass'),
+    });
+  },
+);
+
+test.each(globSync('scenarios-*.json.gz', { cwd: here }))(
+  '%s, with every kind of step of every model, has scenarios',
+  (file) => {
+    const isScenario = new Ajv2020().compile(scenarioSchema());
+    const scenarios = JSON.parse(gunzipSync(readFileSync(join(here, file))).toString());
+    expect(scenarios.length).toBeGreaterThan(5);
+    expect(scenarios.filter((one) => !isScenario(one)).map(({ model }) => model)).toEqual([]);
   },
 );

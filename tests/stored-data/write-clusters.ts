@@ -1,8 +1,9 @@
 /**
  * Writes the directories of one broker, of a KRaft cluster and of a cluster in ZooKeeper mode, each with the state that its own version
- * showed. Run it once for a release, with the `ktck` of that release; these files are never written again.
+ * showed. Run it once for a release, with the `ktck` of that release; these files are never written again. An archive has the folders `data`
+ * and `remote`; those of version 2 are a data directory alone.
  *
- *     node tests/stored-data/write-clusters.ts 2 ../release/cli/ktck.ts
+ *     node tests/stored-data/write-clusters.ts 3 ../release/cli/ktck.ts
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -12,6 +13,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { Brokers } from './brokers.ts';
 import { type Shape, settingsOf, shapes, stateOf, writeState } from './cluster-state.ts';
+import { tierAndAccessOf, tierAndAccessSettings, writeTierAndAccess } from './tier-and-access.ts';
 
 const [version, ktck] = process.argv.slice(2);
 if (!/^\d+$/.test(version ?? '') || ktck === undefined)
@@ -28,18 +30,21 @@ const flags: Readonly<Record<Shape, readonly string[]>> = {
 };
 
 async function written(shape: Shape, directory: string): Promise<string[]> {
-  const settings = Object.entries(settingsOf(shape)).flatMap(([name, value]) => [
-    '--config',
-    `${name}=${value}`,
-  ]);
-  const args = [ktck!, 'reference', '--data', directory, '--port', PORT, ...flags[shape], ...settings];
+  const settings = Object.entries({ ...settingsOf(shape), ...tierAndAccessSettings(shape) }).flatMap(
+    ([name, value]) => ['--config', `${name}=${value}`],
+  );
+  const folders = ['--data', join(directory, 'data'), '--remote', join(directory, 'remote')];
+  const args = [ktck!, 'reference', ...folders, '--port', PORT, ...flags[shape], ...settings];
   const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] });
   const ended = once(child, 'exit');
   try {
     const [ready] = await once(createInterface({ input: child.stdout }), 'line');
     const brokers = await Brokers.connect(JSON.parse(ready).nodes);
     await writeState(brokers, shape);
-    return await stateOf(brokers, shape).finally(() => brokers.close());
+    await writeTierAndAccess(brokers, shape);
+    const lines = [...(await stateOf(brokers, shape)), ...(await tierAndAccessOf(brokers))];
+    brokers.close();
+    return lines;
   } finally {
     child.kill('SIGTERM');
     await ended;
