@@ -15,6 +15,7 @@ import { nodeRandom } from '../ports/node-random.ts';
 import { checkKRaftDirectory, checkZkDirectory } from './cluster-directory.ts';
 import { freePort } from './free-port.ts';
 import { nodeDirectory } from './node-directory.ts';
+import { checkRemoteDirectory } from './remote-directory.ts';
 import type { HostedNodeOptions } from './start-node.ts';
 
 export interface ClusterPlace {
@@ -41,6 +42,7 @@ export async function placeNodes(layout: ClusterLayout, place: ClusterPlace): Pr
   const portOf = (id: number): number =>
     place.port === 0 || !brokers.includes(id) ? 0 : place.port + id - 1;
   const own = (nodeId: number) => ({ nodeId, port: portOf(nodeId), directories: [directoryOf(nodeId)] });
+  checkRemoteDirectory(place.config, layout.servers.map(directoryOf));
   if (zookeeper !== undefined) {
     checkZkDirectory(place.directory);
     return brokers.map((id) => ({ ...own(id), clusterId: place.clusterId }));

@@ -120,6 +120,20 @@ test('a tiered topic is refused once the directory has run with tiered storage',
   await startAndStop();
 });
 
+test('a remote directory in a data directory is refused before it is made', async () => {
+  const [data, link] = [join(root, 'data'), join(root, 'link')];
+  await startAndStop(data);
+  fs.symlinkSync(data, link);
+  for (const remote of [data, join(data, 'remote'), join(link, 'a', 'b')])
+    await expectRefusal(() => startCluster({ dataDirectory: data, remote }), /outside of it with --remote/);
+  const remote = join(root, 'cluster', 'node-2', 'remote');
+  await expectRefusal(
+    () => startCluster({ dataDirectory: join(root, 'cluster'), brokers: 2, remote }),
+    /--remote/,
+  );
+  await (await startCluster({ dataDirectory: data, remote: `${data}-remote` })).stop();
+});
+
 test('a directory of ZooKeeper mode is refused in KRaft mode, alone and in a cluster', async () => {
   const node = join(root, 'node-1');
   fs.mkdirSync(join(node, 't-0'), { recursive: true });

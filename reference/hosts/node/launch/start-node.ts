@@ -37,6 +37,7 @@ import { storePrefix, storeSettings, TIERED_STORAGE } from '../remote/remote-set
 import type { AskedNode } from './ask-node.ts';
 import { type BoundListeners, bind, bindListeners, type ListenerPlan, planListeners } from './listeners.ts';
 import { makeUsable } from './node-directory.ts';
+import { checkRemoteDirectory } from './remote-directory.ts';
 import { type SecuredNode, secureNode } from './secure-node.ts';
 import { type ServedNode, type Serving, serveNode } from './serve-node.ts';
 import { parseConfig, warnOnce } from './settings.ts';
@@ -102,6 +103,7 @@ export async function startNode(options: HostedNodeOptions): Promise<HostedNode>
   const isBroker = !isController || isCombined === true;
   const network = new NodeNetwork();
   const controllerNetwork = isController && isBroker ? new NodeNetwork() : undefined;
+  checkRemoteDirectory(config, directories);
   const remoteStore = isBroker ? await remoteStoreOf(options, config) : undefined;
   const keySets = new LoadedKeySets(warnOnce);
   try {
