@@ -38,7 +38,7 @@ export async function runNodes(asked: ReferenceFlags): Promise<End> {
   if (mode === 'zk' || brokers > 1 || controllers > 1 || combined) return await runChildren(flags);
   return await runThisNode(flags, (line) => {
     write(line);
-    if (config[INTERNAL_REPLICAS] !== '1') process.stderr.write(ONE_REPLICA);
+    if (config[INTERNAL_REPLICAS] === undefined) process.stderr.write(ONE_REPLICA);
   });
 }
 

@@ -479,6 +479,14 @@ export const controllerMutants: readonly Mutant[] = [
     killedBy: 'controller/internal-topics',
   },
   {
+    id: 'TOP-058-a',
+    requirement: 'TOP-058',
+    file: 'reference/node/apis/creatable-topic.ts',
+    from: 'config.texts.has(internal.replicas)',
+    to: 'false',
+    killedBy: 'controller/internal-replicas',
+  },
+  {
     id: 'TOP-057-a',
     requirement: 'TOP-057',
     file: 'reference/cluster/controller/create-partitions.ts',

@@ -8,6 +8,7 @@ const settings = 'reference/core/config/tiered-topic.ts';
 const localStart = 'reference/storage/log/local-start.ts';
 const copy = 'reference/storage/tiered/segment-copy.ts';
 const retention = 'reference/storage/tiered/total-retention.ts';
+const deletion = 'reference/storage/tiered/deletion-reason.ts';
 const leader = 'reference/partitions/tiered/tiered-leader.ts';
 
 export const tieredCopyMutants: readonly Mutant[] = [
@@ -134,9 +135,9 @@ export const tieredCopyMutants: readonly Mutant[] = [
   {
     id: 'TIR-015-a',
     requirement: 'TIR-015',
-    file: leader,
-    from: 'const isBelowStart = segment.endOffset <= logStartOffset;',
-    to: 'const isBelowStart = segment.startOffset < logStartOffset;',
+    file: deletion,
+    from: 'const isBelowStart = segment.endOffset <= log.logStartOffset;',
+    to: 'const isBelowStart = segment.startOffset < log.logStartOffset;',
     killedBy: 'tiered/removed-objects',
   },
   {
@@ -250,5 +251,45 @@ export const tieredCopyMutants: readonly Mutant[] = [
     from: 'if (log.config.tiered) log.highestCopiedOffset',
     to: 'if (log.config.tiered && isLeader) log.highestCopiedOffset',
     killedBy: 'tiered/read-from-follower',
+  },
+  {
+    id: 'TIR-058-a',
+    requirement: 'TIR-058',
+    file: 'reference/core/config/topic-config.ts',
+    from: 'return { ...config, compact: false };',
+    to: 'return { ...config, tiered: false };',
+    killedBy: 'tiered/compact-default',
+  },
+  {
+    id: 'TIR-059-a',
+    requirement: 'TIR-059',
+    file: 'reference/storage/log/log-start.ts',
+    from: 'if (state.config.tiered) state.logDir.hasMovedLogStart = true;',
+    to: '',
+    killedBy: 'tiered/deleted-before-a-kill',
+  },
+  {
+    id: 'TIR-060-a',
+    requirement: 'TIR-060',
+    file: 'reference/storage/log/load-log.ts',
+    from: 'isSnapshotLost ? baseOffset : undefined',
+    to: 'undefined',
+    killedBy: 'tiered/lost-snapshot',
+  },
+  {
+    id: 'TIR-061-a',
+    requirement: 'TIR-061',
+    file: 'reference/partitions/remote-metadata/metadata-topic.ts',
+    from: "stated.has('replicationFactor')",
+    to: 'false',
+    killedBy: 'tiered/metadata-replicas',
+  },
+  {
+    id: 'TIR-062-a',
+    requirement: 'TIR-062',
+    file: 'reference/partitions/tiered/tiered-replica.ts',
+    from: 'if (log.config.tiered) log.restoreEpochs(forgottenEpochs(log, segments));',
+    to: '',
+    killedBy: 'tiered/lost-epochs',
   },
 ];

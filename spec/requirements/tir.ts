@@ -640,8 +640,8 @@ export const tir = area('TIR', {
   }),
   'TIR-055': must({
     title: 'Remote segments that an unclean election has cut off are removed',
-    text: `If an unclean election has cut off all records of a remote segment, the leader MUST remove its objects once its leader
-      epochs are all below the first one of the log, also if its offsets are above the log start offset.`,
+    text: `If an unclean election has cut off all records of a remote segment, the leader MUST remove its objects once the log start
+      offset has moved to a later leader epoch than all of the segment, also if its offsets are above the log start offset.`,
     why: 'No retention reaches these segments, because their records are not in the log.',
     profile: 'apache',
     harm: 'other',
@@ -674,5 +674,70 @@ export const tir = area('TIR', {
     applies: both,
     seenBy: ['wire', 'disk'],
     source: [`${manager}#read`, `${internals}/RemoteIndexCache.java`],
+  }),
+  'TIR-058': must({
+    title: 'A default cleanup policy deletes no remote record',
+    text: `If log.cleanup.policy of all brokers or of one broker contains compact for a time, a tiered topic MUST afterwards have the same
+      log start offset, and the broker MUST serve all of its records. The broker MAY refuse the change.`,
+    why: 'The default is meant for other topics, and TIR-001 does not cover it.',
+    profile: 'apache',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${log}#remoteLogEnabled`],
+    observed: [
+      '4.3.1 accepts the change, and answers a Fetch of a remote offset with OFFSET_OUT_OF_RANGE until it is removed',
+    ],
+  }),
+  'TIR-059': must({
+    title: 'A kill does not bring deleted remote records back',
+    text: `After DeleteRecords to an offset in a segment that is then only in the remote tier, and a kill of the broker, a Fetch below that
+      offset MUST get OFFSET_OUT_OF_RANGE (1), and the records from it on MUST be served.`,
+    why: 'The remote segment still has the deleted records.',
+    profile: 'apache',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire', 'lifecycle'],
+    source: [`${manager}#read`],
+    observed: [
+      '4.3.1 reports the base offset of the segment as log start offset, unless it has written its checkpoint before the kill',
+    ],
+  }),
+  'TIR-060': must({
+    title: 'Lost producer snapshots do not show aborted remote records',
+    text: `After a kill and the loss of its local producer snapshots, the broker MUST list an aborted transaction whose records are remote
+      and whose marker is local.`,
+    why: 'Otherwise consumers with read_committed get aborted records. The remote tier has a copy of each snapshot.',
+    profile: 'disk',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire', 'disk', 'lifecycle'],
+    source: [`${log}#rebuildProducerState`],
+    observed: [
+      '4.3.1 violates it: recovery rebuilds the transaction index without the producers at the local log start offset',
+    ],
+  }),
+  'TIR-061': must({
+    title: '__remote_log_metadata gets the replication factor that is set',
+    text: `If rlmm.config.remote.log.metadata.topic.replication.factor is set, the broker MUST NOT create __remote_log_metadata with fewer
+      replicas. Until there are enough brokers it MUST keep and serve the records of tiered topics.`,
+    why: 'No remote segment can be read without this topic.',
+    profile: 'internal',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire'],
+    source: [`${metadata}/TopicBasedRemoteLogMetadataManager.java`],
+  }),
+  'TIR-062': must({
+    title: 'A lost leader-epoch-checkpoint costs no remote record',
+    text: `After a start without the leader-epoch-checkpoint of a tiered partition, the broker MUST keep its log start offset, and MUST serve
+      all records from there on.`,
+    why: 'The remote metadata has the leader epochs of every segment.',
+    profile: 'disk',
+    harm: 'data',
+    applies: both,
+    seenBy: ['wire', 'disk', 'lifecycle'],
+    source: [`${manager}#read`],
+    observed: ['4.3.1 violates it: the log start offset moves to the local log start offset'],
   }),
 });

@@ -631,4 +631,16 @@ export const top = area('TOP', {
     seenBy: ['wire'],
     source: [`${REPLICATION}#createPartitions`],
   }),
+  'TOP-058': must({
+    title: 'An internal topic gets the replication factor that is set',
+    text: `If offsets.topic.replication.factor or transaction.state.log.replication.factor is set, an Apache broker MUST NOT create
+      __consumer_offsets or __transaction_state with fewer replicas. Until there are enough brokers, FindCoordinator MUST get
+      COORDINATOR_NOT_AVAILABLE (15).`,
+    why: 'Brokers start one after the other, and a client may ask the first one.',
+    profile: 'apache',
+    harm: 'data',
+    applies: bothModes,
+    seenBy: ['wire'],
+    source: ['kafka@3.9:core/src/main/scala/kafka/server/AutoTopicCreationManager.scala'],
+  }),
 });

@@ -88,15 +88,19 @@ function refusalOf(key: string, keyType: number, access: Access): number | undef
 function coordinatorsIn(
   topic: string,
   keys: { partitionOf(key: string): number | undefined },
-  { controller, image, internalTopic }: CoordinatorContext,
+  { controller, config, image, internalTopic }: CoordinatorContext,
 ) {
   let requested = false;
   const create = (): void => {
     if (requested) return;
     requested = true;
     const command = { topics: [internalTopic(topic)], validateOnly: false };
-    controller.createTopics(command, () => {
+    controller.createTopics(command, ([created]) => {
       requested = false;
+      if (created?.errorCode === errorCodes.INVALID_REPLICATION_FACTOR)
+        config().layers.warn?.(
+          `Clients find no coordinator until ${topic} can be created: ${created.errorMessage}`,
+        );
     });
   };
   return (key: string, listenerName: string | undefined): Verdict => {

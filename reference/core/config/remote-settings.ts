@@ -33,8 +33,8 @@ const KEYS = Object.keys(METADATA_SETTINGS) as MetadataSetting[];
 
 /** How `__remote_log_metadata` is created and used. */
 export interface RemoteMetadataSettings extends Readonly<Record<MetadataSetting, number>> {
-  /** The number of partitions is not the default. */
-  readonly isPartitionsSet: boolean;
+  /** The settings that the operator has given a value. */
+  readonly stated: ReadonlySet<MetadataSetting>;
 }
 
 export const hasRemoteTier = (config: BrokerConfig): boolean =>
@@ -63,8 +63,8 @@ export function remoteMetadataSettings(config: BrokerConfig): RemoteMetadataSett
     assert(!isConfigError(setting), 'a broker that runs has valid settings for its remote metadata');
     return [key, Number(setting.value)];
   });
-  const isPartitionsSet = config.layers.file.has(definitionOf('partitions', config).name);
-  return { ...Object.fromEntries(entries), isPartitionsSet };
+  const stated = new Set(KEYS.filter((key) => config.layers.file.has(definitionOf(key, config).name)));
+  return { ...Object.fromEntries(entries), stated };
 }
 
 /** Whether the name has the prefix of one of the plug-ins. */

@@ -104,7 +104,12 @@ export function parseTopicConfig(overrides: TopicOverrides, broker: BrokerConfig
 export function storedTopicConfig(overrides: ReadonlyMap<string, string>, broker: BrokerConfig): LogConfig {
   const values = merge(Object.fromEntries(overrides), broker);
   assert(!isConfigError(values), 'a broker that runs gives topics valid defaults');
-  return toLogConfig(values, broker);
+  const config = toLogConfig(values, broker);
+  if (!config.tiered || !config.compact) return config;
+  // Only a release without tiered storage has stored both for one topic.
+  if (overrides.has('cleanup.policy')) return { ...config, tiered: false };
+  broker.layers.warn?.('Tiered topics are not compacted, although log.cleanup.policy contains compact');
+  return { ...config, compact: false }; // TIR-058
 }
 
 /** The stored settings of a topic without those that this release refuses. */
@@ -270,8 +275,7 @@ function toLogConfig(values: ReadonlyMap<string, ConfigValue>, broker: BrokerCon
     delete: policies.includes('delete'),
     retentionMs: number('retention.ms'),
     retentionBytes: number('retention.bytes'),
-    tiered:
-      hasRemoteTier(broker) && values.get('remote.storage.enable') === true && !policies.includes('compact'),
+    tiered: hasRemoteTier(broker) && values.get('remote.storage.enable') === true,
     localRetentionMs: local('retention.ms'),
     localRetentionBytes: local('retention.bytes'),
     remoteCopyDisabled: values.get('remote.log.copy.disable') === true,

@@ -72,11 +72,12 @@ export function creatableTopic(name: string, config: BrokerConfig, brokers: numb
     name: key,
     value: typeof value === 'string' ? value : String(config.number(value.setting)),
   }));
+  const replicas = config.number(internal.replicas);
   return {
     name,
     numPartitions: config.number(internal.partitions), // TOP-037
-    // OURS: Kafka refuses more replicas than there are brokers, and its default is 3.
-    replicationFactor: Math.min(config.number(internal.replicas), brokers),
+    // OURS: Kafka also insists on its default of 3, which a single broker could never reach.
+    replicationFactor: config.texts.has(internal.replicas) ? replicas : Math.min(replicas, brokers), // TOP-058
     assignments: [],
     configs, // TOP-056
   };

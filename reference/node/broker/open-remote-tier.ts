@@ -46,10 +46,6 @@ export function openRemoteTier(parts: TierParts, now: Now): RemoteTier | undefin
   const clientId = `${REMOTE_METADATA_TOPIC}_client_${nodeId}`;
   const link = new BrokerLinks((id) => (id === nodeId ? toItself : clientChannelTo(peers, id, clientId)));
   const metadata = new TopicBasedMetadata({ nodeId, link, ports, controller, image, config });
-  const manager = new RemoteLogManager(
-    { nodeId, replicas, store, metadata, config, ports, isZooKeeperMode },
-    now,
-  );
   const reader = new RemoteReader({
     store,
     segmentsOf: (partition) => metadata.segmentsOf(partition),
@@ -57,6 +53,10 @@ export function openRemoteTier(parts: TierParts, now: Now): RemoteTier | undefin
     ports,
     cacheDirectory: `${directories[0]}/${REMOTE_INDEX_CACHE}`,
   });
+  const manager = new RemoteLogManager(
+    { nodeId, replicas, store, metadata, reader, config, ports, isZooKeeperMode },
+    now,
+  );
   return {
     metadata,
     reader,

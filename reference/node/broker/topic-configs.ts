@@ -73,8 +73,11 @@ export function logConfig(
     broker.layers.warn?.(`The stored setting ${name} of topic ${topic} is ignored: ${reason}`),
   );
   const config = storedTopicConfig(valid, broker);
-  // OURS: local segments are deleted because of these records, so a power failure must not lose them.
-  if (topic === REMOTE_METADATA_TOPIC) return { ...config, tiered: false, flushMessages: 1 };
+  if (topic === REMOTE_METADATA_TOPIC) {
+    // OURS: local segments are deleted because of these records. Neither a power failure nor log.retention.bytes may take them.
+    const retentionBytes = valid.has('retention.bytes') ? config.retentionBytes : -1;
+    return { ...config, tiered: false, flushMessages: 1, retentionBytes };
+  }
   // Coordinators load their topics from the disk.
   return config.tiered && isInternalTopic(topic) ? { ...config, tiered: false } : config;
 }

@@ -33,6 +33,7 @@ export function deleteRecordsHandler({ replicas }: PartitionContext): ApiHandler
           : FORBIDDEN,
       })),
     }));
+    replicas.logs.checkpointLogStarts();
     const answer = (): void => respond.answer(answerOf(topics));
     if (waiting.length === 0) {
       answer();

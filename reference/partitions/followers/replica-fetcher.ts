@@ -278,6 +278,7 @@ export class ReplicaFetcher {
       }
     }
     if (truncated.length > 0) replicas.logs.truncated(truncated, now);
+    replicas.logs.checkpointLogStarts(); // The leader answers DeleteRecords when the next request has them.
     this.turn(now); // The next request goes out at once: acks=all waits for the offsets in it.
   }
 }

@@ -34,15 +34,16 @@ export interface ClientLink {
 export const BACKOFF_MS = 100;
 const WARN_AFTER_MS = 10_000;
 
-/** With a replica on each of so many brokers. @requirement TIR-049 */
+/** OURS: Kafka's defaults are lowered to the number of brokers. Values that the operator has set are not. @requirement TIR-049 TIR-061 */
 export function metadataTopic(config: BrokerConfig, brokers: number): NewTopic {
-  const { partitions, replicationFactor, minIsr, retentionMs } = remoteMetadataSettings(config);
-  const replicas = Math.min(replicationFactor, brokers);
+  const { partitions, replicationFactor, minIsr, retentionMs, stated } = remoteMetadataSettings(config);
+  const wanted = stated.has('minIsr') ? Math.max(brokers, minIsr) : brokers;
+  const replicas = stated.has('replicationFactor') ? replicationFactor : Math.min(replicationFactor, wanted);
   const configs = {
     'cleanup.policy': 'delete',
     'retention.ms': String(Number.isFinite(retentionMs) ? retentionMs : -1),
     'remote.storage.enable': 'false',
-    'min.insync.replicas': String(Math.min(minIsr, replicas)),
+    'min.insync.replicas': String(stated.has('minIsr') ? minIsr : Math.min(minIsr, replicas)),
   };
   return {
     name: REMOTE_METADATA_TOPIC,
@@ -91,7 +92,7 @@ export class TopicCreation {
     }
     const settings = remoteMetadataSettings(config());
     const brokers = [...liveBrokers(image())].length;
-    // OURS: Kafka insists on the replication factor, by default 3. This broker waits for more brokers only until the topic is needed.
+    // OURS: Kafka insists on the replication factor, by default 3. Without the setting this broker waits only until the topic is needed.
     const hasBrokers = brokers >= (this.#isNeeded ? 1 : settings.replicationFactor);
     if (!hasBrokers) this.#retryAt = undefined;
     else if (now.monotonicMs >= (this.#retryAt ?? now.monotonicMs)) {
@@ -108,8 +109,17 @@ export class TopicCreation {
       this.#isAsking = false;
       const { errorCode = errorCodes.NONE, errorMessage } = created ?? {};
       const exists = errorCode === errorCodes.NONE || errorCode === errorCodes.TOPIC_ALREADY_EXISTS;
+      if (errorCode === errorCodes.NONE) this.#warnIfLowered(topic.replicationFactor);
       this.#refusal = exists ? undefined : (errorMessage ?? `error ${errorCode}`);
     });
+  }
+
+  #warnIfLowered(replicas: number): void {
+    const config = this.#options.config();
+    if (replicas >= remoteMetadataSettings(config).replicationFactor) return;
+    config.layers.warn?.(
+      `${REMOTE_METADATA_TOPIC} has the replication factor ${replicas}, because no more brokers were running. Without it no remote segment can be read: reassign it when the cluster grows`,
+    );
   }
 
   #warn(): void {

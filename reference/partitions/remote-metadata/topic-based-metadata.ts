@@ -166,8 +166,8 @@ export class TopicBasedMetadata implements RemoteMetadata, Actor {
   #partitionCount(): number | undefined {
     const { image, config } = this.#options;
     const actual = image().topics.get(REMOTE_METADATA_TOPIC)?.partitions.size;
-    const { partitions, isPartitionsSet } = remoteMetadataSettings(config());
-    if (actual === undefined || actual === partitions || (!isPartitionsSet && actual < partitions))
+    const { partitions, stated } = remoteMetadataSettings(config());
+    if (actual === undefined || actual === partitions || (!stated.has('partitions') && actual < partitions))
       return actual;
     this.#warn(
       'partitions',

@@ -83,7 +83,8 @@ export class DeletedTopics {
     const { metadata, writer } = this.#options;
     const segments = metadata.segmentsOf(deletion.partition);
     const segment = this.#firstIdle(segments?.all() ?? []);
-    const hasGone = segment !== undefined && (yield* writer.delete(segment)) === undefined; // TIR-015
+    const hasGone =
+      segment !== undefined && (yield* writer.delete(segment, { kind: 'topic-deleted' })) === undefined; // TIR-015
     deletion.isRunning = false;
     if (hasGone) this.#begin(deletion);
     else if (segments?.count === 0) this.#deletions.delete(keyOf(deletion.partition));

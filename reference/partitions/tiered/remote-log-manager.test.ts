@@ -48,6 +48,12 @@ function listed(cluster, timestamp: number) {
   return ask(cluster, 1, 'ListOffsets', 9, { replicaId: -1, topics })?.topics[0]?.partitions[0]?.offset;
 }
 
+function deleteRecords(cluster, node: number, offset: number): void {
+  const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset }] }];
+  const answer = ask(cluster, node, 'DeleteRecords', 2, { topics, timeoutMs: 1_000 });
+  expect(answer?.topics[0]?.partitions[0]?.errorCode).toBe(0);
+}
+
 /** The base offset of each remote segment of which any object exists. */
 function remoteBases(cluster): number[] {
   const names = cluster.remote.keys().map((key) => key.slice(key.indexOf('/') + 1, key.lastIndexOf('.')));
@@ -136,6 +142,63 @@ test('a lost leader-epoch-checkpoint is restored from the remote metadata', () =
   expect(readAll(cluster, 1, 't')).toEqual(texts(7));
 });
 
+test.each(['', 1] as const)('a default cleanup policy of broker "%s" deletes nothing', (broker) => {
+  const cluster = started({ topic: { 'remote.log.delete.on.disable': 'true' } });
+  write(cluster, 7);
+  for (const policy of ['compact', null]) {
+    cluster.advance(1_000);
+    expect(alterSettings(cluster, 1, { broker }, { 'log.cleanup.policy': policy })).toBe(0);
+    cluster.advance(1_000);
+    expect([remoteBases(cluster), readAll(cluster, 1, 't')]).toEqual([[0, 2, 4], texts(7)]);
+  }
+});
+
+test('log.retention.bytes does not apply to the remote metadata', () => {
+  const cluster = started({ topic: { 'retention.bytes': '-1' } });
+  expect(alterSettings(cluster, 1, { broker: '' }, { 'log.retention.bytes': '0' })).toBe(0);
+  write(cluster, 7);
+  cluster.advance(1_000);
+  restart(cluster, 'clean');
+  cluster.advance(1_000);
+  expect(readAll(cluster, 1, 't')).toEqual(texts(7));
+});
+
+test('a log that has lost all of its files deletes no remote segment', () => {
+  const cluster = started();
+  write(cluster, 7);
+  cluster.advance(1_000);
+  deleteRecords(cluster, 1, 1);
+  restart(cluster, 'clean', () => {
+    for (const { name } of cluster.disk(1).list('data/t-0'))
+      if (name !== 'partition.metadata') cluster.disk(1).remove(`data/t-0/${name}`);
+  });
+  cluster.advance(2_000);
+  expect(remoteBases(cluster)).toEqual([0, 2, 4]);
+});
+
+test.each([
+  ['kept', 4],
+  ['kept', 7],
+  ['lost', 4],
+])(
+  'DeleteRecords holds after a kill, with the checkpoint %s and %i records before it',
+  (checkpoint, count) => {
+    const cluster = started();
+    write(cluster, count);
+    cluster.advance(1_000);
+    deleteRecords(cluster, 1, 3);
+    if (count < 7) {
+      for (const text of texts(7).slice(count)) produce(cluster, 1, 't', text);
+      cluster.advance(1_000);
+    }
+    restart(cluster, 'kill', () => {
+      if (checkpoint === 'lost') cluster.disk(1).remove('data/log-start-offset-checkpoint');
+    });
+    cluster.advance(1_000);
+    expect([listed(cluster, -2), listed(cluster, -4)]).toEqual([3, 6]);
+  },
+);
+
 test('the log start stays where it is if the remote metadata is lost', () => {
   const cluster = started();
   write(cluster, 5);
@@ -163,8 +226,7 @@ test('segments that an unclean election has cut off are removed when their epoch
   expect(produce(cluster, 3, 't', '1')).toEqual([0, 1]);
   cluster.advance(1_000);
   expect(remoteBases(cluster)).toEqual([0, 2, 4]);
-  const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset: 2 }] }];
-  ask(cluster, 3, 'DeleteRecords', 2, { topics, timeoutMs: 1_000 });
+  deleteRecords(cluster, 3, 2);
   cluster.advance(1_000);
   expect(remoteBases(cluster)).toEqual([]);
 });

@@ -16,11 +16,13 @@ import { Partition } from '../replication/partition.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import { DeletedTopics } from './deleted-topics.ts';
 import { JobPool, type Steps } from './job-pool.ts';
+import type { RemoteReader } from './remote-reader.ts';
 import { SegmentWriter, type WriterOptions } from './segment-writer.ts';
 import { TieredReplica, type TierTools } from './tiered-replica.ts';
 
 export interface RemoteLogManagerOptions extends WriterOptions {
   readonly replicas: ReplicaManager;
+  readonly reader: RemoteReader;
   /** There a broker knows only the topics that the controller has named so far. */
   readonly isZooKeeperMode: boolean;
 }
@@ -38,7 +40,7 @@ export class RemoteLogManager implements Actor {
   #passAt: MonotonicMs;
 
   constructor(options: RemoteLogManagerOptions, now: Now) {
-    const { nodeId, replicas, metadata, config, isZooKeeperMode } = options;
+    const { nodeId, replicas, metadata, reader, config, isZooKeeperMode } = options;
     this.#options = options;
     this.#passAt = now.monotonicMs;
     const writer = new SegmentWriter(options);
@@ -51,7 +53,7 @@ export class RemoteLogManager implements Actor {
     };
     const copyQuota = new ByteQuota('remote.log.manager.copy.max.bytes.per.second', config);
     const warn = (sentence: string): void => config().layers.warn?.(sentence);
-    this.#tools = { replicas, metadata, writer, pools, copyQuota, revisit, warn };
+    this.#tools = { replicas, metadata, writer, reader, pools, copyQuota, revisit, warn };
     const isUnknownTopic = (topicId: string): boolean => !isZooKeeperMode && replicas.lacksTopic(topicId);
     this.#deleted = new DeletedTopics({ nodeId, metadata, writer, pool: pools.delete, isUnknownTopic });
     replicas.watch({

@@ -1,6 +1,6 @@
 /**
  * All reads of a broker from the remote tier: records for Fetch, lookups by time, and the state that a new follower
- * begins with.
+ * begins with or that a replica has lost.
  *
  * Shape   an actor. A call returns at once, and its callback comes in a later turn. `remote.log.reader.threads` tasks
  *         run at a time, and `remote.log.reader.max.pending.tasks` reads of records wait for them.
@@ -25,6 +25,7 @@ import type { RemoteSegment } from '../../storage/tiered/remote-segment.ts';
 import type { RemoteSegments } from '../../storage/tiered/remote-segments.ts';
 import { findRemoteByTimestamp } from '../../storage/tiered/remote-timestamp-lookup.ts';
 import { RemoteFault, type RemoteWork } from '../../storage/tiered/remote-work.ts';
+import { remoteSnapshotAt } from '../../storage/tiered/restore-producers.ts';
 import { LARGEST_RANGE_BYTES } from '../../storage/tiered/segment-walk.ts';
 import { type StateAfterSegment, stateAfter } from '../../storage/tiered/state-after-segment.ts';
 import type { TieredLog } from '../../storage/tiered/tiered-log.ts';
@@ -156,6 +157,11 @@ export class RemoteReader implements Actor {
 
   stateAfter(partition: Partition, segment: RemoteSegment, done: Done<StateAfterSegment>): RemoteTask {
     return this.#run(partition, stateAfter(segment, this.#options.ports.digest), done);
+  }
+
+  /** The producers at an offset, as the bytes of a snapshot file. */
+  snapshotAt(partition: Partition, at: Offset, done: Done<Uint8Array>): RemoteTask {
+    return this.#run(partition, this.#on(partition, remoteSnapshotAt, at), done);
   }
 
   #isFull(): boolean {

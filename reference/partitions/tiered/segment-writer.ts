@@ -9,6 +9,7 @@
  * Source  kafka 3.9: core/src/main/java/kafka/log/remote/RemoteLogManager.java#copyLogSegment, #deleteRemoteLogSegment
  */
 import type { Now } from '../../core/base/actor.ts';
+import { assert } from '../../core/base/assert.ts';
 import { later, type MonotonicMs } from '../../core/base/ids.ts';
 import type { BrokerConfig } from '../../core/config/broker-config.ts';
 import type { Digest } from '../../core/ports/codecs.ts';
@@ -16,6 +17,7 @@ import type { OutgoingPart } from '../../core/ports/network.ts';
 import type { Random } from '../../core/ports/random.ts';
 import type { RemoteCall, RemoteStore, RemoteWriteResult } from '../../core/ports/remote-store.ts';
 import { readUuid } from '../../core/protocol/uuid.ts';
+import { type DeletionEvidence, deletionReason } from '../../storage/tiered/deletion-reason.ts';
 import { encodeChecksums } from '../../storage/tiered/index-checksums.ts';
 import type { RemoteMetadata } from '../../storage/tiered/remote-metadata.ts';
 import {
@@ -46,6 +48,7 @@ const SLOWEST_BYTES_PER_MS = 256;
 /** After these times the objects of an unfinished copy are removed again: a failed put may have completed since. */
 const LATE_PUT_DELAYS_MS = [10_000, 600_000];
 
+const OWN_COPY = { kind: 'own-copy' } as const;
 const NOT_STORED = '__remote_log_metadata could not be written';
 
 export class SegmentWriter {
@@ -74,7 +77,7 @@ export class SegmentWriter {
       if (!(yield* this.#write(segment))) return NOT_STORED; // TIR-048
       const failure = isWanted() ? yield* this.#put(segment, copy) : undefined;
       if (failure === undefined && isWanted()) return yield* this.#finish(segment, copy); // TIR-008
-      yield* this.delete(segment);
+      yield* this.delete(segment, OWN_COPY);
       return failure;
     } finally {
       copy.records.release();
@@ -83,7 +86,8 @@ export class SegmentWriter {
   }
 
   /** Also completes a deletion that another broker has begun. */
-  *delete(segment: RemoteSegment): Steps<Failure> {
+  *delete(segment: RemoteSegment, evidence: DeletionEvidence): Steps<Failure> {
+    assert(deletionReason(segment, evidence) !== undefined, 'a remote segment is deleted only for a reason');
     const before = this.#stateOf(segment);
     const isBegun = before === 'delete-started' || before === undefined;
     if (!isBegun && !(yield* this.#write(updateOf(segment, 'delete-started')))) return NOT_STORED; // TIR-048
@@ -93,7 +97,7 @@ export class SegmentWriter {
     return (yield* this.#write(updateOf(segment, 'delete-finished'))) ? undefined : NOT_STORED;
   }
 
-  /** @requirement TIR-015 */
+  /** Of a segment whose deletion has begun. @requirement TIR-015 */
   removeObjects(segment: RemoteSegment): Steps<Failure> {
     const { store } = this.#options;
     const calls = OBJECT_KINDS.map(
@@ -132,7 +136,7 @@ export class SegmentWriter {
     // A later leader may have deleted the segment before its objects were there.
     const segments = metadata.segmentsOf(segment);
     const isDeleted = segments !== undefined && segments.get(segment.id)?.state !== 'copy-finished';
-    return isDeleted ? yield* this.delete(segment) : undefined;
+    return isDeleted ? yield* this.delete(segment, OWN_COPY) : undefined;
   }
 
   *#write(event: SegmentEvent): Steps<boolean> {

@@ -7,33 +7,32 @@
  * Source  kafka 3.9: core/src/main/java/kafka/log/remote/RemoteLogManager.java#RLMCopyTask, #RLMExpirationTask; KIP-405, KIP-950
  */
 import type { Now } from '../../core/base/actor.ts';
-import { type LeaderEpoch, offset } from '../../core/base/ids.ts';
+import { type LeaderEpoch, type Offset, offset } from '../../core/base/ids.ts';
+import { deletionReason, type LeaderView } from '../../storage/tiered/deletion-reason.ts';
 import {
-  forgottenEpochs,
   highestCopiedOffset,
   lastEpochOf,
   undeletedStartOffset,
 } from '../../storage/tiered/remote-extent.ts';
 import type { RemoteSegment } from '../../storage/tiered/remote-segment.ts';
 import type { RemoteSegments } from '../../storage/tiered/remote-segments.ts';
-import { type ClosedSegment, firstUncopiedOffset, nextToCopy } from '../../storage/tiered/segment-copy.ts';
+import { type ClosedSegment, nextToCopy } from '../../storage/tiered/segment-copy.ts';
 import { TotalRetention } from '../../storage/tiered/total-retention.ts';
 import type { Partition } from '../replication/partition.ts';
 
 export class TieredLeader {
   readonly leaderEpoch: LeaderEpoch;
   readonly #partition: Partition;
+  readonly #openedStartOffset: Offset;
   #retention = new TotalRetention();
-  /** The segment whose deletion was asked for last. The request can take effect even if it has failed. */
   #doomedId = '';
   /** The segments that end in an epoch before the first one of the log, as of that epoch. */
-  #unreferenced: { readonly firstEpoch: number; readonly ids: string[] } | undefined;
+  #ofEarlierEpochs: { readonly firstEpoch: number; readonly ids: string[] } | undefined;
 
-  constructor(partition: Partition, segments: RemoteSegments) {
+  constructor(partition: Partition, openedStartOffset: Offset) {
     this.#partition = partition;
     this.leaderEpoch = partition.leaderEpoch;
-    const { log } = partition;
-    if (log.config.tiered) log.restoreEpochs(forgottenEpochs(log, segments));
+    this.#openedStartOffset = openedStartOffset;
   }
 
   /** Brings the highest copied offset and the log start up to date. */
@@ -56,7 +55,10 @@ export class TieredLeader {
   }
 
   nextToCopy(segments: RemoteSegments): ClosedSegment | undefined {
-    return this.isCopying && !this.#isUnsettled(segments) ? nextToCopy(this.#partition.log) : undefined;
+    const { log } = this.#partition;
+    return this.isCopying && !log.lacksProducers && !this.#isUnsettled(segments)
+      ? nextToCopy(log)
+      : undefined;
   }
 
   /** A segment that no replica needs. `isBusy` is true of those that this broker is copying. */
@@ -64,14 +66,21 @@ export class TieredLeader {
     segments: RemoteSegments,
     isBusy: (segment: RemoteSegment) => boolean,
   ): RemoteSegment | undefined {
-    const { config } = this.#partition.log;
-    const doomed = segments.get(this.#doomedId);
-    if (doomed !== undefined) return doomed;
-    if (config.tiered)
-      return this.#unfinished(segments, isBusy) ?? this.#expired(segments) ?? this.#unreferencedIn(segments);
-    if (!config.remoteDeleteOnDisable) return undefined;
-    for (const segment of segments.all()) if (!isBusy(segment)) return segment; // TIR-018
+    const view = this.viewOf(segments);
+    for (const segment of this.#candidates(segments))
+      if (!isBusy(segment) && deletionReason(segment, view) !== undefined) return segment;
     return undefined;
+  }
+
+  viewOf(segments: RemoteSegments): LeaderView {
+    return {
+      kind: 'leader',
+      log: this.#partition.log,
+      segments,
+      leaderEpoch: this.leaderEpoch,
+      openedStartOffset: this.#openedStartOffset,
+      doomedId: this.#doomedId,
+    };
   }
 
   /** The deletion of this segment begins. */
@@ -85,42 +94,29 @@ export class TieredLeader {
     return doomed?.state === 'copy-finished' && doomed.endOffset > this.#partition.log.logStartOffset; // TIR-019
   }
 
-  /**
-   * A copy that another attempt began goes only when other segments have its offsets: a former leader may just be finishing it,
-   * and its followers would then delete their local records.
-   */
-  #unfinished(
-    segments: RemoteSegments,
-    isBusy: (segment: RemoteSegment) => boolean,
-  ): RemoteSegment | undefined {
-    const copiedEndOffset = firstUncopiedOffset(this.#partition.log);
-    for (const segment of segments.unfinished()) {
-      const isReplaced = segment.endOffset <= copiedEndOffset && lastEpochOf(segment) <= this.leaderEpoch;
-      if ((segment.state === 'delete-started' || isReplaced) && !isBusy(segment)) return segment;
-    }
-    return undefined;
-  }
-
-  /** A leader that was replaced and does not know it leaves the segments of later epochs alone. */
-  #expired(segments: RemoteSegments): RemoteSegment | undefined {
-    const { logStartOffset } = this.#partition.log;
+  /** The few segments that are worth asking about. */
+  *#candidates(segments: RemoteSegments): Iterable<RemoteSegment> {
+    const { config, logStartOffset } = this.#partition.log;
+    const doomed = segments.get(this.#doomedId);
+    if (doomed !== undefined) yield doomed;
+    if (!config.tiered) return yield* segments.all();
+    yield* segments.unfinished();
     for (const segment of segments.finished(offset(0))) {
       if (segment.startOffset >= logStartOffset) break;
-      const isBelowStart = segment.endOffset <= logStartOffset; // TIR-015
-      if (isBelowStart && lastEpochOf(segment) <= this.leaderEpoch) return segment;
+      yield segment;
     }
-    return undefined;
+    const ofEarlierEpoch = this.#ofEarlierEpoch(segments);
+    if (ofEarlierEpoch !== undefined) yield ofEarlierEpoch;
   }
 
-  /** Records that an unclean election has cut off stay as long as their epoch: the next election may bring them back. */
-  #unreferencedIn(segments: RemoteSegments): RemoteSegment | undefined {
+  #ofEarlierEpoch(segments: RemoteSegments): RemoteSegment | undefined {
     const firstEpoch = this.#partition.log.epochs[0]?.epoch ?? -1;
-    if (this.#unreferenced?.firstEpoch !== firstEpoch) {
+    if (this.#ofEarlierEpochs?.firstEpoch !== firstEpoch) {
       const ids = [...segments.all()].filter((one) => lastEpochOf(one) < firstEpoch).map(({ id }) => id);
-      this.#unreferenced = { firstEpoch, ids };
+      this.#ofEarlierEpochs = { firstEpoch, ids };
     }
-    const { ids } = this.#unreferenced;
+    const { ids } = this.#ofEarlierEpochs;
     while (ids.length > 0 && segments.get(ids.at(-1)!)?.state !== 'copy-finished') ids.pop();
-    return segments.get(ids.at(-1) ?? ''); // TIR-055
+    return segments.get(ids.at(-1) ?? '');
   }
 }

@@ -1,5 +1,6 @@
 /**
- * The work of one replica on the remote tier. A follower learns how far its log is copied; the leader also copies and deletes.
+ * The work of one replica on the remote tier. A follower learns how far its log is copied, and restores the state that it has lost;
+ * the leader also copies and deletes.
  *
  * Shape   `visit` looks at the partition and queues at most one copy and one deletion. A job chooses its segment when it begins,
  *         and visits the partition again when it has succeeded.
@@ -8,9 +9,10 @@
  * Source  kafka 3.9: core/src/main/java/kafka/log/remote/RemoteLogManager.java#RLMCopyTask, #RLMExpirationTask, #RLMFollowerTask
  */
 import type { Now } from '../../core/base/actor.ts';
+import type { Offset } from '../../core/base/ids.ts';
 import type { ByteQuota } from '../../core/config/byte-quota.ts';
 import { isLogError } from '../../storage/log/log-results.ts';
-import { highestCopiedOffset } from '../../storage/tiered/remote-extent.ts';
+import { forgottenEpochs, highestCopiedOffset } from '../../storage/tiered/remote-extent.ts';
 import type { RemoteMetadata } from '../../storage/tiered/remote-metadata.ts';
 import type { RemotePartition, RemoteSegment } from '../../storage/tiered/remote-segment.ts';
 import type { RemoteSegments } from '../../storage/tiered/remote-segments.ts';
@@ -18,6 +20,7 @@ import { extendFirstEpoch, firstUncopiedOffset, readSegmentCopy } from '../../st
 import type { Partition } from '../replication/partition.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import type { JobPool, Steps } from './job-pool.ts';
+import type { RemoteReader } from './remote-reader.ts';
 import type { Failure, SegmentWriter } from './segment-writer.ts';
 import { TieredLeader } from './tiered-leader.ts';
 
@@ -30,6 +33,7 @@ export interface TierTools {
   readonly replicas: ReplicaManager;
   readonly metadata: RemoteMetadata;
   readonly writer: SegmentWriter;
+  readonly reader: RemoteReader;
   readonly pools: Readonly<Record<Work, JobPool>>;
   readonly copyQuota: ByteQuota;
   /** The partition is visited in the next turn. */
@@ -41,6 +45,7 @@ export class TieredReplica {
   readonly #partition: Partition;
   readonly #id: RemotePartition;
   readonly #tools: TierTools;
+  readonly #openedStartOffset: Offset;
   #leader: TieredLeader | undefined;
   #isCatchingUp = false;
   /** The last leader epoch in which this broker has read all that earlier leaders wrote. */
@@ -48,11 +53,13 @@ export class TieredReplica {
   readonly #jobs: Record<Work, 'idle' | 'queued' | 'paused'> = { copy: 'idle', delete: 'idle' };
   readonly #isFailing: Record<Work, boolean> = { copy: false, delete: false };
   #passesWhileDown = 0;
+  #restoring: 'idle' | 'running' | 'paused' = 'idle';
 
   constructor(partition: Partition, tools: TierTools) {
     this.#partition = partition;
     this.#id = { topic: partition.topic, topicId: partition.topicId, partition: partition.partition }; // TIR-016
     this.#tools = tools;
+    this.#openedStartOffset = partition.log.logStartOffset;
   }
 
   /** Work that has failed is tried again. @requirement TIR-009 */
@@ -62,19 +69,23 @@ export class TieredReplica {
     const resumed: readonly Work[] =
       this.#passesWhileDown % PASSES_BETWEEN_COPIES === 0 ? ['copy', 'delete'] : ['delete'];
     for (const work of resumed) if (this.#jobs[work] === 'paused') this.#jobs[work] = 'idle';
+    if (this.#restoring === 'paused') this.#restoring = 'idle';
   }
 
   visit(now: Now): void {
     const { log, isLeader, leaderEpoch, key } = this.#partition;
     const segments = this.#segments();
     if (segments === undefined) return;
+    if (log.config.tiered) log.restoreEpochs(forgottenEpochs(log, segments));
+    if (log.lacksProducers) this.#restoreProducers();
     if (!isLeader || this.#caughtUpEpoch !== leaderEpoch) {
       this.#leader = undefined;
       if (log.config.tiered) log.highestCopiedOffset = highestCopiedOffset(log, segments);
       if (isLeader) this.#catchUp(now);
       return;
     }
-    if (this.#leader?.leaderEpoch !== leaderEpoch) this.#leader = new TieredLeader(this.#partition, segments);
+    if (this.#leader?.leaderEpoch !== leaderEpoch)
+      this.#leader = new TieredLeader(this.#partition, this.#openedStartOffset);
     const leader = this.#leader;
     const { logStartOffset } = log;
     leader.update(segments, now);
@@ -88,6 +99,19 @@ export class TieredReplica {
     const { topic, partition, log } = this.#partition;
     const isHere = this.#tools.replicas.find(topic, partition) === this.#partition && !log.offline;
     return isHere ? this.#tools.metadata.segmentsOf(this.#id) : undefined;
+  }
+
+  #restoreProducers(): void {
+    if (this.#restoring !== 'idle') return;
+    this.#restoring = 'running';
+    const { log } = this.#partition;
+    const at = log.localLogStartOffset;
+    this.#tools.reader.snapshotAt(this.#partition, at, (snapshot, now) => {
+      this.#restoring = 'paused';
+      if (isLogError(snapshot) || this.#segments() === undefined) return;
+      log.restoreProducers(at, snapshot, now);
+      this.#tools.revisit(this.#partition);
+    });
   }
 
   #catchUp(now: Now): void {
@@ -138,10 +162,12 @@ export class TieredReplica {
   }
 
   *#delete(leader: TieredLeader): Steps<Failure> {
+    this.#tools.replicas.logs.checkpointLogStarts(); // The reason is durable before anything follows from it.
     const segment = this.#nextToDelete(leader);
     if (segment === undefined) return undefined;
+    const view = leader.viewOf(this.#segments()!);
     leader.doom(segment);
-    return yield* this.#tools.writer.delete(segment);
+    return yield* this.#tools.writer.delete(segment, view);
   }
 
   #nextToDelete(leader: TieredLeader): RemoteSegment | undefined {

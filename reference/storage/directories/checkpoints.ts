@@ -44,6 +44,7 @@ export class DirectoryCheckpoints {
   writeLogStarts(logs: readonly PartitionLog[]): void {
     const moved = logs.filter((log) => log.config.tiered || log.logStartOffset > log.segments[0]!.baseOffset);
     this.#write(LOG_STARTS, moved, (log) => log.logStartOffset);
+    this.#logDir.hasMovedLogStart = false;
   }
 
   #write(name: string, logs: readonly PartitionLog[], offsetOf: (log: PartitionLog) => Offset): void {

@@ -227,6 +227,13 @@ export class LogManager {
     this.#forgetGone();
   }
 
+  /** Makes the starts of tiered logs durable, if any has moved. Call it before another node hears of them. @requirement TIR-059 */
+  checkpointLogStarts(): void {
+    for (const { directory, checkpoints } of this.#claimed)
+      if (directory.hasMovedLogStart)
+        directory.guard(() => checkpoints.writeLogStarts(this.#logsOf(directory)));
+  }
+
   /**
    * Begins to move a replica into the directory with this path; answers an error code. If the partition does
    * not exist yet, it will be created there.
@@ -281,7 +288,7 @@ export class LogManager {
     consider(this.#moves.nextDeadline());
     for (const { directory } of this.#claimed) {
       if (directory.offline) continue;
-      if (!directory.writes.isEmpty) return monotonicMs(0);
+      if (!directory.writes.isEmpty || directory.hasMovedLogStart) return monotonicMs(0);
       consider(directory.removals.nextDeadline());
     }
     return next;
@@ -290,6 +297,7 @@ export class LogManager {
   /** Runs the work that is due. A disk failure takes its directory offline. */
   tick(now: Now): void {
     this.#forgetGone();
+    this.checkpointLogStarts();
     for (const { directory } of this.#claimed) {
       directory.writes.next();
       directory.guard(() => directory.removals.runDue(now.monotonicMs));

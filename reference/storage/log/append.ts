@@ -11,11 +11,12 @@ import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Now } from '../../core/base/actor.ts';
 import { assert } from '../../core/base/assert.ts';
 import { type LeaderEpoch, type Offset, offset } from '../../core/base/ids.ts';
+import { producerId } from '../../core/records/batch-header.ts';
 import { isOldSet } from '../legacy/read-set.ts';
 import { convertOldMessages } from '../validation/convert-old.ts';
 import { validateClientBatch } from '../validation/validate-batch.ts';
 import { type AppendContext, type AppendInfo, type LogError, logError } from './log-results.ts';
-import { activeSegment, type LogState } from './log-state.ts';
+import { activeSegment, type LogState, lacksProducers, unknownProducers } from './log-state.ts';
 import { flushAll, roll, writeMetadata } from './roll.ts';
 import { type AssignedBatch, assignTrusted } from './trusted-batches.ts';
 
@@ -40,6 +41,7 @@ export function appendBatches(
     topicPartition: state.topicPartition,
   });
   if ('error' in batch) return batch;
+  if (lacksProducers(state) && producerId(batch.bytes, 0) >= 0) return unknownProducers(state);
   const refused = prepare(state, batch, leaderEpoch, now);
   if (refused !== undefined) return refused;
   const verdict = state.transactions.producers.check(batch.bytes, 0);

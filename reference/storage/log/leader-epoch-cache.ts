@@ -153,7 +153,6 @@ export class LeaderEpochStore {
 
   /** Puts entries before the first one; the last of them may be the same epoch with an earlier start. */
   prepend(earlier: readonly EpochEntry[]): undefined {
-    if (earlier.length === 0) return;
     for (const { epoch, startOffset } of [...earlier, ...this.cache.entries])
       this.cache.assign(epoch, startOffset);
     this.changed();

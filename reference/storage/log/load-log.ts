@@ -17,7 +17,7 @@ import type { Random } from '../../core/ports/random.ts';
 import type { PartitionTransactions } from '../markers/partition-transactions.ts';
 import { type EpochEntry, type LeaderEpochCache, readLeaderEpochs } from './leader-epoch-cache.ts';
 import { completeReplacements, removeOrphanIndexes, segmentBases } from './leftovers.ts';
-import { loadProducers, removeStraySnapshots } from './load-producers.ts';
+import { loadProducers, removeStraySnapshots, storedSnapshot } from './load-producers.ts';
 import { segmentFile } from './names.ts';
 import { learnMissingEpochs } from './recover-epochs.ts';
 import { recoverSegment } from './recover-segment.ts';
@@ -61,6 +61,7 @@ export interface LoadedLog {
   readonly isDurable: boolean;
   readonly transactions: PartitionTransactions;
   readonly lastSnapshotOffset: Offset;
+  readonly lostSnapshotOffset: Offset | undefined;
 }
 
 export function loadLog(options: LoadOptions): LoadedLog {
@@ -91,6 +92,8 @@ export function loadLog(options: LoadOptions): LoadedLog {
     nowMs: options.now.wallMs,
     producerIdExpirationMs: options.producerIdExpirationMs ?? Number.POSITIVE_INFINITY,
   });
+  const { baseOffset } = segments[0]!;
+  const isSnapshotLost = baseOffset > logStartOffset && storedSnapshot(logDir, baseOffset) === undefined; // TIR-060
   // CKP-004
   const recoveryPoint = options.clean ? logEndOffset : offset(Math.min(options.recoveryPoint, logEndOffset));
   return {
@@ -102,6 +105,7 @@ export function loadLog(options: LoadOptions): LoadedLog {
     writtenEpochs,
     isDurable,
     ...producers,
+    lostSnapshotOffset: isSnapshotLost ? baseOffset : undefined,
   };
 }
 

@@ -13,6 +13,7 @@ import { type Offset, offset } from '../../core/base/ids.ts';
 import type { Digest } from '../../core/ports/codecs.ts';
 import type { Disk } from '../../core/ports/disk.ts';
 import { readWholeFile } from '../../core/ports/whole-file.ts';
+import type { ProducerEntry } from '../idempotence/producer-entry.ts';
 import {
   decodeSnapshot,
   encodeSnapshot,
@@ -41,6 +42,8 @@ export interface LogOfProducers {
   readonly nowMs: number;
   /** Producers that were idle for longer are dropped. */
   readonly producerIdExpirationMs: number;
+  /** The producers before the first segment, if no snapshot file has them. */
+  readonly atFirstSegment?: readonly ProducerEntry[] | undefined;
 }
 
 export interface LoadedProducers {
@@ -62,6 +65,7 @@ export function loadProducers(logDir: SnapshotDirectory, log: LogOfProducers): L
   const atMost = firstDoubted?.baseOffset ?? logEndOffset;
   removeSnapshotsUpTo(logDir, logStartOffset); // IDM-020
   const producers = new ProducerStateManager();
+  producers.reload(log.atFirstSegment ?? []);
   const from = loadNewestSnapshot(logDir, producers, atMost) ?? offset(Math.min(logStartOffset, atMost));
   const transactions = new PartitionTransactions(producers);
   for (const [at, segment] of segments.entries()) {
@@ -103,6 +107,11 @@ function removeSnapshotsUpTo({ disk, directory }: SnapshotDirectory, end: Offset
     if (at <= end) disk.remove(`${directory}/${snapshotName(at)}`); // IDM-020
 }
 
+export function removeAllSnapshots(logDir: SnapshotDirectory): void {
+  removeSnapshotsUpTo(logDir, offset(Number.MAX_SAFE_INTEGER));
+  logDir.disk.syncDirectory(logDir.directory);
+}
+
 export function writeSnapshot(
   logDir: SnapshotDirectory,
   producers: ProducerStateManager,
@@ -138,21 +147,29 @@ export function writeSnapshotFile(
   disk.syncDirectory(directory);
 }
 
+/** `undefined` if the file is missing or damaged. */
+export function storedSnapshot(
+  { disk, directory, digest }: SnapshotDirectory,
+  at: Offset,
+): Uint8Array | undefined {
+  const path = `${directory}/${snapshotName(at)}`;
+  const stored = disk.exists(path) ? readWholeFile(disk, path) : undefined;
+  return stored && decodeSnapshot(stored, digest) && stored;
+}
+
 /** The snapshot at the base offset of a segment. If its file is missing or damaged, a replay makes the bytes. */
 export function snapshotAt(
   logDir: SnapshotDirectory,
   segments: readonly LogSegment[],
   at: Offset,
 ): Uint8Array {
-  const { disk, directory, digest } = logDir;
-  const path = `${directory}/${snapshotName(at)}`;
-  const stored = disk.exists(path) ? readWholeFile(disk, path) : undefined;
-  if (stored !== undefined && decodeSnapshot(stored, digest) !== undefined) return stored;
+  const stored = storedSnapshot(logDir, at);
+  if (stored !== undefined) return stored;
   const producers = new ProducerStateManager();
   const from = loadNewestSnapshot(logDir, producers, at) ?? offset(0);
   const transactions = new PartitionTransactions(producers);
   for (const segment of segments) if (segment.baseOffset < at) replay(segment, transactions, from, false);
-  return encodeSnapshot(producers.entries(), digest);
+  return encodeSnapshot(producers.entries(), logDir.digest);
 }
 
 function loadNewestSnapshot(

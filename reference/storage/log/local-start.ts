@@ -18,9 +18,15 @@ import type { Offset } from '../../core/base/ids.ts';
 import { decodeSnapshot } from '../idempotence/producer-snapshot.ts';
 import { expiredSegments } from '../retention/retention.ts';
 import type { EpochEntry } from './leader-epoch-cache.ts';
-import { type SnapshotDirectory, snapshotAt, writeSnapshotFile } from './load-producers.ts';
+import {
+  loadProducers,
+  removeAllSnapshots,
+  type SnapshotDirectory,
+  snapshotAt,
+  writeSnapshotFile,
+} from './load-producers.ts';
 import { type LogError, logError } from './log-results.ts';
-import type { LogState } from './log-state.ts';
+import { type LogState, lacksProducers, unknownProducers } from './log-state.ts';
 import { roll } from './roll.ts';
 import { removeSnapshots, retire } from './segment-replacement.ts';
 import { beginSegmentsAt, endAt, restartAt } from './truncate.ts';
@@ -42,11 +48,40 @@ const snapshotsOf = ({ ports, directory }: LogState): SnapshotDirectory => ({
 });
 
 /** The producers at the base offset of a segment, as the bytes of a snapshot file. */
-export const producerSnapshotAt = (state: LogState, baseOffset: Offset): Uint8Array =>
-  snapshotAt(snapshotsOf(state), state.segments, baseOffset);
+export const producerSnapshotAt = (state: LogState, baseOffset: Offset): Uint8Array | LogError =>
+  lacksProducers(state)
+    ? unknownProducers(state)
+    : snapshotAt(snapshotsOf(state), state.segments, baseOffset);
+
+/**
+ * Takes the lost snapshot back, and rebuilds all that was derived without it: later snapshots, and transaction indexes. The file is
+ * written last, so that after a crash the log still lacks it.
+ */
+export function restoreProducers(state: LogState, at: Offset, snapshot: Uint8Array, now: Now): undefined {
+  if (!lacksProducers(state) || at !== state.lostSnapshotOffset) return;
+  const { segments, logStartOffset, logEndOffset } = state;
+  const logDir = snapshotsOf(state);
+  removeAllSnapshots(logDir);
+  const loaded = loadProducers(logDir, {
+    segments,
+    recovered: new Set(segments),
+    logStartOffset,
+    logEndOffset,
+    nowMs: now.wallMs,
+    producerIdExpirationMs: Number.POSITIVE_INFINITY, // The next tick removes them.
+    atFirstSegment: decodeSnapshot(snapshot, logDir.digest),
+  });
+  for (const segment of segments) segment.flush();
+  logDir.disk.syncDirectory(state.directory);
+  writeSnapshotFile(logDir, at, snapshot);
+  state.transactions = loaded.transactions;
+  state.lastSnapshotOffset = at;
+  state.lostSnapshotOffset = undefined;
+}
 
 /** Deletes the segments that have outlived local retention and are copied; the answer is how many they were. */
 export function applyLocalRetention(state: LogState, now: Now): number {
+  if (lacksProducers(state)) return 0; // The snapshot at the next local start would be wrong.
   const { config, segments } = state;
   const limits = {
     byAge: true,
@@ -67,7 +102,11 @@ export function applyLocalRetention(state: LogState, now: Now): number {
 function deleteOldest(state: LogState, now: Now): void {
   const { baseOffset } = state.segments[1]!;
   // No replay can make this snapshot again, and recovery finds no epochs in deleted segments.
-  writeSnapshotFile(snapshotsOf(state), baseOffset, producerSnapshotAt(state, baseOffset));
+  writeSnapshotFile(
+    snapshotsOf(state),
+    baseOffset,
+    snapshotAt(snapshotsOf(state), state.segments, baseOffset),
+  );
   state.epochs.write();
   state.durability.nothingBelow(baseOffset);
   const gone = state.segments.splice(0, 1);

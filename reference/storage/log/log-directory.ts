@@ -24,6 +24,8 @@ export class LogDirectory {
   readonly removals = new DeferredRemovals();
   /** Small files of its logs that wait to be written. */
   readonly writes = new DeferredWrites();
+  /** The start of a tiered log has moved since the checkpoint of log starts was written. */
+  hasMovedLogStart = false;
   #failure: DiskFault | undefined;
 
   constructor(disk: Disk, path: string) {

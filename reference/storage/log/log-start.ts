@@ -22,7 +22,7 @@ import { removeSnapshots, retire } from './segment-replacement.ts';
 
 /**
  * The log begins at `to` from now on, unless it begins later already. Producers keep their state. The
- * checkpoint of log starts says so at its next interval, or at a clean stop.
+ * checkpoint of log starts says so at its next interval, or at a clean stop; for a tiered log at once.
  * @requirement DRC-001 DRC-006 TIR-014
  */
 export function raiseLogStart(state: LogState, to: Offset): LogError | undefined {
@@ -32,6 +32,7 @@ export function raiseLogStart(state: LogState, to: Offset): LogError | undefined
   }
   if (to <= state.logStartOffset) return undefined; // RET-007, DRC-003
   state.logStartOffset = to;
+  if (state.config.tiered) state.logDir.hasMovedLogStart = true; // TIR-059
   state.durability.nothingBelow(to);
   state.epochs.truncateFromStart(to);
   return undefined;
@@ -43,6 +44,7 @@ export function switchTiers(state: LogState, next: LogConfig): void {
   const { segments, logStartOffset } = state;
   raiseLogStart(state, localStartOf({ config: next.tiered ? next : state.config, segments, logStartOffset }));
   state.highestCopiedOffset = NOTHING_COPIED;
+  state.logDir.hasMovedLogStart = true; // The name of the first segment does not tell the start of a tiered log.
 }
 
 /**

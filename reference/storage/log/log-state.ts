@@ -6,6 +6,7 @@
  * Units   offsets count records, ends are exclusive.
  * Source  kafka@1eb7644:core/src/main/scala/kafka/log/UnifiedLog.scala
  */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { type Offset, offset } from '../../core/base/ids.ts';
 import type { LogConfig } from '../../core/config/topic-config.ts';
 import type { PartitionTransactions } from '../markers/partition-transactions.ts';
@@ -13,6 +14,7 @@ import { Durability } from './durability.ts';
 import { LeaderEpochStore } from './leader-epoch-cache.ts';
 import type { LoadedLog, LogPorts } from './load-log.ts';
 import type { LogDirectory } from './log-directory.ts';
+import { type LogError, logError } from './log-results.ts';
 import type { OpenLog } from './open-log.ts';
 import type { LogSegment } from './segment.ts';
 
@@ -36,6 +38,8 @@ export interface LogState {
   highWatermark: Offset;
   logEndOffset: Offset;
   lastSnapshotOffset: Offset;
+  /** The local start of a tiered log that was opened without a sound snapshot there. */
+  lostSnapshotOffset: Offset | undefined;
   /** All local records up to it are in the remote tier, too. It is not stored: the remote metadata says it. */
   highestCopiedOffset: number;
 }
@@ -68,6 +72,7 @@ export function logState(options: OpenLog, directory: string, loaded: LoadedLog)
     highWatermark: clamp(options.highWatermark, localStart, logEndOffset), // CKP-005
     logEndOffset,
     lastSnapshotOffset: loaded.lastSnapshotOffset,
+    lostSnapshotOffset: loaded.lostSnapshotOffset,
     highestCopiedOffset: NOTHING_COPIED,
   };
 }
@@ -77,6 +82,18 @@ export function localStartOf(log: Pick<LogState, 'config' | 'segments' | 'logSta
   const { baseOffset } = log.segments[0]!;
   return log.config.tiered && baseOffset > log.logStartOffset ? baseOffset : log.logStartOffset;
 }
+
+/** Producers and transactions that began in the remote tier are not known, until their snapshot is restored from there. */
+export const lacksProducers = (state: LogState): boolean =>
+  state.lostSnapshotOffset === state.segments[0]!.baseOffset &&
+  state.lostSnapshotOffset > state.logStartOffset;
+
+/** Clients try again. @requirement TIR-060 */
+export const unknownProducers = ({ topicPartition }: LogState): LogError =>
+  logError(
+    errorCodes.REPLICA_NOT_AVAILABLE,
+    `the producers of ${topicPartition} are being restored from the remote tier`,
+  );
 
 /** The segment that takes appends. */
 export const activeSegment = (state: LogState): LogSegment => state.segments.at(-1)!;

@@ -37,7 +37,7 @@ import { appendFollower } from './append-follower.ts';
 import { appendMarker } from './append-marker.ts';
 import type { EpochEntry } from './leader-epoch-cache.ts';
 import { loadLog } from './load-log.ts';
-import { type LocalStart, producerSnapshotAt, restartAtLocalStart } from './local-start.ts';
+import { type LocalStart, producerSnapshotAt, restartAtLocalStart, restoreProducers } from './local-start.ts';
 import type { LogDirectory } from './log-directory.ts';
 import {
   type AppendContext,
@@ -50,7 +50,15 @@ import {
   type TimestampedOffset,
 } from './log-results.ts';
 import { applyRetention, raiseLogStart, switchTiers } from './log-start.ts';
-import { activeSegment, clamp, type LogState, localStartOf, logState } from './log-state.ts';
+import {
+  activeSegment,
+  clamp,
+  type LogState,
+  lacksProducers,
+  localStartOf,
+  logState,
+  unknownProducers,
+} from './log-state.ts';
 import type { OpenLog } from './open-log.ts';
 import { readRegion } from './read-region.ts';
 import { flushAll, takeSnapshot, writeMetadata } from './roll.ts';
@@ -233,6 +241,7 @@ export class PartitionLog {
     read: ReadResult,
     upperBoundOffset: Offset,
   ): readonly AbortedTransaction[] | LogError {
+    if (this.lacksProducers) return unknownProducers(this.#state);
     return this.logDir.guard(() => abortedIn(this.segments, from, read, upperBoundOffset));
   }
 
@@ -266,8 +275,19 @@ export class PartitionLog {
 
   /** The epochs of remote offsets, which the log had lost: they end where its own begin. */
   restoreEpochs(earlier: readonly EpochEntry[]): void {
+    if (earlier.length === 0) return;
     this.#state.epochs.prepend(earlier);
     this.#state.epochs.truncateFromStart(this.logStartOffset);
+  }
+
+  /** The snapshot at the local start is lost. Until it is restored, calls that need the producers answer 9. */
+  get lacksProducers(): boolean {
+    return lacksProducers(this.#state);
+  }
+
+  /** Does nothing unless the log still lacks the snapshot at this offset. */
+  restoreProducers(at: Offset, snapshot: Uint8Array, now: Now): LogError | undefined {
+    return this.logDir.guard(() => restoreProducers(this.#state, at, snapshot, now));
   }
 
   /** The producers at the base offset of a segment, as the bytes of a snapshot file. */

@@ -59,6 +59,7 @@ export function restartAt(state: LogState, start: Offset, now: Now, firstBase: O
   beginSegmentsAt(state, firstBase, now);
   state.logStartOffset = start;
   state.highestCopiedOffset = NOTHING_COPIED;
+  state.lostSnapshotOffset = undefined;
   state.epochs.truncateFromEnd(offset(0)); // No record of an earlier epoch is left.
   endAt(state, start, [], now);
 }

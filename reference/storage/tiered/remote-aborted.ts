@@ -9,6 +9,7 @@
  * Errors  `RemoteFault`.
  * Source  kafka@3.9:core/src/main/java/kafka/log/remote/RemoteLogManager.java#collectAbortedTransactions
  */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { type Offset, offset } from '../../core/base/ids.ts';
 import type { Int64 } from '../../core/protocol/int64.ts';
 import { batchesIn } from '../../core/records/batch-cursor.ts';
@@ -53,6 +54,8 @@ export function* abortedAcrossTiers(
 }
 
 function abortedLocally({ log }: TieredLog, from: Offset, upTo: Offset): AbortedTransaction[] {
+  if (log.lacksProducers)
+    throw new RemoteFault('the producers are being restored', errorCodes.REPLICA_NOT_AVAILABLE); // TIR-060
   const indexes = log.segments.map(({ txnIndex }) => txnIndex);
   const aborted = log.logDir.guard(() => abortedBetween(indexes, from, upTo));
   if (isLogError(aborted)) throw new RemoteFault(aborted.reason, aborted.error);

@@ -38,31 +38,33 @@ export function highestCopiedOffset(log: PartitionLog, segments: RemoteSegments)
  */
 export function undeletedStartOffset(log: PartitionLog, segments: RemoteSegments): Offset {
   const { logStartOffset, localLogStartOffset } = log;
-  // The checkpoint of epochs follows the log start sooner than the checkpoint of log starts.
+  // The checkpoint of epochs follows the log start, too.
   const ofEpochs = Math.min(log.epochs[0]?.startOffset ?? localLogStartOffset, localLogStartOffset);
-  // It also begins later where compaction has removed the first records, so an offset that a segment still has is not passed.
+  // It also begins later after its loss, or after a compaction, so an offset that a segment still has is not passed.
   const deletedEnd = Math.max(logStartOffset, ofEpochs, segments.deletedEndOffset);
   return offset(Math.min(firstStoredOffset(log, segments, logStartOffset), deletedEnd));
 }
 
-/** The first offset from this one on that either tier has. */
+/** The first offset from this one on that either tier has. A remote segment counts unless the log knows it to be of another lineage. */
 function firstStoredOffset(log: PartitionLog, segments: RemoteSegments, from: Offset): Offset {
-  const { localLogStartOffset } = log;
+  let first = log.localLogStartOffset;
   for (const segment of segments.finished(from)) {
-    const start = offset(Math.max(from, segment.startOffset));
-    if (start >= localLogStartOffset) break;
-    if (agreedEndOffset(segment, lineageOf(log)) > start) return start;
+    if (Math.max(from, segment.startOffset) >= first) break;
+    // A segment that was copied after DeleteRecords has no epochs for its deleted records.
+    const start = offset(Math.max(from, segment.leaderEpochs[0]!.startOffset));
+    const isOwn = log.epochAt(start) === undefined || agreedEndOffset(segment, lineageOf(log)) > start;
+    if (isOwn && start < first) first = start;
   }
-  return localLogStartOffset;
+  return first;
 }
 
 /**
- * The epochs of remote offsets if the log has lost its checkpoint of epochs, and knows only those of its local batches.
- * OURS: Kafka then deletes the remote segments as unreferenced.
+ * The epochs from the log start to the first one of the log. A log that has lost its checkpoint of epochs knows only those of the
+ * batches that were local at that time. OURS: Kafka then serves no remote record.
+ * @requirement TIR-062
  */
 export function forgottenEpochs(log: PartitionLog, segments: RemoteSegments): EpochEntry[] {
   let [earliest] = log.epochs;
-  if (earliest?.startOffset !== log.localLogStartOffset) return [];
   const found: EpochEntry[] = [];
   while (earliest !== undefined && earliest.startOffset > log.logStartOffset) {
     earliest = epochBefore(earliest, segments);
@@ -73,15 +75,16 @@ export function forgottenEpochs(log: PartitionLog, segments: RemoteSegments): Ep
   return found.reverse();
 }
 
-/** The latest epoch that can precede this entry, as far as one segment has it. */
+/** The epoch before this entry in a segment that has the entry, too. Without such a segment, the latest one that can precede it. */
 function epochBefore(next: EpochEntry, segments: RemoteSegments): EpochEntry | undefined {
   const at = offset(next.startOffset - 1);
   let latest: EpochEntry | undefined;
   for (const segment of segments.finished(at)) {
     if (segment.startOffset > at) break;
     const entry = segment.leaderEpochs.find(({ epoch }) => epoch === epochAt(segment, at));
-    if (entry !== undefined && entry.epoch <= next.epoch && entry.epoch > (latest?.epoch ?? -1))
-      latest = entry;
+    if (entry === undefined || entry.epoch > next.epoch) continue;
+    if (epochAt(segment, next.startOffset) === next.epoch) return entry;
+    if (entry.epoch > (latest?.epoch ?? -1)) latest = entry;
   }
   return latest;
 }

@@ -1,0 +1,31 @@
+import { defineCase } from '../../case.ts';
+import { leaderEpochs } from '../../testkit/files/partition-directory.ts';
+import { special, untilServed } from '../../testkit/records/list-offsets.ts';
+import { afterTiering, mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
+
+export default defineCase({
+  id: 'tiered/lost-epochs',
+  why: 'Remote segments are found by leader epoch, and no local batch has the epochs of remote offsets.',
+  checks: ['TIR-062'],
+  since: '3.9',
+  needs: ['remote', 'disk', 'lifecycle'],
+  destructive: true,
+
+  async run(context) {
+    const { client, cluster, expect } = context;
+    const replicas = cluster.nodes.slice(0, 1);
+    const topic = await mostlyRemote(context, { replicas });
+    await cluster.restart(replicas[0]!, 'clean', async (disk) => {
+      await disk.remove(`${topic.name}-0/${leaderEpochs}`);
+    });
+    await untilServed(client, topic.name);
+    await afterTiering(context);
+    expect('TIR-062', await topic.offset(special.earliest), 'log start offset')
+      .equals(0n)
+      .orStop();
+    expect('TIR-062', (await topic.fetch(0n)).errorCode, 'error code at offset 0')
+      .equals(0)
+      .orStop();
+    await topic.expectRead('TIR-062', 'the records');
+  },
+});
