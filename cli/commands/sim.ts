@@ -38,6 +38,8 @@ interface SimFlags {
   /** As given: `all` depends on `tiered`. */
   faults?: readonly string[];
   tiered?: boolean;
+  secured?: boolean;
+  for?: number;
   seed?: number;
   runs: number;
   mode: Mode;
@@ -65,6 +67,8 @@ a seed always gives the same run. Producers, consumers and administrators work, 
   late   requests and responses of one API take up to four seconds, so that others overtake them: a broker learns late who leads
   disk   a disk answers errors
   remote with --tiered: the remote tier is slow, fails, or completes a write after it has reported a failure
+  files  with --tiered: a broker starts with lost or damaged leader epochs, producer snapshots, indexes or checkpoints
+  start  with --tiered: a broker starts seconds after the others
 After each 10 virtual milliseconds the logs, leaders and in-sync replicas are checked, and at the end all replicas must have equal logs with
 every acknowledged record. Committed offsets, the partitions of consumers and the settings in force are checked, too.
 
@@ -74,7 +78,7 @@ processes, with the clients of ktck soak. Errors of disks, late APIs, the loss o
 the simulation.
 
 With --tiered the topics keep their closed segments in a remote tier, and one of them has unclean elections. No record may leave a disk before
-its copy is complete, and in the end a consumer must get every acknowledged record from every replica.
+its copy is complete, no remote segment may be removed without a reason, and in the end a consumer must get every acknowledged record from every replica.
 
 With --mode zk ZooKeeper is the node behind the brokers, and the broker that it elects is the controller. The znodes are checked as well: a
 controller that was replaced must not have written any. An operator deletes /controller now and then, so that another broker is elected. Only ZooKeeper itself loses what it had not flushed, because a controller of this mode
@@ -93,6 +97,7 @@ Examples:
   ktck sim --brokers 5 --faults crash,cut --runs 20
   ktck sim --brokers 3 --controllers 3
   ktck sim --tiered --time 1m --runs 20
+  ktck sim --tiered --secured --time 30s --for 10m
   ktck sim --mode zk
   ktck sim --mode migration --runs 21
   ktck sim --mode quorum --runs 20
@@ -125,9 +130,21 @@ export function simCommand(): Command {
       faultNames,
     )
     .option('--tiered', 'the brokers have a remote tier, and the topics use it')
+    .option(
+      '--secured',
+      'every run has logins, ACLs and a user to whom everything is denied (default: one run of four)',
+    )
     .addOption(new Option('--mode <mode>', 'what runs').choices(modes).default('kraft'))
     .option('--seed <n>', 'random seed (default: a new one)', positiveInteger)
     .option('--runs <n>', 'number of runs, each with the next seed', positiveInteger, 1)
+    .addOption(
+      new Option(
+        '--for <time>',
+        'begin runs with the next seeds until this real time is over, for example 10m',
+      )
+        .argParser(duration)
+        .conflicts('runs'),
+    )
     .option('--jobs <n>', 'number of threads for --runs', positiveInteger, 1)
     .option(
       '--trials <n>',
@@ -177,13 +194,17 @@ async function simAction(flags: SimFlags): Promise<void> {
     return;
   }
   if (flags.over !== undefined) throw new CommandError(exitCodes.usage, '--over needs --replay.');
-  const { seed = Date.now() % 1_000_000, runs, jobs } = flags;
+  const { seed = Date.now() % 1_000_000, jobs } = flags;
+  const runs = flags.for === undefined ? flags.runs : Number.POSITIVE_INFINITY;
+  const untilMs = performance.now() + (flags.for ?? Number.POSITIVE_INFINITY);
   const options = optionsOf(flags);
   const { mode, durationMs } = options;
   function* plans(): Iterable<RunPlan> {
-    for (let at = 0; at < runs; at++) yield planRun({ ...options, seed: seed + at });
+    for (let at = 0; at < runs && performance.now() < untilMs; at++)
+      yield planRun({ ...options, seed: seed + at });
   }
   let counts = noCounts();
+  let virtualMs = 0;
   let last: { plan: RunPlan; result: SimulationResult } | undefined;
   const progress = (nowMs: number, soFar: Counts): void =>
     say(`${Math.round(nowMs / 60_000)} min: ${countsText(soFar)}`);
@@ -191,13 +212,14 @@ async function simAction(flags: SimFlags): Promise<void> {
     if (last?.result.violation !== undefined) return false;
     last = { plan, result };
     counts = sumOf(counts, result.counts);
+    virtualMs += durationMs;
     if (plan.powerLoss !== undefined) say(`Seed ${plan.seed}: ${powerLossText(plan.powerLoss)}`);
     else if (runs > 1) say(`Seed ${plan.seed}: ${result.violation?.message ?? 'no rule was broken'}`);
     return result.violation === undefined;
   };
   const coverage = await runAll(plans(), { jobs: Math.min(jobs, runs), progress, ended });
   const { plan, result } = last!;
-  const missing = result.violation === undefined ? missingIn(counts, options, durationMs * runs) : [];
+  const missing = result.violation === undefined ? missingIn(counts, options, virtualMs) : [];
   say(`\n${countsText(counts)}\n${coverageText(coverage)}\n${verdictText(mode, result.violation, missing)}`);
   process.exitCode = result.violation !== undefined ? 1 : missing.length > 0 ? 2 : 0;
   if (result.violation !== undefined) explain(plan, result, flags);
@@ -208,38 +230,50 @@ async function simAction(flags: SimFlags): Promise<void> {
 type Options = Omit<RunOptions, 'seed'> & Size;
 
 function optionsOf(flags: SimFlags): Options {
-  const { mode: named, brokers, controllers, time, faults, tiered: isTiered = false } = flags;
+  const {
+    mode: named,
+    brokers,
+    controllers,
+    time,
+    faults,
+    tiered: isTiered = false,
+    secured: isSecured = false,
+  } = flags;
   const isQuorum = named === 'kraft' && controllers !== undefined && brokers === undefined;
   const mode = isQuorum ? 'quorum' : named;
   const refuse = (why: string): never => {
     throw new CommandError(exitCodes.usage, why);
   };
   if (faults?.includes('remote') && !isTiered) refuse('Faults of the remote tier need --tiered.');
+  if (faults?.some((kind) => kind === 'files' || kind === 'start') && !isTiered)
+    refuse('The faults files and start need --tiered.');
+  if (mode === 'quorum' && isSecured) refuse('A quorum has no clients: leave out --secured.');
   if (mode === 'quorum' && isTiered) refuse('A quorum has no topics: leave out --tiered.');
   if (mode === 'migration') {
     if (controllers !== undefined || brokers !== undefined)
       refuse('A migration has 3 brokers and 3 controllers: leave out --brokers and --controllers.');
-    const kinds = kindsOf(faults ?? [], isTiered);
-    return { mode, brokers: 3, controllers: 3, durationMs: time ?? migrationMs, kinds, isTiered };
+    const kinds = kindsIn(mode, kindsOf(faults ?? [], isTiered));
+    return { mode, brokers: 3, controllers: 3, durationMs: time ?? migrationMs, kinds, isTiered, isSecured };
   }
   if (mode === 'zk' && controllers !== undefined)
     refuse('In ZooKeeper mode the brokers elect their controller: leave out --controllers.');
   if (mode === 'quorum' && brokers !== undefined)
     refuse('A quorum has only controllers: leave out --brokers.');
   const kinds = kindsIn(mode, kindsOf(faults ?? ['all'], isTiered));
-  const run = { mode, durationMs: time ?? defaultMs, kinds, isTiered };
+  const run = { mode, durationMs: time ?? defaultMs, kinds, isTiered, isSecured };
   if (mode === 'quorum') return { ...run, brokers: 0, controllers: controllers ?? 3 };
   return { ...run, brokers: brokers ?? 3, ...(controllers === undefined ? {} : { controllers }) };
 }
 
 function commandOf(
-  { mode, brokers, controllers, durationMs, kinds, isTiered }: Options,
+  { mode, brokers, controllers, durationMs, kinds, isTiered, isSecured }: Options,
   seed: number,
 ): string {
   const flags = mode === 'kraft' ? [] : [`--mode ${mode}`];
   if (mode === 'kraft' || mode === 'zk') flags.push(`--brokers ${brokers}`);
   if (mode !== 'migration' && controllers !== undefined) flags.push(`--controllers ${controllers}`);
   if (isTiered) flags.push('--tiered');
+  if (isSecured) flags.push('--secured');
   flags.push(`--time ${durationMs / 1_000}s`, `--faults ${kinds.join(',') || 'none'}`, `--seed ${seed}`);
   return `ktck sim ${flags.join(' ')}`;
 }

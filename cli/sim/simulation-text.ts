@@ -62,12 +62,14 @@ const effects: Readonly<Record<FaultKind, readonly CountName[]>> = {
   late: [],
   disk: ['isrShrinks', 'isrExpands'],
   remote: [],
+  files: [],
+  start: [],
 };
 
 /** Each effect is wanted once for every two virtual minutes, and at least once. */
 export function missingIn(
   counts: Counts,
-  { mode, kinds, isTiered }: Pick<RunOptions, 'mode' | 'kinds' | 'isTiered'>,
+  { mode, kinds, isTiered, isSecured }: Pick<RunOptions, 'mode' | 'kinds' | 'isTiered' | 'isSecured'>,
   durationMs: number,
 ): string[] {
   if (mode === 'quorum') return counts.leaders < 2 && kinds.length > 0 ? ['one leader led all the time'] : [];
@@ -79,7 +81,9 @@ export function missingIn(
     'transactions',
     ...(mode === 'migration' ? (['powerFailures'] as const) : []),
     ...(isTiered ? (['localDeletions', 'remoteReads'] as const) : []),
-    ...kinds.flatMap((kind) => [countOfFault[kind], ...effects[kind]]),
+    ...(isSecured ? (['refusals'] as const) : []),
+    // Only some seeds have a late start.
+    ...kinds.filter((kind) => kind !== 'start').flatMap((kind) => [countOfFault[kind], ...effects[kind]]),
   ]);
   return [...wanted]
     .filter((name) => counts[name] < (name === 'powerFailures' ? 1 : least))

@@ -8,6 +8,7 @@
 import { type MetadataImage, MutableImage } from '../cluster/metadata/image.ts';
 import { nodeCompression } from '../hosts/node/ports/compression.ts';
 import type { AnyNodeMaker } from '../hosts/sim/sim-node.ts';
+import { DeletionChecks } from './checks/deletion-checks.ts';
 import { checkLogs, notInSync } from './checks/end-checks.ts';
 import { Histories } from './checks/histories.ts';
 import { MetadataChecks } from './checks/metadata-checks.ts';
@@ -34,6 +35,7 @@ export class BrokerScenario implements Scenario {
   readonly #metadata: MetadataChecks;
   readonly #settings: SettingChecks;
   readonly #tiers: TierChecks | undefined;
+  readonly #deletions: DeletionChecks | undefined;
   readonly #migration: Migration | undefined;
   #clients: ClientNode | undefined;
   #ticks = 0;
@@ -49,8 +51,10 @@ export class BrokerScenario implements Scenario {
     });
     this.#metadata = new MetadataChecks(journal);
     this.#settings = new SettingChecks(plan.config);
-    if (hasRemoteTier(plan.config))
+    if (hasRemoteTier(plan.config)) {
       this.#tiers = new TierChecks(cluster.remote, this.#histories, context.counts);
+      this.#deletions = this.#watchDeletions();
+    }
     if (plan.mode === 'migration') this.#migration = new Migration(context, this.#members);
   }
 
@@ -82,9 +86,11 @@ export class BrokerScenario implements Scenario {
   start(): void {
     const { cluster, faults } = this.#context;
     const { servers, brokers, controllers, clients } = this.#layout;
+    const started = new Set<number>();
     for (const node of servers.toReversed())
-      if (this.#migration === undefined || !controllers.includes(node)) faults.start(node);
-    for (const node of brokers) cluster.awaitRunning(node);
+      if ((this.#migration === undefined || !controllers.includes(node)) && faults.start(node))
+        started.add(node);
+    for (const node of brokers) if (started.has(node)) cluster.awaitRunning(node);
     faults.start(clients!);
     this.#migration?.startControllers();
   }
@@ -106,11 +112,14 @@ export class BrokerScenario implements Scenario {
       this.#settings.checkNotInherited(node, replicas, this.image);
     }
     this.#checkElectable();
-    if (this.#tiers !== undefined)
-      for (const broker of this.#members.tieredBrokers) this.#tiers.check(broker, this.image);
+    for (const broker of this.#tiers === undefined ? [] : this.#members.tieredBrokers) {
+      this.#deletions!.checkLogStarts(broker);
+      this.#tiers!.check(broker, this.image);
+    }
     this.#migration?.tick();
     const { counts, cluster } = this.#context;
     counts.remoteReads = cluster.remote.calls.get;
+    counts.remoteRemovals = cluster.remote.calls.remove;
     counts.uncleanElections = this.#metadata.uncleanElections;
     counts.elections = this.#metadata.elections;
     counts.isrShrinks = this.#metadata.isrShrinks;
@@ -140,6 +149,22 @@ export class BrokerScenario implements Scenario {
 
   checkEnd(): void {
     checkLogs(this.#context.cluster, this.image, this.#members.replicas, this.#histories);
+  }
+
+  #watchDeletions(): DeletionChecks {
+    const { cluster, faults } = this.#context;
+    const checks = new DeletionChecks({
+      store: cluster.remote,
+      histories: this.#histories,
+      image: () => this.image,
+      brokers: () => this.#members.tieredBrokers,
+      hasLostLogStarts: (node) =>
+        faults.begun.some(
+          (one) => one.kind === 'files' && one.node === node && one.files.includes('log-starts'),
+        ),
+    });
+    cluster.remote.removing = (node, key) => checks.removing(node, key);
+    return checks;
   }
 
   #checkElectable(): void {

@@ -20,6 +20,8 @@ export const countNames = {
   lateApis: 'late APIs',
   diskErrors: 'disk errors',
   remoteFaults: 'faults of the remote tier',
+  lateStarts: 'late starts',
+  harmedFiles: 'starts with lost or damaged files',
   elections: 'elections',
   isrShrinks: 'ISR shrinks',
   isrExpands: 'ISR expands',
@@ -28,6 +30,7 @@ export const countNames = {
   localDeletions: 'deletions of copied segments',
   remoteStarts: 'followers begun from the remote tier',
   remoteReads: 'remote reads',
+  remoteRemovals: 'removals of remote objects',
 } as const;
 
 export type CountName = keyof typeof countNames;

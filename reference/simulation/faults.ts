@@ -1,6 +1,6 @@
 /**
  * Carries out the planned faults: processes end and start again, stand still, lose links, get slow ones or late messages, and get errors from
- * their disks or from the remote tier.
+ * their disks or from the remote tier. Brokers also start late, and lose files.
  *
  *     const faults = new Faults({ cluster, plan, survivors, journal, counts });
  *     faults.start(1);    // every node is started here
@@ -16,6 +16,7 @@ import { apiKeys } from '../../spec/protocol/api-keys.ts';
 import type { LinkName } from '../hosts/sim/faults.ts';
 import type { SimCluster } from '../hosts/sim/sim-cluster.ts';
 import type { CountName, Counts } from './counts.ts';
+import { harmFiles } from './derived-files.ts';
 import type { Journal } from './journal.ts';
 import type { FaultKind, PlannedFault } from './planned-fault.ts';
 import type { RunPlan } from './run-plan.ts';
@@ -53,6 +54,8 @@ export const countOfFault: Readonly<Record<FaultKind, CountName>> = {
   late: 'lateApis',
   disk: 'diskErrors',
   remote: 'remoteFaults',
+  files: 'harmedFiles',
+  start: 'lateStarts',
 };
 
 export class Faults {
@@ -73,13 +76,21 @@ export class Faults {
     this.#cluster = cluster;
     this.#plan = plan;
     this.#context = context;
-    this.#waiting = plan.faults;
+    this.#waiting = plan.faults.filter(({ kind }) => kind !== 'start');
   }
 
-  /** Starts a node for the first time, with these settings beside those of the plan. */
-  start(node: number, settings: Settings = {}): void {
-    this.#settings.set(node, { ...this.#plan.config, ...settings });
-    this.#start(node);
+  /** Starts a node for the first time, with these settings beside those of the plan. False if it is to start later. */
+  start(node: number, settings: Settings = {}): boolean {
+    const late = this.#plan.faults.find(
+      (fault): fault is Of<'start'> => fault.kind === 'start' && fault.node === node,
+    );
+    this.#settings.set(node, { ...this.#plan.config, ...late?.config, ...settings });
+    if (late === undefined) this.#start(node);
+    else {
+      this.#active.push({ node, untilMs: late.untilMs, end: () => this.#startAgain(node) });
+      this.#count(late);
+    }
+    return late === undefined;
   }
 
   /** Stops a node in good order and starts it with other settings. False if that does not fit at this moment. */
@@ -107,8 +118,7 @@ export class Faults {
       if (fault.fromMs > nowMs) return true;
       if (fault.untilMs <= nowMs) return false;
       if (!this.#begin(fault)) return true;
-      this.#context.counts[countOfFault[fault.kind]]++;
-      this.begun.push({ ...fault, fromMs: nowMs });
+      this.#count(fault);
       return false;
     });
   }
@@ -127,6 +137,11 @@ export class Faults {
     this.#context.journal.note(event);
   }
 
+  #count(fault: PlannedFault): void {
+    this.#context.counts[countOfFault[fault.kind]]++;
+    this.begun.push({ ...fault, fromMs: this.#nowMs });
+  }
+
   #end(isOver: (fault: Active) => boolean): void {
     const over = this.#active.filter(isOver);
     this.#active = this.#active.filter((fault) => !isOver(fault));
@@ -137,7 +152,8 @@ export class Faults {
   #begin(fault: PlannedFault): boolean {
     if ('links' in fault) return this.#beginLinks(fault);
     if (fault.kind === 'remote') return this.#disturbRemoteTier(fault);
-    if (this.#isAffected(fault.node)) return false;
+    if (fault.kind === 'start' || this.#isAffected(fault.node)) return false;
+    if (fault.kind === 'files') return this.#harmFiles(fault);
     if (fault.kind === 'pause') return this.#pause(fault);
     return fault.kind === 'crash' ? this.#crash(fault) : this.#failDisk(fault);
   }
@@ -162,6 +178,14 @@ export class Faults {
     const how = wanted === 'crash' && !this.#mayLoseBytes(node) ? 'kill' : wanted;
     if (!this.#context.survivors.mayEnd(node, how === 'crash')) return false;
     this.#stop(node, how, untilMs);
+    return true;
+  }
+
+  #harmFiles({ node, untilMs, how, files, harm }: Of<'files'>): boolean {
+    if (!this.#context.survivors.mayEnd(node, false)) return false;
+    this.#stop(node, how, untilMs);
+    harmFiles(this.#cluster.disk(node), files, harm);
+    this.#note(`${harm === 'lose' ? 'lost' : 'damaged'} on node ${node}: ${files.join(', ')}`);
     return true;
   }
 
@@ -267,7 +291,7 @@ export class Faults {
 
   #checkAlive(): void {
     for (const node of this.#settings.keys()) {
-      if (this.#cluster.node(node).alive || this.#isAffected(node)) continue;
+      if (this.#isAffected(node) || this.#cluster.node(node).alive) continue;
       this.#checkExit(node);
       this.#active.push({ node, untilMs: this.#nowMs + SOON_MS, end: () => this.#startAgain(node) });
     }

@@ -8,11 +8,12 @@ import type { ApiName } from '../../spec/protocol/api-keys.ts';
 import type { Random } from '../core/ports/random.ts';
 import type { LinkName } from '../hosts/sim/faults.ts';
 import type { RemoteState } from '../hosts/sim/sim-remote-store.ts';
+import { type DerivedFiles, derivedFiles, type Harm } from './derived-files.ts';
 import { type Layout, layoutOf, type Mode, type Size } from './layout.ts';
 
 export const faultKinds = ['crash', 'pause', 'cut', 'slow', 'late', 'disk'] as const;
 /** Of a simulation with tiered storage. */
-export const tieredFaultKinds = [...faultKinds, 'remote'] as const;
+export const tieredFaultKinds = [...faultKinds, 'remote', 'files', 'start'] as const;
 export type FaultKind = (typeof tieredFaultKinds)[number];
 
 interface Span {
@@ -44,10 +45,22 @@ export type PlannedFault = Span &
       }
     /** The remote tier is slow, fails, or carries out a write or a removal after it has reported a failure. */
     | ({ readonly kind: 'remote' } & RemoteState)
+    /** A broker ends, and starts again without these files or with damaged ones. */
+    | {
+        readonly kind: 'files';
+        readonly node: number;
+        readonly how: 'clean' | 'kill';
+        readonly files: readonly DerivedFiles[];
+        readonly harm: Harm;
+      }
+    /** A broker starts later than the others, with these further settings in its file. */
+    | { readonly kind: 'start'; readonly node: number; readonly config: Readonly<Record<string, string>> }
   );
 
+type RepeatedKind = Exclude<FaultKind, 'start'>;
+
 /** Between the beginnings of two faults of one kind, on average. */
-const PAUSE_MS: Readonly<Record<FaultKind, number>> = {
+const PAUSE_MS: Readonly<Record<RepeatedKind, number>> = {
   crash: 3_000,
   pause: 6_000,
   cut: 4_000,
@@ -55,6 +68,7 @@ const PAUSE_MS: Readonly<Record<FaultKind, number>> = {
   late: 4_000,
   disk: 8_000,
   remote: 4_000,
+  files: 4_000,
 };
 /** Some runs have few faults of a kind and some have many, since each mixture finds other bugs. */
 const PACES = [0.4, 1, 2];
@@ -67,6 +81,8 @@ const MOST_MS: Readonly<Record<FaultKind, number>> = {
   late: 8_000,
   disk: 2_000,
   remote: 4_000,
+  files: 1_000,
+  start: 6_000,
 };
 const MOST_DELAY_MS = 300;
 /** Longer than a request waits for its response, so that some are sent again before they arrive. */
@@ -96,26 +112,30 @@ export function planFaults(options: FaultOptions, random: Random): PlannedFault[
   const calmMs = mode === 'quorum' ? 0 : CALM_MS[random.draw('calm', CALM_MS.length)]!;
   const faults = kindsIn(mode, kinds).flatMap((kind) => {
     const draw = (what: string, bound: number): number => random.draw(`${kind} ${what}`, bound);
+    if (kind === 'start') return planStart(options, draw);
     const pauseMs = scale * PAUSE_MS[kind] * PACES[draw('pace', PACES.length)]!;
     const found: PlannedFault[] = [];
     for (let at = draw('pause', 2 * pauseMs); at < durationMs; at += 1 + draw('pause', 2 * pauseMs)) {
       const span = { fromMs: at, untilMs: at + LEAST_MS + draw('time', scale * MOST_MS[kind]) };
-      found.push({ ...span, ...planOne(kind, options, draw) } as PlannedFault);
+      const planned = kind === 'files' ? planFiles(options, draw) : [planOne(kind, options, draw)];
+      for (const fault of planned) found.push({ ...span, ...fault } as PlannedFault);
     }
     return found;
   });
   return faults
-    .filter(({ fromMs }) => fromMs % CYCLE_MS >= calmMs)
+    .filter(({ kind, fromMs }) => kind === 'start' || fromMs % CYCLE_MS >= calmMs)
     .sort((one, other) => one.fromMs - other.fromMs);
 }
 
-/** The late APIs are those of brokers. */
+/** The late APIs are those of brokers. A migration begins with all of its brokers. */
 export const kindsIn = (mode: Mode, kinds: readonly FaultKind[]): readonly FaultKind[] =>
-  kinds.filter((kind) => mode !== 'quorum' || kind !== 'late');
+  kinds.filter(
+    (kind) => !(mode === 'quorum' && kind === 'late') && !(mode === 'migration' && kind === 'start'),
+  );
 
 type Draw = (what: string, bound: number) => number;
 
-function planOne(kind: FaultKind, options: FaultOptions, draw: Draw): object {
+function planOne(kind: Exclude<RepeatedKind, 'files'>, options: FaultOptions, draw: Draw): object {
   const { brokers, brokersLoseBytes = true } = options;
   const layout = layoutOf(options);
   if (kind === 'cut') return { kind, links: planLinks(layout.nodes, draw) };
@@ -153,6 +173,24 @@ function planLate({ brokers, controllers, zookeeper, nodes }: Layout, draw: Draw
     all.filter((to) => to !== sender && to !== inTime).map((to): LinkName => `${sender}→${to}`),
   );
   return { kind: 'late', links, api, delayMs: LEAST_LATE_MS + draw('delay', MOST_LATE_MS - LEAST_LATE_MS) };
+}
+
+/** Every other run has one. */
+function planStart({ brokers }: FaultOptions, draw: Draw): PlannedFault[] {
+  if (draw('happens', 2) === 0) return [];
+  const span = { fromMs: 0, untilMs: LEAST_MS + draw('time', MOST_MS.start) };
+  const config = draw('settings', 3) === 0 ? { 'log.cleanup.policy': 'compact,delete' } : {};
+  return [{ ...span, kind: 'start', node: 1 + draw('node', brokers), config }];
+}
+
+/** Of one broker, or of all: only then a leader cannot learn from another replica what it has lost. */
+function planFiles(size: Size, draw: Draw): object[] {
+  const { brokers } = layoutOf(size);
+  const nodes = draw('all', 4) === 0 ? brokers : [1 + draw('node', brokers.length)];
+  const surely = draw('file', derivedFiles.length);
+  const files = derivedFiles.filter((_, at) => draw('also', 3) === 0 || at === surely);
+  const [how, harm] = [['clean', 'kill', 'kill'][draw('how', 3)], ['lose', 'damage'][draw('harm', 2)]];
+  return nodes.map((node) => ({ kind: 'files', node, how, files, harm }));
 }
 
 function planRemote(draw: Draw): RemoteState {

@@ -36,6 +36,8 @@ export interface RunOptions extends Omit<Size, 'mode'> {
   readonly kinds: readonly FaultKind[];
   /** The brokers have a remote tier, and the topics use it. */
   readonly isTiered?: boolean;
+  /** Every seed has the intruder, and with it logins and an authorizer. */
+  readonly isSecured?: boolean;
 }
 
 /** With short timeouts, and faults that come as quickly, the elections of a quorum meet nodes that are still behind. */
@@ -43,13 +45,15 @@ const QUORUM_TIME_SCALES = [1, 0.2, 0.05];
 
 /** Draws a plan. */
 export function planRun(options: RunOptions): RunPlan {
-  const { seed, durationMs, kinds, mode = 'kraft', isTiered = false, ...nodes } = options;
+  const { seed, durationMs, kinds, mode = 'kraft', isTiered = false, isSecured = false, ...nodes } = options;
   const random = ownedBy(new SimRandom(seed), 'faults');
   const size = { ...nodes, mode };
   const scale = mode === 'quorum' ? QUORUM_TIME_SCALES[random.draw('scale', QUORUM_TIME_SCALES.length)]! : 1;
   const ofTiers = isTiered ? tieredConfigOfRun(random, mode === 'kraft') : {};
   const config = { ...configOfRun(random, mode, scale), ...ofTiers };
-  const clients = clientsOfRun(random, mode).filter((name) => isTiered || !clientKinds[name].needsRemoteTier);
+  const clients = clientsOfRun(random, mode, isSecured).filter(
+    (name) => isTiered || !clientKinds[name].needsRemoteTier,
+  );
   const brokersLoseBytes = !clients.some((name) => clientKinds[name].leavesOneCopy);
   const faults = planFaults(
     { ...size, kinds, durationMs, scale: Math.sqrt(scale), brokersLoseBytes },
@@ -59,9 +63,13 @@ export function planRun(options: RunOptions): RunPlan {
   return mode === 'migration' ? { ...plan, powerLoss: powerLossOf(seed) } : plan;
 }
 
-function clientsOfRun(random: Random, mode: Mode): ClientName[] {
+function clientsOfRun(random: Random, mode: Mode, isSecured: boolean): ClientName[] {
   return clientNames.filter((name) => {
     const { percent = 100, onlyIn = mode } = clientKinds[name];
-    return mode !== 'quorum' && mode === onlyIn && random.draw(name, 100) < percent;
+    return (
+      mode !== 'quorum' &&
+      mode === onlyIn &&
+      (random.draw(name, 100) < percent || (isSecured && name === 'intruder'))
+    );
   });
 }

@@ -13,7 +13,15 @@ export const UNCLEAN_TOPIC = 'clicks';
 export const hasRemoteTier = (config: Settings): boolean =>
   config['remote.log.storage.system.enable'] === 'true';
 
+/** Internal topic → the setting of its replication factor. */
+export const REPLICATION_FACTORS: Settings = {
+  __remote_log_metadata: 'rlmm.config.remote.log.metadata.topic.replication.factor',
+  __consumer_offsets: 'offsets.topic.replication.factor',
+  __transaction_state: 'transaction.state.log.replication.factor',
+};
+
 const FIXED = {
+  ...Object.fromEntries(Object.values(REPLICATION_FACTORS).map((name) => [name, '3'])),
   'remote.log.storage.system.enable': 'true',
   'rlmm.config.remote.log.metadata.topic.num.partitions': '2',
   'log.initial.task.delay.ms': '0',

@@ -2,6 +2,7 @@
  * Bugs that a cluster must not have, from the history of Apache Kafka and of the reference, each as a change of one decision in the source code.
  *
  *     node tests/replication/planted-bugs.ts truncate-to-high-watermark 1
+ *     node tests/replication/planted-bugs.ts log-start-lost-in-kill 1 zk
  *
  * Shape   simulates with the bug, from the given seed on, until a check fails, and prints the violation. `npm run planted-bugs` looks for all
  *         of them with new seeds.
@@ -35,6 +36,7 @@ export interface PlantedBug extends Replacement {
 }
 
 const PARTITIONS = 'reference/partitions';
+const TIERED = 'reference/storage/tiered';
 const QUORUM = 'reference/cluster/quorum';
 const COORDINATORS = 'reference/coordinators';
 
@@ -283,21 +285,108 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
     kinds: ['crash', 'cut', 'pause'],
     within: 40,
   },
+  // A default of all brokers, or of one, turned tiering off for a moment, and the log start moved to the local start.
+  'default-turns-tiering-off': {
+    file: 'reference/core/config/topic-config.ts',
+    from: 'return { ...config, compact: false };',
+    to: 'return { ...config, tiered: false };',
+    isTiered: true,
+    client: 'default-changer',
+    kinds: [],
+    within: 20,
+  },
+  'default-of-one-broker-turns-tiering-off': {
+    file: 'reference/core/config/topic-config.ts',
+    from: 'return { ...config, compact: false };',
+    to: "return broker.layers.own.has('log.cleanup.policy') ? { ...config, tiered: false } : { ...config, compact: false };",
+    isTiered: true,
+    client: 'default-changer',
+    kinds: [],
+    within: 20,
+  },
+  // Only a new leader restored lost epochs, and only at its local start. Otherwise it took its remote segments for those of another log.
+  'lost-epochs-move-log-start': {
+    file: `${TIERED}/remote-extent.ts`,
+    from: 'log.epochAt(start) === undefined || agreedEndOffset',
+    to: 'agreedEndOffset',
+    also: {
+      file: `${PARTITIONS}/tiered/tiered-replica.ts`,
+      from: 'if (log.config.tiered) log.restoreEpochs(',
+      to: 'if (isLeader && log.epochs[0]?.startOffset === log.localLogStartOffset) log.restoreEpochs(',
+    },
+    isTiered: true,
+    kinds: ['files'],
+    within: 20,
+  },
+  'remote-metadata-on-fewer-replicas': {
+    file: `${PARTITIONS}/remote-metadata/metadata-topic.ts`,
+    from: "stated.has('replicationFactor')",
+    to: 'false',
+    isTiered: true,
+    kinds: ['start'],
+    within: 20,
+  },
+  'coordinators-on-fewer-replicas': {
+    file: 'reference/node/apis/creatable-topic.ts',
+    from: 'config.texts.has(internal.replicas)',
+    to: 'false',
+    isTiered: true,
+    kinds: ['start'],
+    within: 20,
+  },
+  // Transaction indexes were rebuilt without the producers at the local start.
+  'lost-snapshot-shows-aborted-records': {
+    file: 'reference/storage/log/load-log.ts',
+    from: 'isSnapshotLost ? baseOffset : undefined',
+    to: 'undefined',
+    isTiered: true,
+    kinds: ['files'],
+    within: 60,
+  },
+  // The log start waited for the next interval of its checkpoint, so that a kill brought deleted records back.
+  'log-start-lost-in-kill': {
+    file: 'reference/storage/log/log-start.ts',
+    from: 'if (state.config.tiered) state.logDir.hasMovedLogStart = true;',
+    to: '',
+    isTiered: true,
+    kinds: ['crash'],
+    within: 20,
+  },
+  // A log start that was lost came back at the base of a segment that was copied after DeleteRecords, and has no epoch there.
+  'log-start-before-first-epoch': {
+    file: `${TIERED}/remote-extent.ts`,
+    from: 'Math.max(from, segment.leaderEpochs[0]!.startOffset)',
+    to: 'Math.max(from, segment.startOffset)',
+    isTiered: true,
+    kinds: ['files'],
+    within: 60,
+  },
+  // A remote segment went as soon as the log start was in it.
+  'deletion-without-reason': {
+    file: `${TIERED}/deletion-reason.ts`,
+    from: 'segment.endOffset <= log.logStartOffset',
+    to: 'segment.startOffset < log.logStartOffset',
+    isTiered: true,
+    kinds: [],
+    within: 10,
+  },
 };
 
 const DURATION_MS = 30_000;
 const MOST_SEEDS = 100;
 const OF_GROUPS = /^(member|consumer|offset-keeper|committer)/;
 
-async function main(name = '', first?: string): Promise<void> {
+async function main(name = '', first?: string, otherMode?: string): Promise<void> {
   const bug = plantedBugs[name];
   if (bug === undefined) throw new Error(`Name one of ${Object.keys(plantedBugs).join(', ')}.`);
   for (const change of [bug, bug.also ?? []].flat()) replaceWhenLoaded(change);
   const { simulate } = await import('../../reference/simulation/simulation.ts');
   const { planRun } = await import('../../reference/simulation/run-plan.ts');
+  const { modes } = await import('../../reference/simulation/layout.ts');
   const start = Number(first ?? bug.seed ?? 1);
   for (let seed = start; seed < start + (bug.within ?? MOST_SEEDS); seed++) {
-    const { kinds, mode = 'kraft', client, isTiered = false } = bug;
+    const { kinds, client, isTiered = false } = bug;
+    const mode = modes.find((one) => one === otherMode) ?? bug.mode ?? 'kraft';
     const nodes = mode === 'quorum' ? { brokers: 0, controllers: 3 } : { brokers: 3 };
     const plan = planRun({ ...nodes, seed, durationMs: DURATION_MS, kinds, mode, isTiered });
     if (client !== undefined && !plan.clients.includes(client)) continue;

@@ -65,6 +65,8 @@ const FAILED: RemoteFailure = { kind: 'failed', reason: 'the simulated remote ti
 export class SimRemoteStore {
   /** How many calls the nodes have made. */
   readonly calls: Record<RemoteOperation, number> = { put: 0, get: 0, remove: 0 };
+  /** Called when a node asks for a removal. */
+  removing: ((node: number, key: string) => void) | undefined;
   readonly #random: Random;
   readonly #nowMs: () => number;
   readonly #objects = new Map<string, Uint8Array>();
@@ -135,6 +137,7 @@ export class SimRemoteStore {
       get: (key, range, done) =>
         this.#call({ node, operation: 'get', perform: () => this.#read(key, range), done }),
       remove: (key, done) => {
+        this.removing?.(node, key);
         const perform = (): typeof DONE => {
           this.#objects.delete(key);
           return DONE;

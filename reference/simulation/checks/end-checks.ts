@@ -50,8 +50,6 @@ export function checkLogs(
     const logs = logsOf(topic, state, brokers) as PartitionLog[];
     // A log start that was in no checkpoint yet is lost with the process.
     const start = offset(Math.max(...logs.map(({ logStartOffset }) => logStartOffset)));
-    if (start > history.deletableEnd && logs[0]!.config.tiered)
-      throw new Violation(`${history.name} begins behind records that nobody has deleted (at ${start})`);
     const contents = logs.map((log, at) => {
       const batches = log.config.tiered
         ? [...fetchedBatches(cluster, state.replicas[at]!, log, Math.max(start, history.deletableEnd))]

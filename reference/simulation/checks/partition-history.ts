@@ -8,14 +8,19 @@
  * Errors  `Violation`.
  */
 import type { Compression } from '../../core/ports/codecs.ts';
+import type { Int64 } from '../../core/protocol/int64.ts';
 import {
   baseOffset,
+  exactProducerId,
+  isControlBatch,
+  isTransactional,
   nextOffset,
   partitionLeaderEpoch,
   sizeInBytes,
   storedCrc,
 } from '../../core/records/batch-header.ts';
 import { readRecords } from '../../core/records/read-batch.ts';
+import { readMarker } from '../../storage/markers/marker.ts';
 import { Violation } from '../violation.ts';
 
 export interface Batch {
@@ -38,6 +43,19 @@ interface Promised {
   readonly why: string;
 }
 
+/** A batch of a transaction: records, or its marker. */
+interface Transactional {
+  readonly producerId: Int64;
+  readonly marker: { readonly committed: boolean } | undefined;
+}
+
+export interface Aborted {
+  readonly producerId: Int64;
+  /** Of its last batch with records. */
+  readonly recordOffset: number;
+  readonly markerOffset: number;
+}
+
 const text = new TextDecoder();
 
 export class PartitionHistory {
@@ -49,6 +67,12 @@ export class PartitionHistory {
   /** The texts of a batch, until it is committed. */
   readonly #texts = new Map<number, readonly string[]>();
   readonly #lastNumber = new Map<string, { readonly number: number; readonly offset: number }>();
+  /** By CRC. */
+  readonly #transactional = new Map<number, Transactional>();
+  /** Producer → the last batch of its open transaction. */
+  readonly #open = new Map<Int64, number>();
+  /** The transactions whose abort is committed, in the order of their markers. */
+  readonly aborted: Aborted[] = [];
   /** Below it a record was on enough replicas. */
   committedEnd = 0;
   /** Records below may have been deleted. */
@@ -75,7 +99,12 @@ export class PartitionHistory {
       );
     if (known === undefined) {
       epochs.set(epoch, crc);
-      const { records } = readRecords(bytes, position, sizeInBytes(bytes, position), this.#compression);
+      const whole = bytes.subarray(position, position + sizeInBytes(bytes, position));
+      if (isTransactional(whole, 0)) {
+        const marker = isControlBatch(whole, 0) ? readMarker(whole) : undefined;
+        this.#transactional.set(crc, { producerId: exactProducerId(whole, 0), marker });
+      }
+      const { records } = readRecords(whole, 0, whole.length, this.#compression);
       this.#texts.set(
         crc,
         records.map(({ value }) => text.decode(value ?? undefined)),
@@ -93,7 +122,10 @@ export class PartitionHistory {
         `${this.name} has another batch at offset ${at}: it ${why}, and the first one ${known.why}`,
       );
     if (at < this.committedEnd) return;
+    if (at > this.committedEnd) this.#open.clear(); // Their markers may be among the batches that no check has seen.
     this.committedEnd = endOffset;
+    const transactional = this.#transactional.get(crc);
+    if (transactional !== undefined) this.#noteTransaction(transactional, at);
     for (const [delta, record] of (this.#texts.get(crc) ?? []).entries()) this.#once(record, at + delta);
   }
 
@@ -121,6 +153,14 @@ export class PartitionHistory {
       if (at >= Math.max(logStartOffset, this.deletableEnd) && batches.get(at) !== crc)
         throw new Violation(`the batch at offset ${at} of ${this.name} ${why} and is lost`);
     }
+  }
+
+  #noteTransaction({ producerId, marker }: Transactional, at: number): void {
+    const recordOffset = this.#open.get(producerId);
+    if (marker === undefined) this.#open.set(producerId, at);
+    else this.#open.delete(producerId);
+    if (marker?.committed === false && recordOffset !== undefined)
+      this.aborted.push({ producerId, recordOffset, markerOffset: at });
   }
 
   #once(record: string, at: number): void {

@@ -1,5 +1,5 @@
 /**
- * What must hold for settings: no log ever has one of a deleted topic, and in the end every broker uses and describes the stored ones.
+ * What must hold for settings: no log ever has one of a deleted topic, no replication factor is lowered, and in the end every broker uses and describes the stored ones.
  *
  * Shape   the value in force is worked out here, from the stored texts: topic, broker, default of all brokers, the broker's file.
  * Errors  `Violation`, or a sentence about what is still to come.
@@ -10,6 +10,7 @@ import type { SimCluster } from '../../hosts/sim/sim-cluster.ts';
 import type { ReplicaManager } from '../../partitions/replication/replica-manager.ts';
 import { ask } from '../../testing/sim-client.ts';
 import { type LogSetting, logSettings, MIN_ISR, RETENTION } from '../log-settings.ts';
+import { REPLICATION_FACTORS } from '../tiered-run.ts';
 import { Violation } from '../violation.ts';
 
 const CHECKED = [...logSettings, MIN_ISR];
@@ -26,7 +27,11 @@ export class SettingChecks {
 
   /** The metadata have changed. */
   stored(image: MetadataImage): void {
-    for (const { name, id } of image.topics.values()) {
+    for (const { name, id, partitions } of image.topics.values()) {
+      const stated = Number(this.#config[REPLICATION_FACTORS[name] ?? ''] ?? 0);
+      const replicas = partitions.get(0)?.replicas.length ?? stated;
+      if (replicas < stated)
+        throw new Violation(`${name} has ${replicas} replicas, and its setting says ${stated}`);
       const text = image.configOf(TOPIC_RESOURCE, name).get(RETENTION.ofTopic);
       if (text === undefined) continue;
       this.#owners.set(Number(text), (this.#owners.get(Number(text)) ?? new Set()).add(id));

@@ -1,6 +1,6 @@
 /**
- * What must hold for tiered storage: a record leaves a disk only after its copy is complete, and in the end everything is copied and
- * nothing is left half done.
+ * What must hold for tiered storage: a record leaves a disk only after its copy is complete, no replica forgets an aborted transaction,
+ * and in the end everything is copied and nothing is left half done.
  *
  * Shape   looks at a replica when its local start has risen, and then reads the remote objects themselves.
  * Units   offsets count records; ends are exclusive.
@@ -13,6 +13,7 @@ import type { SimRemoteStore } from '../../hosts/sim/sim-remote-store.ts';
 import type { Partition } from '../../partitions/replication/partition.ts';
 import type { ReplicaManager } from '../../partitions/replication/replica-manager.ts';
 import type { PartitionLog } from '../../storage/log/partition-log.ts';
+import { abortedBetween } from '../../storage/markers/transaction-index.ts';
 import type { RemoteMetadata } from '../../storage/tiered/remote-metadata.ts';
 import { OBJECT_KINDS, objectKey, type RemoteSegment } from '../../storage/tiered/remote-segment.ts';
 import type { RemoteSegments } from '../../storage/tiered/remote-segments.ts';
@@ -31,6 +32,7 @@ export interface TieredBroker {
 interface Seen {
   readonly localStart: number;
   readonly endOffset: number;
+  readonly lacksProducers: boolean;
 }
 
 export class TierChecks {
@@ -50,11 +52,13 @@ export class TierChecks {
     for (const partition of replicas.partitions()) {
       const { log, topicId } = partition;
       if (!log.config.tiered || log.offline || !topicsById.has(topicId)) continue;
-      const { localLogStartOffset: localStart, logEndOffset: endOffset } = log;
-      const seen = this.#seen.get(log) ?? { localStart, endOffset };
-      if (localStart > seen.localStart)
-        this.#checkCopied(node, partition, metadata.segmentsOf(partition), seen);
-      this.#seen.set(log, { localStart, endOffset });
+      const { localLogStartOffset: localStart, logEndOffset: endOffset, lacksProducers } = log;
+      const seen = this.#seen.get(log);
+      const hasRisen = seen !== undefined && localStart > seen.localStart;
+      if (hasRisen) this.#checkCopied(node, partition, metadata.segmentsOf(partition), seen);
+      if (!lacksProducers && (hasRisen || seen?.lacksProducers !== false))
+        this.#checkAborted(node, partition);
+      this.#seen.set(log, { localStart, endOffset, lacksProducers });
     }
   }
 
@@ -65,6 +69,7 @@ export class TierChecks {
       if (!log.config.tiered || !topicsById.has(partition.topicId)) continue;
       const segments = metadata.segmentsOf(partition);
       if (segments === undefined) return `broker ${node} does not know the remote segments of ${key}`;
+      if (log.lacksProducers) return `broker ${node} has not restored the producers of ${key}`;
       const [halfDone] = segments.unfinished();
       if (halfDone !== undefined) return `${key} has a remote segment in the state ${halfDone.state}`;
       const lineage = { leaderEpochs: log.epochs, endOffset: log.logEndOffset };
@@ -76,6 +81,19 @@ export class TierChecks {
       if (!topicsById.has(partition.topicId))
         return `${partition.topic}-${partition.partition} is deleted, and has remote segments`;
     return undefined;
+  }
+
+  /** The transactions whose markers are local, also if their records are not. @requirement TIR-060 */
+  #checkAborted(node: number, { log, topicId, topic, partition }: Partition): void {
+    const { name, aborted, deletableEnd } = this.#histories.of(topicId, partition, topic);
+    const indexes = log.segments.map(({ txnIndex }) => txnIndex);
+    for (const { producerId, recordOffset: at, markerOffset } of aborted) {
+      if (at < deletableEnd || markerOffset < log.localLogStartOffset || markerOffset >= log.highWatermark)
+        continue;
+      const listed = log.logDir.guard(() => abortedBetween(indexes, at, at + 1));
+      if (Array.isArray(listed) && !listed.some((one) => one.producerId === producerId))
+        throw new Violation(`broker ${node} would serve an aborted record of ${name} (offset ${at})`);
+    }
   }
 
   #checkCopied(node: number, partition: Partition, segments: RemoteSegments | undefined, before: Seen): void {

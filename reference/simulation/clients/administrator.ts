@@ -10,6 +10,7 @@ import { tieredTopicConfigs } from '../tiered-run.ts';
 import { Client, LASTING_TOPIC, SHORT_LIVED_TOPICS } from './client.ts';
 
 const REPLICAS = 3;
+const MIN_ISR = 2;
 const PAUSES_MS = [250, 1_000];
 const TIMEOUT_MS = 1_500;
 /** Segments are small, so that logs roll; release 4.0 and later have another name for sizes like this. */
@@ -55,12 +56,16 @@ export class Administrator extends Client {
     const ofSegments = isTiered
       ? tieredTopicConfigs(isZk, this.pick('local retention', LOCAL_RETENTIONS_BYTES)!)
       : smallSegments(isZk);
-    const configs = [{ name: 'min.insync.replicas', value: '2' }, ...ofSegments, ...this.#drawSettings()];
+    const configs = [
+      { name: 'min.insync.replicas', value: String(MIN_ISR) },
+      ...ofSegments,
+      ...this.#drawSettings(),
+    ];
     // With two replicas the loss of one is enough to fall below min.insync.replicas.
     const replicas = name === LASTING_TOPIC ? REPLICAS : REPLICAS - this.draw('fewer replicas', 2);
     const assignments = Array.from({ length: partitions }, (_, partitionIndex) => ({
       partitionIndex,
-      brokerIds: this.someBrokers(replicas),
+      brokerIds: this.#place(replicas),
     }));
     const topic = { name, numPartitions: -1, replicationFactor: -1, assignments, configs };
     this.ask(
@@ -70,6 +75,13 @@ export class Administrator extends Client {
       { topics: [topic], timeoutMs: TIMEOUT_MS },
       this.#done,
     );
+  }
+
+  /** Tiered topics do not wait for a broker that starts late, so that they need the remote metadata before it is there. */
+  #place(replicas: number): number[] {
+    const drawn = this.someBrokers(replicas);
+    const live = drawn.filter((id) => this.liveBrokers.includes(id));
+    return this.context.isTiered && live.length >= MIN_ISR ? live : drawn;
   }
 
   #deleteRecords(_topics: unknown, now: Now): void {

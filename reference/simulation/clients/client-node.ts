@@ -14,6 +14,7 @@ import type { Client, ClientContext } from './client.ts';
 import { Committer } from './committer.ts';
 import { Configurer } from './configurer.ts';
 import { Consumer } from './consumer.ts';
+import { DefaultChanger } from './default-changer.ts';
 import { Intruder, SETTINGS_WITH_INTRUDER } from './intruder.ts';
 import { Member, type Owners } from './member.ts';
 import { MinIsrOperator } from './min-isr-operator.ts';
@@ -82,6 +83,7 @@ const KINDS = {
   intruder: { ...simply(Intruder), percent: 25, settings: SETTINGS_WITH_INTRUDER },
   'zookeeper-shell': { ...simply(ZooKeeperShell), onlyIn: 'zk' },
   'unclean-writer': { ...simply(UncleanWriter), needsRemoteTier: true },
+  'default-changer': { ...simply(DefaultChanger), percent: 70, needsRemoteTier: true },
 } as const satisfies Record<string, ClientKind>;
 
 export type ClientName = keyof typeof KINDS;

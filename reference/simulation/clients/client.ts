@@ -55,6 +55,8 @@ export abstract class Client {
   readonly #channels = new Map<number, Channel>();
   #partitions = new Map<string, KnownPartition>();
   #controllerId = -1;
+  /** As the last metadata have shown them. */
+  protected liveBrokers: readonly number[] = [];
   /** `undefined` while an answer is awaited. */
   wakeAtMs: number | undefined = 0;
   /** Changes nothing any more. */
@@ -130,8 +132,9 @@ export abstract class Client {
     });
   }
 
-  #learned({ topics, controllerId }: Messages['MetadataResponse']): void {
+  #learned({ topics, brokers, controllerId }: Messages['MetadataResponse']): void {
     this.#controllerId = controllerId;
+    this.liveBrokers = brokers.map(({ nodeId }) => nodeId);
     const partitions = new Map<string, KnownPartition>();
     for (const { name, topicId, isInternal, partitions: shown } of topics) {
       if (isInternal || !this.uses(name!)) continue;
