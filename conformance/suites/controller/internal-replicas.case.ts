@@ -17,7 +17,7 @@ export default defineCase({
     const version = client.version('FindCoordinator', 3);
     for (let attempt = 0; attempt < attempts; attempt++) {
       for (const [keyType, name] of topics.entries()) {
-        const { errorCode } = await client.request('FindCoordinator', version, { key: 'first', keyType });
+        const { errorCode } = await client.call('FindCoordinator', version, { key: 'first', keyType });
         expect('TOP-058', errorCode, `error code of a key in ${name}`)
           .isError('COORDINATOR_NOT_AVAILABLE')
           .orStop();
@@ -25,7 +25,7 @@ export default defineCase({
       await client.sleep(pauseMs);
     }
     const body = { topics: topics.map((name) => ({ name })), allowAutoTopicCreation: false };
-    const answer = await client.request('Metadata', client.version('Metadata', 12), body);
+    const answer = await client.call('Metadata', client.version('Metadata', 12), body);
     for (const name of topics)
       expect('TOP-058', topicNamed(answer, name)?.errorCode, `error code of ${name}`).isError(
         'UNKNOWN_TOPIC_OR_PARTITION',

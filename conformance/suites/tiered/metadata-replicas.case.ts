@@ -19,7 +19,7 @@ export default defineCase({
     await topic.write(11);
     await client.sleep(outageMs);
     const body = { topics: [{ name: metadataTopic }], allowAutoTopicCreation: false };
-    const answer = await client.request('Metadata', client.version('Metadata', 12), body);
+    const answer = await client.call('Metadata', client.version('Metadata', 12), body);
     expect('TIR-061', topicNamed(answer, metadataTopic)?.errorCode, `error code of ${metadataTopic}`).isError(
       'UNKNOWN_TOPIC_OR_PARTITION',
     );
