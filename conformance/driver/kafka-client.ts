@@ -69,6 +69,7 @@ export class KafkaClient implements Client {
   readonly #listeners: Listener[] = [];
   readonly #ofAccounts: KafkaClient[] = [];
   readonly #created = new Set<string>();
+  readonly #deleted = new Set<string>();
   /** Set for a case that looks for its partitions in the files of the first broker. */
   readsFiles = false;
   readonly waits: CaseWaits;
@@ -177,6 +178,9 @@ export class KafkaClient implements Client {
   }
 
   async createTopic(name: string, options: TopicOptions = {}): Promise<{ topicId: string }> {
+    // A broker that still has the deleted topic would answer for it as if it were the new one.
+    if (this.#deleted.delete(name) && this.#session.nodes.length > 1)
+      await this.#untilEverywhere(name, 'unknown');
     const topicId = await createTopic(this.#session, this, name, options);
     this.#created.add(name);
     this.#router.topicIds.set(name, topicId);
@@ -184,7 +188,8 @@ export class KafkaClient implements Client {
     if (options.replicas) this.#router.placedByCase.add(name);
     if (isOnOneNode(this.#session, options)) return { topicId };
     await this.#untilServed(name, options.partitions ?? 1);
-    await this.#untilKnownEverywhere(name);
+    // A coordinator refuses offsets and transactions for a topic until its own broker has the metadata.
+    await this.#untilEverywhere(name, 'known');
     if (options.replicas) await this.#requireReplicas(name, options.replicas);
     else await this.#router.noteCreated(name, options.partitions ?? 1, this.readsFiles);
     // The first broker may not have known the topic when it was asked for the id.
@@ -198,6 +203,7 @@ export class KafkaClient implements Client {
     this.#router.topicIds.delete(name);
     if (left.length === 0) this.#created.delete(name);
     if (left.length > 0) unexpected('not-deleted', `the topic ${name} could not be deleted`);
+    this.#deleted.add(name);
   }
 
   /** Whether `createTopic` has created the topic, and `deleteTopic` has not deleted it. */
@@ -357,14 +363,17 @@ export class KafkaClient implements Client {
     return await this.#connections.shared(await this.#router.leaderOf([{ topic, partition, isId: false }]));
   }
 
-  /** A coordinator refuses offsets and transactions for a topic until its own broker has the metadata. */
-  async #untilKnownEverywhere(topic: string): Promise<void> {
+  /** Waits for a limited time until the topic is in this state in the Metadata of each running broker. */
+  async #untilEverywhere(topic: string, state: 'known' | 'unknown'): Promise<void> {
     for (const { id } of runningNodes(this.#session)) {
       const read = async () =>
         await describeTopics(this.#session, await this.#connections.shared(id), [topic]);
-      await this.within(metadataTimeoutMs, read, ([found]) => (found?.errorCode ?? NONE) === NONE, {
-        intervalMs,
-      });
+      await this.within(
+        metadataTimeoutMs,
+        read,
+        ([found]) => found === undefined || (found.errorCode === NONE) === (state === 'known'),
+        { intervalMs },
+      );
     }
   }
 

@@ -9,7 +9,7 @@ import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { refusesToStart } from '../../testkit/admin/log-dirs.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
-import { storedController, untilElected } from '../../testkit/cluster/zk-controller.ts';
+import { eventualController, storedController } from '../../testkit/cluster/zk-controller.ts';
 import { errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -250,7 +250,7 @@ async function replacing({ client, cluster }: Stage, replace: () => Promise<void
   const late = cluster.nodes[1]!;
   await cluster.slow(cluster.zookeeper!, late, behindMs);
   await replace();
-  await untilElected({ client, zookeeper }, before);
+  await eventualController({ client, zookeeper }, before);
   await cluster.mend(cluster.zookeeper!, late);
 }
 

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
 import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
 import { storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
@@ -22,7 +23,13 @@ export default defineCase({
     await client.createTopic(topic, { replicas: cluster.nodes });
     await untilInSync(client, topic, cluster.nodes);
     await cluster.stop(killed, 'kill');
-    await untilStored({ client, zookeeper }, topic, 0, ({ leader }) => others.includes(leader));
+    await untilStored(
+      { client, zookeeper },
+      topic,
+      0,
+      ({ leader }) => others.includes(leader),
+      promised('FAI-001', 'a new leader'),
+    );
 
     const { monotonicMs: changedAtMs } = await client.now();
     for (const node of others) {

@@ -1,6 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
+import { isApi } from '../../testkit/peers/own-requests.ts';
 
 const path = '/log_dir_event_notification/log_dir_event_0000000000';
 const failing = 901;
@@ -24,10 +25,8 @@ export default defineCase({
 
     const data = JSON.stringify({ version: 1, broker: failing, event: 1 });
     await zookeeper.change({ create: path, data });
-    const seen = await fake.eventually((requests) =>
-      requests.slice(earlier).some(({ api }) => api === 'LeaderAndIsr'),
-    );
-    const asked = seen.slice(earlier).find(({ api }) => api === 'LeaderAndIsr');
+    const seen = await fake.eventually((requests) => requests.slice(earlier).some(isApi('LeaderAndIsr')));
+    const asked = seen.slice(earlier).find(isApi('LeaderAndIsr'));
     const indexes = asked && partitionsOf(asked).map(({ partitionIndex }) => partitionIndex);
     expect('FAI-008', indexes?.sort(), 'partitions in LeaderAndIsr').equals([0, 2]).orStop();
     const left = await client.eventually(

@@ -7,6 +7,7 @@ import {
 } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
+import { isApi } from '../../testkit/peers/own-requests.ts';
 
 const [lost, other] = [901, 902];
 
@@ -69,7 +70,7 @@ export default defineCase({
     ]);
 
     const returned = await FakeZkBroker.register(context, lost);
-    const seen = await returned.eventually((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
+    const seen = await returned.eventually((requests) => requests.some(isApi('LeaderAndIsr')));
     const told = seen
       .filter(({ api }) => api === 'LeaderAndIsr')
       .flatMap((request) => partitionsOf(request))

@@ -1,4 +1,6 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { createAssigned, eventualStored } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
@@ -33,7 +35,7 @@ export default defineCase({
     await other.register(context);
     await other.untilReceived('UpdateMetadata', 'MEM-008');
     expect('FAI-009', await elect(), 'error code when a replica outside the ISR is live')
-      .equals(0)
+      .equals(NONE)
       .orStop();
     const after = await eventualStored(both, topic, 0, (state) => state.leader !== -1);
     expect('FAI-009', [after?.leader, after?.isr, after?.leaderEpoch], 'leader, ISR and leader epoch').equals(
@@ -44,7 +46,10 @@ export default defineCase({
         .filter(({ api }) => api === 'LeaderAndIsr')
         .flatMap(partitionsOf)
         .filter((row) => row.leader === behind);
-    await other.eventually(() => orders().length > 0);
+    await other.waitFor(
+      promised('FAI-009', 'LeaderAndIsr at the elected replica'),
+      () => orders().length > 0,
+    );
     expect('FAI-009', orders()[0]?.leaderRecoveryState, 'leader_recovery_state in LeaderAndIsr').equals(1);
   },
 });

@@ -1,5 +1,7 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
+import { preparation } from '../../driver/waits.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
 import { eventualIsr, readUpTo, sorted, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
@@ -17,9 +19,10 @@ const leadersOnly = 10;
 /** Until the new leader knows of its election it follows the former one, whose records are then not lost. */
 async function untilLeading(client: Client, topic: string, node: number): Promise<void> {
   const connection = await client.connect(node);
-  await client.eventually(
+  await client.waitFor(
+    preparation('a Fetch without an error'),
     async () => await client.fetch(topic, 0, 0n, { connection, version: leadersOnly }),
-    ({ errorCode }) => errorCode === 0,
+    ({ errorCode }) => errorCode === NONE,
   );
 }
 
@@ -57,7 +60,7 @@ export default defineCase({
         connection,
         timeoutMs: produceTimeoutMs,
       });
-      expect('FAI-006', errorCode, 'error code of Produce at the former leader').notEquals(0);
+      expect('FAI-006', errorCode, 'error code of Produce at the former leader').notEquals(NONE);
     }
 
     await cluster.mend(old, server);

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
 import { inProgress } from '../../testkit/admin/reassignments.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
@@ -24,21 +25,21 @@ export default defineCase({
     const [fake, leaving] = [await joined(context, live), await joined(context, lost)];
     await joined(context, other);
     const { zookeeper } = fake;
-    const both = { client, zookeeper };
+    const clients = { client, zookeeper };
     const [led, preferred, moved, deleted] = [
       topicName('led'),
       topicName('preferred'),
       topicName('moved'),
       topicName('deleted'),
     ];
-    await createAssigned(both, led, [[lost, live], [live, lost], [lost], [live, other]]);
-    await createAssigned(both, preferred, [[live, other]]);
-    await createAssigned(both, moved, [[live]]);
-    await createAssigned(both, deleted, [[live, lost]]);
+    await createAssigned(clients, led, [[lost, live], [live, lost], [lost], [live, other]]);
+    await createAssigned(clients, preferred, [[live, other]]);
+    await createAssigned(clients, moved, [[live]]);
+    await createAssigned(clients, deleted, [[live, lost]]);
     const untouched = await storedPartition(zookeeper, led, 3);
     const features = await zookeeper.get('/feature');
 
-    await withoutController(both, cluster.nodes);
+    await withoutController(clients, cluster.nodes);
     await leaving.leave();
     const listing = (topic: string, more = {}): string =>
       JSON.stringify({ version: 1, partitions: [{ topic, partition: 0, ...more }] });
@@ -60,15 +61,15 @@ export default defineCase({
     );
     await zookeeper.change({ delete: '/controller' });
 
-    const order = await client.eventually(
+    const request = await client.eventually(
       async () => await zookeeper.get(elections),
       (znode) => znode === undefined,
     );
-    expect('FOV-005', order, elections).isAbsent().orStop();
+    expect('FOV-005', request, elections).isAbsent().orStop();
     expect(
       'FOV-005',
       (await storedPartition(zookeeper, preferred))?.leader,
-      'leader after this order',
+      'leader after the requested election',
     ).equals(other);
     expect('FOV-005', await inProgress(client, moved), 'replicas of the reassigned partition').equals([
       live,
@@ -88,7 +89,7 @@ export default defineCase({
     ] as const;
     for (const [partition, [role, leader, isr]] of wanted.entries()) {
       const state = await eventualStored(
-        both,
+        clients,
         led,
         partition,
         (found) => found.leader === leader && found.isr.length === 1,
@@ -110,8 +111,10 @@ export default defineCase({
 
     // A broker gets the requests of the controller in their order.
     const later = topicName('later');
-    await createAssigned(both, later, [[live]]);
-    await fake.eventually((requests) => requests.flatMap(partitionsOf).some(({ topic }) => topic === later));
+    await createAssigned(clients, later, [[live]]);
+    await fake.waitFor(promised('CTL-002', 'a request for a new topic'), (requests) =>
+      requests.flatMap(partitionsOf).some(({ topic }) => topic === later),
+    );
     const isThere = (await zookeeper.get(`/brokers/topics/${deleted}`)) !== undefined;
     expect('FOV-006', isThere, 'the deleted topic has its znode while a broker is lost').equals(true);
     const returned = await joined(context, lost);
@@ -120,15 +123,15 @@ export default defineCase({
       await isDeleted(client, [fake, returned], deleted),
       'it is deleted after the return',
     ).equals(true);
-    const state = await eventualStored(both, led, 2, ({ leader }) => leader === lost);
+    const state = await eventualStored(clients, led, 2, ({ leader }) => leader === lost);
     expect('FOV-004', state?.leader, 'leader after the return of the only replica').equals(lost);
 
     fake.answerTo = () => silence;
-    await createAssigned(both, topicName('unanswered'), [[live]]);
-    await fake.eventually(() => fake.waiting !== undefined);
+    await createAssigned(clients, topicName('unanswered'), [[live]]);
+    await fake.waitFor(promised('CTL-002', 'a request for a new topic'), () => fake.waiting !== undefined);
     const queued = topicName('queued');
-    await createAssigned(both, queued, [[live]]);
-    await withoutController(both, cluster.nodes);
+    await createAssigned(clients, queued, [[live]]);
+    await withoutController(clients, cluster.nodes);
     // This is answered when the controller has resigned.
     await inProgress(client, queued);
     fake.answerTo = (request) => goodAnswer(request);

@@ -1,14 +1,15 @@
 import { defineCase } from '../../case.ts';
-import { storedController, untilElected } from '../../testkit/cluster/zk-controller.ts';
+import type { NodeRequest } from '../../driver/client.ts';
+import { eventualController, storedController } from '../../testkit/cluster/zk-controller.ts';
 import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
-import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
-import type { Tree } from '../../wire/tree.ts';
+import { FakeZkBroker, indexesOf, liveBrokersOf } from '../../testkit/peers/fake-zk-broker.ts';
+import { isApi } from '../../testkit/peers/own-requests.ts';
 
 const follower = 901;
 
 export default defineCase({
   id: 'controller-election/deleted-controller',
-  why: 'A new controller cannot know which requests the former one has still sent.',
+  why: 'A new controller cannot know which requests of the former one have arrived.',
   checks: ['CEL-002', 'CEL-003', 'FOV-001', 'FOV-002'],
   needs: ['zookeeper', 'listen'],
   destructive: true,
@@ -24,30 +25,27 @@ export default defineCase({
     const before = (await storedController(zookeeper))!;
 
     await zookeeper.change({ delete: '/controller' });
-    const after = await untilElected({ client, zookeeper }, before);
+    const after = await eventualController({ client, zookeeper }, before);
     expect('CEL-003', after?.brokerId, 'new controller').equals(node).orStop();
     expect('CEL-002', after!.epoch, 'controller epoch').equals(before.epoch + 1);
     const epoch = await zookeeper.get('/controller_epoch');
     expect('CEL-002', epoch?.version, 'number of elections').equals(after!.epoch);
     expect('CEL-002', epoch?.mzxid, 'change of /controller_epoch').equals(after!.znode.czxid);
 
-    const indexes = (body: Tree): unknown[] =>
-      partitionsOf({ body })
-        .map(({ partitionIndex }) => partitionIndex)
-        .sort();
-    const isAfter = ({ body }: { readonly body: Tree }): boolean => body.controllerEpoch === after!.epoch;
+    const isAfter = ({ body }: NodeRequest): boolean => body.controllerEpoch === after!.epoch;
     const seen = await fake.eventually(
       (requests) =>
         requests.some((request) => isAfter(request) && request.api === 'LeaderAndIsr') &&
-        requests.some((request) => isAfter(request) && indexes(request.body).length === 2),
+        requests.some((request) => isAfter(request) && indexesOf(request, topic).length === 2),
     );
     const later = seen.filter(isAfter);
     expect('FOV-001', later[0]?.api, 'first request of the new controller').equals('UpdateMetadata').orStop();
-    const ids = (later[0]!.body.liveBrokers as readonly Tree[]).map(({ id }) => Number(id)).sort();
-    expect('FOV-001', ids, 'live brokers in it').equals([node, follower]);
-    const leaderAndIsr = later.find(({ api }) => api === 'LeaderAndIsr');
-    expect('FOV-002', indexes(leaderAndIsr?.body ?? {}), 'partitions in LeaderAndIsr').equals([0]);
-    const complete = later.some(({ api, body }) => api === 'UpdateMetadata' && indexes(body).length === 2);
+    expect('FOV-001', liveBrokersOf(later[0]!), 'live brokers in it').equals([node, follower]);
+    const leaderAndIsr = later.find(isApi('LeaderAndIsr'));
+    expect('FOV-002', indexesOf(leaderAndIsr, topic), 'partitions in LeaderAndIsr').equals([0]);
+    const complete = later
+      .filter(isApi('UpdateMetadata'))
+      .some((request) => indexesOf(request, topic).length === 2);
     expect('FOV-002', complete, 'UpdateMetadata has all partitions').equals(true);
   },
 });

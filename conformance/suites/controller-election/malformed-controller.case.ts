@@ -1,9 +1,10 @@
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { type Znode, ZooKeeper } from '../../driver/zookeeper.ts';
 import {
   absentController,
+  eventualController,
   storedController,
-  untilElected,
   withoutController,
 } from '../../testkit/cluster/zk-controller.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -31,12 +32,12 @@ export default defineCase({
     expect('CEL-007', errorCode, 'error code of Produce while /controller is malformed').isError('NONE');
     await zookeeper.get('/controller'); // After a long wait this opens another session.
     await zookeeper.change({ delete: '/controller' });
-    const after = await untilElected({ client, zookeeper }, before);
+    const after = await eventualController({ client, zookeeper }, before);
     expect('CEL-007', after?.brokerId, 'controller after /controller was deleted').equals(node).orStop();
 
     await withoutController({ client, zookeeper }, cluster.nodes);
     /** Deletes `/controller`, and returns what is there a moment later. */
-    const vacate = async (): Promise<Znode | undefined> => {
+    const deleteController = async (): Promise<Znode | undefined> => {
       await zookeeper.tryChange({ create: '/controller', data: absentController });
       await client.sleep(noticedMs);
       const znode = await zookeeper.get('/controller');
@@ -47,7 +48,7 @@ export default defineCase({
     };
     for (const data of ['x', '', '1e3', '2147483648']) {
       await zookeeper.change({ set: '/controller_epoch', data });
-      expect('CEL-009', await vacate(), `/controller with the epoch "${data}"`)
+      expect('CEL-009', await deleteController(), `/controller with the epoch "${data}"`)
         .isAbsent()
         .orStop();
     }
@@ -56,7 +57,7 @@ export default defineCase({
       'NONE',
     );
     await zookeeper.change({ set: '/controller_epoch', data: '100' });
-    await client.eventually(vacate, (znode) => znode !== undefined);
+    await client.waitFor(promised('CEL-009', 'an election after the correction'), deleteController);
     const last = await storedController(zookeeper);
     expect('CEL-009', [last?.brokerId, last?.epoch], 'controller and epoch after the correction').equals([
       node,

@@ -49,11 +49,11 @@ export default defineCase({
       }),
     );
     const paths = [`/brokers/topics/${topic}`, `/brokers/topics/${another}`, `/admin/delete_topics/${topic}`];
-    const look = async (): Promise<unknown[]> => {
+    const versions = async (): Promise<unknown[]> => {
       const found: unknown[] = [];
       for (const path of paths) found.push((await zookeeper.get(path))?.version);
       return found;
     };
-    await expectNoEffect(context, look, refusals);
+    await expectNoEffect(context, versions, refusals);
   },
 });

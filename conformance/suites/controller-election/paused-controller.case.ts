@@ -1,10 +1,10 @@
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
-import { storedController, untilElected } from '../../testkit/cluster/zk-controller.ts';
+import { eventualController, storedController } from '../../testkit/cluster/zk-controller.ts';
 
 export default defineCase({
   id: 'controller-election/paused-controller',
-  why: 'After a long pause a controller still believes in its office, although another one was elected.',
+  why: 'After a long pause a controller still acts as the active one, although another one was elected.',
   checks: ['MEM-006', 'CEL-002', 'CEL-003', 'CEL-006'],
   nodes: 3,
   needs: ['zookeeper', 'pause'],
@@ -19,7 +19,7 @@ export default defineCase({
     const registered = (await zookeeper.get(path))!;
 
     await cluster.pause(old);
-    const elected = await untilElected({ client, zookeeper }, before);
+    const elected = await eventualController({ client, zookeeper }, before);
     expect('CEL-003', elected?.brokerId, 'new controller')
       .oneOf(cluster.nodes.filter((node) => node !== old))
       .orStop();
@@ -30,7 +30,11 @@ export default defineCase({
       async () => await zookeeper.get(path),
       (znode) => znode !== undefined && znode.czxid > registered.czxid,
     );
-    expect('MEM-006', (again?.czxid ?? 0n) > registered.czxid, 'the broker epoch is higher').equals(true);
+    expect(
+      'MEM-006',
+      again !== undefined && again.czxid > registered.czxid,
+      'the broker epoch is higher',
+    ).equals(true);
     const connection = await client.connect(old);
     const { controllerId } = await client.eventually(
       async () => await connection.call('Metadata', client.version('Metadata', 12), { topics: [] }),

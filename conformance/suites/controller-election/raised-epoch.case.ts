@@ -24,7 +24,7 @@ export default defineCase({
 
     await zookeeper.tryChange({ delete: '/controller' });
     const after = await eventualStored({ client, zookeeper }, topic, 0, ({ leader }) => leader === node);
-    expect('CEL-005', after?.controllerEpoch ?? 0, 'controller epoch in it after an election').atLeast(
+    expect('CEL-005', after?.controllerEpoch, 'controller epoch in it after an election').atLeast(
       before.epoch + 2,
     );
   },

@@ -1,9 +1,10 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
 import {
   absentController,
+  eventualController,
   storedController,
-  untilElected,
   withoutController,
 } from '../../testkit/cluster/zk-controller.ts';
 import { errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
@@ -33,11 +34,11 @@ export default defineCase({
     expect('CEL-004', still?.epoch, 'controller epoch').equals(before.epoch);
 
     await zookeeper.change({ delete: '/controller' });
-    const after = await untilElected({ client, zookeeper }, before);
+    const after = await eventualController({ client, zookeeper }, before);
     expect('CEL-003', after?.brokerId, 'controller after /controller was deleted').equals(node);
     const accepted = await client.eventually(
       async () => await errorOfCreation(client, topicName(), [[node]], true),
-      (errorCode) => errorCode === 0,
+      (errorCode) => errorCode === NONE,
     );
     expect('CEL-003', accepted, 'error code of CreateTopics at the new controller').isError('NONE');
   },

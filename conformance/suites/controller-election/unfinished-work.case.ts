@@ -3,14 +3,14 @@ import type { NodeRequest } from '../../driver/client.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
 import { storedController, withoutController } from '../../testkit/cluster/zk-controller.ts';
 import { createAssigned, eventualStored } from '../../testkit/cluster/zk-topics.ts';
+import type { ControlPartition } from '../../testkit/peers/fake-zk-broker.ts';
 import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 const added = 901;
 
 export default defineCase({
   id: 'controller-election/unfinished-work',
-  why: 'A controller can end in the middle of anything. Only ZooKeeper knows what it had begun.',
+  why: 'A controller can fail during any operation. The next one finds the unfinished work only in ZooKeeper.',
   checks: ['FOV-003'],
   needs: ['zookeeper', 'listen'],
   destructive: true,
@@ -42,7 +42,7 @@ export default defineCase({
     );
     await zookeeper.change({ delete: '/controller' });
 
-    const isAdded = ({ topic, isNew, addingReplicas }: Tree): boolean =>
+    const isAdded = ({ topic, isNew, addingReplicas }: ControlPartition): boolean =>
       topic === moved && isNew === true && String(addingReplicas) === String(added);
     const isBegun = (requests: readonly NodeRequest[]): boolean =>
       requests.some((request) => partitionsOf(request).some(isAdded));

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { assigned, aTopic } from '../../testkit/admin/topics.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
@@ -28,10 +29,10 @@ export default defineCase({
     await leaving.heartbeat({ wantShutDown: true });
 
     const create = async (topic: Tree): Promise<number> =>
-      firstErrorIn(await broker.request('CreateTopics', { topics: [topic], timeoutMs: 30_000 }));
+      firstErrorIn(await broker.call('CreateTopics', { topics: [topic], timeoutMs: 30_000 }));
     const grow = async (brokerIds: readonly number[]): Promise<number> => {
       const topics = [{ name: grown, count: 2, assignments: [{ brokerIds }] }];
-      return firstErrorIn(await broker.request('CreatePartitions', { topics, timeoutMs: 30_000 }));
+      return firstErrorIn(await broker.call('CreatePartitions', { topics, timeoutMs: 30_000 }));
     };
     const stateOf = async (topic: string, partition: number) =>
       await client.eventually(
@@ -39,25 +40,23 @@ export default defineCase({
         ({ replicas }) => replicas.length > 0,
       );
 
-    for (const wanted of [
-      [node, serving],
-      [node, serving, fenced],
-    ]) {
+    const unfenced = sorted([...cluster.nodes, serving]);
+    for (const wanted of [unfenced, sorted([...unfenced, fenced])]) {
       const topic = topicName(`of-${wanted.length}`);
       const errorCode = await create(
         aTopic(topic, { numPartitions: partitions, replicationFactor: wanted.length }),
       );
-      expect('TOP-050', errorCode, `error code for ${wanted.length} replicas`).equals(0).orStop();
+      expect('TOP-050', errorCode, `error code for ${wanted.length} replicas`).equals(NONE).orStop();
       for (let partition = 0; partition < partitions; partition++) {
         const { replicas, isr, leader } = await stateOf(topic, partition);
         expect('TOP-050', [sorted(replicas), isr, leader], 'replicas, ISR and leader').equals([
           wanted,
-          [node, serving],
+          unfenced,
           replicas[0],
         ]);
       }
     }
-    const all = aTopic(topicName('all'), { replicationFactor: 4 });
+    const all = aTopic(topicName('all'), { replicationFactor: unfenced.length + 2 });
     expect('TOP-050', await create(all), 'error code if the stopping broker is needed').isError(
       'INVALID_REPLICATION_FACTOR',
     );
@@ -90,12 +89,14 @@ export default defineCase({
     for (const [what, send] of refusals)
       expect('TOP-051', await send(), `error code for ${what}`).isError('INVALID_REPLICA_ASSIGNMENT');
     const codes = [await create(assigned(manual, [[0, [stopping, serving]]])), await grow([fenced, serving])];
-    expect('TOP-051', codes, 'error codes with one broker that serves').equals([0, 0]).orStop();
+    expect('TOP-051', codes, 'error codes with one broker that serves').equals([NONE, NONE]).orStop();
     for (const { leader, isr } of [await stateOf(manual, 0), await stateOf(grown, 1)])
       expect('TOP-051', [leader, isr], 'leader and ISR').equals([serving, [serving]]);
 
-    await cluster.stop(node, 'clean');
-    await broker.request('UnregisterBroker', { brokerId: node });
+    for (const brokerId of cluster.nodes) {
+      await cluster.stop(brokerId, 'clean');
+      await broker.call('UnregisterBroker', { brokerId });
+    }
     await broker.heartbeat({ wantFence: true });
     expect('TOP-050', await create(aTopic(topicName('none'))), 'error code if no broker serves').isError(
       'INVALID_REPLICATION_FACTOR',

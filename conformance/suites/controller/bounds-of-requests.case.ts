@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { grow } from '../../testkit/admin/create-partitions.ts';
 import { assigned, aTopic, createResults } from '../../testkit/admin/topics.ts';
@@ -38,7 +39,7 @@ export default defineCase({
       'TOP-048',
       codesOf(accepted),
       'error codes of two topics with as many records as the limit',
-    ).equals([0, 0]);
+    ).equals([NONE, NONE]);
     const connection = await client.connect();
     const configured = aTopic(topicName('small'), { configs: [{ name: 'retention.ms', value: '1000000' }] });
     const onOneBroker = Array.from(
@@ -67,7 +68,7 @@ export default defineCase({
       expect('TOP-048', codesOf(results), `error codes for ${what}`).equals(topics.map(() => 44));
     }
     const growth = await grow(client, [[name, 1 + mostRecords]], validation);
-    expect('TOP-057', growth.get(name), `error code for ${mostRecords} further partitions`).equals(0);
+    expect('TOP-057', growth.get(name), `error code for ${mostRecords} further partitions`).equals(NONE);
 
     const deletion = (what: string, topic: Tree, timeoutMs: number): Refusal => ({
       id: 'TOP-049',
@@ -109,7 +110,7 @@ export default defineCase({
       'TOP-049',
       (await partitionState(client, name)).errorCode,
       'error code of the topic afterwards',
-    ).equals(0);
+    ).equals(NONE);
     await client.expectAlive();
   },
 });

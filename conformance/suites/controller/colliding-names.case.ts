@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { aTopic, create } from '../../testkit/admin/topics.ts';
 
@@ -18,6 +19,6 @@ export default defineCase({
     const apart = (await create(client, version, [aTopic(topicName('a-b'))], { validateOnly: true }))
       .values()
       .next();
-    expect('TOP-014', apart.value?.errorCode, 'error code of a-b').equals(0);
+    expect('TOP-014', apart.value?.errorCode, 'error code of a-b').equals(NONE);
   },
 });

@@ -1,3 +1,4 @@
+import { INVALID_REQUEST, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -27,13 +28,13 @@ export default defineCase({
     expect('TOP-026', answered, 'keys of the answer').equals(keys);
     for (const { errorCode, nodeId, host, port } of rows) {
       const place = [nodeId, host, port];
-      if (errorCode === 0) expect('TOP-026', place, 'coordinator').oneOf(brokers);
-      const isNamed = errorCode !== 0 && (nodeId !== -1 || host !== '' || port !== -1);
+      if (errorCode === NONE) expect('TOP-026', place, 'coordinator').oneOf(brokers);
+      const isNamed = errorCode !== NONE && (nodeId !== -1 || host !== '' || port !== -1);
       expect('WIRE-021', isNamed ? place : null, `coordinator beside error ${errorCode}`).equals(null);
       if (version === 0 || keyType === 0 || keyType === 1) {
         const honest = ['NONE', 'COORDINATOR_NOT_AVAILABLE'];
         expect('TOP-026', errorCode, 'error code').isOneOfErrors(honest, 'AMB-TOP-2');
-        expect('TOP-027', errorCode, 'error code of a valid key type').notEquals(42);
+        expect('TOP-027', errorCode, 'error code of a valid key type').notEquals(INVALID_REQUEST);
       } else expect('TOP-027', errorCode, `error code of key type ${keyType}`).isError('INVALID_REQUEST');
       evidence('answers');
     }

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { aTopic, create } from '../../testkit/admin/topics.ts';
@@ -16,13 +17,13 @@ export default defineCase({
     const name = topicName();
     const topic = aTopic(name, { numPartitions: -1, replicationFactor: -1 });
     const result = (await create(client, Number(axis.version), [topic])).get(name);
-    expect('TOP-019', result?.errorCode, 'error code').equals(0).orStop();
+    expect('TOP-019', result?.errorCode, 'error code').equals(NONE).orStop();
     const version = client.version('Metadata', 8);
     const answer = await metadataUntil(
       client,
       version,
       { topics: [{ name }] },
-      (body) => topicNamed(body, name)?.errorCode === 0,
+      (body) => topicNamed(body, name)?.errorCode === NONE,
     );
     const partitions = (topicNamed(answer, name)?.partitions ?? []) as readonly Tree[];
     const replicas = partitions.map((row) => (row.replicaNodes as readonly number[]).length);

@@ -1,3 +1,4 @@
+import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { deleteByName, existing } from '../../testkit/admin/topics.ts';
 import { aBatch } from '../../testkit/records/waiting-fetch.ts';
@@ -17,16 +18,16 @@ export default defineCase({
     await client.store(name, 0, await aBatch(client));
     const codes = async (): Promise<readonly unknown[]> =>
       (await deleteByName(client, version, [name])).map((row) => row.errorCode);
-    expect('TOP-010', await codes(), 'error codes of the deletion').equals([0]);
+    expect('TOP-010', await codes(), 'error codes of the deletion').equals([NONE]);
     expect('TOP-010', await existing(client, [name], 0), 'topics of that name').equals([]);
-    expect('TOP-010', await codes(), 'error codes of a second deletion').equals([3]);
+    expect('TOP-010', await codes(), 'error codes of a second deletion').equals([UNKNOWN_TOPIC_OR_PARTITION]);
 
-    let read = await client.fetch(name, 0, 0n, { maxWaitMs: 0 });
-    for (let i = 0; i < 400 && read.errorCode === 0; i++) {
-      await client.sleep(50);
-      read = await client.fetch(name, 0, 0n, { maxWaitMs: 0 });
-    }
-    expect('TOP-010', read.errorCode, 'error code of a Fetch').notEquals(0);
+    const read = await client.eventually(
+      async () => await client.fetch(name, 0, 0n, { maxWaitMs: 0 }),
+      ({ errorCode }) => errorCode !== NONE,
+      { timeoutMs: 20_000, intervalMs: 50 },
+    );
+    expect('TOP-010', read.errorCode, 'error code of a Fetch').notEquals(NONE);
     if (version >= 6) {
       const body = { topics: [{ name: null, topicId: unusedTopicId }], timeoutMs: 15_000 };
       const [row] = (await client.call('DeleteTopics', version, body)).responses;

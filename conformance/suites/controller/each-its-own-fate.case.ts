@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { aTopic, createResults, deleteByName, existing } from '../../testkit/admin/topics.ts';
 
@@ -16,7 +17,7 @@ export default defineCase({
     const created = await createResults(client, Number(axis.create), asked);
     const codes = (rows: readonly { name: string | null; errorCode: number }[]): readonly unknown[] =>
       [...good, bad].map((name) => rows.filter((row) => row.name === name).map((row) => row.errorCode));
-    if (created.every(({ errorCode }) => errorCode === 0))
+    if (created.every(({ errorCode }) => errorCode === NONE))
       untestable('the broker creates a topic without partitions (TOP-006)');
     expect('TOP-021', codes(created), 'error codes of CreateTopics').equals([[0], [0], [37]]);
     expect('TOP-021', await existing(client, [...good, bad], 2), 'topics that exist').equals(good);

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { aTopic, create, existing } from '../../testkit/admin/topics.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -67,7 +68,7 @@ export default defineCase({
     }
     const made = await existing(
       client,
-      rows.map(({ name }) => name).filter((name) => results.get(name)?.errorCode !== 0),
+      rows.map(({ name }) => name).filter((name) => results.get(name)?.errorCode !== NONE),
       0,
     );
     expect('TOP-006', made, 'rejected topics that exist').equals([]);

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { BROKER, described, TOPIC } from '../../testkit/admin/configs.ts';
 import { metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
@@ -40,7 +41,7 @@ export default defineCase({
       client,
       client.version('Metadata', 12),
       body,
-      (each) => topicNamed(each, name)?.errorCode === 0,
+      (each) => topicNamed(each, name)?.errorCode === NONE,
     );
     const partitions = (topicNamed(answer, name)?.partitions ?? []) as readonly Tree[];
     const wanted = (await described(client, BROKER, String(cluster.nodes[0]), [setting])).get(setting);

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { waitForDeletion } from '../../testkit/admin/topics.ts';
 import { topicsOf } from '../../testkit/cluster/metadata.ts';
@@ -16,18 +17,20 @@ export default defineCase({
     const oldId = await client.topicId(name);
     for (let i = 0; i < 3; i++) {
       const { errorCode } = await client.produce(name, 0, await aBatch(client));
-      if (errorCode === 0) evidence('recordsAcknowledged');
+      if (errorCode === NONE) evidence('recordsAcknowledged');
     }
     await client.deleteTopic(name);
     await waitForDeletion(client, name);
     await client.createTopic(name);
     const version = client.version('Metadata', 12);
     const [byName] = topicsOf(await client.call('Metadata', version, { topics: [{ name }] }));
+    // A missing topic has the zero id, which also differs from the old one.
+    expect('TOP-023', byName?.errorCode, 'error code of the new topic').isError('NONE').orStop();
     expect('TOP-023', byName?.topicId, 'id of the new topic').notEquals(oldId);
     const asked = { topics: [{ name: null, topicId: oldId }] };
     const [byId] = topicsOf(await client.call('Metadata', version, asked));
     expect('TOP-023', byId?.errorCode, 'error code for the old id').isError('UNKNOWN_TOPIC_ID');
     const listed = await client.listOffset(name, 0, -1n);
-    expect('TOP-023', [listed.errorCode, listed.offset], 'log end of the new topic').equals([0, 0n]);
+    expect('TOP-023', [listed.errorCode, listed.offset], 'log end of the new topic').equals([NONE, 0n]);
   },
 });

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { grow, grown } from '../../testkit/admin/create-partitions.ts';
 import { fill } from '../../testkit/records/fetches.ts';
@@ -16,7 +17,7 @@ export default defineCase({
     await fill(client, topic, { batches: 2, recordsEach: 2 });
     const before = await grown(client, topic, 1);
     const codes = await grow(client, [[topic, 3]], { version: Number(axis.version) });
-    expect('TOP-030', codes.get(topic), 'error code').equals(0).orStop();
+    expect('TOP-030', codes.get(topic), 'error code').equals(NONE).orStop();
     const after = await grown(client, topic, 3);
     const rows = (after?.partitions ?? []) as readonly Tree[];
     const numbers = rows.map((row) => Number(row.partitionIndex)).sort((a, b) => a - b);
@@ -28,11 +29,11 @@ export default defineCase({
     }
     const ends: unknown[] = [];
     for (const partition of [0, 1, 2]) {
-      let listed = await client.listOffset(topic, partition, -1n);
-      for (let i = 0; i < 400 && listed.errorCode !== 0; i++) {
-        await client.sleep(50);
-        listed = await client.listOffset(topic, partition, -1n);
-      }
+      const listed = await client.eventually(
+        async () => await client.listOffset(topic, partition, -1n),
+        ({ errorCode }) => errorCode === NONE,
+        { timeoutMs: 20_000, intervalMs: 50 },
+      );
       ends.push(listed.offset);
     }
     expect('TOP-030', ends, 'end offsets').equals([4n, 0n, 0n]);

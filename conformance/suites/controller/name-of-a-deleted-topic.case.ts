@@ -1,3 +1,8 @@
+import {
+  INVALID_TOPIC_EXCEPTION,
+  NONE,
+  TOPIC_ALREADY_EXISTS,
+} from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { aTopic, create, waitForDeletion } from '../../testkit/admin/topics.ts';
 
@@ -17,10 +22,10 @@ export default defineCase({
     // In ZooKeeper mode the name is taken until all replicas are deleted.
     const errorCode = await client.eventually(
       async () => (await create(client, client.version('CreateTopics'), [aTopic(next)])).get(next)?.errorCode,
-      (code) => code !== 36 && code !== 17,
+      (code) => code !== TOPIC_ALREADY_EXISTS && code !== INVALID_TOPIC_EXCEPTION,
     );
     expect('TOP-045', errorCode, `error code of CreateTopics for ${axis.next} after a.b was deleted`).equals(
-      0,
+      NONE,
     );
   },
 });

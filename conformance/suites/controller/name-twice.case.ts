@@ -1,3 +1,4 @@
+import { INVALID_REQUEST, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { aTopic, createResults, existing } from '../../testkit/admin/topics.ts';
 
@@ -15,18 +16,20 @@ export default defineCase({
     const results = await createResults(client, Number(axis.version), asked);
     const ofTwice = results.filter((result) => result.name === twice);
     const codes = new Set(ofTwice.map((result) => result.errorCode));
-    expect('TOP-017', [...codes], 'error codes of the name that was requested twice').equals([42]);
+    expect('TOP-017', [...codes], 'error codes of the name that was requested twice').equals([
+      INVALID_REQUEST,
+    ]);
     const ofOnce = results.filter((result) => result.name === once);
     expect(
       'TOP-021',
       ofOnce.map((result) => result.errorCode),
       'error codes of the other topic',
-    ).equals([0]);
+    ).equals([NONE]);
     evidence('results', results.length);
     const created = await existing(
       client,
       [twice, once],
-      results.filter(({ errorCode }) => errorCode === 0).length,
+      results.filter(({ errorCode }) => errorCode === NONE).length,
     );
     expect('TOP-017', created.includes(twice), 'whether the name that was requested twice exists').equals(
       false,

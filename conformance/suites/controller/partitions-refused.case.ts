@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { grow, grown, growResults, partitionsOf } from '../../testkit/admin/create-partitions.ts';
 
@@ -41,7 +42,7 @@ export default defineCase({
     const twice = results.filter((row) => row.name === topic).map((row) => row.errorCode);
     expect('TOP-034', twice.length, 'results for a topic that is named twice').equals(1);
     expect('TOP-034', twice[0], 'a topic that is named twice').isError('INVALID_REQUEST');
-    if (results.some((row) => row.name === fine && row.errorCode === 0)) await grown(client, fine, 3);
+    if (results.some((row) => row.name === fine && row.errorCode === NONE)) await grown(client, fine, 3);
     expect('TOP-034', await partitionsOf(client, topic), 'its partitions').equals(3);
     await client.expectAlive();
   },

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
 
@@ -27,7 +28,7 @@ export default defineCase({
       for (let received = 0; received < each; received++) {
         const reply = await connection.receive();
         if (reply.kind !== 'answer') expect('TOP-024', reply, 'reply to InitProducerId').isAnswer().orStop();
-        else if (reply.body.errorCode === 0) ids.push(reply.body.producerId);
+        else if (reply.body.errorCode === NONE) ids.push(reply.body.producerId);
       }
     evidence('ids', ids.length);
     expect('TOP-024', new Set(ids).size, 'number of different producer ids').equals(ids.length);

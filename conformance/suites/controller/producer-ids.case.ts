@@ -1,3 +1,4 @@
+import { COORDINATOR_LOAD_IN_PROGRESS } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 
 const each = 5;
@@ -15,11 +16,11 @@ export default defineCase({
     const given: bigint[] = [];
     for (const connection of [await client.connect(), await client.connect()]) {
       for (let i = 0; i < each; i++) {
-        let answer = await connection.call('InitProducerId', version, body);
-        for (let wait = 0; wait < 600 && answer.errorCode === 14; wait++) {
-          await client.sleep(100);
-          answer = await connection.call('InitProducerId', version, body);
-        }
+        const answer = await client.eventually(
+          async () => await connection.call('InitProducerId', version, body),
+          ({ errorCode }) => errorCode !== COORDINATOR_LOAD_IN_PROGRESS,
+          { timeoutMs: 60_000 },
+        );
         expect('TOP-024', answer.errorCode, 'error code').isOneOfErrors(['NONE'], 'AMB-TOP-1').orStop();
         expect('TOP-024', answer.producerId, 'producer id').atLeast(0n);
         expect('TOP-024', answer.producerEpoch, 'producer epoch').equals(0);

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { aTopic, create } from '../../testkit/admin/topics.ts';
@@ -30,7 +31,7 @@ export default defineCase({
     const name = topicName();
     const topic = aTopic(name, { numPartitions: partitions, replicationFactor: 2 });
     const result = (await create(client, client.version('CreateTopics', 7), [topic])).get(name);
-    expect('TOP-042', result?.errorCode, 'error code of CreateTopics').equals(0).orStop();
+    expect('TOP-042', result?.errorCode, 'error code of CreateTopics').equals(NONE).orStop();
 
     const replicas = await client.eventually(
       async () => topicNamed(await metadata([name]), name)?.partitions ?? [],

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { grow, grown } from '../../testkit/admin/create-partitions.ts';
 import { assigned, create } from '../../testkit/admin/topics.ts';
@@ -29,7 +30,7 @@ export default defineCase({
       [2, 0, 1].map((partition) => [partition, given[partition]!] as const),
     );
     const result = (await create(client, client.version('CreateTopics', 7), [topic])).get(name);
-    expect('TOP-053', result?.errorCode, 'error code of CreateTopics').equals(0).orStop();
+    expect('TOP-053', result?.errorCode, 'error code of CreateTopics').equals(NONE).orStop();
     expect(
       'TOP-053',
       [result?.numPartitions, result?.replicationFactor],
@@ -51,12 +52,12 @@ export default defineCase({
       );
     }
     expect('TOP-053', (await grow(client, [[name, 5, further]])).get(name), 'error code of CreatePartitions')
-      .equals(0)
+      .equals(NONE)
       .orStop();
     expect('TOP-053', await replicasOf(5), 'replicas after CreatePartitions').equals([...given, ...further]);
 
     expect('TOP-054', (await grow(client, [[name, 9]])).get(name), 'error code without assignments')
-      .equals(0)
+      .equals(NONE)
       .orStop();
     expect(
       'TOP-054',

@@ -1,3 +1,4 @@
+import { REQUEST_TIMED_OUT } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { aTopic, createResults, existing } from '../../testkit/admin/topics.ts';
 
@@ -12,7 +13,7 @@ export default defineCase({
     const timeoutMs = Number(axis.timeoutMs);
     const results = await createResults(client, Number(axis.version), [aTopic(name)], { timeoutMs });
     const codes = results.map((row) => row.errorCode);
-    expect('TOP-028', codes, `error codes with a timeout of ${timeoutMs} ms`).equals([7]);
+    expect('TOP-028', codes, `error codes with a timeout of ${timeoutMs} ms`).equals([REQUEST_TIMED_OUT]);
     await client.sleep(300);
     expect('TOP-028', await existing(client, [name], 0), 'topics that exist afterwards').equals([]);
   },

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { aTopic, create, deleteByName } from '../../testkit/admin/topics.ts';
 
@@ -35,10 +36,10 @@ export default defineCase({
         'TOP-001',
         made.get(name)?.errorCode,
         `error code of a name of ${name.length} characters`,
-      ).equals(0);
+      ).equals(NONE);
       evidence('names');
     }
-    const wrong = refused.filter((name) => results.get(name)?.errorCode === 0);
+    const wrong = refused.filter((name) => results.get(name)?.errorCode === NONE);
     // Version 0 has no validate_only.
     const taken = version === 0 ? [...wrong, long, odd] : wrong;
     if (taken.length > 0 && client.versions('DeleteTopics'))

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { aTopic, create, existing } from '../../testkit/admin/topics.ts';
 
@@ -16,7 +17,7 @@ export default defineCase({
     await client.createTopic(there);
     const asked = [aTopic(there), aTopic(sound, { numPartitions: 5 }), aTopic(unsound, { numPartitions: 0 })];
     const results = await create(client, version, asked, { validateOnly: true });
-    expect('TOP-018', results.get(sound)?.errorCode, 'a valid topic').equals(0);
+    expect('TOP-018', results.get(sound)?.errorCode, 'a valid topic').equals(NONE);
     if (version >= 5)
       expect('TOP-018', results.get(sound)?.numPartitions, 'its number of partitions').equals(5);
     await client.sleep(200);

@@ -17,11 +17,11 @@ export default defineCase({
     const name = topicName();
     const configs = [{ name: 'retention.ms', value: '123456789' }];
     const result = (await create(client, version, [aTopic(name, { numPartitions: 2, configs })])).get(name);
-    expect('TOP-020', result?.errorCode, 'error code').equals(0).orStop();
+    expect('TOP-020', result?.errorCode, 'error code').equals(NONE).orStop();
     const metadata = client.version('Metadata', 12);
     const whole = (body: MetadataResponse): boolean => {
       const topic = topicNamed(body, name);
-      return topic?.errorCode === 0 && topic.partitions.every((row) => row.errorCode === 0);
+      return topic?.errorCode === NONE && topic.partitions.every((row) => row.errorCode === NONE);
     };
     const topic = topicNamed(await metadataUntil(client, metadata, { topics: [{ name }] }, whole), name);
     if (version >= 5) {

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
 import { eventualIsr, partitionState } from '../../testkit/cluster/replicas.ts';
@@ -50,7 +51,7 @@ export default defineCase({
     }
 
     const accepted = await broker.alterPartition(topicId, current);
-    expect('FEN-003', accepted, 'error code with all epochs as they are').equals(0);
+    expect('FEN-003', accepted, 'error code with all epochs as they are').equals(NONE);
     const after = await eventualIsr(client, topic, [leader]);
     expect('FEN-003', after.isr, 'ISR after the accepted request').equals([leader]);
     evidence('accepted');

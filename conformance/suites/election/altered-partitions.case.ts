@@ -1,7 +1,8 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { eventualIsr, sorted } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig, unusedId, uuidOf } from '../../testkit/peers/fake-broker.ts';
+import { createOn, FakeBroker, fakeBrokerConfig, uuidOf } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -13,10 +14,7 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName } = context;
-    const [leader, follower] = [
-      await FakeBroker.join(context, unusedId(context)),
-      await FakeBroker.join(context, unusedId(context)),
-    ];
+    const [leader, follower] = [await FakeBroker.join(context), await FakeBroker.join(context)];
     const [topic, other] = [topicName('a'), topicName('b')];
     const both = [leader.id, follower.id];
     for (const name of [topic, other]) await createOn(context, name, both);
@@ -31,7 +29,7 @@ export default defineCase({
     /** The rows in the order of the topics. */
     const alter = async (...asked: readonly (readonly [string, Tree])[]): Promise<Tree[]> => {
       const topics = asked.map(([id, partition]) => ({ topicId: id, partitions: [partition] }));
-      const answer = await leader.request('AlterPartition', {
+      const answer = await leader.call('AlterPartition', {
         brokerId: leader.id,
         brokerEpoch: leader.epoch,
         topics,
@@ -42,7 +40,7 @@ export default defineCase({
     };
     const state = (isr: readonly number[], partitionEpoch: number): Tree => ({
       partitionIndex: 0,
-      errorCode: 0,
+      errorCode: NONE,
       leaderId: leader.id,
       leaderEpoch: 0,
       isr,

@@ -1,7 +1,8 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { preparation, promised } from '../../driver/waits.ts';
 import { type PartitionState, partitionState } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { createOn, FakeBroker } from '../../testkit/peers/fake-broker.ts';
 
 /** Enough for a controller to elect the wrong replica. */
 const electionMs = 1_000;
@@ -55,10 +56,7 @@ interface Leaderless {
 /** A partition of two brokers whose sessions have ended, first that of the follower. */
 async function withoutLeader(context: CaseContext): Promise<Leaderless> {
   const { client, topicName } = context;
-  const [leader, follower] = [
-    await FakeBroker.join(context, unusedId(context)),
-    await FakeBroker.join(context, unusedId(context)),
-  ];
+  const [leader, follower] = [await FakeBroker.join(context), await FakeBroker.join(context)];
   const topic = topicName(`of-${leader.id}`);
   await leader.heartbeat();
   await createOn(context, topic, [leader.id, follower.id], undefined, { 'min.insync.replicas': '2' });
@@ -107,7 +105,7 @@ async function registered({ client }: CaseContext, broker: FakeBroker, previousB
   await client.waitFor(
     preparation('the registration of the next process'),
     async () => await broker.register('second', { previousBrokerEpoch }),
-    ({ errorCode }) => errorCode === 0,
+    ({ errorCode }) => errorCode === NONE,
   );
 }
 

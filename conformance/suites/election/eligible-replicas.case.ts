@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { BROKER, DELETE, described, errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
@@ -128,7 +129,7 @@ async function changeMinimum({ client, expect }: CaseContext, cluster: FakeBroke
   const setMinimum = async (type: number, name: string, value: string): Promise<void> => {
     const codes = await errorsOf(client, [[type, name, [[minimum, SET, value]]]]);
     expect('ELE-030', codes, `error code of the minimum ${value} for ${name || 'all brokers'}`)
-      .equals([0])
+      .equals([NONE])
       .orStop();
   };
   await setMinimum(BROKER, '', '2');
@@ -159,7 +160,7 @@ async function switchFeature(context: CaseContext, cluster: FakeBrokers): Promis
     'INVALID_UPDATE_VERSION',
   );
   expect('ELE-031', await update(0, downgrade), 'error code when the feature is switched off')
-    .equals(0)
+    .equals(NONE)
     .orStop();
   const changes = [
     [BROKER, node, [[minimum, SET, '3']]],
@@ -170,7 +171,7 @@ async function switchFeature(context: CaseContext, cluster: FakeBrokers): Promis
     await errorsOf(client, changes),
     'error codes of a minimum for one broker, and of none for all',
   )
-    .equals([0, 0])
+    .equals([NONE, NONE])
     .orStop();
   const topic = await cluster.create('without', [a, b]);
   await cluster.fence(b);
@@ -185,7 +186,7 @@ async function switchFeature(context: CaseContext, cluster: FakeBrokers): Promis
   );
   await old.request('UnregisterBroker', { brokerId: old.id });
   expect('ELE-031', await update(1, upgrade), 'error code when the feature is switched on')
-    .equals(0)
+    .equals(NONE)
     .orStop();
   const clusterDefault = 3;
   const inForce = await client.eventually(

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
 import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
@@ -51,7 +52,7 @@ export default defineCase({
 
     // The partition epoch is still 0, so nothing was written.
     const errorCode = await broker.alterPartition(topicId, { ...current, ...isr(leader, other) });
-    expect('ELE-013', errorCode, 'error code for a possible ISR').equals(0);
+    expect('ELE-013', errorCode, 'error code for a possible ISR').equals(NONE);
     const after = await eventualIsr(client, topic, [leader, other]);
     expect('ELE-013', after.isr, 'ISR after the accepted request').equals(sorted([leader, other]));
     evidence('accepted');

@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import {
+  eventualBrokers,
   eventualPartition,
-  listedBrokers,
   type PartitionState,
   readUpTo,
   sorted,
@@ -47,17 +47,14 @@ export default defineCase({
       if (after.isr.includes(next)) expect('ELE-003', after.leader, 'leader after a kill').equals(next);
       expect('ELE-005', after.leaderEpoch, 'leader epoch after a kill').atLeast(before.leaderEpoch + 1);
       const others = sorted(cluster.nodes.filter((id) => id !== killed));
-      const listed = await client.eventually(
-        async () => await listedBrokers(client),
-        (ids) => ids.join() === others.join(),
-      );
+      const listed = await eventualBrokers(client, (ids) => ids.join() === others.join());
       expect('REG-005', listed, 'brokers in Metadata after a kill').equals(others);
       const { baseOffset } = await producer.write(2, `b${killed}-`);
       const read = valuesOf(await readUpTo(client, topic, baseOffset + 2n));
       expect('ELE-001', read, 'records at the new leader').equals(producer.acknowledged);
       evidence('killedLeaders');
       await cluster.start(killed);
-      await untilInSync(client, topic, cluster.nodes);
+      await untilInSync(client, topic, cluster.nodes, 'ISR-003');
     }
   },
 });

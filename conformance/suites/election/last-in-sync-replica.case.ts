@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { eventualPartition } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'election/last-in-sync-replica',
@@ -22,10 +22,7 @@ export default defineCase({
       timeoutMs: 30_000,
       featureUpdates,
     });
-    const [last, other] = [
-      await FakeBroker.join(context, unusedId(context)),
-      await FakeBroker.join(context, unusedId(context)),
-    ];
+    const [last, other] = [await FakeBroker.join(context), await FakeBroker.join(context)];
     const topic = topicName();
     await createOn(context, topic, [other.id, last.id]);
 

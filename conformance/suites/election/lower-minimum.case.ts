@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import {
@@ -28,7 +29,7 @@ export default defineCase({
     await cluster.stop(behind, 'clean');
     await untilInSync(client, topic, [last]);
     const [errorCode] = await errorsOf(client, [[TOPIC, topic, [['min.insync.replicas', SET, '1']]]]);
-    if (errorCode !== 0) untestable('min.insync.replicas of a topic cannot be changed');
+    if (errorCode !== NONE) untestable('min.insync.replicas of a topic cannot be changed');
     await producer.write(1, 'b');
 
     await cluster.stop(last, 'clean');
@@ -36,7 +37,7 @@ export default defineCase({
     await cluster.start(behind);
     await untilListed(client, behind);
     await cluster.start(last);
-    await untilInSync(client, topic, [last, behind]);
+    await untilInSync(client, topic, [last, behind], 'ISR-003');
     // A new producer, because a leader without the records would refuse the sequence of the first one.
     const later = await IdempotentProducer.open(client, topic);
     const { baseOffset } = await later.write(1, 'c');

@@ -38,7 +38,7 @@ export default defineCase({
     expect('ELE-002', still.leader, 'leader after a replica returned that lacks records').equals(-1);
 
     await cluster.start(last);
-    await untilInSync(client, topic, [last, behind]);
+    await untilInSync(client, topic, [last, behind], 'ISR-003');
     const read = valuesOf(await readUpTo(client, topic, 3n));
     expect('ELE-002', read, 'records after the last leader returned').equals(producer.acknowledged);
     evidence('returned');

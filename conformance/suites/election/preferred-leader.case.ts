@@ -1,3 +1,4 @@
+import { ELECTION_NOT_NEEDED, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { errorOfElection, reorder } from '../../testkit/admin/elections.ts';
 import { eventualIsr, eventualPartition, untilInSync } from '../../testkit/cluster/replicas.ts';
@@ -42,9 +43,12 @@ export default defineCase({
     expect('ELE-021', kept.leader, 'leader after the refused election').equals(first);
 
     await cluster.mend(first, second);
-    await untilInSync(client, topic, cluster.nodes);
-    const last = await client.eventually(elect, (errorCode) => errorCode === 0 || errorCode === 84);
-    expect('ELE-021', last, 'error code when the preferred replica is in sync again').equals(0);
+    await untilInSync(client, topic, cluster.nodes, 'ISR-003');
+    const last = await client.eventually(
+      elect,
+      (errorCode) => errorCode === NONE || errorCode === ELECTION_NOT_NEEDED,
+    );
+    expect('ELE-021', last, 'error code when the preferred replica is in sync again').equals(NONE);
     const elected = await eventualPartition(client, topic, ({ leader }) => leader === second);
     expect('ELE-021', elected.leader, 'leader after the election').equals(second);
   },

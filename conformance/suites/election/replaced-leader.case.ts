@@ -1,7 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { eventualPartition, untilPartition } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'election/replaced-leader',
@@ -15,9 +15,9 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, evidence, topicName } = context;
     const [follower] = cluster.nodes as [number];
-    const broker = await FakeBroker.join(context, unusedId(context));
+    const broker = await FakeBroker.join(context);
     const { id: leader } = broker;
-    const { id: added } = await FakeBroker.join(context, unusedId(context));
+    const { id: added } = await FakeBroker.join(context);
     const topic = topicName();
     const before = await createOn(context, topic, [leader, follower]);
     await errorOfReassignment(client, topic, [follower, added]);

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'election/stopping-replica',
@@ -11,8 +11,8 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName, untestable } = context;
-    const leader = await FakeBroker.join(context, unusedId(context));
-    const stopping = await FakeBroker.join(context, unusedId(context));
+    const leader = await FakeBroker.join(context);
+    const stopping = await FakeBroker.join(context);
     const topic = topicName();
     const { leaderEpoch } = await createOn(context, topic, [leader.id, stopping.id]);
     // It leads another partition, and so may not end before all brokers know the next leader.

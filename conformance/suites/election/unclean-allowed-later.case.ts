@@ -1,4 +1,6 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import {
   eventualPartition,
@@ -27,7 +29,12 @@ export default defineCase({
     await untilInSync(client, topic, [last]);
     await producer.write(1, 'lost');
     await cluster.stop(last, 'kill');
-    await untilPartition(client, topic, ({ leader }) => leader === -1);
+    await untilPartition(
+      client,
+      topic,
+      ({ leader }) => leader === -1,
+      promised('ELE-002', 'a partition without a leader'),
+    );
     await cluster.start(behind);
     await untilListed(client, behind);
     const still = await eventualPartition(client, topic, () => true);
@@ -36,7 +43,7 @@ export default defineCase({
     const allowed = await errorsOf(client, [
       [TOPIC, topic, [['unclean.leader.election.enable', SET, 'true']]],
     ]);
-    expect('ELE-023', allowed, 'error code of the change').equals([0]).orStop();
+    expect('ELE-023', allowed, 'error code of the change').equals([NONE]).orStop();
     const elected = await eventualPartition(client, topic, ({ leader }) => leader !== -1);
     expect('ELE-023', elected.leader, 'leader afterwards').equals(behind);
   },

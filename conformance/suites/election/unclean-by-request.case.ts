@@ -1,7 +1,8 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { eventualPartition } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -14,10 +15,7 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName } = context;
-    const [leader, behind] = [
-      await FakeBroker.join(context, unusedId(context)),
-      await FakeBroker.join(context, unusedId(context)),
-    ];
+    const [leader, behind] = [await FakeBroker.join(context), await FakeBroker.join(context)];
     const topic = topicName();
     await createOn(context, topic, [leader.id, behind.id], undefined, { 'min.insync.replicas': '1' });
     const topicId = await client.topicId(topic);
@@ -31,7 +29,7 @@ export default defineCase({
     );
     await unfence(behind);
     expect('ELE-026', await elect(), 'error code when a replica outside the ISR is there')
-      .equals(0)
+      .equals(NONE)
       .orStop();
     const elected = await eventualPartition(client, topic, (state) => state.leader !== -1);
     expect(
@@ -54,8 +52,8 @@ export default defineCase({
       'ELE-026',
       await alter(3, { leaderRecoveryState: 1 }),
       'error code while the leader recovers',
-    ).equals(0);
-    expect('ELE-026', await alter(3, {}), 'error code when it has recovered').equals(0);
+    ).equals(NONE);
+    expect('ELE-026', await alter(3, {}), 'error code when it has recovered').equals(NONE);
     expect(
       'ELE-014',
       await alter(4, { leaderRecoveryState: 1 }),

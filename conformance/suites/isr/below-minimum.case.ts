@@ -1,4 +1,4 @@
-import { errorName } from '../../../spec/protocol/errors.ts';
+import { NONE, NOT_ENOUGH_REPLICAS } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { eventualIsr, readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
@@ -27,7 +27,7 @@ export default defineCase({
 
     for (const follower of followers) await cluster.cut(leader, follower);
     const waited = await send('b', -1, 500);
-    if (errorName(waited.errorCode) === 'NOT_ENOUGH_REPLICAS')
+    if (waited.errorCode === NOT_ENOUGH_REPLICAS)
       untestable('the followers left the ISR before the record was sent');
     expect('ISR-020', waited.errorCode, 'error code while no follower gets the record').isOneOfErrors([
       'REQUEST_TIMED_OUT',
@@ -43,13 +43,13 @@ export default defineCase({
       'NOT_ENOUGH_REPLICAS',
     );
     const accepted = await send('d', 1, 15_000);
-    expect('ISR-021', accepted.errorCode, 'error code of acks=1 with one in-sync replica').equals(0);
+    expect('ISR-021', accepted.errorCode, 'error code of acks=1 with one in-sync replica').equals(NONE);
     expect('ISR-021', accepted.baseOffset, 'base offset after the refused record').equals(3n);
     expect('ISR-005', await highWatermark(), 'high watermark below min.insync.replicas').equals(2n);
     evidence('unreplicated');
 
     for (const follower of followers) await cluster.mend(leader, follower);
-    await untilInSync(client, topic, cluster.nodes);
+    await untilInSync(client, topic, cluster.nodes, 'ISR-003');
     const read = valuesOf(await readUpTo(client, topic, 4n));
     expect('PRD-031', read, 'records after the followers caught up').equals(['a0', 'a1', 'b0', 'd0']);
   },

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import {
   deleteAtLeader,
@@ -31,7 +32,7 @@ export default defineCase({
     const waited = await deleteAtLeader(client, topic, 2n, 1_500);
     const { isr } = await partitionState(client, topic);
     if (!isr.includes(slow)) untestable('the slow broker was fenced before the request ended');
-    expect('DRC-008', waited.errorCode, 'error code while a follower does not know it').isError(
+    expect('DRC-008', waited.errorCode, 'error code while a follower has not deleted them').isError(
       'REQUEST_TIMED_OUT',
     );
     evidence('waited');
@@ -39,9 +40,9 @@ export default defineCase({
     await cluster.mend(leader, slow);
     const deleted = await client.eventually(
       async () => await deleteAtLeader(client, topic, 2n),
-      ({ errorCode }) => errorCode === 0,
+      ({ errorCode }) => errorCode === NONE,
     );
-    expect('DRC-007', deleted.errorCode, 'error code when all followers know it').equals(0);
+    expect('DRC-007', deleted.errorCode, 'error code when all followers have deleted them').equals(NONE);
     expect('DRC-007', deleted.lowWatermark, 'low watermark').equals(2n);
     for (const node of cluster.nodes) {
       const connection = await client.connect(node);

@@ -1,11 +1,11 @@
 import { defineCase } from '../../case.ts';
+import { preparation } from '../../driver/waits.ts';
 import { errorOfElection, reorder } from '../../testkit/admin/elections.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
-import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
+import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
-import { wallClock } from '../../testkit/records/appends.ts';
-import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'isr/interrupted-deletion',
@@ -19,9 +19,9 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, axis, topicName } = context;
     const [node, topic] = [cluster.nodes[0]!, topicName()];
-    const follower = await FakeBroker.join(context, unusedId(context));
+    const follower = await FakeBroker.join(context);
     await createOn(context, topic, [node, follower.id]);
-    await client.store(topic, 0, batch(records(2, await wallClock(client))), { acks: 1 });
+    await storeAtLeader(client, topic, 2);
     const follow = async () =>
       await fetchAsFollower(context, follower, { node, topic, offset: 2n, logStartOffset: 0n });
     await follow();
@@ -29,7 +29,11 @@ export default defineCase({
     const connection = await client.connect(node);
     const topics = [{ name: topic, partitions: [{ partitionIndex: 0, offset: 1n }] }];
     await connection.send('DeleteRecords', client.version('DeleteRecords'), { topics, timeoutMs: 3_000 });
-    await client.eventually(follow, ({ logStartOffset }) => logStartOffset === 1n);
+    await client.waitFor(
+      preparation('the new log start offset at the leader'),
+      follow,
+      ({ logStartOffset }) => logStartOffset === 1n,
+    );
     if (axis.event === 'elected') {
       await reorder(client, topic, [follower.id, node]);
       await errorOfElection(client, topic, 'preferred');
@@ -38,7 +42,7 @@ export default defineCase({
     const reply = await connection.receive(60_000);
     expect('DRC-010', reply, 'reply to DeleteRecords').isAnswer().orStop();
     if (reply.kind === 'answer')
-      expect('DRC-010', Number(onlyRow(reply.body.topics)?.errorCode), 'error code').isOneOfErrors([
+      expect('DRC-010', onlyRow(reply.body.topics)?.errorCode, 'error code').isOneOfErrors([
         'NOT_LEADER_OR_FOLLOWER',
         'UNKNOWN_TOPIC_OR_PARTITION',
         'REQUEST_TIMED_OUT',

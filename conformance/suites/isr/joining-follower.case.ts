@@ -1,15 +1,15 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
-import { partitionState, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { partitionState, untilInSync, untilLeader } from '../../testkit/cluster/replicas.ts';
+import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
 import { untilStored } from '../../testkit/files/partition-directory.ts';
-import { wallClock } from '../../testkit/records/appends.ts';
-import { batch, records } from '../../testkit/records/batches.ts';
 
 /** The newest version in which the replica id has a field of its own, and topics have names. */
 const version = 12;
 /** Enough for a leader to ask, and for the controller to answer. */
-const looks = 10;
-const betweenLooksMs = 100;
+const fetches = 10;
+const pauseMs = 100;
 
 export default defineCase({
   id: 'isr/joining-follower',
@@ -31,29 +31,29 @@ export default defineCase({
     await untilInSync(client, topic, cluster.nodes);
     await cluster.cut(first, stuck);
     await cluster.cut(next, stuck);
-    await client.store(topic, 0, batch(records(1, await wallClock(client))), { acks: 1 });
+    await storeAtLeader(client, topic, 1);
     await untilStored(context, next, topic);
 
     await cluster.stop(first, 'kill');
-    const { leaderEpoch } = await untilPartition(client, topic, ({ leader }) => leader === next);
-    await cluster.cut(first, next); // It has the record, and would say so.
+    const { leaderEpoch } = await untilLeader(context, topic, [next], 'ELE-003');
+    await cluster.cut(first, next); // Its own Fetch would show that it has the record.
     await cluster.cut(next, first);
     await cluster.start(first);
-    // From here on the case asks what the first broker would ask.
+    // From here on the case fetches in place of the first broker.
     const connection = await client.connect(next);
     const stateAfterFetch = async (offset: bigint) => {
       const asked = { topic, id: '', partition: 0, offset, maxWaitMs: 0, currentLeaderEpoch: leaderEpoch };
       const body = { ...fetchBody(version, asked), replicaId: first };
       const { errorCode, highWatermark } = readFetch(await connection.call('Fetch', version, body));
-      if (offset === 0n && errorCode === 0 && highWatermark === 0n) evidence('belowEpochStart');
+      if (offset === 0n && errorCode === NONE && highWatermark === 0n) evidence('belowEpochStart');
       return await partitionState(client, topic);
     };
-    for (let look = 0; look < looks; look++) {
+    for (let sent = 0; sent < fetches; sent++) {
       const { isr } = await stateAfterFetch(0n);
       expect('ISR-003', isr.includes(first), 'follower without a record of an earlier epoch is in the ISR')
         .equals(false)
         .orStop();
-      await client.sleep(betweenLooksMs);
+      await client.sleep(pauseMs);
     }
     const { isr } = await client.eventually(
       async () => await stateAfterFetch(1n),

@@ -1,8 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { partitionState } from '../../testkit/cluster/replicas.ts';
+import { untilLeaderKnown } from '../../testkit/cluster/replicas.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'isr/not-a-replica',
@@ -16,9 +15,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic, { replicas: [leader] });
     const connection = await client.connect(other);
-    // The broker must know the topic.
-    const look = async () => await partitionState(client, topic, { connection });
-    await client.eventually(look, (known) => known.leader === leader);
+    await untilLeaderKnown(client, connection, topic, leader);
 
     const bytes = batch(records(1, await wallClock(client), 'a'));
     const produced = await client.produce(topic, 0, bytes, { connection });
@@ -32,17 +29,14 @@ export default defineCase({
     const described = await connection.call('DescribeProducers', 0, {
       topics: [{ name: topic, partitionIndexes: [0] }],
     });
-    const codeIn = (body: Tree): unknown =>
-      (body.topics as readonly Tree[]).map(partitionsOf)[0]?.[0]?.errorCode;
+
     const answers = {
       Produce: produced.errorCode,
       Fetch: fetched.errorCode,
-      ListOffsets: codeIn(listed),
-      DescribeProducers: codeIn(described),
+      ListOffsets: listed.topics[0]?.partitions[0]?.errorCode,
+      DescribeProducers: described.topics[0]?.partitions[0]?.errorCode,
     };
     for (const [api, errorCode] of Object.entries(answers))
       expect('ISR-023', errorCode, `error code of ${api}`).isError('NOT_LEADER_OR_FOLLOWER');
   },
 });
-
-const partitionsOf = (topic: Tree): readonly Tree[] => topic.partitions as readonly Tree[];

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
-import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
+import { untilLeaderKnown } from '../../testkit/cluster/replicas.ts';
+import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -11,19 +11,12 @@ export default defineCase({
   nodes: 3,
   minEvidence: { refused: 4 },
 
-  async run({ client, cluster, expect, evidence, topicName }) {
-    const topic = topicName();
-    await client.createTopic(topic, { replicas: cluster.nodes });
-    const producer = await IdempotentProducer.open(client, topic);
-    await producer.write(1, 'a');
-    await untilInSync(client, topic, cluster.nodes);
+  async run(context) {
+    const { client, cluster, expect, evidence } = context;
+    const { topic } = await replicatedTopic(context, { count: 1 });
     for (const node of cluster.nodes) {
       const connection = await client.connect(node);
-      // The broker must know the topic and that another one leads it.
-      const known = await client.eventually(
-        async () => await partitionState(client, topic, { connection }),
-        ({ leader }) => leader !== -1,
-      );
+      const known = await untilLeaderKnown(client, connection, topic);
       if (known.leader === node) continue;
       for (const acks of [1, -1]) {
         const bytes = batch(records(1, await wallClock(client), 'b'));

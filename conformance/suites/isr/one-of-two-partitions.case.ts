@@ -1,6 +1,6 @@
+import { NONE, REQUEST_TIMED_OUT } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
-import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -14,7 +14,7 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
-    const silent = await FakeBroker.join(context, unusedId(context));
+    const silent = await FakeBroker.join(context);
     const [alone, replicated] = [topicName('alone'), topicName('replicated')];
     await createOn(context, alone, [node]);
     await createOn(context, replicated, [node, silent.id]);
@@ -31,13 +31,10 @@ export default defineCase({
         topicData: names.map((name) => ({ name, partitionData })),
       };
       const { responses } = await client.call('Produce', client.version('Produce', 12), body);
-      const codes = rowsOf(responses).map(({ name, partitionResponses }) => [
-        name,
-        rowsOf(partitionResponses)[0]?.errorCode,
-      ]);
+      const codes = responses.map(({ name, partitionResponses }) => [name, partitionResponses[0]?.errorCode]);
       expect('ISR-025', Object.fromEntries(codes), 'error codes by topic').equals({
-        [alone]: 0,
-        [replicated]: 7,
+        [alone]: NONE,
+        [replicated]: REQUEST_TIMED_OUT,
       });
     }
   },

@@ -1,5 +1,7 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { preparation } from '../../driver/waits.ts';
+import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -20,15 +22,16 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, evidence, topicName } = context;
     const [node] = cluster.nodes as [number];
-    const follower = await FakeBroker.join(context, unusedId(context));
+    const follower = await FakeBroker.join(context);
     const topic = topicName();
     await createOn(context, topic, [node, follower.id]);
     const now = await wallClock(client);
     const [writer, reader] = [await client.connect(node), await client.connect(node)];
 
-    await client.eventually(
+    await client.waitFor(
+      preparation('a leader that serves the reader'),
       async () => await client.fetch(topic, 0, 0n, { maxWaitMs: 0, connection: reader }),
-      ({ errorCode }) => errorCode === 0,
+      ({ errorCode }) => errorCode === NONE,
     );
 
     for (let round = 1n; round <= rounds; round++) {
@@ -43,11 +46,13 @@ export default defineCase({
       expect(
         'FET-003',
         end,
-        'end of the records that a consumer gets, beside the offset of the follower',
+        'end of the records that a consumer gets, compared with the offset of the follower',
       ).atMost(offset);
-      expect('ISR-004', read.highWatermark, 'high watermark, beside the offset of the follower').atMost(
-        offset,
-      );
+      expect(
+        'ISR-004',
+        read.highWatermark,
+        'high watermark, compared with the offset of the follower',
+      ).atMost(offset);
       if (end < round - 1n) evidence('readBelowTheEnd');
     }
   },

@@ -1,8 +1,7 @@
 import { defineCase } from '../../case.ts';
 import { eventualIsr, sorted } from '../../testkit/cluster/replicas.ts';
+import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
-import { wallClock } from '../../testkit/records/appends.ts';
-import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'isr/slow-follower',
@@ -29,9 +28,9 @@ export default defineCase({
     await write('a');
 
     await cluster.cut(leader, slow);
-    await client.store(topic, 0, batch(records(1, await wallClock(client))), { acks: 1 });
+    await storeAtLeader(client, topic, 1);
     const shrunk = await eventualIsr(client, topic, [leader, follower]);
-    expect('ISR-001', shrunk.isr, 'ISR after the follower got nothing any more')
+    expect('ISR-001', shrunk.isr, 'ISR after the follower was cut off')
       .equals(sorted([leader, follower]))
       .orStop();
     await write('b');

@@ -1,8 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { eventualIsr, untilInSync } from '../../testkit/cluster/replicas.ts';
-import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
-import { wallClock } from '../../testkit/records/appends.ts';
-import { batch, records } from '../../testkit/records/batches.ts';
+import { eventualIsr } from '../../testkit/cluster/replicas.ts';
+import { replicatedTopic, storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
 
 const lagMs = 2_000;
 
@@ -17,19 +15,15 @@ export default defineCase({
   destructive: true,
   minEvidence: { proposed: 1 },
 
-  async run({ client, cluster, expect, evidence, topicName, untestable }) {
+  async run(context) {
+    const { client, cluster, expect, evidence, untestable } = context;
     if (cluster.controller === undefined) return untestable('no node of the cluster is only a controller');
     const [leader, follower, slow] = cluster.nodes as [number, number, number];
-    const topic = topicName();
-    await client.createTopic(topic, { replicas: cluster.nodes, configs: { 'min.insync.replicas': '2' } });
-    const producer = await IdempotentProducer.open(client, topic);
-    await producer.write(1, 'a');
-    await untilInSync(client, topic, cluster.nodes);
+    const { topic } = await replicatedTopic(context, { count: 1, minInSync: 2 });
 
     for (const controller of cluster.controllers) await cluster.cut(leader, controller);
     await cluster.cut(leader, slow);
-    const bytes = batch(records(1, await wallClock(client), 'b'));
-    await client.store(topic, 0, bytes, { acks: 1 });
+    await storeAtLeader(client, topic, 1, 'b');
     await client.sleep(2 * lagMs); // The leader proposes the change after one and a half times the lag at the latest.
     const connection = await client.connect(leader);
     const read = async () => await client.fetch(topic, 0, 0n, { connection, maxWaitMs: 0 });

@@ -1,7 +1,10 @@
+import { NONE, REQUEST_TIMED_OUT } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
+import { preparation } from '../../driver/waits.ts';
+import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { deleteAtLeader } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
+import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -17,43 +20,46 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, topicName } = context;
     const [node, topic] = [cluster.nodes[0]!, topicName()];
-    const quick = await FakeBroker.join(context, unusedId(context));
-    const slow = await FakeBroker.join(context, unusedId(context));
+    const quick = await FakeBroker.join(context);
+    const slow = await FakeBroker.join(context);
     await createOn(context, topic, [node, quick.id, slow.id]);
-    await client.store(topic, 0, batch(records(5, await wallClock(client))), { acks: 1 });
-    const begins = async (follower: FakeBroker, logStartOffset: bigint) =>
+    await storeAtLeader(client, topic, 5);
+    const reportStart = async (follower: FakeBroker, logStartOffset: bigint) =>
       await fetchAsFollower(context, follower, { node, topic, offset: 5n, logStartOffset });
-    for (const follower of [quick, slow]) await begins(follower, 0n);
+    for (const follower of [quick, slow]) await reportStart(follower, 0n);
 
     const other = topicName('other');
     await createOn(context, other, [node, quick.id]);
-    await client.store(other, 0, batch(records(5, await wallClock(client))), { acks: 1 });
-    const otherBegins = async (logStartOffset: bigint) =>
+    await storeAtLeader(client, other, 5);
+    const reportOtherStart = async (logStartOffset: bigint) =>
       await fetchAsFollower(context, quick, { node, topic: other, offset: 5n, logStartOffset });
-    await otherBegins(0n);
+    await reportOtherStart(0n);
 
     const connection = await client.connect(node);
     const topics = [topic, other].map((name) => ({ name, partitions: [{ partitionIndex: 0, offset: 3n }] }));
     await connection.send('DeleteRecords', client.version('DeleteRecords'), { topics, timeoutMs: 600_000 });
-    await client.eventually(
-      async () => await begins(quick, 0n),
+    const moved = preparation('the new log start offset at the leader');
+    await client.waitFor(
+      moved,
+      async () => await reportStart(quick, 0n),
       ({ logStartOffset }) => logStartOffset === 3n,
     );
-    await client.eventually(
-      async () => await otherBegins(0n),
+    await client.waitFor(
+      moved,
+      async () => await reportOtherStart(0n),
       ({ logStartOffset }) => logStartOffset === 3n,
     );
-    await otherBegins(3n);
-    await begins(quick, 3n);
-    await begins(slow, 2n);
+    await reportOtherStart(3n);
+    await reportStart(quick, 3n);
+    await reportStart(slow, 2n);
     const early = await deleteAtLeader(client, topic, 3n, 100);
     expect('DRC-008', early.errorCode, 'error code while one follower begins at 2').isError(
       'REQUEST_TIMED_OUT',
     );
     const lower = await deleteAtLeader(client, topic, 2n);
-    expect('DRC-007', lower, 'answer for offset 2').equals({ errorCode: 0, lowWatermark: 2n });
+    expect('DRC-007', lower, 'answer for offset 2').equals({ errorCode: NONE, lowWatermark: 2n });
 
-    await begins(slow, 3n);
+    await reportStart(slow, 3n);
     const reply = await connection.receive();
     expect('DRC-007', reply, 'reply to the waiting request when all followers begin at 3')
       .isAnswer()
@@ -62,18 +68,18 @@ export default defineCase({
       .flatMap(({ partitions }) => rowsOf(partitions))
       .map(({ errorCode, lowWatermark }) => [errorCode, lowWatermark]);
     expect('DRC-007', results, 'error codes and low watermarks').equals([
-      [0, 3n],
-      [0, 3n],
+      [NONE, 3n],
+      [NONE, 3n],
     ]);
 
     // The high watermark stays at 5.
-    await client.store(topic, 0, batch(records(2, await wallClock(client))), { acks: 1 });
+    await storeAtLeader(client, topic, 2);
     const above = await deleteAtLeader(client, topic, 6n, 100);
     expect('DRC-004', above.errorCode, 'error code for a record that is not committed').isError(
       'OFFSET_OUT_OF_RANGE',
     );
     await deleteAtLeader(client, topic, -1n, 100);
-    const { logStartOffset: start } = await begins(quick, 5n);
+    const { logStartOffset: start } = await reportStart(quick, 5n);
     expect('DRC-004', start, 'log start offset after offset −1').atMost(5n);
     expect('DRC-008', start, 'log start offset after the timeout').equals(5n);
 
@@ -84,18 +90,19 @@ export default defineCase({
       topics: [topic, alone].map((name) => ({ name, partitions: [{ partitionIndex: 0, offset: 5n }] })),
       timeoutMs: 100,
     });
-    const codeOf = (name: string) =>
-      onlyRow(rowsOf(both.topics).filter((one) => one.name === name))?.errorCode;
-    expect('DRC-008', codeOf(topic), 'error code of the partition with a slow follower').equals(7);
-    expect('DRC-007', codeOf(alone), 'error code of the partition without followers').equals(0);
+    const codeOf = (name: string) => both.topics.find((one) => one.name === name)?.partitions[0]?.errorCode;
+    expect('DRC-008', codeOf(topic), 'error code of the partition with a slow follower').equals(
+      REQUEST_TIMED_OUT,
+    );
+    expect('DRC-007', codeOf(alone), 'error code of the partition without followers').equals(NONE);
 
     await slow.heartbeat({ wantFence: true });
     const without = await client.eventually(
       async () => await deleteAtLeader(client, topic, 5n, 100),
-      ({ errorCode }) => errorCode === 0,
+      ({ errorCode }) => errorCode === NONE,
     );
     expect('DRC-007', without, 'answer when the slow follower is fenced').equals({
-      errorCode: 0,
+      errorCode: NONE,
       lowWatermark: 5n,
     });
   },

@@ -1,8 +1,9 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { produceBody, readProduce } from '../../driver/data-requests.ts';
+import { preparation } from '../../driver/waits.ts';
 import { errorOfElection, reorder } from '../../testkit/admin/elections.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
-import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
@@ -37,7 +38,7 @@ const events: Readonly<Record<string, readonly [Event, readonly string[]]>> = {
 
 export default defineCase({
   id: 'isr/waiting-requests',
-  why: 'A record that only the former leader has must not be acknowledged because nobody waits for it any more.',
+  why: 'A record that only the former leader has must not be acknowledged merely because the request no longer waits for a follower.',
   checks: ['ISR-024'],
   controllers: 1,
   apis: { Fetch: 15, ElectLeaders: 1, AlterPartitionReassignments: 0, DeleteTopics: 0 },
@@ -48,7 +49,7 @@ export default defineCase({
     const { client, cluster, expect, axis, topicName } = context;
     const [node] = cluster.nodes as [number];
     const [happen, errors] = events[String(axis.event)]!;
-    const follower = await FakeBroker.join(context, unusedId(context));
+    const follower = await FakeBroker.join(context);
     const topic = topicName();
     await createOn(context, topic, [node, follower.id], undefined, { 'min.insync.replicas': '2' });
 
@@ -62,7 +63,8 @@ export default defineCase({
       produceBody(version, { topic, id: '', partition: 0, records: bytes, timeoutMs }),
     );
     // The follower sees the record, and never confirms it.
-    await client.eventually(
+    await client.waitFor(
+      preparation('the record in the log of the leader'),
       async () => await fetchAsFollower(context, follower, { node, topic }),
       ({ batches }) => batches.length > 0,
     );

@@ -1,13 +1,13 @@
+import { KAFKA_STORAGE_ERROR, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { createAssigned, eventualStored } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, goodAnswer } from '../../testkit/peers/fake-zk-broker.ts';
 
 const failing = 901;
-const storageError = 56;
 
 export default defineCase({
   id: 'leader-and-isr/failed-directory',
-  why: 'A broker with a failed log directory keeps its session, so that nobody else would move its partitions.',
+  why: 'A broker with a failed log directory keeps its session, so only its response makes the controller move its partitions.',
   checks: ['CTL-004'],
   needs: ['zookeeper', 'listen'],
   destructive: true,
@@ -18,7 +18,8 @@ export default defineCase({
     const topic = topicName();
     const fake = await FakeZkBroker.register(context, failing);
     const { zookeeper } = fake;
-    fake.answerTo = (request) => goodAnswer(request, request.api === 'LeaderAndIsr' ? storageError : 0);
+    fake.answerTo = (request) =>
+      goodAnswer(request, request.api === 'LeaderAndIsr' ? KAFKA_STORAGE_ERROR : NONE);
     await createAssigned({ client, zookeeper }, topic, [[failing, node]]);
     const first = await eventualStored({ client, zookeeper }, topic, 0, () => true);
     expect('CTL-004', first?.leader, 'first leader').equals(failing);

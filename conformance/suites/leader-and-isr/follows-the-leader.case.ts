@@ -1,4 +1,6 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
 import { FakeZkController } from '../../testkit/peers/fake-zk-controller.ts';
@@ -30,11 +32,12 @@ export default defineCase({
 
     const controller = await FakeZkController.open(context, node);
     const { partitions } = await controller.leaderAndIsr(topic, { leader, leaderEpoch: 1, isr: [leader] });
-    expect('CTL-015', partitions, 'results').equals([0]);
+    expect('CTL-015', partitions, 'results').equals([NONE]);
     expect('CTL-015', await produce(), 'error code of Produce at the follower').isError(
       'NOT_LEADER_OR_FOLLOWER',
     );
-    await fake.eventually(() => fake.fetches.length > 0);
+
+    await fake.waitFor(promised('CTL-015', 'a Fetch at the new leader'), () => fake.fetches.length > 0);
     expect('CTL-015', fake.fetches.length, 'Fetch requests at the leader').atLeast(1);
   },
 });

@@ -1,13 +1,14 @@
+import { NONE, STALE_CONTROLLER_EPOCH } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
+import type { ControlHeader, PartitionFields } from '../../testkit/peers/fake-zk-controller.ts';
 import { FakeZkController } from '../../testkit/peers/fake-zk-controller.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 const anotherTopicId = 'AbcdefghijklmnopqrstuA';
 
 export default defineCase({
   id: 'leader-and-isr/leader-epochs',
-  why: 'After each failover the controller repeats what the broker knows, and only what is new may have an effect.',
+  why: 'After each failover the controller resends states that the broker already has. Only newer ones may take effect.',
   checks: ['CTL-012', 'CTL-013', 'CTL-014', 'CTL-015', 'CTL-016'],
   needs: ['zookeeper'],
 
@@ -17,11 +18,11 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic, { replicas: [node], partitions: 2 });
     const controller = await FakeZkController.open(context, node);
-    /** The error code of Fetch with this leader epoch. */
-    const asLeader = async (currentLeaderEpoch: number): Promise<number> =>
+
+    const errorOfFetch = async (currentLeaderEpoch: number): Promise<number> =>
       (await client.fetch(topic, 0, 0n, { maxWaitMs: 0, currentLeaderEpoch })).errorCode;
 
-    const refused: readonly [RequirementId, string, string, Tree, Tree?][] = [
+    const refused: readonly [RequirementId, string, string, PartitionFields, ControlHeader?][] = [
       ['CTL-012', 'the same leader epoch', 'STALE_CONTROLLER_EPOCH', { leaderEpoch: 0 }],
       ['CTL-012', 'a negative leader epoch', 'STALE_CONTROLLER_EPOCH', { leaderEpoch: -2 }],
       [
@@ -50,7 +51,9 @@ export default defineCase({
       expect(id, errorCode, `error code of the response for ${what}`).isError('NONE');
       expect('CTL-016', partitions.length, `results for ${what}`).equals(1);
       expect(id, partitions[0], `error code of the partition for ${what}`).isError(name);
-      expect(id, await asLeader(0), `error code of Fetch with leader epoch 0 after ${what}`).isError('NONE');
+      expect(id, await errorOfFetch(0), `error code of Fetch with leader epoch 0 after ${what}`).isError(
+        'NONE',
+      );
     }
 
     const mixed = await controller.leaderAndIsr(topic, [
@@ -58,14 +61,15 @@ export default defineCase({
       { partitionIndex: 0, leaderEpoch: 4 },
     ]);
     expect('CTL-016', [...mixed.partitions].sort(), 'results for an old and a new leader epoch').equals([
-      0, 11,
+      NONE,
+      STALE_CONTROLLER_EPOCH,
     ]);
-    expect('CTL-015', await asLeader(4), 'error code of Fetch with the new leader epoch').isError('NONE');
-    expect('CTL-015', await asLeader(0), 'error code of Fetch with the old leader epoch').isError(
+    expect('CTL-015', await errorOfFetch(4), 'error code of Fetch with the new leader epoch').isError('NONE');
+    expect('CTL-015', await errorOfFetch(0), 'error code of Fetch with the old leader epoch').isError(
       'FENCED_LEADER_EPOCH',
     );
     const twice = await controller.leaderAndIsr(topic, [{ leaderEpoch: 5 }, { leaderEpoch: 5 }]);
-    expect('CTL-016', twice.partitions, 'results for a partition that occurs twice').equals([0]);
+    expect('CTL-016', twice.partitions, 'results for a partition that occurs twice').equals([NONE]);
     await client.expectAlive();
   },
 });

@@ -3,7 +3,7 @@ import { FakeZkController } from '../../testkit/peers/fake-zk-controller.ts';
 
 export default defineCase({
   id: 'leader-and-isr/newer-controller',
-  why: 'A broker that has heard of a new controller by one request must refuse the old one in all others.',
+  why: 'A broker that has seen a new controller epoch in one API must refuse the old epoch in all three.',
   checks: ['CTL-011'],
   needs: ['zookeeper'],
   destructive: true,

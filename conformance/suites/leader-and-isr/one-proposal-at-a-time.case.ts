@@ -1,20 +1,27 @@
+import { INELIGIBLE_REPLICA, NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import type { AlterPartitionResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client.ts';
-import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
-import { withoutController } from '../../testkit/cluster/zk-controller.ts';
+import { controllerData, withoutController } from '../../testkit/cluster/zk-controller.ts';
 import { FakeZkBroker, goodAnswer, silence } from '../../testkit/peers/fake-zk-broker.ts';
 import { FakeZkController } from '../../testkit/peers/fake-zk-controller.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
-import type { Tree } from '../../wire/tree.ts';
+import { isApi } from '../../testkit/peers/own-requests.ts';
+import type { Draft } from '../../wire/messages.ts';
 
 const [first, second] = [901, 902];
-const ineligible = 107;
 
 /** The partition epoch and the ISR of a proposal. */
 function proposed(request: NodeRequest | undefined): unknown {
-  const { partitionEpoch, newIsrWithEpochs } = onlyRow(request?.body.topics) ?? {};
-  return [partitionEpoch, sorted(rowsOf(newIsrWithEpochs).map(({ brokerId }) => brokerId))];
+  const partition =
+    request && isApi('AlterPartition')(request) ? request.body.topics[0]?.partitions[0] : undefined;
+  return (
+    partition && [
+      partition.partitionEpoch,
+      sorted((partition.newIsrWithEpochs ?? []).map(({ brokerId }) => brokerId)),
+    ]
+  );
 }
 
 export default defineCase({
@@ -35,19 +42,15 @@ export default defineCase({
       await FakeZkBroker.register(context, second),
     ];
     const { zookeeper } = controller;
-    await withoutController(
-      { client, zookeeper },
-      [node],
-      JSON.stringify({ version: 2, brokerid: first, timestamp: '0', kraftControllerEpoch: -1 }),
-    );
-    const forged = await FakeZkController.open(context, node);
+    await withoutController({ client, zookeeper }, [node], controllerData(first));
+    const fakeController = await FakeZkController.open(context, node);
     const state = { leaderEpoch: 5, replicas: [node, first, second], isr: [node] };
-    await forged.updateMetadata(topic, state, { controllerId: first });
-    await forged.leaderAndIsr(topic, { ...state, partitionEpoch: 7 }, { controllerId: first });
+    await fakeController.updateMetadata(topic, state, { controllerId: first });
+    await fakeController.leaderAndIsr(topic, { ...state, partitionEpoch: 7 }, { controllerId: first });
 
     const { apiKeys } = await client.call('ApiVersions', 0, {});
     controller.answerTo = (request) => {
-      if (request.api === 'ApiVersions') return { errorCode: 0, apiKeys: apiKeys! };
+      if (request.api === 'ApiVersions') return { errorCode: NONE, apiKeys };
       return request.api === 'AlterPartition' ? silence : goodAnswer(request);
     };
     const catchUp = async ({ id }: FakeZkBroker): Promise<unknown> =>
@@ -62,9 +65,12 @@ export default defineCase({
         },
         (request) => request !== undefined,
       );
-    const answer = async (request: NodeRequest, result: Tree): Promise<void> =>
+    const answer = async (
+      request: NodeRequest,
+      result: Draft<AlterPartitionResponse.PartitionData>,
+    ): Promise<void> =>
       await controller.answer(request, {
-        errorCode: 0,
+        errorCode: NONE,
         topics: [{ topicId, partitions: [{ partitionIndex: 0, ...result }] }],
       });
 
@@ -74,7 +80,7 @@ export default defineCase({
       .orStop();
     await catchUp(other);
     await answer(one!, {
-      errorCode: 0,
+      errorCode: NONE,
       leaderId: node,
       leaderEpoch: 5,
       isr: [node, first],
@@ -85,7 +91,7 @@ export default defineCase({
     expect('ISR-006', proposed(two), 'the proposal after the response')
       .equals([8, [node, first, second]])
       .orStop();
-    await answer(two!, { errorCode: ineligible });
+    await answer(two!, { errorCode: INELIGIBLE_REPLICA });
     expect('ISR-006', proposed(await proposalFor(other)), 'the proposal after INELIGIBLE_REPLICA').equals(
       proposed(two),
     );

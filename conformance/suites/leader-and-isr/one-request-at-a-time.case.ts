@@ -1,5 +1,7 @@
 import { defineCase } from '../../case.ts';
-import { untilPartition } from '../../testkit/cluster/replicas.ts';
+import type { NodeRequest } from '../../driver/client.ts';
+import { promised } from '../../driver/waits.ts';
+import { untilLeader } from '../../testkit/cluster/replicas.ts';
 import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
 import {
   FakeZkBroker,
@@ -8,6 +10,7 @@ import {
   partitionsOf,
   silence,
 } from '../../testkit/peers/fake-zk-broker.ts';
+import { isApi } from '../../testkit/peers/own-requests.ts';
 
 const slow = 901;
 
@@ -28,28 +31,31 @@ export default defineCase({
 
     fake.answerTo = () => silence;
     await createAssigned({ client, zookeeper }, first, [[node, slow]]);
-    await fake.eventually(() => fake.waiting !== undefined);
+    await fake.waitFor(
+      promised('CTL-002', 'a request for the first topic'),
+      () => fake.waiting !== undefined,
+    );
     const sent = fake.requests.length;
     await createAssigned({ client, zookeeper }, second, [[node, slow]]);
-    await untilPartition(client, second, ({ leader }) => leader === node);
+    await untilLeader(context, second, [node]);
     await fake.serveFor(400);
     expect('CTL-001', fake.requests.length, 'requests while the first has no answer').equals(sent);
 
     const open = fake.waiting!;
     await fake.answer(open, hangUp);
-    await fake.eventually(({ length }) => length > sent);
-    const repeated = fake.requests[sent];
+    const repeated = (await fake.eventually(({ length }) => length > sent))[sent];
     expect('CTL-001', repeated?.api, 'request after the connection has ended').equals(open.api);
     expect('CTL-001', repeated?.body, 'its content').equals(open.body);
 
     fake.answerTo = goodAnswer;
     if (fake.waiting) await fake.answer(fake.waiting);
-    const topics = (): string[] =>
-      fake.requests
+    const topicsIn = (requests: readonly NodeRequest[]): string[] =>
+      requests
         .slice(sent)
-        .filter(({ api }) => api === 'LeaderAndIsr')
-        .flatMap((request) => partitionsOf(request).map(({ topic }) => String(topic)));
-    await fake.eventually(() => topics().includes(second));
-    expect('CTL-001', topics(), 'topics in LeaderAndIsr').equals([first, second]);
+        .filter(isApi('LeaderAndIsr'))
+        .flatMap(partitionsOf)
+        .map(({ topic }) => topic);
+    const seen = await fake.eventually((requests) => topicsIn(requests).includes(second));
+    expect('CTL-001', topicsIn(seen), 'topics in LeaderAndIsr').equals([first, second]);
   },
 });

@@ -22,8 +22,8 @@ export default defineCase({
     const created = ['first', 'second', 'third'].map(topicName);
     const leaderAt = async (node: number, topic: string): Promise<number> => {
       const connection = await client.connect(node);
-      const look = async () => await partitionState(client, topic, { connection });
-      return (await client.eventually(look, ({ leader }) => leader !== -1)).leader;
+      const read = async () => await partitionState(client, topic, { connection });
+      return (await client.eventually(read, ({ leader }) => leader !== -1)).leader;
     };
     await client.createTopic(led, { replicas: [silent, other] });
     await untilInSync(client, led, [silent, other]);

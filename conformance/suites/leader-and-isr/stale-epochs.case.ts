@@ -1,10 +1,10 @@
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
 import { partitionState } from '../../testkit/cluster/replicas.ts';
+import type { ControlHeader } from '../../testkit/peers/fake-zk-controller.ts';
 import { FakeZkController } from '../../testkit/peers/fake-zk-controller.ts';
 import { endOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'leader-and-isr/stale-epochs',
@@ -23,7 +23,7 @@ export default defineCase({
     const { epoch, brokerEpoch } = controller;
     const { leaderEpoch } = await partitionState(client, topic);
     const elsewhere = { leader: 999, leaderEpoch: leaderEpoch + 5 };
-    const send = async (changed: Tree) => {
+    const send = async (changed: ControlHeader) => {
       // A broker that obeyed this would fence the leader epoch from before. It would ignore a leader that is not live.
       if (axis.request === 'LeaderAndIsr')
         return await controller.leaderAndIsr(topic, { ...elsewhere, leader: node }, changed);
@@ -32,7 +32,7 @@ export default defineCase({
       return await controller.stopReplica(topic, { leaderEpoch: -2, deletePartition: true }, changed);
     };
 
-    const refused: readonly [RequirementId, string, string, Tree][] = [
+    const refused: readonly [RequirementId, string, string, ControlHeader][] = [
       ['CTL-010', 'an old broker epoch', 'STALE_BROKER_EPOCH', { brokerEpoch: brokerEpoch - 1n }],
       [
         'CTL-010',

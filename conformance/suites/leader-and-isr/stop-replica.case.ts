@@ -1,3 +1,4 @@
+import { FENCED_LEADER_EPOCH, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { FakeZkController } from '../../testkit/peers/fake-zk-controller.ts';
 import { endOffset, wallClock } from '../../testkit/records/appends.ts';
@@ -19,19 +20,19 @@ export default defineCase({
     await controller.leaderAndIsr(topic, { leaderEpoch: 5 });
 
     const old = await controller.stopReplica(topic, { leaderEpoch: 4, deletePartition: true });
-    expect('CTL-020', old.partitions, 'results for an old leader epoch').equals([74]);
+    expect('CTL-020', old.partitions, 'results for an old leader epoch').equals([FENCED_LEADER_EPOCH]);
     expect('CTL-020', await endOffset(client, topic), 'log end offset after it').equals(2n);
     const unknown = await controller.stopReplica(topic, { partitionIndex: 7, deletePartition: true });
     expect('CTL-022', unknown.partitions, 'results for a partition that the broker does not have').equals([
-      0,
+      NONE,
     ]);
 
     const stopped = await controller.stopReplica(topic, { leaderEpoch: 6 });
-    expect('CTL-021', stopped.partitions, 'results without delete_partition').equals([0]);
+    expect('CTL-021', stopped.partitions, 'results without delete_partition').equals([NONE]);
     await controller.leaderAndIsr(topic, { leaderEpoch: 7 });
     expect('CTL-021', await endOffset(client, topic), 'log end offset after it').equals(2n);
     const deleted = await controller.stopReplica(topic, { leaderEpoch: -2, deletePartition: true });
-    expect('CTL-021', deleted.partitions, 'results with delete_partition').equals([0]);
+    expect('CTL-021', deleted.partitions, 'results with delete_partition').equals([NONE]);
     await controller.leaderAndIsr(topic, { leaderEpoch: 8, isNew: true });
     expect('CTL-021', await endOffset(client, topic), 'log end offset of the new replica').equals(0n);
   },

@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
-import { eventualPartition, readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
-import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
+import { eventualPartition, readUpTo, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
 
 export default defineCase({
   id: 'membership/controlled-stop',
@@ -12,13 +12,10 @@ export default defineCase({
   config: { 'broker.session.timeout.ms': '600000' },
   minEvidence: { stopped: 1 },
 
-  async run({ client, cluster, expect, evidence, topicName }) {
+  async run(context) {
+    const { client, cluster, expect, evidence } = context;
     const [stopping, ...others] = cluster.nodes as [number, number, number];
-    const topic = topicName();
-    await client.createTopic(topic, { replicas: cluster.nodes, configs: { 'min.insync.replicas': '2' } });
-    const producer = await IdempotentProducer.open(client, topic);
-    await producer.write(2, 'a');
-    const before = await untilInSync(client, topic, cluster.nodes);
+    const { topic, producer, before } = await replicatedTopic(context, { count: 2, minInSync: 2 });
 
     await cluster.stop(stopping, 'clean');
     const after = await eventualPartition(client, topic, ({ leader }) => others.includes(leader));

@@ -1,7 +1,8 @@
+import { INVALID_UPDATE_VERSION, NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import type { ControllerRegistrationRequest } from '../../../spec/protocol/generated/message-types.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { ControllerConnection, untilLed } from '../../testkit/cluster/controllers.ts';
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 const feature = 'metadata.version';
 /** The id of a controller that the case plays. It is no voter. */
@@ -15,13 +16,12 @@ async function errorOfUpdate({ client }: Pick<CaseContext, 'client'>): Promise<n
   const row = finalizedFeatures!.find(({ name }) => name === feature);
   const featureUpdates = [{ feature, maxVersionLevel: row?.maxVersionLevel ?? 0, upgradeType: upgrade }];
   const body = { timeoutMs: 30_000, featureUpdates, validateOnly: true };
-  const { errorCode } = await client.request('UpdateFeatures', client.version('UpdateFeatures', 2), body);
-  return Number(errorCode);
+  return (await client.call('UpdateFeatures', client.version('UpdateFeatures', 2), body)).errorCode;
 }
 
 export default defineCase({
   id: 'membership/controllers',
-  why: 'A feature level that a standby controller does not support would keep it from taking over.',
+  why: 'A standby controller cannot take over if it does not support a feature level of the cluster.',
   checks: ['REG-036', 'REG-037', 'REG-038'],
   since: '4.0', // Release 3.9 accepts the present level without asking who supports it.
   apis: { UpdateFeatures: 1, ApiVersions: 4 },
@@ -32,23 +32,27 @@ export default defineCase({
   async run(context) {
     const { client, cluster, expect, evidence } = context;
     const { leader } = await untilLed(context);
-    const update = async (isWanted: (errorCode: number) => boolean): Promise<number> =>
-      await client.eventually(async () => await errorOfUpdate(context), isWanted);
-    const whole = await update((errorCode) => errorCode === 0);
-    expect('REG-038', whole, 'error code of UpdateFeatures after the start of all controllers').equals(0);
+    const whole = await client.eventually(
+      async () => await errorOfUpdate(context),
+      (errorCode) => errorCode === NONE,
+    );
+    expect('REG-038', whole, 'error code of UpdateFeatures after the start of all controllers').equals(NONE);
 
-    const registration = (incarnation: string, features: readonly Tree[]): Tree => ({
-      controllerId,
-      incarnationId: uuidOf(`controller ${incarnation}`),
-      zkMigrationReady: false,
-      listeners: [{ name: 'CONTROLLER', host: '127.0.0.1', port: 9093, securityProtocol: 0 }],
-      features: [...features],
-    });
-    const register = async (node: number, ...[incarnation, features]: Parameters<typeof registration>) => {
+    const register = async (
+      node: number,
+      incarnation: string,
+      features: ControllerRegistrationRequest['features'],
+    ) => {
       const controller = await ControllerConnection.open(context, node);
-      const answer = await controller.request('ControllerRegistration', registration(incarnation, features));
+      const { errorCode } = await controller.call('ControllerRegistration', {
+        controllerId,
+        incarnationId: uuidOf(`controller ${incarnation}`),
+        zkMigrationReady: false,
+        listeners: [{ name: 'CONTROLLER', host: '127.0.0.1', port: 9093, securityProtocol: 0 }],
+        features,
+      });
       await controller.close();
-      return Number(answer.errorCode);
+      return errorCode;
     };
     for (const standby of cluster.controllers.filter((id) => id !== leader)) {
       const errorCode = await register(standby, 'first', []);
@@ -58,13 +62,13 @@ export default defineCase({
     const all = { name: feature, minSupportedVersion: 1, maxSupportedVersion: 32_000 };
     const none = { ...all, minSupportedVersion: 31_999 };
     const registrations = [
-      ['no feature', 'first', [], 95],
-      ['every level', 'second', [all], 0],
-      ['only later levels', 'third', [none], 95],
+      ['no feature', 'first', [], INVALID_UPDATE_VERSION],
+      ['every level', 'second', [all], NONE],
+      ['only later levels', 'third', [none], INVALID_UPDATE_VERSION],
     ] as const;
     for (const [what, incarnation, features, wanted] of registrations) {
       const errorCode = await register(leader, incarnation, features);
-      expect('REG-037', errorCode, `error code of a controller that supports ${what}`).equals(0).orStop();
+      expect('REG-037', errorCode, `error code of a controller that supports ${what}`).equals(NONE).orStop();
       const updated = await errorOfUpdate(context);
       expect(
         'REG-037',

@@ -1,8 +1,11 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import type { CreateTopicsResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { grown } from '../../testkit/admin/create-partitions.ts';
+import type { MetadataTopic } from '../../testkit/cluster/metadata.ts';
 import { FakeBroker } from '../../testkit/peers/fake-broker.ts';
+import type { RequestOf } from '../../wire/messages.ts';
 import { decodeResponse, encodeRequest } from '../../wire/request.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 /** The user ANONYMOUS as Kafka's default principal builder writes it: version 0, type, name, without a token. */
 const anonymous = new Uint8Array([0, 0, 5, ...Buffer.from('User'), 10, ...Buffer.from('ANONYMOUS'), 0, 0]);
@@ -24,28 +27,32 @@ export default defineCase({
     const body = { topics: [created], timeoutMs: 15_000, validateOnly: false };
     const header = { correlationId, clientId: 'a client' };
     const request = encodeRequest('CreateTopics', version, body, header);
-    const forward = async (changed: Tree = {}): Promise<Tree> =>
-      await broker.request('Envelope', {
+    const forward = async (changed: RequestOf<'Envelope'> = {}) =>
+      await broker.call('Envelope', {
         requestData: request,
         requestPrincipal: anonymous,
         clientHostAddress: new Uint8Array([127, 0, 0, 1]),
         ...changed,
       });
-    const forwardWell = async (outcome: string): Promise<void> => {
+    const expectForwarded = async (outcome: string): Promise<void> => {
       const { errorCode, responseData } = await forward();
-      expect('REG-014', errorCode, 'error code of the Envelope response').equals(0).orStop();
-      const answer = decodeResponse('CreateTopics', version, responseData as Uint8Array);
+      expect('REG-014', errorCode, 'error code of the Envelope response').equals(NONE).orStop();
+      const answer = decodeResponse('CreateTopics', version, responseData!);
       expect('REG-014', answer.header.correlationId, 'correlation id in response_data').equals(correlationId);
-      const [result] = answer.body.topics as readonly Tree[];
+      const [result] = (answer.body as CreateTopicsResponse).topics;
       expect('REG-014', result?.errorCode, 'error code in response_data').isError(outcome);
       evidence('forwarded');
     };
 
-    await forwardWell('NONE');
-    const partitions = (await grown(client, topic, 2))?.partitions as readonly Tree[];
-    expect('REG-014', partitions.length, 'partitions after the request').equals(2);
+    await expectForwarded('NONE');
+    const described = await grown(client, topic, 2);
+    expect(
+      'REG-014',
+      (described as MetadataTopic | undefined)?.partitions.length,
+      'partitions after the request',
+    ).equals(2);
 
-    const invalid: readonly (readonly [what: string, changed: Tree, error: string])[] = [
+    const invalid: readonly (readonly [what: string, changed: RequestOf<'Envelope'>, error: string])[] = [
       ['no principal', { requestPrincipal: null }, 'PRINCIPAL_DESERIALIZATION_FAILURE'],
       [
         'a principal that is cut short',
@@ -71,6 +78,6 @@ export default defineCase({
       expect('REG-015', errorCode, `error code for ${what}`).isError(error);
       evidence('refused');
     }
-    await forwardWell('TOPIC_ALREADY_EXISTS');
+    await expectForwarded('TOPIC_ALREADY_EXISTS');
   },
 });

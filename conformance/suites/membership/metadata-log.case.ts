@@ -1,14 +1,14 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { untilLed } from '../../testkit/cluster/controllers.ts';
 import { FakeBroker, uuidOf } from '../../testkit/peers/fake-broker.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'membership/metadata-log',
   why: 'Brokers learn of topics and leaders only by fetching the metadata log, and must begin with the right one.',
   checks: ['REG-010', 'REG-011'],
   nodes: 3,
-  // Without records that the controller writes only to show that it is there.
+  // The controller writes no NoOpRecords, which would end the wait of a Fetch.
   config: { 'metadata.max.idle.interval.ms': '0' },
   destructive: true,
   minEvidence: { refused: 3, records: 1 },
@@ -18,7 +18,7 @@ export default defineCase({
     const broker = await FakeBroker.open(context, 71);
     const old = await broker.fetchMetadata({ offset: 0n, leaderEpoch: 0 });
     expect('REG-010', old.errorCode, 'error code for an old leader epoch').isError('FENCED_LEADER_EPOCH');
-    const { leaderId, leaderEpoch } = old.partition.currentLeader as Tree;
+    const { leaderId, leaderEpoch } = old.partition.currentLeader ?? {};
     expect('REG-010', leaderId, 'leader in the response').equals((await untilLed(context)).leader);
     const current = Number(leaderEpoch);
     const later = await broker.fetchMetadata({ offset: 0n, leaderEpoch: current + 1 });
@@ -30,7 +30,7 @@ export default defineCase({
 
     const topic = topicName();
     const { partition } = await broker.fetchMetadata({ offset: 0n, leaderEpoch: current });
-    const offset = partition.highWatermark as bigint;
+    const offset = partition.highWatermark!;
     const { monotonicMs } = await client.now();
     // Much longer than the client waits for a response.
     const asked = { offset, leaderEpoch: current, maxWaitMs: 600_000 };
@@ -40,10 +40,10 @@ export default defineCase({
     });
     const waitedMs = (await client.now()).monotonicMs - monotonicMs;
     expect('REG-011', waitedMs, 'milliseconds until the answer').atMost(20_000);
-    expect('REG-011', answer.errorCode, 'error code at the end of the log').equals(0);
+    expect('REG-011', answer.errorCode, 'error code at the end of the log').equals(NONE);
     // Apache Kafka sometimes answers without the records; they are there for the next Fetch.
     const next = await broker.fetchMetadata({ offset, leaderEpoch: current });
-    expect('REG-011', (next.partition.records as Uint8Array).length, 'bytes of records').atLeast(1);
+    expect('REG-011', next.partition.records?.length, 'bytes of records').atLeast(1);
     evidence('records');
   },
 });

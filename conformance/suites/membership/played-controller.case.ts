@@ -1,5 +1,16 @@
+import {
+  CLUSTER_AUTHORIZATION_FAILED,
+  INVALID_CONFIG,
+  NONE,
+  NOT_CONTROLLER,
+  STALE_BROKER_EPOCH,
+  UNKNOWN_SERVER_ERROR,
+  UNSUPPORTED_VERSION,
+} from '../../../spec/protocol/generated/error-codes.ts';
+import type { BrokerHeartbeatRequest } from '../../../spec/protocol/generated/message-types.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { Reply } from '../../driver/client.ts';
+import { promised } from '../../driver/waits.ts';
 import { SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
@@ -13,12 +24,9 @@ import { hangUp } from '../../testkit/peers/fake-zk-broker.ts';
 import { decodeRequest, encodeResponse } from '../../wire/request.ts';
 import type { Tree } from '../../wire/tree.ts';
 
-/** The broker finds no such error in the requests of the case. */
-const invalidConfig = 40;
-
 export default defineCase({
   id: 'membership/played-controller',
-  why: 'A real controller answers well, so it never shows what a broker sends and what it does with an error.',
+  why: 'Only a fake controller shows which requests a broker sends, and how it handles errors in the responses.',
   checks: ['REG-016', 'REG-019', 'REG-020', 'REG-021', 'REG-022'],
   ...withFakeQuorum,
   config: { ...withFakeQuorum.config, 'broker.heartbeat.interval.ms': '1000' },
@@ -37,24 +45,32 @@ export default defineCase({
   },
 });
 
-const brokerEpochIn = ({ log }: FakeQuorum): unknown =>
-  log.records.findLast(({ name }) => name === 'RegisterBrokerRecord')?.fields.brokerEpoch;
+const brokerEpochIn = ({ log }: FakeQuorum, node: number): unknown =>
+  log.records.findLast(({ name, fields }) => name === 'RegisterBrokerRecord' && fields.brokerId === node)
+    ?.fields.brokerEpoch;
 
 async function sendHeartbeats({ client, cluster, expect }: CaseContext, quorum: FakeQuorum): Promise<void> {
   const [controller] = quorum.voters;
   const applied = quorum.highWatermark - 1n;
   quorum.log.append(quorum.epoch);
-  await quorum.next(controller, 'BrokerHeartbeat', ({ body }) => body.currentMetadataOffset === applied);
+  // All brokers send their heartbeats to this controller.
+  const [node] = cluster.nodes as [number];
+  const nextHeartbeat = async (offset?: bigint): Promise<Partial<BrokerHeartbeatRequest>> => {
+    const isWanted = ({ body }: Received): boolean =>
+      body.brokerId === node && (offset === undefined || body.currentMetadataOffset === offset);
+    return (await quorum.next(controller, 'BrokerHeartbeat', isWanted))?.body ?? {};
+  };
+  await nextHeartbeat(applied);
   const { monotonicMs } = await client.now();
   // The first ones may have waited for a response to the one before.
-  for (let more = 0; more < 4; more++) await quorum.next(controller, 'BrokerHeartbeat');
-  const { body = {} } = (await quorum.next(controller, 'BrokerHeartbeat')) ?? {};
+  for (let more = 0; more < 4; more++) await nextHeartbeat();
+  const body = await nextHeartbeat();
   expect(
     'REG-019',
     [body.brokerId, body.brokerEpoch, body.currentMetadataOffset, body.wantFence, body.wantShutDown],
     'id, epoch, metadata offset, want_fence and want_shut_down while the last record is not committed',
   )
-    .equals([cluster.nodes[0], brokerEpochIn(quorum), applied, false, false])
+    .equals([node, brokerEpochIn(quorum, node), applied, false, false])
     .orStop();
   expect(
     'REG-019',
@@ -66,10 +82,10 @@ async function sendHeartbeats({ client, cluster, expect }: CaseContext, quorum: 
 const requestIn = ({ body }: Received): ReturnType<typeof decodeRequest> =>
   decodeRequest(body.requestData as Uint8Array);
 
-/** The response to an Envelope in which the controller refuses everything. */
+/** The response to an Envelope in which the controller refuses everything, with an error that the broker would not return itself. */
 function refusalOf(envelope: Received, shift = 0): Tree {
   const { api, version, header, body } = requestIn(envelope);
-  const errorCode = invalidConfig;
+  const errorCode = INVALID_CONFIG;
   const answer =
     api === 'CreateTopics'
       ? { topics: rowsOf(body.topics).map(({ name = '' }) => ({ name, errorCode })) }
@@ -94,17 +110,17 @@ const failure =
 
 /** The answers to the Envelopes of one request, and what the client gets. */
 const outcomes: readonly (readonly [string, readonly Answering[], number | 'closed'])[] = [
-  ['a response', [refusalOf], invalidConfig],
-  ['NOT_CONTROLLER and then a response', [failure(41), refusalOf], invalidConfig],
-  ['a closed connection and then a response', [() => hangUp, refusalOf], invalidConfig],
-  ['CLUSTER_AUTHORIZATION_FAILED', [failure(31)], -1],
-  ['a response to another request', [(envelope) => refusalOf(envelope, 1)], -1],
+  ['a response', [refusalOf], INVALID_CONFIG],
+  ['NOT_CONTROLLER and then a response', [failure(NOT_CONTROLLER), refusalOf], INVALID_CONFIG],
+  ['a closed connection and then a response', [() => hangUp, refusalOf], INVALID_CONFIG],
+  ['CLUSTER_AUTHORIZATION_FAILED', [failure(CLUSTER_AUTHORIZATION_FAILED)], UNKNOWN_SERVER_ERROR],
+  ['a response to another request', [(envelope) => refusalOf(envelope, 1)], UNKNOWN_SERVER_ERROR],
   [
     'a response that is cut short',
     [(envelope) => ({ responseData: (refusalOf(envelope).responseData as Uint8Array).subarray(0, 8) })],
-    -1,
+    UNKNOWN_SERVER_ERROR,
   ],
-  ['UNSUPPORTED_VERSION', [failure(35)], 'closed'],
+  ['UNSUPPORTED_VERSION', [failure(UNSUPPORTED_VERSION)], 'closed'],
 ];
 
 const outcomeOf = (reply: Reply): unknown =>
@@ -169,17 +185,17 @@ async function createTopics(
     CreateTopics: ({ body }) => {
       note('CreateTopics', body);
       return {
-        topics: rowsOf(body.topics).map((topic) => ({ name: topic.name ?? '', errorCode: invalidConfig })),
+        topics: rowsOf(body.topics).map((topic) => ({ name: topic.name ?? '', errorCode: INVALID_CONFIG })),
       };
     },
   };
   const connection = await client.connect(cluster.nodes[0]!);
   await connection.send('Metadata', 9, { topics: [{ name }], allowAutoTopicCreation: true });
   await quorum.replyOn(connection);
-  await quorum.eventually(() => created.length > 0);
+  await quorum.waitFor(promised('REG-020', 'a request for the missing topic'), () => created.length > 0);
   await connection.send('FindCoordinator', 3, { key: 'a group', keyType: 0 });
   await quorum.replyOn(connection);
-  await quorum.eventually(() => created.length > 1);
+  await quorum.waitFor(promised('REG-020', 'a request for the offsets topic'), () => created.length > 1);
   expect('REG-020', created, 'requests for a missing topic and for a missing coordinator').equals([
     `Envelope ${name}`,
     'CreateTopics __consumer_offsets',
@@ -193,8 +209,8 @@ async function askForProducerIds(
   const [controller] = quorum.voters;
   const [node] = cluster.nodes as [number];
   const answers: readonly Answer[] = [
-    { errorCode: 77, producerIdStart: 1_000n, producerIdLen: 1_000 },
-    { errorCode: 41, producerIdStart: 2_000n, producerIdLen: 1_000 },
+    { errorCode: STALE_BROKER_EPOCH, producerIdStart: 1_000n, producerIdLen: 1_000 },
+    { errorCode: NOT_CONTROLLER, producerIdStart: 2_000n, producerIdLen: 1_000 },
     hangUp,
     { producerIdStart: 7_000n, producerIdLen: 2 },
   ];
@@ -208,10 +224,10 @@ async function askForProducerIds(
   };
   const connection = await client.connect(node);
   const ids: unknown[] = [];
-  await quorum.eventually(async () => {
+  await quorum.waitFor(promised('REG-021', 'three producer ids'), async () => {
     await connection.send('InitProducerId', 1, { transactionalId: null, transactionTimeoutMs: 1_000 });
     const reply = await quorum.replyOn(connection);
-    if (reply.kind === 'answer' && reply.body.errorCode === 0) ids.push(reply.body.producerId);
+    if (reply.kind === 'answer' && reply.body.errorCode === NONE) ids.push(reply.body.producerId);
     return ids.length === 3 || reply.kind !== 'answer';
   });
   expect('REG-021', ids, 'producer ids after three failures, a block of two ids and another one').equals([
@@ -223,7 +239,7 @@ async function askForProducerIds(
     'REG-021',
     [asked[0]?.brokerId, asked[0]?.brokerEpoch],
     'id and epoch in AllocateProducerIds',
-  ).equals([node, brokerEpochIn(quorum)]);
+  ).equals([node, brokerEpochIn(quorum, node)]);
 }
 
 async function applyEarlierRecords({ client, expect }: CaseContext, quorum: FakeQuorum): Promise<void> {

@@ -5,11 +5,11 @@ import {
   untilInSync,
   untilListed,
 } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { createOn, FakeBroker } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'membership/previous-epoch',
-  why: 'A broker that has crashed may have lost records, and only it knows how it has ended.',
+  why: 'A broker that has crashed may have lost records, and only the broker knows whether it stopped cleanly.',
   checks: ['REG-013'],
   since: '4.1',
   controllers: 1,
@@ -21,7 +21,7 @@ export default defineCase({
     const [node] = cluster.nodes as [number];
     const topic = topicName();
     // The other replica stays an eligible leader, so that this one is elected only if it is one, too.
-    const other = await FakeBroker.join(context, unusedId(context));
+    const other = await FakeBroker.join(context);
     const { isr } = await createOn(context, topic, [node, other.id], undefined, {
       'min.insync.replicas': '2',
     });

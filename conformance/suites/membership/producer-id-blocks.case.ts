@@ -1,22 +1,19 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'membership/producer-id-blocks',
-  why: 'Brokers give out the ids of their blocks without asking again.',
+  why: 'Brokers assign producer ids from their blocks without asking the controller, so blocks must not overlap.',
   checks: ['REG-042'],
   controllers: 1,
   config: fakeBrokerConfig,
 
   async run(context) {
     const { expect } = context;
-    const [one, other] = [
-      await FakeBroker.join(context, unusedId(context)),
-      await FakeBroker.join(context, unusedId(context)),
-    ];
-    const allocate = async (brokerId: number, brokerEpoch: bigint): Promise<Tree> =>
-      await one.request('AllocateProducerIds', { brokerId, brokerEpoch });
+    const [one, other] = [await FakeBroker.join(context), await FakeBroker.join(context)];
+    const allocate = async (brokerId: number, brokerEpoch: bigint) =>
+      await one.call('AllocateProducerIds', { brokerId, brokerEpoch });
 
     for (const [what, id, epoch] of [
       ['an earlier broker epoch', one.id, one.epoch - 1n],
@@ -30,10 +27,10 @@ export default defineCase({
     let end = 0n;
     for (const { id, epoch } of [one, other, one]) {
       const { errorCode, producerIdStart, producerIdLen } = await allocate(id, epoch);
-      expect('REG-042', errorCode, 'error code').equals(0).orStop();
+      expect('REG-042', errorCode, 'error code').equals(NONE).orStop();
       expect('REG-042', producerIdLen, 'length of the block').atLeast(1).orStop();
       expect('REG-042', producerIdStart, 'first id of the block').atLeast(end).orStop();
-      end = (producerIdStart as bigint) + BigInt(producerIdLen as number);
+      end = producerIdStart + BigInt(producerIdLen);
     }
   },
 });

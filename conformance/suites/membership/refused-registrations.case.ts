@@ -1,11 +1,14 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
 import { FakeBroker, uuidOf } from '../../testkit/peers/fake-broker.ts';
-import type { Tree } from '../../wire/tree.ts';
+import type { RequestOf } from '../../wire/messages.ts';
 
 /** A UUID that no directory can have: Kafka writes it for a lost directory. */
 const reservedId = 'AAAAAAAAAAAAAAAAAAAAAg';
 const [id, otherId] = [71, 72];
+
+type Changed = RequestOf<'BrokerRegistration'>;
 
 export default defineCase({
   id: 'membership/refused-registrations',
@@ -23,17 +26,19 @@ export default defineCase({
     const other = await FakeBroker.open(context, otherId);
     await other.register('first');
 
-    const features = (range: (feature: Tree) => Tree): Tree => ({
-      features: broker.features.map((feature) =>
-        feature.name === 'metadata.version' ? { ...feature, ...range(feature) } : feature,
-      ),
+    const supporting = (range: (min: number) => readonly [number, number]): Changed => ({
+      features: broker.features.map((feature) => {
+        if (feature.name !== 'metadata.version') return feature;
+        const [minSupportedVersion, maxSupportedVersion] = range(feature.minSupportedVersion);
+        return { ...feature, minSupportedVersion, maxSupportedVersion };
+      }),
     });
-    const tooOld = features(({ minSupportedVersion }) => ({ maxSupportedVersion: minSupportedVersion! }));
-    const tooNew = features(() => ({ minSupportedVersion: 32_000, maxSupportedVersion: 32_000 }));
+    const tooOld = supporting((min) => [min, min]);
+    const tooNew = supporting(() => [32_000, 32_000]);
     const foreign = { clusterId: uuidOf('another cluster') };
     const [directory] = broker.logDirs as [string];
 
-    const refusals: readonly [RequirementId, string, string, FakeBroker, Tree][] = [
+    const refusals: readonly [RequirementId, string, string, FakeBroker, Changed][] = [
       ['REG-001', 'a reserved directory id', 'INVALID_REGISTRATION', broker, { logDirs: [reservedId] }],
       [
         'REG-001',
@@ -74,6 +79,6 @@ export default defineCase({
       evidence('refused');
     }
     const { errorCode } = await broker.register('first');
-    expect('REG-001', errorCode, 'error code of a registration without a fault').equals(0);
+    expect('REG-001', errorCode, 'error code of a registration without a fault').equals(NONE);
   },
 });

@@ -1,5 +1,7 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { listedBrokers, sorted } from '../../testkit/cluster/replicas.ts';
+import { preparation } from '../../driver/waits.ts';
+import { eventualBrokers, listedBrokers, sorted } from '../../testkit/cluster/replicas.ts';
 import { FakeBroker, uuidOf } from '../../testkit/peers/fake-broker.ts';
 
 const sessionMs = 5_000;
@@ -26,7 +28,7 @@ export default defineCase({
     );
 
     const registered = await broker.register('first');
-    expect('REG-002', registered.errorCode, 'error code of the first registration').equals(0).orStop();
+    expect('REG-002', registered.errorCode, 'error code of the first registration').equals(NONE).orStop();
     const first = broker.epoch;
     const repeated = await broker.register('first');
     expect('REG-002', repeated.brokerEpoch, 'epoch of a repeated registration').equals(first);
@@ -36,7 +38,7 @@ export default defineCase({
     expect('REG-004', early.isFenced, 'isFenced before the broker knows its registration').equals(true);
     for (const brokerEpoch of [first - 1n, first + 1n]) {
       const { errorCode } = await broker.heartbeat({ brokerEpoch });
-      expect('FEN-002', errorCode, `error code for epoch ${brokerEpoch - first} beside its own`).isError(
+      expect('FEN-002', errorCode, `error code for an epoch that differs by ${brokerEpoch - first}`).isError(
         'STALE_BROKER_EPOCH',
       );
     }
@@ -47,13 +49,14 @@ export default defineCase({
     expect('REG-004', ready.isFenced, 'isFenced after the broker knows its registration').equals(false);
 
     // The session may end on a busy machine between the two requests; then it is tried again.
-    const second = await client.eventually(
+    const second = await client.waitFor(
+      preparation('two requests within one session'),
       async () => {
         const { monotonicMs } = await client.now();
         const { errorCode } = await broker.heartbeat();
         const answer = await broker.register('second');
         const isInTime = (await client.now()).monotonicMs - monotonicMs < sessionMs / 2;
-        return { answer, isInTime: isInTime && errorCode === 0 };
+        return { answer, isInTime: isInTime && errorCode === NONE };
       },
       ({ isInTime }) => isInTime,
     );
@@ -61,21 +64,19 @@ export default defineCase({
       'DUPLICATE_BROKER_REGISTRATION',
     );
 
-    await client.eventually(
+    await client.waitFor(
+      preparation('the fake broker in Metadata'),
       async () => {
         await broker.heartbeat();
         return await listedBrokers(client);
       },
       (ids) => ids.includes(71),
     );
-    const listed = await client.eventually(
-      async () => await listedBrokers(client),
-      (ids) => !ids.includes(71),
-    );
+    const listed = await eventualBrokers(client, (ids) => !ids.includes(71));
     expect('REG-005', listed, 'brokers in Metadata after the last heartbeat').equals(sorted(cluster.nodes));
     const later = await client.eventually(
       async () => await broker.register('second'),
-      ({ errorCode }) => errorCode === 0,
+      ({ errorCode }) => errorCode === NONE,
     );
     expect('REG-002', later.brokerEpoch, 'epoch of the second process').atLeast(first + 1n);
     evidence('registrations', 2);

@@ -1,15 +1,16 @@
 import { defineCase } from '../../case.ts';
+import { preparation, promised } from '../../driver/waits.ts';
 import { untilLed } from '../../testkit/cluster/controllers.ts';
 import { listedBrokers, sorted } from '../../testkit/cluster/replicas.ts';
 
 const sessionMs = 9_000;
-/** When the active controller is killed, so much of the silent broker's session is over. */
+/** This much of the silent broker's session has passed when the active controller is killed. */
 const silenceMs = 7_000;
 const afterwardsMs = 2_000;
 
 export default defineCase({
   id: 'membership/sessions-after-failover',
-  why: 'Nobody sends heartbeats while there is no controller. The next one would fence the whole cluster.',
+  why: 'No heartbeat arrives while there is no active controller. Without new sessions, the next one would fence every broker.',
   checks: ['REG-017', 'REG-018'],
   nodes: 2,
   controllers: 3,
@@ -29,21 +30,24 @@ export default defineCase({
     await untilLed(
       context,
       cluster.controllers.filter((id) => id !== before.leader),
+      promised('QUO-062', 'another active controller'),
     );
 
     // The next controller was not active before the kill, so no session ends earlier than this.
     const isInSession = async (): Promise<boolean> => (await client.now()).monotonicMs - killedAt < sessionMs;
-    await client.eventually(
+    await client.waitFor(
+      preparation('the end of the new session'),
       async () => {
         const listed = await listedBrokers(client);
-        if (!(await isInSession())) return false;
+        if (!(await isInSession())) return 'ended';
         expect('REG-017', listed, 'brokers in Metadata during the new session').equals(sorted(cluster.nodes));
         evidence('looks');
-        return true;
+        return 'running';
       },
-      (goesOn) => !goesOn,
+      (session) => session === 'ended',
     );
-    await client.eventually(
+    await client.waitFor(
+      promised('REG-005', 'the fencing of the killed broker'),
       async () => await listedBrokers(client),
       (ids) => !ids.includes(second),
     );

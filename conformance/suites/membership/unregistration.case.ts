@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { describedState } from '../../testkit/cluster/fenced-brokers.ts';
 import { partitionState, untilInSync } from '../../testkit/cluster/replicas.ts';
@@ -18,16 +19,16 @@ export default defineCase({
     await untilInSync(client, topic, [stays, brokerId]);
     await cluster.stop(brokerId, 'clean');
     const unregister = async () => (await client.call('UnregisterBroker', 0, { brokerId })).errorCode;
-    const untilState = async (wanted: string) =>
+    const eventualState = async (wanted: string) =>
       await client.eventually(
         async () => await describedState(client, brokerId, true),
         (state) => state === wanted,
       );
 
     expect('REG-040', await unregister(), 'error code')
-      .equals(0)
+      .equals(NONE)
       .orStop();
-    expect('REG-040', await untilState('not listed'), 'the unregistered broker')
+    expect('REG-040', await eventualState('not listed'), 'the unregistered broker')
       .equals('not listed')
       .orStop();
     expect('REG-040', (await partitionState(client, topic)).replicas, 'replicas').equals([stays, brokerId]);
@@ -36,6 +37,6 @@ export default defineCase({
     );
 
     await cluster.start(brokerId);
-    expect('REG-040', await untilState('serving'), 'the broker after its next start').equals('serving');
+    expect('REG-040', await eventualState('serving'), 'the broker after its next start').equals('serving');
   },
 });

@@ -1,13 +1,14 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import type { BrokerHeartbeatResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
-import { eventualPartition, listedBrokers, sorted } from '../../testkit/cluster/replicas.ts';
+import { eventualBrokers, eventualPartition, sorted } from '../../testkit/cluster/replicas.ts';
 import { createOn, FakeBroker } from '../../testkit/peers/fake-broker.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 const [id, otherId] = [71, 72];
 const farAhead = { currentMetadataOffset: 1_000_000_000n };
-const stops = { ...farAhead, wantShutDown: true };
+const wantsShutDown = { ...farAhead, wantShutDown: true };
 
-const answerOf = ({ errorCode, isFenced, shouldShutDown }: Tree): readonly unknown[] => [
+const answerOf = ({ errorCode, isFenced, shouldShutDown }: BrokerHeartbeatResponse): readonly unknown[] => [
   errorCode,
   isFenced,
   shouldShutDown,
@@ -16,7 +17,7 @@ const fields = 'error code, is_fenced and should_shut_down';
 
 export default defineCase({
   id: 'membership/wishes-of-a-broker',
-  why: 'By heartbeats a broker says what it wants, and learns whether it may serve or stop.',
+  why: 'A broker asks in its heartbeats to be unfenced, fenced or shut down, and the response says whether it may.',
   checks: ['REG-031', 'REG-032', 'REG-033', 'REG-034', 'REG-035'],
   nodes: 3,
   // The fakes send heartbeats only where the case needs them.
@@ -29,7 +30,7 @@ export default defineCase({
     const broker = await FakeBroker.open(context, id);
     await broker.register('first');
     const ahead = answerOf(await broker.heartbeat(farAhead));
-    expect('REG-035', ahead, `${fields} beyond the end of the log`).equals([0, false, false]).orStop();
+    expect('REG-035', ahead, `${fields} beyond the end of the log`).equals([NONE, false, false]).orStop();
     evidence('unfenced');
 
     await broker.register('first');
@@ -40,24 +41,21 @@ export default defineCase({
     evidence('unfenced');
 
     const other = await FakeBroker.join(context, otherId);
-    await stopLeader(context, { broker, other, topic });
-    const again = answerOf(await broker.heartbeat(stops));
-    expect('REG-033', again, `${fields} of a fenced broker that wants to stop`).equals([0, true, true]);
+    await stopLeader(context, broker, other, topic);
+    const again = answerOf(await broker.heartbeat(wantsShutDown));
+    expect('REG-033', again, `${fields} of a fenced broker that wants to stop`).equals([NONE, true, true]);
     evidence('stopped');
 
     const fenced = answerOf(await other.heartbeat({ ...farAhead, wantFence: true }));
-    expect('REG-032', fenced, `${fields} of a broker that wants to be fenced`).equals([0, true, false]);
-    const listed = await client.eventually(
-      async () => await listedBrokers(client),
-      (brokers) => !brokers.includes(otherId),
-    );
+    expect('REG-032', fenced, `${fields} of a broker that wants to be fenced`).equals([NONE, true, false]);
+    const listed = await eventualBrokers(client, (brokers) => !brokers.includes(otherId));
     expect('REG-032', listed, 'brokers in Metadata').equals(sorted(cluster.nodes));
     evidence('fenced');
 
     await other.heartbeat(farAhead);
-    const unused = answerOf(await other.heartbeat(stops));
+    const unused = answerOf(await other.heartbeat(wantsShutDown));
     expect('REG-033', unused, `${fields} of a broker that leads nothing and wants to stop`).equals([
-      0,
+      NONE,
       true,
       true,
     ]);
@@ -68,25 +66,29 @@ export default defineCase({
 /** Stops the broker that leads the topic, while the other one has not applied the change of the leader for some time. */
 async function stopLeader(
   { client, expect, evidence }: CaseContext,
-  {
-    broker,
-    other,
-    topic,
-  }: { readonly broker: FakeBroker; readonly other: FakeBroker; readonly topic: string },
+  broker: FakeBroker,
+  other: FakeBroker,
+  topic: string,
 ): Promise<void> {
   const behind = { currentMetadataOffset: other.epoch };
   await other.heartbeat(behind);
-  const first = await broker.heartbeat(stops);
+  const first = await broker.heartbeat(wantsShutDown);
   expect('REG-034', first.shouldShutDown, 'should_shut_down of a leader').equals(false);
-  const { leader } = await eventualPartition(client, topic, (state) => state.leader !== broker.id);
-  expect('REG-034', leader, 'leader after the first request').notEquals(broker.id);
+  const { leader } = await eventualPartition(
+    client,
+    topic,
+    (state) => ![broker.id, -1].includes(state.leader),
+  );
+  expect('REG-034', leader === -1 ? undefined : leader, 'leader after the first request').notEquals(
+    broker.id,
+  );
   await other.heartbeat(behind);
-  const early = await broker.heartbeat(stops);
+  const early = await broker.heartbeat(wantsShutDown);
   expect('REG-034', early.shouldShutDown, 'should_shut_down while a broker is behind').equals(false);
   await other.heartbeat(farAhead);
   const last = await client.eventually(
-    async () => await broker.heartbeat(stops),
-    ({ shouldShutDown }) => shouldShutDown === true,
+    async () => await broker.heartbeat(wantsShutDown),
+    ({ shouldShutDown }) => shouldShutDown,
   );
   expect('REG-034', last.shouldShutDown, 'should_shut_down when all brokers know the new leader').equals(
     true,

@@ -1,4 +1,6 @@
+import { NONE, NOT_CONTROLLER } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
+import { preparation } from '../../driver/waits.ts';
 import { assigned } from '../../testkit/admin/topics.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { ControllerConnection, metadataFetch, untilLed } from '../../testkit/cluster/controllers.ts';
@@ -44,7 +46,7 @@ export default defineCase({
     const ask = async (api: string, body: Tree): Promise<Tree> =>
       await client.eventually(
         async () => await controller.request(api, body),
-        (answer) => firstErrorIn(answer) !== 41,
+        (answer) => firstErrorIn(answer) !== NOT_CONTROLLER,
       );
     const update = async (
       maxVersionLevel: number,
@@ -70,7 +72,7 @@ export default defineCase({
     for (const { level, broker, partition, hasChanged } of levels) {
       if (level > levels[0].level) {
         expect('FEA-006', await update(level, upgrade), `error code of the upgrade to ${level}`)
-          .equals(0)
+          .equals(NONE)
           .orStop();
         expect(
           'FEA-004',
@@ -153,9 +155,13 @@ async function copyLog(
       lastFetchedEpoch: log.end.epoch,
     };
     const { records } =
-      onlyRow((await controller.request('Fetch', metadataFetch(99, position, {}))).responses) ?? {};
+      onlyRow((await controller.call('Fetch', metadataFetch(99, position, {}))).responses) ?? {};
     if (records instanceof Uint8Array) log.copy(records);
     return log.end.endOffset;
   };
-  await context.client.eventually(copy, (end) => end >= highWatermark);
+  await context.client.waitFor(
+    preparation('a copy of the metadata log'),
+    copy,
+    (end) => end >= highWatermark,
+  );
 }

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -70,9 +71,9 @@ export default defineCase({
       'FEA-003',
       await update(feature, level - 1, safeDowngrade, true),
       'error code of a validation',
-    ).equals(0);
+    ).equals(NONE);
     expect('FEA-003', await update(feature, level - 1, safeDowngrade), 'error code of a downgrade')
-      .equals(0)
+      .equals(NONE)
       .orStop();
     const lower = await until(feature, level - 1);
     expect('FEA-003', lower.finalized.get(feature) ?? 0, 'finalized level after a downgrade').equals(
@@ -87,14 +88,14 @@ export default defineCase({
       'error code for a higher level as a downgrade',
     ).isError('INVALID_UPDATE_VERSION');
     evidence('refused');
-    expect('FEA-003', await update(feature, level, upgrade, true), 'error code of a validation').equals(0);
+    expect('FEA-003', await update(feature, level, upgrade, true), 'error code of a validation').equals(NONE);
     // The controller would accept the level that it has.
     expect(
       'FEA-003',
       await update(feature, level, unsafeDowngrade),
       'error code for a higher level as a downgrade after a validation',
     ).isError('INVALID_UPDATE_VERSION');
-    expect('FEA-003', await update(feature, level, upgrade), 'error code of an upgrade').equals(0);
+    expect('FEA-003', await update(feature, level, upgrade), 'error code of an upgrade').equals(NONE);
     const again = await until(feature, level);
     expect('FEA-003', again.finalized.get(feature), 'finalized level after an upgrade').equals(level);
     evidence('changed');

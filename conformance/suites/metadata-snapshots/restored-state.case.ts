@@ -1,3 +1,4 @@
+import { INVALID_UPDATE_VERSION, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { described, errorsOf, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
@@ -7,7 +8,7 @@ import { onlyRow, rowsOf } from '../../testkit/cluster/brokers.ts';
 import { untilLed } from '../../testkit/cluster/controllers.ts';
 import { brokersOf } from '../../testkit/cluster/metadata.ts';
 import { untilPartition } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { createOn, FakeBroker } from '../../testkit/peers/fake-broker.ts';
 import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -32,10 +33,7 @@ async function untilInSnapshot(context: CaseContext, filler: string): Promise<vo
  */
 async function loseBroker(context: CaseContext, other: number): Promise<() => Promise<number[]>> {
   const { client, topicName } = context;
-  const [lost, elected] = [
-    await FakeBroker.join(context, unusedId(context)),
-    await FakeBroker.join(context, unusedId(context)),
-  ];
+  const [lost, elected] = [await FakeBroker.join(context), await FakeBroker.join(context)];
   const topic = topicName('recovering');
   await createOn(context, topic, [lost.id, elected.id], undefined, { 'min.insync.replicas': '1' });
   await createOn(context, topicName('eligible'), [other, lost.id], undefined, { 'min.insync.replicas': '2' });
@@ -79,10 +77,7 @@ export default defineCase({
     const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const [topic, filler] = [topicName(), topicName('filler')];
-    const [leader, follower] = [
-      await FakeBroker.join(context, unusedId(context)),
-      await FakeBroker.join(context, unusedId(context)),
-    ];
+    const [leader, follower] = [await FakeBroker.join(context), await FakeBroker.join(context)];
     await leader.register('first', { rack: 'west' });
     const absent = await absentBroker(context);
     await createOn(context, filler, [leader.id]);
@@ -94,7 +89,7 @@ export default defineCase({
     await leader.alterPartition(topicId, { leaderEpoch, partitionEpoch });
     await untilPartition(client, topic, ({ isr }) => isr.length === 1);
     const allocate = async (broker: FakeBroker): Promise<Tree> =>
-      await broker.request('AllocateProducerIds', { brokerId: broker.id, brokerEpoch: broker.epoch });
+      await broker.call('AllocateProducerIds', { brokerId: broker.id, brokerEpoch: broker.epoch });
     const block = await allocate(leader);
     const stayRecovering = await loseBroker(context, leader.id);
     const recovering = await stayRecovering();
@@ -143,7 +138,7 @@ export default defineCase({
       'SNP-010',
       [errorCode, isFenced],
       'error code and is_fenced for the broker epoch from before',
-    ).equals([0, false]);
+    ).equals([NONE, false]);
     expect(
       'SNP-010',
       (await again.register('first')).brokerEpoch,
@@ -154,7 +149,8 @@ export default defineCase({
       await again.alterPartition(topicId, { leaderEpoch, partitionEpoch: partitionEpoch + 1 }),
     ];
     expect('SNP-010', codes, 'error codes of AlterPartition with the last two partition epochs').equals([
-      95, 0,
+      INVALID_UPDATE_VERSION,
+      NONE,
     ]);
     const given = (block.producerIdStart as bigint) + BigInt(Number(block.producerIdLen));
     expect(

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { byName, metadataUntil, topicNamed } from '../../testkit/cluster/metadata.ts';
@@ -17,7 +18,7 @@ export default defineCase({
     await client.createTopic(name);
     const led = (answer: MetadataResponse): boolean => {
       const [partition] = topicNamed(answer, name)?.partitions ?? [];
-      return partition?.errorCode === 0 && (partition.leaderId as number) >= 0;
+      return partition?.errorCode === NONE && (partition.leaderId as number) >= 0;
     };
     const epochOf = (answer: MetadataResponse): unknown =>
       (topicNamed(answer, name)?.partitions ?? [])[0]?.leaderEpoch;
@@ -30,6 +31,6 @@ export default defineCase({
     // Metadata may name the leader shortly before it takes over.
     await untilServed(client, name);
     const listed = await client.listOffset(name, 0, -1n, { currentLeaderEpoch: epochOf(after) as number });
-    expect('META-008', listed.errorCode, 'ListOffsets with the epoch of Metadata').equals(0);
+    expect('META-008', listed.errorCode, 'ListOffsets with the epoch of Metadata').equals(NONE);
   },
 });

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { brokersOf, topicNamed, topicsOf } from '../../testkit/cluster/metadata.ts';
 
@@ -17,7 +18,7 @@ export default defineCase({
         'META-005',
         topicNamed(everything, name)?.errorCode,
         `error code of ${name} among all topics`,
-      ).equals(0);
+      ).equals(NONE);
     }
     expect(
       'META-005',

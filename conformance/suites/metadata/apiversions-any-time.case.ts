@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -39,7 +40,7 @@ export default defineCase({
       const reply = await connection.tryRequest('ApiVersions', version, body);
       expect('META-003', reply, `ApiVersions v${version}, ${moment}`).isAnswer().orStop();
       if (reply.kind !== 'answer') return;
-      expect('META-003', reply.body.errorCode, `error code, ${moment}`).equals(0);
+      expect('META-003', reply.body.errorCode, `error code, ${moment}`).equals(NONE);
       expect('META-003', ranges(reply.body), `ranges, ${moment}`).equals(expected);
       evidence('answers');
     }

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
 import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
@@ -12,7 +13,7 @@ async function hasAuthorizer(client: Client): Promise<boolean> {
   if (!client.versions('DescribeAcls')) return false;
   const names = { resourceNameFilter: null, principalFilter: 'User:ktck', hostFilter: null };
   const filter = { ...names, resourceTypeFilter: 1, operation: 1, permissionType: 1 };
-  return (await client.call('DescribeAcls', filter)).errorCode === 0;
+  return (await client.call('DescribeAcls', filter)).errorCode === NONE;
 }
 
 export default defineCase({

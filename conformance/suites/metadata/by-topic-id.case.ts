@@ -1,3 +1,4 @@
+import { NONE, UNKNOWN_TOPIC_ID } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { topicsOf } from '../../testkit/cluster/metadata.ts';
 
@@ -41,7 +42,7 @@ export default defineCase({
       'META-007',
       topics.map(({ topicId: id }) => both.find((row) => row.topicId === id)?.errorCode),
       'error codes for both ids in one request',
-    ).equals([100, 0]);
+    ).equals([UNKNOWN_TOPIC_ID, NONE]);
     evidence('answers');
   },
 });

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
@@ -24,14 +25,14 @@ export default defineCase({
     const ask = async (): Promise<unknown[]> =>
       await client.eventually(
         async () => codesIn(await client.call('Metadata', client.version('Metadata', 12), body)),
-        (codes) => codes.every((code) => code === 0),
+        (codes) => codes.every((code) => code === NONE),
       );
     expect('META-015', await ask(), 'error codes of two new topics and an old one')
-      .equals([0, 0, 0])
+      .equals([NONE, NONE, NONE])
       .orStop();
 
     await deleteByName(client, client.version('DeleteTopics'), [first]);
     if ((await existing(client, [first], 0)).length > 0) untestable('the topic was not deleted');
-    expect('META-015', await ask(), 'error codes after one of them was deleted').equals([0, 0, 0]);
+    expect('META-015', await ask(), 'error codes after one of them was deleted').equals([NONE, NONE, NONE]);
   },
 });

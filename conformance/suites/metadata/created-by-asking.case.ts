@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
@@ -27,10 +28,10 @@ export default defineCase({
 
     const led = (answer: MetadataResponse): boolean => {
       const topic = topicNamed(answer, name);
-      return topic?.errorCode === 0 && topic.partitions.every((row) => row.errorCode === 0);
+      return topic?.errorCode === NONE && topic.partitions.every((row) => row.errorCode === NONE);
     };
     const later = topicNamed(await metadataUntil(client, version, body, led), name);
-    expect('META-015', later?.errorCode, 'error code when asked again').equals(0);
+    expect('META-015', later?.errorCode, 'error code when asked again').equals(NONE);
     const indexes = (later?.partitions ?? []).map((row) => row.partitionIndex as number);
     const count = Number((await brokerSetting(context, 'num.partitions')) ?? Math.max(1, indexes.length));
     expect(

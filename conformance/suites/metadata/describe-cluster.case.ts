@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { MetadataResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { brokersOf } from '../../testkit/cluster/metadata.ts';
@@ -12,7 +13,7 @@ export default defineCase({
   async run({ client, expect, axis }) {
     const metadata = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
     const described = await client.call('DescribeCluster', Number(axis.version), {});
-    expect('META-020', described.errorCode, 'error code').equals(0).orStop();
+    expect('META-020', described.errorCode, 'error code').equals(NONE).orStop();
     expect('META-020', described.clusterId, 'cluster id').equals(metadata.clusterId);
     const rows = described.brokers.map((one) => ({ ...one, nodeId: one.brokerId! }));
     const addresses = (body: Pick<MetadataResponse, 'brokers'>) =>

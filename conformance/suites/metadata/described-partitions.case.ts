@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { byName, topicNamed, topicsOf } from '../../testkit/cluster/metadata.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
@@ -29,7 +30,7 @@ export default defineCase({
     const metadata = await client.call('Metadata', version, byName(version, [topic]));
     const pages = await allPages(client, [topic], { limit: 2_000, mostPages: 4 });
     const entries = pages.map((page) => topicNamed(page, topic));
-    expect('META-023', entries[0]?.errorCode, 'error code of the topic').equals(0).orStop();
+    expect('META-023', entries[0]?.errorCode, 'error code of the topic').equals(NONE).orStop();
     expect('META-023', entries[0]?.topicId, 'topic id').equals(topicId);
     expect('META-023', statesOf(entries), 'partitions').equals(statesOf([topicNamed(metadata, topic)]));
 

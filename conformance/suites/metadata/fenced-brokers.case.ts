@@ -1,6 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { describedState } from '../../testkit/cluster/fenced-brokers.ts';
-import { listedBrokers } from '../../testkit/cluster/replicas.ts';
+import { eventualBrokers } from '../../testkit/cluster/replicas.ts';
 
 export default defineCase({
   id: 'metadata/fenced-brokers',
@@ -14,10 +14,7 @@ export default defineCase({
   async run({ client, cluster, expect, untestable }) {
     const node = cluster.nodes.at(-1)!;
     await cluster.stop(node, 'clean');
-    const listed = await client.eventually(
-      async () => await listedBrokers(client),
-      (ids) => !ids.includes(node),
-    );
+    const listed = await eventualBrokers(client, (ids) => !ids.includes(node));
     if (listed.includes(node)) untestable('Metadata still lists the stopped broker');
     const stateOf = async (id: number, withFenced: boolean) => await describedState(client, id, withFenced);
     expect('META-022', await stateOf(node, false), 'the stopped broker, by default').equals('not listed');

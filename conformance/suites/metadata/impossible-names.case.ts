@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
 
@@ -27,7 +28,7 @@ export default defineCase({
         'META-012',
         topicNamed(answer, real)?.errorCode,
         'error code of a valid topic in the same request',
-      ).equals(0);
+      ).equals(NONE);
     }
   },
 });

@@ -2,7 +2,7 @@ import { defineCase } from '../../case.ts';
 import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
 import { byName, topicNamed } from '../../testkit/cluster/metadata.ts';
 import { sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { describeTopics, partitionsOf } from './topic-partitions.ts';
 
@@ -16,12 +16,9 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName } = context;
-    const [serving, lost] = [
-      await FakeBroker.join(context, unusedId(context)),
-      await FakeBroker.join(context, unusedId(context)),
-    ];
+    const [serving, lost] = [await FakeBroker.join(context), await FakeBroker.join(context)];
     const fenced = await absentBroker(context);
-    const hidden = await FakeBroker.open(context, unusedId(context));
+    const hidden = await FakeBroker.open(context);
     await hidden.register('first', { listeners: [] });
     await hidden.untilUnfenced();
 

@@ -1,3 +1,4 @@
+import { NONE, NOT_CONTROLLER } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
 import { TOPIC } from '../../testkit/admin/configs.ts';
@@ -9,6 +10,7 @@ import { absentController, withoutController } from '../../testkit/cluster/zk-co
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
 import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
+import { isApi } from '../../testkit/peers/own-requests.ts';
 import type { Tree } from '../../wire/tree.ts';
 import { BothStores } from './both-stores.ts';
 import { a, awaited, b, entityChanges, firstEntities, settingOf, states } from './entities.ts';
@@ -137,7 +139,7 @@ async function copyCluster(context: CaseContext): Promise<Migrating> {
   await stores.expectPartitions('MIG-008', 'after the copy', { 'deleted/0': undefined });
   await stores.expect('MIG-008', deletionsPath, async () => await zookeeper.children(deletionsPath), []);
 
-  const request = first.requests.find(({ api }) => api === 'LeaderAndIsr') ?? { body: {} as Tree };
+  const request = first.requests.find(isApi('LeaderAndIsr')) ?? { body: {} as Tree };
   expect(
     'MIG-016',
     [request.body.type, partitionsOf(request).length],
@@ -154,9 +156,11 @@ async function copyCluster(context: CaseContext): Promise<Migrating> {
   const change = async (api: string, body: Tree): Promise<Tree> => {
     const answer = await client.eventually(
       async () => await controller.request(api, body),
-      (found) => firstErrorIn(found) !== 41,
+      (found) => firstErrorIn(found) !== NOT_CONTROLLER,
     );
-    expect('MIG-007', firstErrorIn(answer), `error code of ${api} on the copied metadata`).equals(0).orStop();
+    expect('MIG-007', firstErrorIn(answer), `error code of ${api} on the copied metadata`)
+      .equals(NONE)
+      .orStop();
     return answer;
   };
   return { context, stores, fakes: [first, second], change };

@@ -88,12 +88,20 @@ export class BothStores {
     await this.expect('MIG-022', `changed znodes without a notification ${when}`, unnotified, []);
   }
 
-  async #until<Value>(look: () => Promise<Value>, isWanted: (value: Value) => boolean): Promise<Value> {
-    for (let pauseMs = firstPauseMs; ; pauseMs *= 1.1) {
+  /** Serves the fake brokers before each read, and pauses a tenth longer each time. Returns the last value for the check that follows. */
+  async #until<Value>(read: () => Promise<Value>, isDone: (value: Value) => boolean): Promise<Value> {
+    const { client } = this.#context;
+    let pauseMs = firstPauseMs;
+    const serveAndRead = async (): Promise<Value> => {
       for (const fake of this.fakes) await fake.serve();
-      const value = await look();
-      if (isWanted(value) || pauseMs > lastPauseMs) return value;
-      await this.#context.client.sleep(Math.round(pauseMs));
-    }
+      return await read();
+    };
+    const pause = async (): Promise<void> => {
+      await client.sleep(Math.round(pauseMs));
+      pauseMs *= 1.1;
+    };
+    return await client.eventually(serveAndRead, (value) => isDone(value) || pauseMs > lastPauseMs, {
+      pause,
+    });
   }
 }

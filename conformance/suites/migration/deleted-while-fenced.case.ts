@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
 import { expectCopied, migrates, restartWith } from '../../testkit/admin/migration.ts';
@@ -40,7 +41,7 @@ export default defineCase({
       topicNames: [topic],
       timeoutMs: 30_000,
     });
-    expect('MIG-014', firstErrorIn(deletion), 'error code of DeleteTopics').equals(0).orStop();
+    expect('MIG-014', firstErrorIn(deletion), 'error code of DeleteTopics').equals(NONE).orStop();
     await cluster.resume(absent);
     await untilListed(true);
     await cluster.restart(kraft, 'clean');

@@ -4,6 +4,7 @@
  * Shape   requests arrive only while `serve` runs. Those of a controller in ZooKeeper mode are answered and forgotten.
  */
 
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Listener, NodeRequest } from '../../driver/client.ts';
 import { preparation } from '../../driver/waits.ts';
@@ -70,7 +71,7 @@ export class FakeMigratingBroker {
     await context.client.waitFor(
       preparation(`the registration of broker ${id}`),
       async () => await fake.register(),
-      (errorCode) => errorCode === 0,
+      (errorCode) => errorCode === NONE,
     );
     await broker.heartbeat();
     return fake;

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
@@ -83,7 +84,7 @@ export default defineCase({
     const late = topicName('late');
     const created = await client.eventually(
       async () => await errorOfCreation(client, late, [nodes]),
-      (errorCode) => errorCode === 0 || errorCode === alreadyExists,
+      (errorCode) => errorCode === NONE || errorCode === alreadyExists,
     );
     expect('MIG-024', created, 'error code of CreateTopics after the migration')
       .oneOf([0, alreadyExists])

@@ -1,6 +1,7 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { storedController, untilElected } from '../../testkit/cluster/zk-controller.ts';
+import { eventualController, storedController } from '../../testkit/cluster/zk-controller.ts';
 import { errorOfCreation } from '../../testkit/cluster/zk-topics.ts';
 
 /** Longer than an election takes. */
@@ -34,7 +35,7 @@ export default defineCase({
     );
     const refused = await client.eventually(
       async () => await errorOfCreation(client, 'ktck-never-created', [[node]], true),
-      (errorCode) => errorCode !== 0,
+      (errorCode) => errorCode !== NONE,
     );
     expect('MIG-020', refused, 'error code of CreateTopics at the former controller').isError(
       'NOT_CONTROLLER',
@@ -45,7 +46,7 @@ export default defineCase({
     expect('MIG-020', claimed.epoch, 'controller epoch').equals(epoch + 1);
 
     await zookeeper.change({ delete: '/controller' });
-    const after = await untilElected({ client, zookeeper }, claimed);
+    const after = await eventualController({ client, zookeeper }, claimed);
     expect('MIG-020', after?.brokerId, 'controller after /controller was deleted').equals(node).orStop();
     expect('MIG-020', after!.epoch, 'its controller epoch').equals(epoch + 2);
   },

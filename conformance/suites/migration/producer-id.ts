@@ -1,4 +1,5 @@
 /** Asks for a producer id, in cases for which getting none is the violation. */
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Client } from '../../driver/client.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -9,6 +10,6 @@ export async function askForProducerId(client: Client): Promise<Tree> {
   const body = { transactionalId: null, transactionTimeoutMs: 1_000, ...known };
   return await client.eventually(
     async () => await client.call('InitProducerId', version, body),
-    ({ errorCode }) => errorCode === 0,
+    ({ errorCode }) => errorCode === NONE,
   );
 }

@@ -1,5 +1,6 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { FakeBroker, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { FakeBroker } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'migration/refused-broker',
@@ -9,12 +10,12 @@ export default defineCase({
 
   async run(context) {
     const { expect } = context;
-    const broker = await FakeBroker.open(context, unusedId(context));
+    const broker = await FakeBroker.open(context);
     const migrating = await broker.register('first', { isMigratingZkBroker: true });
     expect('MIG-017', migrating.errorCode, 'error code of a broker in ZooKeeper mode').isError(
       'BROKER_ID_NOT_REGISTERED',
     );
     const { errorCode } = await broker.register('first');
-    expect('MIG-017', errorCode, 'error code of the same broker in KRaft mode').equals(0);
+    expect('MIG-017', errorCode, 'error code of the same broker in KRaft mode').equals(NONE);
   },
 });

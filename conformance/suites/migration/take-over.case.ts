@@ -1,3 +1,4 @@
+import { NONE, NOT_CONTROLLER } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { isRetriable } from '../../driver/retriable-errors.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
@@ -38,7 +39,7 @@ export default defineCase({
     const broker = await FakeBroker.open(context, 71);
     const registered = await client.eventually(
       async () => await broker.register('first'),
-      ({ errorCode }) => errorCode !== 41,
+      ({ errorCode }) => errorCode !== NOT_CONTROLLER,
     );
     expect('MIG-004', registered.errorCode, 'error code of a broker in KRaft mode before the copy').isError(
       'BROKER_ID_NOT_REGISTERED',
@@ -51,7 +52,7 @@ export default defineCase({
       assignments: [],
       configs: [],
     };
-    const refused = await controller.request('CreateTopics', {
+    const refused = await controller.call('CreateTopics', {
       topics: [creation],
       timeoutMs: 3_000,
       validateOnly: false,
@@ -78,9 +79,11 @@ export default defineCase({
     const later = topicName('later');
     const created = await client.eventually(
       async () => await errorOfCreation(client, later, [[first, second]]),
-      (errorCode) => errorCode !== 41,
+      (errorCode) => errorCode !== NOT_CONTROLLER,
     );
-    expect('MIG-014', created, 'error code of CreateTopics at a broker in ZooKeeper mode').equals(0).orStop();
+    expect('MIG-014', created, 'error code of CreateTopics at a broker in ZooKeeper mode')
+      .equals(NONE)
+      .orStop();
     const stored = await eventualStored(both, later, 0, ({ isr }) => isr.length === 2);
     expect('MIG-010', stored?.isr, 'ISR of the new topic in ZooKeeper').equals([first, second]);
     const { offset } = await client.eventually(
@@ -97,7 +100,9 @@ export default defineCase({
       async () => await client.produce(later, 0, bytes),
       (found) => !isRetriable(found.errorCode),
     );
-    expect('MIG-015', errorCode, 'error code of Produce to the new topic').equals(0);
-    expect('MIG-014', (await askForProducerId(client)).errorCode, 'error code of InitProducerId').equals(0);
+    expect('MIG-015', errorCode, 'error code of Produce to the new topic').equals(NONE);
+    expect('MIG-014', (await askForProducerId(client)).errorCode, 'error code of InitProducerId').equals(
+      NONE,
+    );
   },
 });

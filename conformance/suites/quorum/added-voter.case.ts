@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
 import { removalOf, VoterAdministrator } from '../../testkit/admin/voter-administrator.ts';
@@ -31,7 +32,7 @@ export default defineCase({
       await ControllerConnection.open(context, other),
     ];
     const untilAccepted = async (ask: () => Promise<unknown>): Promise<unknown> =>
-      await client.eventually(ask, (errorCode) => errorCode === 0);
+      await client.eventually(ask, (errorCode) => errorCode === NONE);
     if ((await untilAccepted(async () => await administrator.setVersion(1))) !== 0)
       untestable('kraft.version does not become 1 (QUO-069)');
     const topics = [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }];
@@ -102,7 +103,7 @@ export default defineCase({
       async () => (await atLeader.request('AddRaftVoter', addition)).errorCode,
     );
     expect('QUO-077', added, 'error code of AddRaftVoter for an observer that has caught up')
-      .equals(0)
+      .equals(NONE)
       .orStop();
     expect('QUO-077', sorted((await administrator.voters()).map(({ id }) => id)), 'voters afterwards').equals(
       sorted(cluster.controllers),
@@ -117,6 +118,6 @@ export default defineCase({
       'QUO-077',
       rowsOf(created)[0]?.errorCode,
       'error code of CreateTopics when the majority needs the added voter',
-    ).equals(0);
+    ).equals(NONE);
   },
 });

@@ -1,5 +1,11 @@
 /** The steps of `quorum/played-followers` in which the real controller stands for election, loses its leadership, and votes. */
 
+import {
+  FENCED_LEADER_EPOCH,
+  INVALID_TOPIC_EXCEPTION,
+  INVALID_VOTER_KEY,
+  NONE,
+} from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
 import { preparation } from '../../driver/waits.ts';
@@ -42,7 +48,7 @@ export async function loseElections(context: CaseContext, quorum: FakeQuorum): P
   expect('QUO-007', epochs.size, 'number of epochs in these pre-votes').equals(1);
 
   votes(first, granted, refused);
-  votes(second, refused, { ...granted, errorCode: 125 });
+  votes(second, refused, { ...granted, errorCode: INVALID_VOTER_KEY });
   const from = first.received.length;
   const { body = {}, partition = {} } = (await quorum.next(first, 'Vote', isVote)) ?? {};
   const epoch = Number(partition.replicaEpoch);
@@ -88,7 +94,7 @@ export async function loseElections(context: CaseContext, quorum: FakeQuorum): P
 
   const later = epoch + 100;
   const isLater = (request: Received): boolean => Number(request.partition.replicaEpoch) >= later;
-  const fenced = { ...refused, errorCode: 74, leaderEpoch: later };
+  const fenced = { ...refused, errorCode: FENCED_LEADER_EPOCH, leaderEpoch: later };
   for (const voter of quorum.voters)
     voter.answers = { Vote: (request) => electionAnswer(request, isLater(request) ? refused : fenced) };
   const learnt = await quorum.next(first, 'Vote', isLater);
@@ -116,7 +122,7 @@ export async function winElection(context: CaseContext, quorum: FakeQuorum): Pro
   const [first, second] = quorum.voters;
   await elect(context, quorum);
   await expectStored(context, 'of a leader', { epoch: quorum.epoch, field: 'leaderId', id: node });
-  const early = await quorum.controller.request('RemoveRaftVoter', removalOf(second));
+  const early = await quorum.controller.call('RemoveRaftVoter', removalOf(second));
   expect('QUO-010', early.errorCode, 'error code of RemoveRaftVoter before the first commit').isError(
     'REQUEST_TIMED_OUT',
   );
@@ -186,7 +192,7 @@ export async function loseChanges(context: CaseContext, quorum: FakeQuorum): Pro
     'QUO-011',
     reply.kind === 'answer' ? reply.body.errorCode : 0,
     'error code of the removal',
-  ).notEquals(0);
+  ).notEquals(NONE);
 
   await quorum.next(first, 'Fetch', ({ partition }) => partition.fetchOffset === endOffset);
   const preferredCandidates = [{ candidateId: node, candidateDirectoryId: first.directoryId }];
@@ -209,7 +215,9 @@ export async function loseChanges(context: CaseContext, quorum: FakeQuorum): Pro
   await quorum.waitFor(preparation('an active controller'), isActive);
   const later = await sendAll(context, quorum, [creation('a_b'), creation('c_d'), growth('grown', 4)]);
   expect('QUO-089', await errorsOn(quorum, later), 'error codes of requests that depend on them').equals([
-    17, 0, 0,
+    INVALID_TOPIC_EXCEPTION,
+    NONE,
+    NONE,
   ]);
   first.follows = false;
 }
@@ -292,5 +300,5 @@ export async function voteWithoutLeader(context: CaseContext, quorum: FakeQuorum
       await begin({}, {}),
     ],
     'error codes of BeginQuorumEpoch for another voter, another directory, and this voter',
-  ).equals([125, 125, 0]);
+  ).equals([INVALID_VOTER_KEY, INVALID_VOTER_KEY, NONE]);
 }

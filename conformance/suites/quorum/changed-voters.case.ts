@@ -1,3 +1,4 @@
+import { NONE, UNSUPPORTED_VERSION } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { removalOf, VoterAdministrator } from '../../testkit/admin/voter-administrator.ts';
 import { untilLed } from '../../testkit/cluster/controllers.ts';
@@ -28,9 +29,9 @@ export default defineCase({
     const administrator = await VoterAdministrator.open(context, before.leader);
     const upgraded = await client.eventually(
       async () => await administrator.setVersion(1),
-      (errorCode) => errorCode === 0,
+      (errorCode) => errorCode === NONE,
     );
-    expect('QUO-069', upgraded, 'error code when kraft.version becomes 1').equals(0).orStop();
+    expect('QUO-069', upgraded, 'error code when kraft.version becomes 1').equals(NONE).orStop();
     const lowered = await administrator.setVersion(0);
     expect('QUO-069', lowered, 'error code for kraft.version 0').isError('INVALID_UPDATE_VERSION');
     const keys = await administrator.voters();
@@ -39,7 +40,9 @@ export default defineCase({
     );
 
     const twice = await administrator.add({ id: first, directoryId: administrator.anotherDirectory });
-    expect('QUO-069', twice, 'error code of AddRaftVoter with kraft.version 1').notEquals(35);
+    expect('QUO-069', twice, 'error code of AddRaftVoter with kraft.version 1').notEquals(
+      UNSUPPORTED_VERSION,
+    );
     expect('QUO-013', twice, 'error code of AddRaftVoter with the id of a voter').isError('DUPLICATE_VOTER');
     const other = await administrator.remove({ id: first, directoryId: administrator.anotherDirectory });
     expect('QUO-013', other, 'error code of RemoveRaftVoter with another directory').isError(
@@ -64,14 +67,14 @@ export default defineCase({
     const reply = await waiting.receive(60_000);
     expect('QUO-010', reply, 'reply to the change that was made').isAnswer().orStop();
     expect('QUO-010', (reply as { body: Tree }).body.errorCode, 'its error code')
-      .equals(0)
+      .equals(NONE)
       .orStop();
     const left = (await administrator.voters()).map(({ id }) => id).sort((a, b) => a - b);
     expect('QUO-010', left, 'voters after one change').equals([before.leader, second].sort((a, b) => a - b));
     evidence('removed');
 
     const own = await administrator.remove(leaderKey!);
-    expect('QUO-012', own, 'error code when the leader is removed').equals(0).orStop();
+    expect('QUO-012', own, 'error code when the leader is removed').equals(NONE).orStop();
     const after = await client.eventually(
       async () => await untilLed(context),
       ({ leader }) => leader === second,

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { metadataTopic } from '../../testkit/cluster/controllers.ts';
 import type { Tree } from '../../wire/tree.ts';
@@ -18,10 +19,10 @@ export default defineCase({
     // A new leader knows the high watermark when it has committed a record of its epoch.
     const quorum = await client.eventually(
       async () => await describe(metadataTopic, 0),
-      ({ errorCode, highWatermark }) => errorCode === 0 && (highWatermark as bigint) >= 0n,
+      ({ errorCode, highWatermark }) => errorCode === NONE && (highWatermark as bigint) >= 0n,
     );
     const { errorCode, leaderId, leaderEpoch, highWatermark, currentVoters } = quorum;
-    expect('QUO-070', errorCode, 'error code for the metadata log').equals(0).orStop();
+    expect('QUO-070', errorCode, 'error code for the metadata log').equals(NONE).orStop();
     expect('QUO-070', highWatermark, 'high watermark').atLeast(0n);
     expect('QUO-070', leaderEpoch, 'leader epoch').atLeast(0);
     const leader = (currentVoters as readonly Tree[]).find(({ replicaId }) => replicaId === leaderId);

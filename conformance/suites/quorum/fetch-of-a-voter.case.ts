@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
 import { followersOf, leaderOfLaterEpoch, patient } from '../../testkit/peers/voters.ts';
@@ -24,7 +25,7 @@ export default defineCase({
     const beyond = await atLeader.fetch({ ...current, fetchOffset: highWatermark + 1_000_000n });
     const { epoch: lastEpoch, endOffset } = beyond.partition.divergingEpoch as Tree;
     expect('QUO-057', [beyond.errorCode, lastEpoch], 'error code and diverging epoch beyond the log').equals([
-      0,
+      NONE,
       epoch,
     ]);
     expect('QUO-057', endOffset, 'end offset of the diverging epoch').atLeast(highWatermark);

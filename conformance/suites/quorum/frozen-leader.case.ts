@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
 import { ControllerConnection, describeQuorum, untilLed } from '../../testkit/cluster/controllers.ts';
 import { followersOf } from '../../testkit/peers/voters.ts';
@@ -23,7 +24,7 @@ export default defineCase({
     await cluster.pause(before.leader);
     const version = 7;
     await frozen.send('CreateTopics', version, { topics: [aTopic(late)], timeoutMs: 60_000 });
-    const after = await untilLed(context, followers);
+    const after = await untilLed(context, followers, promised('QUO-062', 'another active controller'));
     expect('QUO-063', after.leader, 'leader while the former one is frozen').oneOf(followers);
 
     await cluster.resume(before.leader);

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { leaderAmong, untilLed } from '../../testkit/cluster/controllers.ts';
 import { listedTopics } from './listed-topics.ts';
 
@@ -27,7 +28,7 @@ export default defineCase({
       const topic = topicName(String(round));
       topics.push(topic);
       await client.createTopic(topic);
-      const after = await untilLed(context, others);
+      const after = await untilLed(context, others, promised('QUO-062', 'another active controller'));
       expect('QUO-062', after.epoch, 'epoch after a kill').atLeast(before.epoch + 1);
       expect('QUO-062', after.highWatermark, 'high watermark after a kill').atLeast(
         before.highWatermark + 1n,

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { untilLed } from '../../testkit/cluster/controllers.ts';
 import { voterAt } from '../../testkit/peers/voters.ts';
@@ -22,7 +23,7 @@ export default defineCase({
       'QUO-067',
       found,
       'error code, vote_granted, epoch and leader for a candidate without records',
-    ).equals([0, false, later, -1]);
+    ).equals([NONE, false, later, -1]);
     evidence('refused');
     const after = await client.eventually(
       async () => await untilLed(context),

@@ -1,5 +1,10 @@
 /** The steps of `quorum/played-followers` in which the real controller leads: it adds voters, commits, and loses its majority. */
 
+import {
+  INVALID_PARTITIONS,
+  NONE,
+  TOPIC_ALREADY_EXISTS,
+} from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Connection } from '../../driver/client.ts';
 import { preparation } from '../../driver/waits.ts';
@@ -41,12 +46,12 @@ export async function addVoters({ expect }: CaseContext, quorum: FakeQuorum): Pr
 
   first.answers = { ApiVersions: () => quorum.versions(range('kraft.version', 1, 1)) };
   expect('QUO-077', await quorum.add(first), 'error code for the second voter')
-    .equals(0)
+    .equals(NONE)
     .orStop();
   second.follows = true;
   await quorum.untilCopied();
   expect('QUO-077', await quorum.add(second), 'error code for the third voter')
-    .equals(0)
+    .equals(NONE)
     .orStop();
   await quorum.untilCopied();
 }
@@ -62,8 +67,8 @@ export async function holdFetches({ client, expect }: CaseContext, quorum: FakeQ
       fetchOffset: endOffset,
       highWatermark,
     };
-    const answer = await quorum.controller.request('Fetch', metadataFetch(99, position, { maxWaitMs }));
-    expect('QUO-085', firstErrorIn(answer), 'error code at the end of the log').equals(0);
+    const answer = await quorum.controller.call('Fetch', metadataFetch(99, position, { maxWaitMs }));
+    expect('QUO-085', firstErrorIn(answer), 'error code at the end of the log').equals(NONE);
     return (await client.now()).monotonicMs - monotonicMs;
   };
   expect('QUO-085', await waitedMs(endOffset, 1_000), 'milliseconds of a wait of 1,000 without news').atLeast(
@@ -103,7 +108,7 @@ export async function decideBeforeCommit(context: CaseContext, quorum: FakeQuoru
     .equals(changes.map(() => 0));
   context
     .expect('QUO-089', await errorsOn(quorum, refused), 'error codes of repetitions, and of an election')
-    .equals([36, 37, 37, 0]);
+    .equals([TOPIC_ALREADY_EXISTS, INVALID_PARTITIONS, INVALID_PARTITIONS, NONE]);
   await quorum.untilCopied();
 }
 
@@ -175,7 +180,7 @@ export async function loseMajority(context: CaseContext, quorum: FakeQuorum): Pr
     await client.sleep(500);
     fetchedMs = await nowMs();
     const { errorCode } = await quorum.fetch(first, quorum.log.end.endOffset);
-    return errorCode !== 0 || fetchedMs - beganMs > 1.7 * fetchTimeoutMs;
+    return errorCode !== NONE || fetchedMs - beganMs > 1.7 * fetchTimeoutMs;
   });
   expect('QUO-083', (await quorum.describe()).leaderEpoch, 'epoch of a leader with one follower')
     .equals(epoch)

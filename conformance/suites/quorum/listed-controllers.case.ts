@@ -19,7 +19,7 @@ export default defineCase({
     for (const node of cluster.controllers) {
       const controller = await ControllerConnection.open(context, node);
       const describe = async (endpointType: number): Promise<Tree> =>
-        await controller.request('DescribeCluster', {
+        await controller.call('DescribeCluster', {
           includeClusterAuthorizedOperations: false,
           endpointType,
           includeFencedBrokers: false,

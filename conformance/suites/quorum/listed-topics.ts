@@ -1,4 +1,5 @@
 /** The topics that exist, as Metadata lists them. */
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { Client } from '../../driver/client.ts';
 import { byName, topicsOf } from '../../testkit/cluster/metadata.ts';
 
@@ -6,6 +7,6 @@ import { byName, topicsOf } from '../../testkit/cluster/metadata.ts';
 export async function listedTopics(client: Client, names: readonly string[]): Promise<readonly string[]> {
   const version = client.version('Metadata', 9);
   const topics = topicsOf(await client.call('Metadata', version, byName(version, names)));
-  const found = new Set(topics.filter(({ errorCode }) => errorCode === 0).map(({ name }) => name));
+  const found = new Set(topics.filter(({ errorCode }) => errorCode === NONE).map(({ name }) => name));
   return names.filter((name) => found.has(name));
 }

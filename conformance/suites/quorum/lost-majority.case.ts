@@ -1,8 +1,8 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { aTopic } from '../../testkit/admin/topics.ts';
 import { ControllerConnection, describeQuorum, untilLed } from '../../testkit/cluster/controllers.ts';
 import { followersOf } from '../../testkit/peers/voters.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'quorum/lost-majority',
@@ -21,9 +21,9 @@ export default defineCase({
     for (const follower of followers) await cluster.pause(follower);
 
     const body = { topics: [aTopic(topicName())], timeoutMs: 30_000 };
-    const answer = await leader.request('CreateTopics', body, { timeoutMs: 60_000 });
-    const [result] = answer.topics as readonly Tree[];
-    expect('QUO-064', result?.errorCode, 'error code of CreateTopics without a majority').notEquals(0);
+    const answer = await leader.call('CreateTopics', body, { timeoutMs: 60_000 });
+    const result = answer.topics.find(({ name }) => name === topicName());
+    expect('QUO-064', result?.errorCode, 'error code of CreateTopics without a majority').notEquals(NONE);
     evidence('unacknowledged');
     const state = await client.eventually(
       async () => await describeQuorum(leader),

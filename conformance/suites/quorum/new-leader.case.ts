@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { FakeListeningVoter } from '../../testkit/peers/fake-listening-voter.ts';
 import { patient } from '../../testkit/peers/voters.ts';
@@ -51,7 +52,7 @@ export default defineCase({
     expect('QUO-005', after, 'high watermark with its first batch').equals(committed).orStop();
 
     // The next leader claims to lack that batch.
-    await voter.lead(epoch + 1, { errorCode: 0, divergingEpoch: { epoch: lastEpoch, endOffset: end } });
+    await voter.lead(epoch + 1, { errorCode: NONE, divergingEpoch: { epoch: lastEpoch, endOffset: end } });
     const hasEnded = async (): Promise<boolean> => !(await cluster.isAlive(voter.node));
     await voter.until('Fetch', hasEnded);
     const next = await voter.until('Fetch', hasEnded);

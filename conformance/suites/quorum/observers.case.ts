@@ -22,7 +22,7 @@ export default defineCase({
     const controller = await ControllerConnection.open(context, leader);
     const describe = async (): Promise<Tree> => {
       const topics = [{ topicName: metadataTopic, partitions: [{ partitionIndex: 0 }] }];
-      return onlyRow((await controller.request('DescribeQuorum', { topics })).topics) ?? {};
+      return onlyRow((await controller.call('DescribeQuorum', { topics })).topics) ?? {};
     };
     const row = async (): Promise<Tree> =>
       rowsOf((await describe()).observers).find(({ replicaId }) => replicaId === observer.id) ?? {};

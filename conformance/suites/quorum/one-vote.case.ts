@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import { defineCase } from '../../case.ts';
 import { FakeVoter } from '../../testkit/peers/fake-voter.ts';
@@ -35,7 +36,7 @@ export default defineCase({
     ): Promise<void> => {
       const { errorCode, partition } = await candidate.vote(vote);
       const found = [errorCode, partition.voteGranted];
-      expect(requirement, found, `error code and vote_granted for ${what}`).equals([0, isGranted]);
+      expect(requirement, found, `error code and vote_granted for ${what}`).equals([NONE, isGranted]);
       evidence(isGranted ? 'granted' : 'refused');
     };
 

@@ -1,3 +1,9 @@
+import {
+  NONE,
+  NOT_CONTROLLER,
+  SNAPSHOT_NOT_FOUND,
+  UNKNOWN_SERVER_ERROR,
+} from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { BROKER, described, SET, TOPIC } from '../../testkit/admin/configs.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
@@ -92,7 +98,7 @@ async function expectCopied(
 async function appliedSettings({ client, topicName }: CaseContext, quorum: FakeQuorum): Promise<string[][]> {
   const keys = [committedKey, removedKey, snapshotKey];
   const resources = [{ resourceType: TOPIC, resourceName: topicName('kept'), configurationKeys: keys }];
-  const [atController] = rowsOf((await quorum.controller.request('DescribeConfigs', { resources })).results);
+  const [atController] = rowsOf((await quorum.controller.call('DescribeConfigs', { resources })).results);
   const atBroker = [...(await described(client, TOPIC, topicName('kept'), keys)).values()];
   return [rowsOf(atController?.configs), atBroker].map((rows) =>
     keys.filter((key) => rows.some((row) => row.name === key && row.value === value)),
@@ -182,7 +188,7 @@ async function takeDamagedResponses(context: CaseContext, quorum: FakeQuorum): P
   const responses: readonly (readonly [string, (one: Uint8Array, two: Uint8Array) => Tree, bigint])[] = [
     ['a batch and a part of the next', (one, two) => ({ records: concat(one, two.subarray(0, -1)) }), 1n],
     ['a batch with a wrong checksum', (one) => ({ records: flipBit(one, one.length - 1, 0) }), 0n],
-    ['records beside an error', (one) => ({ records: one, errorCode: -1 }), 0n],
+    ['records beside an error', (one) => ({ records: one, errorCode: UNKNOWN_SERVER_ERROR }), 0n],
   ];
   for (const [what, fields, taken] of responses) {
     const { endOffset } = log.end;
@@ -260,7 +266,9 @@ async function loadSnapshot(context: CaseContext, quorum: FakeQuorum): Promise<v
   quorum.highWatermark = id.endOffset;
 
   const again = await answerOnce(quorum, 'FetchSnapshot', (request) =>
-    request.partition.position === 0n ? undefined : quorum.snapshotAnswer(request, { errorCode: 98 }),
+    request.partition.position === 0n
+      ? undefined
+      : quorum.snapshotAnswer(request, { errorCode: SNAPSHOT_NOT_FOUND }),
   );
   expect('SNP-009', again?.partition.fetchOffset, 'offset of the Fetch after SNAPSHOT_NOT_FOUND')
     .equals(before)
@@ -412,10 +420,10 @@ async function leaveTransactionOpen(
   };
   expect(
     'QUO-090',
-    await quorum.eventually(change, (errorCode) => errorCode !== 41),
+    await quorum.eventually(change, (errorCode) => errorCode !== NOT_CONTROLLER),
     'error code of a later change',
   )
-    .equals(0)
+    .equals(NONE)
     .orStop();
   expect(
     'QUO-090',

@@ -15,8 +15,8 @@ const passive = {
   'controller.quorum.election.timeout.ms': '600000',
 };
 /** Several elections. */
-const looks = 16;
-const betweenLooksMs = 500;
+const samples = 16;
+const pauseMs = 500;
 
 export default defineCase({
   id: 'quorum/refused-candidate',
@@ -40,8 +40,8 @@ export default defineCase({
 
     const epochs = [Number(await epochAt(context, behind)), Number(await epochAt(context, refusing))];
     const candidate = await ControllerConnection.open(context, behind);
-    for (let look = 0; look < looks; look++) {
-      await client.sleep(betweenLooksMs);
+    for (let sample = 0; sample < samples; sample++) {
+      await client.sleep(pauseMs);
       expect('QUO-072', await describeQuorum(candidate), 'answer of the candidate to DescribeQuorum')
         .isError('NOT_LEADER_OR_FOLLOWER')
         .orStop();

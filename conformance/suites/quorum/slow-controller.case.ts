@@ -1,3 +1,4 @@
+import { TOPIC_ALREADY_EXISTS } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Tree } from '../../wire/tree.ts';
 
@@ -24,7 +25,7 @@ export default defineCase({
     await cluster.resume(cluster.controller!);
     const reply = await connection.receive();
     const results = reply.kind === 'answer' ? (reply.body.topics as readonly Tree[]) : [];
-    const isRepeated = results.some(({ errorCode }) => errorCode === 36);
+    const isRepeated = results.some(({ errorCode }) => errorCode === TOPIC_ALREADY_EXISTS);
     expect('QUO-071', isRepeated, 'the response has TOPIC_ALREADY_EXISTS').equals(false);
   },
 });

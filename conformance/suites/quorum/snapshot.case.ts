@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { untilLed } from '../../testkit/cluster/controllers.ts';
 import { uuidOf } from '../../testkit/peers/fake-broker.ts';
@@ -47,7 +48,7 @@ export default defineCase({
     const whole = await voter.fetchSnapshot(wanted);
     const size = whole.partition.size as bigint;
     const bytes = Buffer.from(whole.partition.unalignedRecords as Uint8Array);
-    expect('QUO-059', [whole.errorCode, size], 'error code and size').equals([0, BigInt(bytes.length)]);
+    expect('QUO-059', [whole.errorCode, size], 'error code and size').equals([NONE, BigInt(bytes.length)]);
     const pieces: Uint8Array[] = [];
     for (let position = 0; position < bytes.length; position += pieces.at(-1)!.length || bytes.length) {
       const answer = await voter.fetchSnapshot(
@@ -78,7 +79,7 @@ export default defineCase({
     for (const [what, error, changed] of refusals) {
       const { errorCode } = await voter.fetchSnapshot({ ...wanted, ...changed });
       // Apache Kafka 4.3.1 answers most of these with UNKNOWN_SERVER_ERROR.
-      expect('QUO-059', errorCode, `error code for ${what}, such as ${error}`).notEquals(0);
+      expect('QUO-059', errorCode, `error code for ${what}, such as ${error}`).notEquals(NONE);
       evidence('refused');
     }
     const misdirected: readonly (readonly [string, string, Tree, Tree])[] = [
@@ -90,7 +91,7 @@ export default defineCase({
     for (const [what, error, partition, request] of misdirected) {
       const { errorCode } = await voter.fetchSnapshot({ ...wanted, ...partition }, request);
       // Apache Kafka 4.3.1 answers most of these with UNKNOWN_SERVER_ERROR.
-      expect('QUO-066', errorCode, `error code for ${what}, such as ${error}`).notEquals(0);
+      expect('QUO-066', errorCode, `error code for ${what}, such as ${error}`).notEquals(NONE);
       evidence('refused');
     }
     await client.expectAlive();

@@ -1,4 +1,6 @@
+import { NONE, NOT_CONTROLLER } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { preparation, promised } from '../../driver/waits.ts';
 import { assigned, aTopic } from '../../testkit/admin/topics.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import {
@@ -42,7 +44,11 @@ export default defineCase({
       topics: [aTopic(lost, { numPartitions: partitions })],
       timeoutMs: 60_000,
     });
-    await client.eventually(endOf, (end) => end > before + BigInt(partitions));
+    await client.waitFor(
+      preparation('the records of the topic in the log of the leader'),
+      endOf,
+      (end) => end > before + BigInt(partitions),
+    );
 
     await cluster.restart(leader, 'kill');
     const alone = await describeQuorum(await ControllerConnection.open(context, leader));
@@ -52,17 +58,24 @@ export default defineCase({
     await cluster.stop(leader, 'kill');
     await Promise.all(followers.map(async (follower) => await cluster.start(follower, quick)));
     // No broker is asked: it has copied the lost records too, and may be unable to remove them.
-    const successor = await ControllerConnection.open(context, (await untilLed(context, followers)).leader);
+    const successor = await ControllerConnection.open(
+      context,
+      (await untilLed(context, followers, promised('QUO-062', 'another active controller'))).leader,
+    );
     const create = async (): Promise<unknown> =>
       rowsOf(
         (
-          await successor.request('CreateTopics', {
+          await successor.call('CreateTopics', {
             topics: [assigned(next, [[0, cluster.nodes]])],
             timeoutMs: 30_000,
           })
         ).topics,
       )[0]?.errorCode;
-    await client.eventually(create, (errorCode) => errorCode !== 41);
+    await client.waitFor(
+      promised('QUO-062', 'a successor that serves CreateTopics'),
+      create,
+      (errorCode) => errorCode !== NOT_CONTROLLER,
+    );
     const { highWatermark } = await untilLed(context, followers);
     await cluster.start(leader, quick);
 
@@ -80,7 +93,9 @@ export default defineCase({
         configurationKeys: [],
       }));
       const results = rowsOf((await former.request('DescribeConfigs', { resources })).results);
-      return names.filter((name) => results.some((row) => row.resourceName === name && row.errorCode === 0));
+      return names.filter((name) =>
+        results.some((row) => row.resourceName === name && row.errorCode === NONE),
+      );
     };
     expect(
       'QUO-073',

@@ -1,4 +1,6 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { preparation } from '../../driver/waits.ts';
 import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
 import {
   eventualIsr,
@@ -36,7 +38,7 @@ export default defineCase({
     // The new replica gets no records, so the reassignment cannot end.
     await cluster.pause(third);
     expect('RAS-003', await reassign([third, first]), 'error code')
-      .equals(0)
+      .equals(NONE)
       .orStop();
     const during = await eventualPartition(client, topic, ({ replicas }) => replicas.includes(third));
     if (during.isr.includes(third) && !during.replicas.includes(second))
@@ -52,7 +54,7 @@ export default defineCase({
       'reassigned replicas before the new one is in sync',
     ).notEquals([]);
 
-    expect('RAS-005', await reassign(null), 'error code of the cancellation').equals(0);
+    expect('RAS-005', await reassign(null), 'error code of the cancellation').equals(NONE);
     const restored = await eventualPartition(client, topic, ({ replicas }) => !replicas.includes(third));
     expect('RAS-005', restored.replicas, 'replicas after the cancellation').equals([first, second]);
     // With ZooKeeper the brokers may learn of the replicas before the leader epoch.
@@ -70,9 +72,10 @@ export default defineCase({
 
     await cluster.resume(third);
     // With ZooKeeper a broker whose session has ended cannot be named before it has registered again.
-    await client.eventually(
+    await client.waitFor(
+      preparation('an accepted reassignment'),
       async () => await reassign([third, first]),
-      (errorCode) => errorCode === 0,
+      (errorCode) => errorCode === NONE,
     );
     // With ZooKeeper the brokers learn of the replicas and of the ISR one after the other.
     const moved = await eventualPartition(

@@ -1,9 +1,10 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
 import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { eventualPartition, sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -16,7 +17,7 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName } = context;
-    const join = async (): Promise<FakeBroker> => await FakeBroker.join(context, unusedId(context));
+    const join = async (): Promise<FakeBroker> => await FakeBroker.join(context);
     const [first, second, added] = [await join(), await join(), await join()];
     const absent = await absentBroker(context);
     const former = [first.id, second.id];
@@ -41,7 +42,7 @@ export default defineCase({
     };
     const cancel = async (topic: string): Promise<unknown> => {
       const errorCode = await errorOfReassignment(client, topic, null);
-      if (errorCode !== 0) return [errorCode];
+      if (errorCode !== NONE) return [errorCode];
       const { replicas, isr, leader } = await eventualPartition(
         client,
         topic,
@@ -66,7 +67,7 @@ export default defineCase({
     const shrunk = topicName('shrunk');
     await createOn(context, shrunk, [first.id, absent], [first.id], oneIsEnough);
     expect('RAS-018', await errorOfReassignment(client, shrunk, [absent]), 'error code')
-      .equals(0)
+      .equals(NONE)
       .orStop();
     const topics = [{ name: shrunk, partitionIndexes: [0] }];
     const listed = await client.call('ListPartitionReassignments', 0, { timeoutMs: 30_000, topics });

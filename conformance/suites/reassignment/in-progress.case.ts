@@ -4,7 +4,7 @@ import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
 import { sorted, untilPartition } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -17,7 +17,7 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName } = context;
-    const join = async (): Promise<FakeBroker> => await FakeBroker.join(context, unusedId(context));
+    const join = async (): Promise<FakeBroker> => await FakeBroker.join(context);
     const [old, added, absent] = [await join(), await join(), await absentBroker(context)];
     const [topic, other] = [topicName('a'), topicName('b')];
     const list = async (topics: readonly Tree[]): Promise<unknown> => {

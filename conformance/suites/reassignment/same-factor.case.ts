@@ -1,9 +1,10 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { absentBroker } from '../../testkit/admin/leader-epochs.ts';
 import { inProgress } from '../../testkit/admin/reassignments.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { sorted } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 
 export default defineCase({
   id: 'reassignment/same-factor',
@@ -15,7 +16,7 @@ export default defineCase({
 
   async run(context) {
     const { client, expect, topicName } = context;
-    const { id: old } = await FakeBroker.join(context, unusedId(context));
+    const { id: old } = await FakeBroker.join(context);
     const [added, other] = [await absentBroker(context), await absentBroker(context)];
     const name = topicName();
     await createOn(context, name, [old]);
@@ -28,7 +29,7 @@ export default defineCase({
         }),
       );
     expect('RAS-019', await reassign([added]), 'error code of the first reassignment')
-      .equals(0)
+      .equals(NONE)
       .orStop();
     for (const replicas of [
       [old, other],
@@ -42,7 +43,7 @@ export default defineCase({
     expect('RAS-019', await inProgress(client, name), 'replicas after the refusals').equals(
       sorted([old, added]),
     );
-    expect('RAS-019', await reassign([other]), 'error code for one replica during it').equals(0);
-    expect('RAS-019', await reassign(null), 'error code of a cancellation').equals(0);
+    expect('RAS-019', await reassign([other]), 'error code for one replica during it').equals(NONE);
+    expect('RAS-019', await reassign(null), 'error code of a cancellation').equals(NONE);
   },
 });

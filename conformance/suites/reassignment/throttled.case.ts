@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { BROKER, errorsOf, SET } from '../../testkit/admin/configs.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
@@ -25,7 +26,7 @@ export default defineCase({
     const { side } = axis;
     const rate = [`${side}.replication.throttled.rate`, SET, `${bytesPerSecond}`] as const;
     const codes = await errorsOf(client, [[BROKER, '', [rate]]]);
-    expect('RAS-007', codes, 'error code of the rate').equals([0]).orStop();
+    expect('RAS-007', codes, 'error code of the rate').equals([NONE]).orStop();
     const topic = topicName();
     const throttled = {
       [`${side}.replication.throttled.replicas`]: `0:${side === 'leader' ? first : second}`,
@@ -35,7 +36,7 @@ export default defineCase({
 
     const { monotonicMs: startMs } = await client.now();
     const code = await errorOfReassignment(client, topic, [first, second]);
-    expect('RAS-007', code, 'error code of the reassignment').equals(0).orStop();
+    expect('RAS-007', code, 'error code of the reassignment').equals(NONE).orStop();
     const { isr } = await eventualIsr(client, topic, [first, second]);
     const { monotonicMs: endMs } = await client.now();
     expect('RAS-007', isr, 'ISR after the copy').equals(sorted([first, second]));

@@ -1,7 +1,8 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { eventualPartition, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
+import { eventualPartition, untilInSync, untilLeader } from '../../testkit/cluster/replicas.ts';
+import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
 import {
   checkpointRows,
@@ -11,12 +12,10 @@ import {
   textOf,
 } from '../../testkit/files/partition-directory.ts';
 import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
-import { wallClock } from '../../testkit/records/appends.ts';
-import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'replication/after-truncation',
-  why: 'What a replica notes about removed records would count for the records that take their place.',
+  why: 'Checkpoints that cover truncated records would be applied to the records that replace them.',
   checks: ['LEC-002', 'REP-003'],
   nodes: 3,
   needs: ['links', 'disk'],
@@ -35,26 +34,30 @@ export default defineCase({
     await untilInSync(client, topic, [next, old]);
     // The other replica leads from offset 2 on, in an epoch of its own.
     await cluster.restart(next, 'clean');
-    await untilInSync(client, topic, [next, old]);
+    await untilInSync(client, topic, [next, old], 'ISR-003');
     const before = await eventualPartition(client, topic, ({ leader }) => leader === old);
 
     await cluster.cut(old, next);
-    await client.store(topic, 0, batch(records(2, await wallClock(client), 'lost')), { acks: 1 });
+    await storeAtLeader(client, topic, 2, 'lost');
     await cluster.stop(old, 'clean');
-    // Else the records that the cut held back could still reach the next leader as a follower.
-    await untilPartition(client, topic, ({ leader }) => leader === next);
+    // Otherwise the records that the cut held back could still reach the next leader as a follower.
+    await untilLeader(context, topic, [next], 'REG-006');
     const disk = cluster.disk(old);
     const flushed = await offsetIn(disk, recoveryPoints, topic);
     if (before.leader === old && flushed === 4) evidence('removed');
     await cluster.mend(old, next);
     await cluster.start(old);
-    await untilInSync(client, topic, [next, old]);
+    await untilInSync(client, topic, [next, old], 'REP-001');
 
     const starts = await client.eventually(
       async () => await epochStarts(disk, topic),
-      (offsets) => offsets.every((offset) => offset < 2),
+      (offsets) => offsets?.every((offset) => offset < 2) === true,
     );
-    expect('LEC-002', Math.max(...starts), 'last start offset in leader-epoch-checkpoint').atMost(1);
+    expect(
+      'LEC-002',
+      starts?.length ? Math.max(...starts) : undefined,
+      'last start offset in leader-epoch-checkpoint',
+    ).atMost(1);
     const { baseOffset } = await producer.write(1, 'b');
     expect('REP-003', baseOffset, 'offset of the next record').equals(2n).orStop();
     for (const file of [recoveryPoints, highWatermarks])
@@ -69,14 +72,16 @@ async function followersOf({ client, cluster }: CaseContext): Promise<[number, n
   return [others[0]!, others[1]!];
 }
 
-/** The offset of partition 0 in a checkpoint of the log directory, or −1. */
-async function offsetIn(disk: NodeDisk, file: string, topic: string): Promise<number> {
-  const rows = checkpointRows(await textOf(disk, file), 3) ?? [];
-  return Number(rows.find(([name, partition]) => name === topic && partition === '0')?.[2] ?? -1);
+/** The offset of partition 0 in a checkpoint of the log directory: −1 if none is written, `undefined` if the file is invalid. */
+async function offsetIn(disk: NodeDisk, file: string, topic: string): Promise<number | undefined> {
+  const text = await textOf(disk, file);
+  const rows = text ? checkpointRows(text, 3) : [];
+  return rows && Number(rows.find(([name, partition]) => name === topic && partition === '0')?.[2] ?? -1);
 }
 
-/** Where the epochs of partition 0 begin. */
-async function epochStarts(disk: NodeDisk, topic: string): Promise<number[]> {
-  const rows = checkpointRows(await textOf(disk, `${topic}-0/${leaderEpochs}`), 2) ?? [];
-  return rows.map(([, offset]) => Number(offset));
+/** The start offsets of the epochs of partition 0, or `undefined` if the checkpoint is missing or invalid. */
+async function epochStarts(disk: NodeDisk, topic: string): Promise<number[] | undefined> {
+  return checkpointRows(await textOf(disk, `${topic}-0/${leaderEpochs}`), 2)?.map(([, offset]) =>
+    Number(offset),
+  );
 }

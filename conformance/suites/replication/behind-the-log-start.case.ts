@@ -1,6 +1,8 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { deleteAtLeader, readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
-import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
+import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
 
 export default defineCase({
   id: 'replication/behind-the-log-start',
@@ -11,24 +13,21 @@ export default defineCase({
   destructive: true,
   minEvidence: { returned: 1 },
 
-  async run({ client, cluster, expect, evidence, topicName, untestable }) {
+  async run(context) {
+    const { client, cluster, expect, evidence } = context;
     const away = cluster.nodes[2]!;
-    const topic = topicName();
-    await client.createTopic(topic, { replicas: cluster.nodes });
-    const producer = await IdempotentProducer.open(client, topic);
-    await producer.write(2, 'a');
-    await untilInSync(client, topic, cluster.nodes);
+    const { topic, producer } = await replicatedTopic(context, { count: 2 });
     await cluster.stop(away, 'clean');
     await producer.write(3, 'b');
     await producer.write(2, 'c');
-    const deleted = await client.eventually(
+    await client.waitFor(
+      promised('DRC-007', 'a successful DeleteRecords'),
       async () => await deleteAtLeader(client, topic, 5n),
-      ({ errorCode }) => errorCode === 0,
+      ({ errorCode }) => errorCode === NONE,
     );
-    if (deleted.errorCode !== 0) untestable('the records could not be deleted');
 
     await cluster.start(away);
-    await untilInSync(client, topic, cluster.nodes);
+    await untilInSync(client, topic, cluster.nodes, 'REP-002');
     await producer.write(1, 'd');
     const connection = await client.connect(away);
     const { logStartOffset } = await client.fetch(topic, 0, 5n, { connection });

@@ -14,11 +14,11 @@ export default defineCase({
     const leader = await FakeLeader.of(context, context.topicName());
     for (let epoch = 0; epoch < 3; epoch++) await leader.nextEpoch();
     leader.epochs = [0, 0, 1, 1, 3, 3];
-    await leader.eventually(({ fetchOffset }) => fetchOffset === 6n);
+    await leader.untilCopied();
 
     await leader.nextEpoch();
     leader.epochs = [0, 2, 2, 2, 4];
-    await leader.eventually(({ fetchOffset }) => fetchOffset === 5n);
+    await leader.untilCopied('REP-014');
     const asked = leader.positions
       .filter(({ currentLeaderEpoch }) => currentLeaderEpoch === leader.leaderEpoch)
       .map(({ fetchOffset, lastFetchedEpoch }) => [fetchOffset, lastFetchedEpoch]);

@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
+import { preparation } from '../../driver/waits.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { readUpTo, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { segmentsOf } from '../../testkit/files/partition-directory.ts';
@@ -25,11 +26,11 @@ export default defineCase({
     }
     await cluster.restart(source, 'clean', async (disk) => await flipByteOfSecondBatch(disk, damaged));
     for (const topic of [damaged, sound]) await errorOfReassignment(client, topic, [source, follower]);
-    await untilInSync(client, sound, [source, follower]);
+    await untilInSync(client, sound, [source, follower], 'ISR-003');
     // The follower has the records of the other topic, so it has asked for these as well.
     const hasDirectory = async () =>
       (await cluster.disk(follower).list('')).some(({ name }) => name === `${damaged}-0`);
-    await client.eventually(hasDirectory, (isThere) => isThere);
+    await client.waitFor(preparation('the directory of the new replica'), hasDirectory, Boolean);
     await client.sleep(3_000);
     const [stored] = await segmentsOf(cluster.disk(follower), damaged);
     const offsets = stored!.stream.batches.map(({ baseOffset }) => baseOffset);
@@ -37,7 +38,7 @@ export default defineCase({
     evidence('refused');
 
     await cluster.restart(source, 'clean', async (disk) => await flipByteOfSecondBatch(disk, damaged));
-    await untilInSync(client, damaged, [source, follower]);
+    await untilInSync(client, damaged, [source, follower], 'ISR-003');
     const connection = await client.connect(follower);
     const read = valuesOf(await readUpTo(client, damaged, 3n, { connection }));
     expect('REP-004', read, 'records of the follower after the repair').equals(['a0', 'b0', 'c0']);

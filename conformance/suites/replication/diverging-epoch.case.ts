@@ -1,9 +1,10 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import type { FetchResponse } from '../../../spec/protocol/generated/message-types.ts';
 import type { CaseContext } from '../../case.ts';
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
 import { fill } from '../../testkit/records/fetches.ts';
 import { leaderEpochOf, untilServed } from '../../testkit/records/list-offsets.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 /** A Fetch that says of which leader epoch the last record before `offset` is. */
 async function fetchAfter(
@@ -15,13 +16,16 @@ async function fetchAfter(
   const version = Number(axis.version);
   const asked = { topic: topic.name, id: topic.id, partition: 0, offset, maxWaitMs: 0, lastFetchedEpoch };
   const result = readFetch(await client.call('Fetch', version, fetchBody(version, asked)));
-  const { epoch, endOffset } = (result.partition.divergingEpoch ?? { epoch: -1, endOffset: -1n }) as Tree;
+  const { epoch, endOffset } = (result.partition as Partial<FetchResponse.PartitionData>).divergingEpoch ?? {
+    epoch: -1,
+    endOffset: -1n,
+  };
   return { errorCode: result.errorCode, batches: result.batches.length, diverging: [epoch, endOffset] };
 }
 
 export default defineCase({
   id: 'replication/diverging-epoch',
-  why: 'A reader whose last records are not in the log would go on behind records that it has never seen.',
+  why: 'A reader whose last records are not in the log would continue after records that it has never seen.',
   checks: ['REP-010'],
   needs: ['lifecycle'],
   apis: { Metadata: 7 },
@@ -45,11 +49,11 @@ export default defineCase({
       [old, 3n],
       [current, 4n],
     ] as const) {
-      const wanted = { errorCode: 0, batches: 1, diverging: [-1, -1n] };
+      const wanted = { errorCode: NONE, batches: 1, diverging: [-1, -1n] };
       const answer = await fetchAfter(context, topic, epoch, offset);
       expect('REP-010', answer, `answer at offset ${offset} after epoch ${epoch}`).equals(wanted);
     }
-    const wanted = { errorCode: 0, batches: 0, diverging: [old, 3n] };
+    const wanted = { errorCode: NONE, batches: 0, diverging: [old, 3n] };
     const answer = await fetchAfter(context, topic, old, 4n);
     expect('REP-010', answer, `answer at offset 4 after epoch ${old}, which ended at 3`).equals(wanted);
   },

@@ -1,7 +1,8 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
-import { eventualIsr, untilPartition, valuesOf } from '../../testkit/cluster/replicas.ts';
-import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
+import { untilLeader, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -18,23 +19,16 @@ export default defineCase({
   destructive: true,
   minEvidence: { diverging: 2, uncommitted: 1 },
 
-  async run({ client, cluster, expect, evidence, topicName, untestable }) {
+  async run(context) {
+    const { client, cluster, expect, evidence, untestable } = context;
     const [away, next, last] = cluster.nodes as [number, number, number];
-    const topic = topicName();
-    await client.createTopic(topic, { replicas: cluster.nodes, configs: { 'min.insync.replicas': '2' } });
-    const producer = await IdempotentProducer.open(client, topic);
-    await producer.write(2, 'a');
-    const before = await eventualIsr(client, topic, cluster.nodes);
+    const { topic, producer, before } = await replicatedTopic(context, { count: 2, minInSync: 2 });
     if (before.leader !== away) untestable('the first replica does not lead the new partition');
     await cluster.stop(away, 'clean');
-    const { leader, leaderEpoch } = await untilPartition(
-      client,
-      topic,
-      (state) => state.leader > 0 && state.leader !== away,
-    );
+    const { leader, leaderEpoch } = await untilLeader(context, topic, [next, last], 'REG-006');
     await producer.write(2, 'b');
 
-    // From here on the case asks what the stopped broker would ask.
+    // From here on the case fetches in place of the stopped broker.
     const connection = await client.connect(leader);
     const fetchAsReplica = async (offset: bigint, lastFetchedEpoch: number) => {
       const epochs = { currentLeaderEpoch: leaderEpoch, lastFetchedEpoch };
@@ -44,7 +38,7 @@ export default defineCase({
     };
     for (const offset of [3n, 4n]) {
       const { errorCode, partition, batches } = await fetchAsReplica(offset, before.leaderEpoch);
-      expect('REP-010', errorCode, `error code at offset ${offset}`).equals(0);
+      expect('REP-010', errorCode, `error code at offset ${offset}`).equals(NONE);
       expect('REP-010', partition.divergingEpoch, `diverging epoch at offset ${offset}`).equals({
         epoch: before.leaderEpoch,
         endOffset: 2n,

@@ -1,14 +1,13 @@
 import { defineCase } from '../../case.ts';
 import { absentBroker, nextLeaderEpoch } from '../../testkit/admin/leader-epochs.ts';
 import { deleteAtLeader } from '../../testkit/cluster/replicas.ts';
-import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
+import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
+import { createOn, FakeBroker, fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
-import { wallClock } from '../../testkit/records/appends.ts';
-import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'replication/diverging-position',
-  why: 'A follower with other records than its leader does not have those of the leader. They must not count as committed.',
+  why: 'The fetch offset of a diverging follower says nothing about the records of the leader, and must not commit them.',
   checks: ['REP-010', 'FET-001'],
   controllers: 1,
   apis: { Fetch: 15, DeleteRecords: 0 },
@@ -19,9 +18,9 @@ export default defineCase({
     const { client, cluster, expect, evidence, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
-    const follower = await FakeBroker.join(context, unusedId(context));
+    const follower = await FakeBroker.join(context);
     await createOn(context, topic, [node, follower.id]);
-    await client.store(topic, 0, batch(records(3, await wallClock(client))), { acks: 1 });
+    await storeAtLeader(client, topic, 3);
     const highWatermark = async (): Promise<bigint> =>
       (await client.fetch(topic, 0, 0n, { maxWaitMs: 0 })).highWatermark;
 

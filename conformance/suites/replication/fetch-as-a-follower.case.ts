@@ -6,7 +6,7 @@ import { batch, records } from '../../testkit/records/batches.ts';
 
 export default defineCase({
   id: 'replication/fetch-as-a-follower',
-  why: 'The leader relies on what followers ask for: a wrong conclusion loses records that were acknowledged.',
+  why: 'The leader derives the high watermark from fetch offsets. A wrong one loses acknowledged records.',
   checks: ['REP-008', 'REP-009', 'FEN-001'],
   nodes: 3,
   needs: ['links'],

@@ -1,10 +1,11 @@
 import { defineCase } from '../../case.ts';
+import { preparation } from '../../driver/waits.ts';
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
 
 export default defineCase({
   id: 'replication/late-answer',
-  why: 'A slow answer of a former leader must not change the log that the follower has of the present one.',
+  why: 'A slow answer of a former leader must not change the log of the follower in a later leader epoch.',
   checks: ['REP-013'],
   controllers: 1,
   needs: ['listen'],
@@ -13,14 +14,14 @@ export default defineCase({
   async run(context) {
     const leader = await FakeLeader.of(context, context.topicName());
     leader.epochs = [0];
-    await leader.eventually(({ fetchOffset }) => fetchOffset === 1n);
+    await leader.untilCopied();
     leader.epochs = [0, 0];
-    await leader.eventually(() => true); // Its answer has the second record.
+    await leader.waitFor(preparation('the next Fetch')); // Its answer has the second record.
 
     await leader.nextEpoch();
     await leader.nextEpoch(); // A broker applies a change of its metadata after the one before.
     leader.epochs = [0];
-    const next = await leader.eventually(() => true);
+    const next = await leader.eventually();
     context.expect('REP-013', next?.fetchOffset, 'fetch offset in the new leader epoch').equals(1n);
   },
 });

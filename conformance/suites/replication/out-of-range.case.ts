@@ -1,4 +1,4 @@
-import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { OFFSET_OUT_OF_RANGE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
@@ -22,14 +22,13 @@ export default defineCase({
   async run(context) {
     const leader = await FakeLeader.of(context, context.topicName());
     leader.epochs = [0, 0, 0, 0];
-    await leader.eventually(({ fetchOffset }) => fetchOffset === 4n);
+    await leader.untilCopied();
     for (const [start, end, wanted] of logs) {
       leader.epochs = new Array<number>(end).fill(0);
       leader.logStartOffset = start;
-      const seen = leader.positions.length;
-      await leader.answerWith({ errorCode: errorCodes.OFFSET_OUT_OF_RANGE, records: new Uint8Array(0) });
-      await leader.eventually(() => true);
-      const next = leader.positions[seen];
+
+      await leader.answerWith({ errorCode: OFFSET_OUT_OF_RANGE, records: new Uint8Array(0) });
+      const next = await leader.eventually();
       const what = `fetch offset and last fetched epoch when the leader has the offsets from ${start} to ${end}`;
       context
         .expect('REP-026', [next?.fetchOffset, next?.lastFetchedEpoch], what)

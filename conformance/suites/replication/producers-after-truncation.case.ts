@@ -1,14 +1,9 @@
+import { ELECTION_NOT_NEEDED, NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { isRetriable } from '../../driver/retriable-errors.ts';
+import { preparation } from '../../driver/waits.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
-import {
-  eventualIsr,
-  eventualPartition,
-  readUpTo,
-  untilInSync,
-  untilPartition,
-  valuesOf,
-} from '../../testkit/cluster/replicas.ts';
+import { eventualIsr, readUpTo, untilInSync, untilLeader, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -23,7 +18,8 @@ export default defineCase({
   optionalConfig: { 'replica.lag.time.max.ms': '300000' },
   destructive: true,
 
-  async run({ client, cluster, expect, topicName, untestable }) {
+  async run(context) {
+    const { client, cluster, expect, topicName, untestable } = context;
     const [old, ...others] = cluster.nodes as [number, number, number];
     const topic = topicName();
     await client.createTopic(topic, { replicas: cluster.nodes, configs: { 'min.insync.replicas': '2' } });
@@ -38,21 +34,21 @@ export default defineCase({
 
     for (const other of others) await cluster.cut(old, other);
     const unreplicated = await client.produce(topic, 0, removed!, { timeoutMs: 1_000 });
-    if (unreplicated.errorCode === 0) untestable('the leader has stored the batch without its followers');
+    if (unreplicated.errorCode === NONE) untestable('the leader has stored the batch without its followers');
     await cluster.stop(old, 'kill');
-    await untilPartition(client, topic, ({ leader }) => others.includes(leader));
+    await untilLeader(context, topic, others, 'ELE-001');
     const { baseOffset } = await client.store(topic, 0, batch(records(1, now, 'other')));
     if (baseOffset !== 1n)
       untestable('the next leader has the batch that was not replicated, or a record of its own');
     for (const other of others) await cluster.mend(old, other);
     await cluster.start(old);
-    await untilInSync(client, topic, cluster.nodes);
-    await client.eventually(
+    await untilInSync(client, topic, cluster.nodes, 'REP-001');
+    await client.waitFor(
+      preparation('the election of the preferred leader'),
       async () => await errorOfElection(client, topic, 'preferred'),
-      (code) => code === 0 || code === 84,
+      (code) => code === NONE || code === ELECTION_NOT_NEEDED,
     );
-    if ((await eventualPartition(client, topic, ({ leader }) => leader === old)).leader !== old)
-      untestable('the first replica does not lead again');
+    await untilLeader(context, topic, [old]);
 
     for (const [what, bytes, offset] of [
       ['that it has kept', kept!, 0n],
@@ -67,7 +63,7 @@ export default defineCase({
         [answer.errorCode, answer.baseOffset],
         `error code and offset for a retry of the batch ${what}`,
       )
-        .equals([0, offset])
+        .equals([NONE, offset])
         .orStop();
     }
     expect('REP-018', valuesOf(await readUpTo(client, topic, 3n)), 'records').equals([

@@ -1,6 +1,7 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
-import { readUpTo, untilInSync, untilPartition, valuesOf } from '../../testkit/cluster/replicas.ts';
-import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
+import { readUpTo, untilInSync, untilLeader, valuesOf } from '../../testkit/cluster/replicas.ts';
+import { replicatedTopic } from '../../testkit/cluster/replicated-topic.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records } from '../../testkit/records/batches.ts';
 
@@ -15,28 +16,25 @@ export default defineCase({
   destructive: true,
   minEvidence: { lostRecords: 2 },
 
-  async run({ client, cluster, expect, evidence, topicName }) {
+  async run(context) {
+    const { client, cluster, expect, evidence } = context;
     const [old, ...others] = cluster.nodes as [number, number, number];
-    const topic = topicName();
-    await client.createTopic(topic, { replicas: cluster.nodes, configs: { 'min.insync.replicas': '2' } });
-    const producer = await IdempotentProducer.open(client, topic);
-    await producer.write(2, 'a');
-    await untilInSync(client, topic, cluster.nodes);
+    const { topic, producer } = await replicatedTopic(context, { count: 2, minInSync: 2 });
 
     for (const other of others) await cluster.cut(old, other);
     for (const value of ['lost', 'gone']) {
       const bytes = batch(records(1, await wallClock(client), value));
       const alone = await client.produce(topic, 0, bytes, { acks: 1 });
-      evidence('lostRecords', alone.errorCode === 0 && alone.baseOffset >= 2n ? 1 : 0);
+      evidence('lostRecords', alone.errorCode === NONE && alone.baseOffset >= 2n ? 1 : 0);
     }
     await cluster.stop(old, 'kill');
-    await untilPartition(client, topic, ({ leader }) => others.includes(leader));
+    await untilLeader(context, topic, others, 'ELE-001');
     const { baseOffset } = await producer.write(1, 'new');
     expect('REP-001', baseOffset, 'first offset at the new leader').equals(2n).orStop();
     for (const other of others) await cluster.mend(old, other);
 
     await cluster.start(old);
-    await untilInSync(client, topic, cluster.nodes);
+    await untilInSync(client, topic, cluster.nodes, 'REP-001');
     await producer.write(1, 'last');
     for (const node of cluster.nodes) {
       const read = valuesOf(await readUpTo(client, topic, 4n, { connection: await client.connect(node) }));

@@ -4,7 +4,7 @@ import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
 
 export default defineCase({
   id: 'replication/requests-of-a-follower',
-  why: 'A leader recognises by the epochs in a Fetch whether the follower has the same records and knows who leads.',
+  why: 'The epochs in a Fetch tell the leader whether the follower has diverged, and whether it knows the current leader.',
   checks: ['REP-011'],
   controllers: 1,
   needs: ['listen'],
@@ -13,7 +13,7 @@ export default defineCase({
   async run(context) {
     const { expect, topicName } = context;
     const leader = await FakeLeader.of(context, topicName());
-    const first = await leader.eventually(() => true);
+    const first = await leader.eventually();
     expect('REP-011', first, 'Fetch without records').equals({
       fetchOffset: 0n,
       lastFetchedEpoch: -1,

@@ -1,6 +1,6 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { fetchBody, listOffsetsBody, readFetch, readListOffset } from '../../driver/data-requests.ts';
-import { onlyRow } from '../../testkit/cluster/brokers.ts';
 import { partitionState } from '../../testkit/cluster/replicas.ts';
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
@@ -24,7 +24,7 @@ export default defineCase({
     const topic = topicName();
     const leader = await FakeLeader.of(context, topic);
     leader.epochs = [0, 0, 0];
-    await leader.eventually(({ fetchOffset }) => fetchOffset === 3n);
+    await leader.untilCopied();
     const connection = await client.connect(cluster.nodes[0]!);
     await sendFetch(client, connection, { topic, maxWaitMs: longWaitMs });
     // Gives the Fetch time to start waiting; the response must not depend on it.
@@ -34,7 +34,7 @@ export default defineCase({
     expect('PURG-004', reply, 'reply to a consumer when the high watermark rises').isAnswer().orStop();
     if (reply.kind === 'answer') {
       const { errorCode, batches } = readFetch(reply.body);
-      if (errorCode === 0) expect('PURG-004', batches.length, 'batches that end the wait').atLeast(1);
+      if (errorCode === NONE) expect('PURG-004', batches.length, 'batches that end the wait').atLeast(1);
       expect('FET-033', batches.length, 'batches for the consumer').equals(2);
     }
 
@@ -55,13 +55,13 @@ export default defineCase({
     const codes = {
       'ListOffsets for the end': (await listed(consumerId, special.latest)).errorCode,
       'ListOffsets for the start': (await listed(consumerId, special.earliest)).errorCode,
-      OffsetForLeaderEpoch: onlyRow(epochEnd.topics)?.errorCode,
-      DeleteRecords: onlyRow(deleted.topics)?.errorCode,
+      OffsetForLeaderEpoch: epochEnd.topics[0]?.partitions[0]?.errorCode,
+      DeleteRecords: deleted.topics[0]?.partitions[0]?.errorCode,
       'the Fetch of a replica': readFetch(await connection.call('Fetch', 12, { ...fetch, replicaId }))
         .errorCode,
     };
     for (const [what, code] of Object.entries(codes))
-      expect('ISR-026', Number(code), `error code of ${what}`).isError('NOT_LEADER_OR_FOLLOWER');
+      expect('ISR-026', code, `error code of ${what}`).isError('NOT_LEADER_OR_FOLLOWER');
     const { logStartOffset } = readFetch(await connection.call('Fetch', 12, fetch));
     expect('ISR-026', logStartOffset, 'log start offset after DeleteRecords').equals(0n);
 
@@ -71,7 +71,7 @@ export default defineCase({
     ] as const) {
       const { errorCode, offset } = await listed(debuggerId, timestamp);
       expect('LOF-020', [errorCode, offset], `error code and offset for timestamp ${timestamp}`).equals([
-        0,
+        NONE,
         wanted,
       ]);
     }

@@ -17,7 +17,7 @@ export default defineCase({
     const topic = topicName();
     const leader = await FakeLeader.of(context, topic);
     leader.epochs = [0, 0];
-    await leader.eventually(({ fetchOffset }) => fetchOffset === 2n);
+    await leader.untilCopied();
     leader.epochs = [0, 0, 0, 0, 0, 0, 0];
     leader.logStartOffset = 5n;
     const next = await leader.eventually(({ fetchOffset }) => fetchOffset !== 2n);

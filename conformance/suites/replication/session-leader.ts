@@ -4,14 +4,21 @@
  * Shape   partitions are named `<topic>-<index>`. Each has one batch of leader epoch 0 for each offset, all of them committed.
  */
 
-import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { OFFSET_OUT_OF_RANGE, UNKNOWN_TOPIC_ID } from '../../../spec/protocol/generated/error-codes.ts';
+import type {
+  FetchRequest,
+  FetchResponse,
+  ListOffsetsRequest,
+  ListOffsetsResponse,
+} from '../../../spec/protocol/generated/message-types.ts';
 import type { CaseContext } from '../../case.ts';
-import type { Listener, NodeRequest } from '../../driver/client.ts';
+import type { Listener } from '../../driver/client.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
 import { FakeBroker, unusedId } from '../../testkit/peers/fake-broker.ts';
-import { takeOwn } from '../../testkit/peers/own-requests.ts';
+import type { Incoming } from '../../testkit/peers/own-requests.ts';
+import { isApi, takeOwn } from '../../testkit/peers/own-requests.ts';
 import { batch } from '../../testkit/records/batches.ts';
-import type { Tree } from '../../wire/tree.ts';
+import type { Draft } from '../../wire/messages.ts';
 
 interface Partition {
   logStartOffset: bigint;
@@ -20,12 +27,10 @@ interface Partition {
   errorCode?: number | undefined;
 }
 
-/** About half a minute. */
-const mostLooks = 1_000;
 const pauseMs = 20;
 const sessionId = 77;
 
-const rowsOf = (parent: Tree, field: string): readonly Tree[] => (parent[field] ?? []) as readonly Tree[];
+type SessionEntry = FetchRequest.FetchPartition & { readonly topicId: string };
 
 export class SessionLeader {
   readonly partitions = new Map<string, Partition>();
@@ -34,12 +39,12 @@ export class SessionLeader {
   /** The session epochs of all Fetch requests so far. */
   readonly epochs: number[] = [];
   /** The last Fetch, which is not answered yet. */
-  waiting: NodeRequest | undefined;
+  waiting: Incoming<'Fetch'> | undefined;
   readonly #context: CaseContext;
   readonly #listener: Listener;
   readonly #id: number;
   readonly #topics = new Map<string, string>();
-  readonly #session = new Map<string, Tree>();
+  readonly #session = new Map<string, SessionEntry>();
 
   private constructor(context: CaseContext, listener: Listener, id: number) {
     this.#context = context;
@@ -85,7 +90,7 @@ export class SessionLeader {
   }
 
   /** The partitions that the session has, as the follower has listed them last. */
-  get listed(): Tree[] {
+  get listed(): SessionEntry[] {
     return [...this.#session.values()];
   }
 
@@ -96,40 +101,41 @@ export class SessionLeader {
     this.#session.clear();
   }
 
-  /** Answers requests until the follower has all logs, or the time is up. */
+  /** Answers requests until the follower has all logs, for at most 20 seconds. The case then compares `known` with `wanted`. */
   async serve(): Promise<void> {
-    for (let looks = 0; looks < mostLooks; looks++) {
-      if (looks > 0 && this.waiting && String(this.known) === String(this.wanted)) return;
-      await this.#context.client.sleep(pauseMs);
+    const { client } = this.#context;
+    const serveOnce = async (): Promise<boolean> => {
       if (this.waiting) await this.#listener.answer(this.waiting, this.#fetched(this.waiting.body));
       this.waiting = undefined;
       for (const request of await takeOwn(this.#listener, [...this.#topics].flat())) {
-        if (request.api === 'ListOffsets') await this.#listener.answer(request, this.#offsets(request.body));
-        else this.#note(request);
+        if (isApi('ListOffsets')(request)) await this.#listener.answer(request, this.#offsets(request.body));
+        else if (isApi('Fetch')(request)) this.#note(request);
       }
-    }
+      return this.waiting !== undefined && String(this.known) === String(this.wanted);
+    };
+    await client.sleep(pauseMs);
+    await client.within(20_000, serveOnce, Boolean, { intervalMs: pauseMs });
   }
 
-  #note(request: NodeRequest): void {
-    const { body } = request;
+  #note(request: Incoming<'Fetch'>): void {
+    const { sessionEpoch = -1, topics, forgottenTopicsData = [] } = request.body;
     this.waiting = request;
-    this.epochs.push(Number(body.sessionEpoch));
-    if (Number(body.sessionEpoch) <= 0) this.#session.clear();
-    const keyOf = ({ topicId }: Tree, index: unknown): string =>
-      `${this.#topics.get(String(topicId))}-${index}`;
-    for (const topic of rowsOf(body, 'topics')) {
-      for (const partition of rowsOf(topic, 'partitions')) {
-        const [key, entry] = [keyOf(topic, partition.partition), { ...partition, topicId: topic.topicId! }];
+    this.epochs.push(sessionEpoch);
+    if (sessionEpoch <= 0) this.#session.clear();
+    const keyOf = (topicId: string, index: number): string => `${this.#topics.get(topicId)}-${index}`;
+    for (const { topicId = '', partitions } of topics) {
+      for (const partition of partitions) {
+        const [key, entry] = [keyOf(topicId, partition.partition), { ...partition, topicId }];
         if (String(Object.values(this.#session.get(key) ?? {})) === String(Object.values(entry)))
           this.listedUnchanged.push(key);
         this.#session.set(key, entry);
       }
     }
-    for (const topic of rowsOf(body, 'forgottenTopicsData'))
-      for (const index of topic.partitions as readonly number[]) this.#session.delete(keyOf(topic, index));
+    for (const { topicId = '', partitions } of forgottenTopicsData)
+      for (const index of partitions) this.#session.delete(keyOf(topicId, index));
   }
 
-  #fetched({ sessionEpoch }: Tree): Tree {
+  #fetched({ sessionEpoch }: FetchRequest): Draft<FetchResponse> {
     const responses = [...this.#session].flatMap(([key, asked]) => {
       const partition = this.partitions.get(key);
       const isQuiet =
@@ -138,33 +144,30 @@ export class SessionLeader {
           partition.logStartOffset === asked.logStartOffset &&
           partition.logEndOffset === asked.fetchOffset);
       if (isQuiet && Number(sessionEpoch) > 0) return [];
-      const found = partition
-        ? read(partition, asked.fetchOffset as bigint)
-        : { errorCode: errorCodes.UNKNOWN_TOPIC_ID };
-      return [{ topicId: asked.topicId!, partitions: [{ partitionIndex: asked.partition!, ...found }] }];
+      const found = partition ? read(partition, asked.fetchOffset) : { errorCode: UNKNOWN_TOPIC_ID };
+      return [{ topicId: asked.topicId, partitions: [{ partitionIndex: asked.partition, ...found }] }];
     });
     return { sessionId, responses };
   }
 
-  #offsets(body: Tree): Tree {
-    const topics = rowsOf(body, 'topics').map((topic) => ({
-      name: topic.name!,
-      partitions: rowsOf(topic, 'partitions').map(({ partitionIndex, timestamp }) => {
+  #offsets(body: ListOffsetsRequest): Draft<ListOffsetsResponse> {
+    const topics = body.topics.map((topic) => ({
+      name: topic.name,
+      partitions: topic.partitions.map(({ partitionIndex, timestamp }) => {
         const partition = this.partitions.get(`${topic.name}-${partitionIndex}`);
         const offset = timestamp === -1n ? partition?.logEndOffset : partition?.logStartOffset;
-        return { partitionIndex: partitionIndex!, offset: offset ?? -1n, leaderEpoch: 0 };
+        return { partitionIndex, offset: offset ?? -1n, leaderEpoch: 0 };
       }),
     }));
     return { topics };
   }
 }
 
-function read(partition: Partition, baseOffset: bigint): Tree {
+function read(partition: Partition, baseOffset: bigint): Draft<FetchResponse.PartitionData> {
   const { errorCode, logStartOffset, logEndOffset: highWatermark } = partition;
   partition.errorCode = undefined;
   if (errorCode !== undefined) return { errorCode };
-  if (baseOffset < logStartOffset || baseOffset > highWatermark)
-    return { errorCode: errorCodes.OFFSET_OUT_OF_RANGE };
+  if (baseOffset < logStartOffset || baseOffset > highWatermark) return { errorCode: OFFSET_OUT_OF_RANGE };
   const records =
     baseOffset < highWatermark
       ? batch([{ value: 'v' }], { baseOffset, partitionLeaderEpoch: 0 })

@@ -1,12 +1,16 @@
-import { errorCodes } from '../../../spec/protocol/errors.ts';
+import {
+  FETCH_SESSION_ID_NOT_FOUND,
+  INVALID_FETCH_SESSION_EPOCH,
+} from '../../../spec/protocol/generated/error-codes.ts';
+import type { FetchRequest, FetchResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { createOn, FakeBroker, fakeBrokerConfig, unusedId } from '../../testkit/peers/fake-broker.ts';
-import { takeOwn } from '../../testkit/peers/own-requests.ts';
+import type { Incoming } from '../../testkit/peers/own-requests.ts';
+import { isApi, takeOwn, whileServing } from '../../testkit/peers/own-requests.ts';
 import { batch } from '../../testkit/records/batches.ts';
-import type { Tree } from '../../wire/tree.ts';
+import type { Draft } from '../../wire/messages.ts';
 
-/** About a minute, because a look without news takes a moment. */
-const mostLooks = 3_000;
 const partition = { partitionIndex: 0, highWatermark: 0n, lastStableOffset: 0n, logStartOffset: 0n };
 
 export default defineCase({
@@ -25,22 +29,24 @@ export default defineCase({
     await createOn(context, topic, [id, cluster.nodes[0]!]);
     const own = [topic, await client.topicId(topic)];
 
-    /** Answers the next Fetch, and returns what it says. */
-    const answered = async (answerTo: (topic: Tree) => Tree) => {
-      for (let looks = 0; looks < mostLooks; looks++) {
-        const request = (await takeOwn(listener, own)).find(({ api }) => api === 'Fetch');
-        if (!request) continue;
-        const { sessionId, sessionEpoch, topics } = request.body;
-        const listed = topics as readonly Tree[];
-        await listener.answer(request, answerTo(listed[0] ?? {}));
-        const offsets = listed.flatMap((topic) =>
-          (topic.partitions as readonly Tree[]).map(({ fetchOffset }) => fetchOffset),
-        );
-        return { sessionId, sessionEpoch, offsets };
-      }
-      return undefined;
+    /** Answers the next Fetch, and returns its session and its fetch offsets. */
+    const answered = async (answerTo: (topic: Partial<FetchRequest.FetchTopic>) => Draft<FetchResponse>) => {
+      let request: Incoming<'Fetch'> | undefined;
+      const receive = async () => {
+        request = (await takeOwn(listener, own)).find(isApi('Fetch'));
+      };
+      const fetch = await client.waitFor(
+        promised('REP-017', 'the next Fetch'),
+        async () => request,
+        Boolean,
+        whileServing(receive),
+      );
+      const { sessionId, sessionEpoch, topics } = fetch.body;
+      await listener.answer(fetch, answerTo(topics[0] ?? {}));
+      const offsets = topics.flatMap(({ partitions }) => partitions.map(({ fetchOffset }) => fetchOffset));
+      return { sessionId, sessionEpoch, offsets };
     };
-    const whole = (sessionId: number, records: Uint8Array) => (topic: Tree) => ({
+    const whole = (sessionId: number, records: Uint8Array) => (topic: Partial<FetchRequest.FetchTopic>) => ({
       sessionId,
       responses: [{ ...topic, partitions: [{ ...partition, records }] }],
     });
@@ -58,11 +64,13 @@ export default defineCase({
       offsets: [],
     });
 
-    await answered(() => ({ errorCode: errorCodes.FETCH_SESSION_ID_NOT_FOUND }));
+    await answered(() => ({ errorCode: FETCH_SESSION_ID_NOT_FOUND }));
     const afterLoss = await answered(whole(8, new Uint8Array(0)));
-    expect('REP-017', afterLoss?.offsets, 'partitions listed after error 70').equals([1n]);
-    await answered(() => ({ errorCode: errorCodes.INVALID_FETCH_SESSION_EPOCH }));
+    expect('REP-017', afterLoss.offsets, 'partitions listed after FETCH_SESSION_ID_NOT_FOUND').equals([1n]);
+    await answered(() => ({ errorCode: INVALID_FETCH_SESSION_EPOCH }));
     const afterWrongEpoch = await answered(whole(9, new Uint8Array(0)));
-    expect('REP-017', afterWrongEpoch?.offsets, 'partitions listed after error 71').equals([1n]);
+    expect('REP-017', afterWrongEpoch.offsets, 'partitions listed after INVALID_FETCH_SESSION_EPOCH').equals([
+      1n,
+    ]);
   },
 });

@@ -1,14 +1,14 @@
-import { errorCodes } from '../../../spec/protocol/errors.ts';
+import { NOT_LEADER_OR_FOLLOWER } from '../../../spec/protocol/generated/error-codes.ts';
+import type { FetchRequest } from '../../../spec/protocol/generated/message-types.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
-import type { Tree } from '../../wire/tree.ts';
 import { SessionLeader } from './session-leader.ts';
 
 async function expectSettings(context: CaseContext, leader: SessionLeader): Promise<void> {
   const { cluster, expect } = context;
-  const body = leader.waiting?.body ?? {};
-  const replicaId = (body.replicaState as Tree | undefined)?.replicaId ?? body.replicaId;
+  const body: Partial<FetchRequest> = leader.waiting?.body ?? {};
+  const replicaId = body.replicaState?.replicaId ?? body.replicaId;
   expect('REP-025', replicaId, 'replica id').equals(cluster.nodes[0]);
   for (const [name, sent] of [
     ['replica.fetch.wait.max.ms', body.maxWaitMs],
@@ -21,7 +21,7 @@ async function expectSettings(context: CaseContext, leader: SessionLeader): Prom
 
 export default defineCase({
   id: 'replication/several-partitions',
-  why: 'A leader knows of a follower only what its session says, and one partition in trouble must not stop the others.',
+  why: 'The leader knows the position of a follower only from its fetch session, and one failing partition must not stop the others.',
   checks: ['REP-016', 'REP-024', 'REP-025'],
   since: '3.9',
   controllers: 1,
@@ -64,7 +64,7 @@ export default defineCase({
     const outOfTurn = leader.epochs.filter((epoch, at) => epoch > 0 && epoch !== leader.epochs[at - 1]! + 1);
     expect('REP-016', outOfTurn, 'session epochs that do not follow the one before').equals([]);
 
-    a!.errorCode = errorCodes.NOT_LEADER_OR_FOLLOWER;
+    a!.errorCode = NOT_LEADER_OR_FOLLOWER;
     [a!.logEndOffset, b!.logEndOffset] = [4n, 5n];
     await followed('after an error of one partition');
     await leader.hangUp();

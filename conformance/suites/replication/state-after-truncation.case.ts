@@ -1,9 +1,10 @@
 import { type CaseContext, defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { snapshotsOf } from '../../testkit/files/exact-files.ts';
 import { expectInspected, inspected } from '../../testkit/files/inspected.ts';
 import { checkpointRows, leaderEpochs, segmentsOf, textOf } from '../../testkit/files/partition-directory.ts';
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
-import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
+import { FakeLeader, type Position } from '../../testkit/peers/fake-leader.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { concat } from '../../testkit/records/batches.ts';
 import { expectReplica } from '../../testkit/records/derived-state.ts';
@@ -28,12 +29,11 @@ async function follow(context: CaseContext, leader: FakeLeader, log: Log, what: 
   const [topic, end] = [leader.topic, endOf(log)];
   leader.batches = log;
   leader.highWatermark = end;
-  const isAtEnd = async () =>
-    await leader.eventually(
-      (one) => one.fetchOffset === end && one.currentLeaderEpoch === leader.leaderEpoch,
-    );
-  await isAtEnd();
-  const position = await isAtEnd();
+  const isAtEnd = (one: Position): boolean =>
+    one.fetchOffset === end && one.currentLeaderEpoch === leader.leaderEpoch;
+  await leader.waitFor(promised('REP-019', `a Fetch from offset ${end} ${what}`), isAtEnd);
+  // The response to that Fetch has the high watermark.
+  const position = await leader.eventually(isAtEnd);
   expect('REP-019', [position?.fetchOffset, position?.lastFetchedEpoch], `position ${what}`)
     .equals([end, log.at(-1)?.partitionLeaderEpoch ?? -1])
     .orStop();
@@ -50,17 +50,19 @@ async function follow(context: CaseContext, leader: FakeLeader, log: Log, what: 
     (at) => at > end,
   );
   expect('REP-020', behind, `segments and snapshots behind the end ${what}`).equals([]);
-  const lateEpochs = async (): Promise<string[][]> => {
+  /** `undefined` if the checkpoint is invalid. Only an empty log needs none. */
+  const lateEpochs = async (): Promise<string[][] | undefined> => {
     const text = await textOf(cluster.disk(cluster.nodes[0]!), `${topic}-0/${leaderEpochs}`);
-    return (checkpointRows(text, 2) ?? []).filter(([, start]) => Number(start) >= end);
+    if (!text && log.length === 0) return [];
+    return checkpointRows(text, 2)?.filter(([, start]) => Number(start) >= end);
   };
-  const late = await client.eventually(lateEpochs, ({ length }) => length === 0);
+  const late = await client.eventually(lateEpochs, (rows) => rows?.length === 0);
   expect('LEC-002', late, `leader epochs behind the end ${what}`).equals([]);
 }
 
 export default defineCase({
   id: 'replication/state-after-truncation',
-  why: 'A follower that is elected after a truncation must not know a producer or a transaction by the batches that it has removed.',
+  why: 'A follower that is elected after a truncation must not keep the producers and transactions of the batches that it has removed.',
   checks: ['REP-019', 'REP-020', 'LEC-002', ...inspected],
   since: '3.9',
   controllers: 1,

@@ -1,18 +1,21 @@
 import { defineCase } from '../../case.ts';
 import {
+  type PartitionState,
   partitionState,
   readUpTo,
   untilInSync,
-  untilPartition,
+  untilLeader,
   valuesOf,
 } from '../../testkit/cluster/replicas.ts';
+import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
 import { untilStored } from '../../testkit/files/partition-directory.ts';
-import { wallClock } from '../../testkit/records/appends.ts';
-import { batch, records } from '../../testkit/records/batches.ts';
+
+/** 900 Metadata requests. */
+const electionMs = 89_900;
 
 export default defineCase({
   id: 'replication/unknown-high-watermark',
-  why: 'A follower hears later than its leader that a record is committed. It must keep the record when the leader changes.',
+  why: 'A follower learns later than its leader that a record is committed. It must keep the record when the leader changes.',
   checks: ['REP-001'],
   nodes: 3,
   needs: ['crash', 'links', 'disk'],
@@ -28,7 +31,7 @@ export default defineCase({
     await client.createTopic(topic, { replicas: cluster.nodes, configs: { 'min.insync.replicas': '1' } });
     await untilInSync(client, topic, cluster.nodes);
     await cluster.cut(first, next);
-    await client.store(topic, 0, batch(records(1, await wallClock(client), 'a')), { acks: 1 });
+    await storeAtLeader(client, topic, 1, 'a');
     await untilStored(context, last, topic);
 
     // The last replica has the record, and learns nothing more.
@@ -42,14 +45,17 @@ export default defineCase({
     if (highWatermark === 1n) evidence('committed');
 
     await cluster.stop(first, 'kill');
-    await untilPartition(client, topic, ({ leader }) => leader === next);
+    // In ZooKeeper mode the next leader may be the controller. Then the last replica does not learn of the election.
+    const isElected = ({ leader }: PartitionState): boolean => leader === next;
+    await client.within(electionMs, async () => await partitionState(client, topic), isElected);
     const connection = await client.connect(last);
-    await client.eventually(
+    await client.within(
+      electionMs,
       async () => await partitionState(client, topic, { connection }),
-      ({ leader }) => leader === next,
+      isElected,
     );
     await cluster.stop(next, 'kill');
-    await untilPartition(client, topic, ({ leader }) => leader === last);
+    await untilLeader(context, topic, [last], 'ELE-001');
     const read = await readUpTo(client, topic, 1n, { connection: await client.connect(last) });
     expect('REP-001', valuesOf(read), 'records at the last replica').equals(['a0']);
   },

@@ -1,5 +1,6 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { defineCase } from '../../case.ts';
+import { preparation } from '../../driver/waits.ts';
 import { brokerSetting } from '../../testkit/admin/broker-settings.ts';
 import { fakeBrokerConfig } from '../../testkit/peers/fake-broker.ts';
 import { FakeLeader } from '../../testkit/peers/fake-leader.ts';
@@ -23,7 +24,7 @@ const damaged: Readonly<Record<string, Uint8Array>> = {
   'only a part of a batch': next().slice(0, -1),
 };
 
-const passingErrors = ['NOT_LEADER_OR_FOLLOWER', 'UNKNOWN_LEADER_EPOCH', 'KAFKA_STORAGE_ERROR'] as const;
+const retriableErrors = ['NOT_LEADER_OR_FOLLOWER', 'UNKNOWN_LEADER_EPOCH', 'KAFKA_STORAGE_ERROR'] as const;
 
 export default defineCase({
   id: 'replication/wrong-answers',
@@ -39,21 +40,16 @@ export default defineCase({
     const { client, expect, topicName } = context;
     const leader = await FakeLeader.of(context, topicName());
     leader.epochs = [0, 0];
-    await leader.eventually(({ fetchOffset }) => fetchOffset === 2n);
+    await leader.untilCopied();
     const known = async (): Promise<bigint[]> => {
       const { logStartOffset, highWatermark } = await client.fetch(leader.topic, 0, 2n, { maxWaitMs: 0 });
       return [logStartOffset, highWatermark];
     };
 
-    /** The offset of the next Fetch; `until` alone returns an earlier one if none comes. */
-    const nextOffset = async (): Promise<bigint | undefined> => {
-      const seen = leader.positions.length;
-      await leader.eventually(() => true);
-      return leader.positions[seen]?.fetchOffset;
-    };
+    const nextOffset = async (): Promise<bigint | undefined> => (await leader.eventually())?.fetchOffset;
 
     const backoffMs = Number((await brokerSetting(context, 'replica.fetch.backoff.ms')) ?? 0);
-    for (const error of passingErrors) {
+    for (const error of retriableErrors) {
       const before = await client.now();
       await leader.answerWith({ errorCode: errorCodes[error], records: next(), highWatermark: 2n });
       const offset = await nextOffset();
@@ -67,7 +63,7 @@ export default defineCase({
       [0n, 9n, [1n, 2n]],
     ] as const) {
       await leader.answerWith({ logStartOffset, highWatermark });
-      await leader.eventually(() => true);
+      await leader.waitFor(preparation('the next Fetch'));
       const what = `log start offset and high watermark after an answer with ${logStartOffset} and ${highWatermark}`;
       expect('REP-012', await known(), what).equals(wanted);
     }

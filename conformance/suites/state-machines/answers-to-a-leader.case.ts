@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
@@ -63,7 +64,7 @@ export default defineCase({
     ]);
     const state = {
       partitionIndex: 0,
-      errorCode: 0,
+      errorCode: NONE,
       leaderId: leader,
       leaderEpoch: 0,
       isr: [leader],

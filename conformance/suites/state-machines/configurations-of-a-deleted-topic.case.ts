@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { isRetriable } from '../../driver/retriable-errors.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
@@ -23,7 +24,7 @@ export default defineCase({
       (answer) => !isRetriable(answer.errorCode),
     );
     expect('STM-016', errorCode, 'error code of a batch above max.message.bytes of the deleted topic').equals(
-      0,
+      NONE,
     );
   },
 });

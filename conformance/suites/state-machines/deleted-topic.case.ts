@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, goodAnswer, partitionsOf, silence } from '../../testkit/peers/fake-zk-broker.ts';
 
@@ -28,7 +29,9 @@ export default defineCase({
       request.api === 'StopReplica' && partitionsOf(request)[0]?.deletePartition === true;
     fake.answerTo = (request) => (deletes(request) ? silence : goodAnswer(request));
     await zookeeper.change({ create: `/admin/delete_topics/${topic}` });
-    await fake.eventually((requests) => requests.slice(earlier).some(deletes));
+    await fake.waitFor(promised('STM-012', 'StopReplica with delete_partition'), (requests) =>
+      requests.slice(earlier).some(deletes),
+    );
 
     const shown = fake.requests
       .slice(earlier)

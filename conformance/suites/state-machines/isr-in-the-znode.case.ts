@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client.ts';
 import { fetchBody } from '../../driver/data-requests.ts';
@@ -28,9 +29,9 @@ function oldAnswer(request: NodeRequest): Tree {
   const partitionErrors = listed(request).map(({ topicName, partitionIndex }) => ({
     topicName: topicName!,
     partitionIndex: partitionIndex!,
-    errorCode: 0,
+    errorCode: NONE,
   }));
-  return { errorCode: 0, partitionErrors };
+  return { errorCode: NONE, partitionErrors };
 }
 
 export default defineCase({
@@ -88,7 +89,7 @@ export default defineCase({
     const data = JSON.stringify({ ...jsonOf(await zookeeper.get(path)), leader: follower, leader_epoch: 1 });
     if ((await zookeeper.tryChange({ set: path, data, version: grown!.partitionEpoch })) === undefined) {
       expect('STM-023', await write(3 * lagMs), 'error code of Produce after the write of another').notEquals(
-        0,
+        NONE,
       );
       expect('STM-023', (await zookeeper.get(path))?.data, 'state after it').equals(data);
     }

@@ -1,4 +1,6 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { onlyRow } from '../../testkit/cluster/brokers.ts';
@@ -28,7 +30,7 @@ export default defineCase({
     await leaving.leave();
     const { zookeeper } = fake;
     const both = { client, zookeeper };
-    await untilStored(both, unclean, 0, (state) => state.leader === -1);
+    await untilStored(both, unclean, 0, (state) => state.leader === -1, promised('FAI-003', 'the leader −1'));
     const alter = async (
       version: number,
       topic: string,
@@ -66,7 +68,7 @@ export default defineCase({
         'STM-035',
         [errorCode, isr, partitionEpoch],
         `error code, ISR and partition epoch of version ${version}`,
-      ).equals([0, [leader], 1]);
+      ).equals([NONE, [leader], 1]);
       expect('STM-035', (await storedPartition(zookeeper, topic))?.isr, 'stored ISR').equals([leader]);
     }
     const unknown = await alter(1, topicName('unknown'), [leader]);

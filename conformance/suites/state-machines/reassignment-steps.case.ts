@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
 import { errorOfReassignment, inProgress } from '../../testkit/admin/reassignments.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
@@ -139,7 +140,13 @@ export default defineCase({
     await inProgress(client, leaderless);
     await errorOfProposal(client, leader, leaderless, [a]);
     await leader.leave();
-    await untilStored(both, leaderless, 0, (state) => state.leader === -1);
+    await untilStored(
+      both,
+      leaderless,
+      0,
+      (state) => state.leader === -1,
+      promised('FAI-003', 'the leader −1'),
+    );
     for (const replicas of [
       [b, a],
       [a, b],

@@ -4,6 +4,7 @@ import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 import { fetchAsFollower } from '../../testkit/peers/follower-fetch.ts';
+import { isApi } from '../../testkit/peers/own-requests.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 const added = 901;
@@ -26,8 +27,8 @@ export default defineCase({
     const stored = async (): Promise<Tree> => jsonOf(await zookeeper.get(`/brokers/topics/${topic}`));
 
     expect('STM-013', await errorOfReassignment(client, topic, [node, added]), 'error code').isError('NONE');
-    const seen = await fake.eventually((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
-    const leaderAndIsr = seen.find(({ api }) => api === 'LeaderAndIsr');
+    const seen = await fake.eventually((requests) => requests.some(isApi('LeaderAndIsr')));
+    const leaderAndIsr = seen.find(isApi('LeaderAndIsr'));
     expect('STM-013', leaderAndIsr?.api, 'request to the new replica').equals('LeaderAndIsr').orStop();
     const [partition] = partitionsOf(leaderAndIsr!);
     expect('STM-013', partition?.addingReplicas, 'adding replicas in LeaderAndIsr').equals([added]);

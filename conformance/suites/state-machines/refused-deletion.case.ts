@@ -1,5 +1,6 @@
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client.ts';
+import { promised } from '../../driver/waits.ts';
 import { jsonOf } from '../../driver/zookeeper.ts';
 import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, goodAnswer, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
@@ -30,13 +31,14 @@ export default defineCase({
 
     fake.answerTo = (request) => goodAnswer(request, deletes(request) ? storageError : 0);
     await zookeeper.change({ create: `/admin/delete_topics/${topic}` });
-    await fake.eventually((requests) => requests.some(deletes));
+    const deletion = promised('STM-012', 'StopReplica with delete_partition');
+    await fake.waitFor(deletion, (requests) => requests.some(deletes));
     const whole = topicName('whole');
     fake.answerTo = (request) =>
       deletes(request) ? { errorCode: staleBrokerEpoch, partitionErrors: [] } : goodAnswer(request);
     await createAssigned({ client, zookeeper }, whole, [[follower]]);
     await zookeeper.change({ create: `/admin/delete_topics/${whole}` });
-    await fake.eventually((requests) =>
+    await fake.waitFor(deletion, (requests) =>
       requests
         .filter(deletes)
         .flatMap(partitionsOf)
@@ -45,7 +47,9 @@ export default defineCase({
     // The controller reads a response before it sends this broker the next request.
     const later = topicName('later');
     await createAssigned({ client, zookeeper }, later, [[node, follower]]);
-    await fake.eventually((requests) => requests.flatMap(partitionsOf).some((one) => one.topic === later));
+    await fake.waitFor(promised('CTL-002', 'a request for a new topic'), (requests) =>
+      requests.flatMap(partitionsOf).some((one) => one.topic === later),
+    );
     expect('STM-012', (await zookeeper.get(path)) !== undefined, 'the topic has its znode after the refusal')
       .equals(true)
       .orStop();

@@ -1,3 +1,4 @@
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { errorOfReassignment } from '../../testkit/admin/reassignments.ts';
 import { mustSucceed } from '../../testkit/cluster/retries.ts';
@@ -53,7 +54,7 @@ export default defineCase({
     expect('STM-032', await stored(later), 'leader and ISR of a new partition').equals([leader, [leader]]);
 
     await fake.register(context);
-    const errorCode = await client.eventually(propose, (code) => code === 0);
+    const errorCode = await client.eventually(propose, (code) => code === NONE);
     expect('STM-032', errorCode, 'error code of AlterPartition after its next registration').isError('NONE');
   },
 });

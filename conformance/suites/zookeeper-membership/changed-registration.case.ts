@@ -1,7 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { rowsOf } from '../../testkit/cluster/brokers.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 const id = 901;
 
@@ -17,10 +15,10 @@ export default defineCase({
     const fake = await FakeZkBroker.register(context, id);
     await fake.untilReceived('UpdateMetadata', 'MEM-008');
     const registration = await fake.registration(cluster.nodes[0]!);
-    const listed = async (): Promise<Tree | undefined> => {
+    const listed = async () => {
       await fake.serve();
       const { brokers } = await client.call('Metadata', client.version('Metadata', 12), { topics: [] });
-      return rowsOf(brokers).find(({ nodeId }) => nodeId === id);
+      return brokers.find(({ nodeId }) => nodeId === id);
     };
 
     // The second change shows that the controller watches the znode again.
@@ -30,11 +28,11 @@ export default defineCase({
       );
       const data = JSON.stringify({ ...registration, port, endpoints });
       // The controller begins to watch the znode a moment after its first request.
-      const writeAndLook = async (): Promise<Tree | undefined> => {
+      const writeAndRead = async () => {
         await fake.zookeeper.change({ set: fake.path, data });
         return await listed();
       };
-      const found = await client.eventually(writeAndLook, (broker) => broker?.port === port);
+      const found = await client.eventually(writeAndRead, (broker) => broker?.port === port);
 
       expect('MEM-013', found?.port, 'port of the broker in Metadata').equals(port).orStop();
     }

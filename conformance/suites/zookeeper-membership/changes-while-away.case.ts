@@ -1,13 +1,13 @@
+import { MESSAGE_TOO_LARGE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { preparation, promised } from '../../driver/waits.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { batch, records, sizedBatch } from '../../testkit/records/batches.ts';
 
-const messageTooLarge = 10;
-
 export default defineCase({
   id: 'zookeeper-membership/changes-while-away',
-  why: 'ZooKeeper tells nothing to a client whose session has ended.',
+  why: 'A broker gets no notifications from ZooKeeper while it has no session.',
   checks: ['MEM-014'],
   needs: ['zookeeper', 'links'],
   config: { 'zookeeper.session.timeout.ms': '6000' },
@@ -20,7 +20,7 @@ export default defineCase({
     const topic = topicName();
     await client.createTopic(topic, { replicas: [node] });
     await client.store(topic, 0, batch(records(1, await wallClock(client))));
-    const limit = async (bytes: number, notification: object): Promise<void> => {
+    const setMaxBytes = async (bytes: number, notification: object): Promise<void> => {
       const data = JSON.stringify({ version: 1, config: { 'max.message.bytes': String(bytes) } });
       await zookeeper.change(
         { set: `/config/topics/${topic}`, data },
@@ -30,10 +30,10 @@ export default defineCase({
     const refusalOf = async (bytes: number): Promise<number> =>
       await client.eventually(
         async () => (await client.produce(topic, 0, sizedBatch(bytes, await wallClock(client)))).errorCode,
-        (errorCode) => errorCode === messageTooLarge,
+        (errorCode) => errorCode === MESSAGE_TOO_LARGE,
       );
 
-    await limit(500, { version: 1, entity_type: 'topics', entity_name: topic });
+    await setMaxBytes(500, { version: 1, entity_type: 'topics', entity_name: topic });
     expect('MEM-014', await refusalOf(600), 'error code after a notification of version 1').isError(
       'MESSAGE_TOO_LARGE',
     );
@@ -43,11 +43,11 @@ export default defineCase({
     await cluster.cut(server, node);
     const registered = async (): Promise<boolean> =>
       (await zookeeper.get(`/brokers/ids/${node}`)) !== undefined;
-    await client.eventually(registered, (is) => !is);
-    await limit(200, { version: 2, entity_path: `topics/${topic}` });
+    await client.waitFor(preparation('the end of the session'), registered, (is) => !is);
+    await setMaxBytes(200, { version: 2, entity_path: `topics/${topic}` });
     await cluster.mend(node, server);
     await cluster.mend(server, node);
-    await client.eventually(registered, (is) => is);
+    await client.waitFor(promised('MEM-006', 'a new registration'), registered, Boolean);
     expect('MEM-014', await refusalOf(300), 'error code after a change during its absence').isError(
       'MESSAGE_TOO_LARGE',
     );

@@ -1,14 +1,14 @@
 import { defineCase } from '../../case.ts';
-import { listedBrokers } from '../../testkit/cluster/replicas.ts';
+import { eventualBrokers } from '../../testkit/cluster/replicas.ts';
 import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
-import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
-import type { Tree } from '../../wire/tree.ts';
+import { FakeZkBroker, indexesOf, liveBrokersOf } from '../../testkit/peers/fake-zk-broker.ts';
+import { isApi } from '../../testkit/peers/own-requests.ts';
 
 const joining = 901;
 
 export default defineCase({
   id: 'zookeeper-membership/joining-broker',
-  why: 'A broker that gets its replicas before the metadata does not know whom to follow.',
+  why: 'A broker that gets its replicas before the metadata does not know the address of their leaders.',
   checks: ['MEM-007', 'MEM-008'],
   needs: ['zookeeper', 'listen'],
   destructive: true,
@@ -22,36 +22,27 @@ export default defineCase({
     await createAssigned({ client, zookeeper }, topic, [[node], [node, joining]]);
     await fake.register(context);
 
-    const seen = await fake.eventually((requests) => requests.some(({ api }) => api === 'LeaderAndIsr'));
+    const seen = await fake.eventually((requests) => requests.some(isApi('LeaderAndIsr')));
     const [first] = seen;
-    const leaderAndIsr = seen.find(({ api }) => api === 'LeaderAndIsr');
+    const leaderAndIsr = seen.find(isApi('LeaderAndIsr'));
     expect('MEM-008', first?.api, 'first request').equals('UpdateMetadata').orStop();
-    const ids = (first!.body.liveBrokers as readonly Tree[]).map(({ id }) => Number(id)).sort();
-    expect('MEM-007', ids, 'live brokers in the first request').equals([node, joining]);
-    const indexes = (request = first!): unknown[] =>
-      partitionsOf(request)
-        .filter((partition) => partition.topic === topic)
-        .map(({ partitionIndex }) => partitionIndex)
-        .sort();
-    expect('MEM-008', indexes(), 'partitions in the first UpdateMetadata').equals([0, 1]);
-    expect('MEM-008', leaderAndIsr?.api, 'later request').equals('LeaderAndIsr').orStop();
-    expect('MEM-008', indexes(leaderAndIsr), 'partitions in LeaderAndIsr').equals([1]);
+    expect('MEM-007', liveBrokersOf(first!), 'live brokers in the first request').equals([node, joining]);
 
-    const listed = async (ids: readonly number[]): Promise<number[]> =>
-      await client.eventually(
-        async () => await listedBrokers(client),
-        (found) => found.join() === ids.join(),
-      );
-    expect('MEM-007', await listed([node, joining]), 'brokers in Metadata').equals([node, joining]);
+    expect('MEM-008', indexesOf(first, topic), 'partitions in the first UpdateMetadata').equals([0, 1]);
+    expect('MEM-008', leaderAndIsr?.api, 'later request').equals('LeaderAndIsr').orStop();
+    expect('MEM-008', indexesOf(leaderAndIsr, topic), 'partitions in LeaderAndIsr').equals([1]);
+
+    const expectListed = async (ids: readonly number[], what: string): Promise<void> => {
+      const listed = await eventualBrokers(client, (found) => found.join() === ids.join());
+      expect('MEM-007', listed, what).equals(ids);
+    };
+    await expectListed([node, joining], 'brokers in Metadata');
     await fake.leave();
-    expect('MEM-007', await listed([node]), 'brokers in Metadata after one has left').equals([node]);
+    await expectListed([node], 'brokers in Metadata after one has left');
 
     const idle = await FakeZkBroker.register(context, joining + 1);
-    expect('MEM-007', await listed([node, idle.id]), 'brokers with one that has no replica').equals([
-      node,
-      idle.id,
-    ]);
+    await expectListed([node, idle.id], 'brokers with one that has no replica');
     await idle.leave();
-    expect('MEM-007', await listed([node]), 'brokers after it has left').equals([node]);
+    await expectListed([node], 'brokers after it has left');
   },
 });

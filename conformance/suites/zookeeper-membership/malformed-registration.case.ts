@@ -1,5 +1,5 @@
 import { defineCase } from '../../case.ts';
-import { listedBrokers } from '../../testkit/cluster/replicas.ts';
+import { eventualBrokers } from '../../testkit/cluster/replicas.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
 import { createAssigned, eventualStored } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
@@ -29,10 +29,7 @@ export default defineCase({
       await zookeeper.change({ delete: path });
     }
     await fake.register(context);
-    const listed = await client.eventually(
-      async () => await listedBrokers(client),
-      (ids) => ids.includes(joining),
-    );
+    const listed = await eventualBrokers(client, (ids) => ids.includes(joining));
     expect('MEM-011', listed, 'brokers in Metadata after a new one has registered').equals([node, joining]);
     const after = await storedController(zookeeper);
     expect('MEM-011', after?.epoch, 'controller epoch').equals(before?.epoch);

@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import type { NodeRequest } from '../../driver/client.ts';
 import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 
@@ -6,7 +7,7 @@ const restarted = 901;
 
 export default defineCase({
   id: 'zookeeper-membership/registered-again',
-  why: 'A broker that restarts before the controller looks has lost what it knew, although it never seemed to be gone.',
+  why: 'A broker can restart before the controller reads /brokers/ids. It has lost its state, although its id was always listed.',
   checks: ['MEM-009'],
   needs: ['zookeeper', 'listen'],
   destructive: true,
@@ -19,12 +20,11 @@ export default defineCase({
     const { zookeeper } = fake;
     await createAssigned({ client, zookeeper }, topic, [[node, restarted]]);
     await fake.register(context);
-    await fake.untilReceived('LeaderAndIsr', 'CTL-002');
+    await fake.untilReceived('LeaderAndIsr', 'MEM-008');
     const earlier = fake.requests.length;
 
     await fake.register(context);
-    const isNew = ({ body }: { body: (typeof fake.requests)[number]['body'] }): boolean =>
-      body.brokerEpoch === fake.epoch;
+    const isNew = ({ body }: NodeRequest): boolean => body.brokerEpoch === fake.epoch;
     const seen = await fake.eventually((requests) =>
       requests.some((request) => request.api === 'LeaderAndIsr' && isNew(request)),
     );

@@ -1,4 +1,6 @@
+import { NONE, TOPIC_ALREADY_EXISTS } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
 import { readUpTo, sorted, untilInSync, valuesOf } from '../../testkit/cluster/replicas.ts';
 import { errorOfCreation, eventualStored } from '../../testkit/cluster/zk-topics.ts';
@@ -8,7 +10,7 @@ const sessionTimeoutMs = 6_000;
 
 export default defineCase({
   id: 'zookeeper-membership/zookeeper-away',
-  why: 'ZooKeeper is restarted for each upgrade, and its brokers work on.',
+  why: 'ZooKeeper is restarted for each upgrade, and the brokers must keep serving meanwhile.',
   checks: ['MEM-012'],
   nodes: 2,
   needs: ['zookeeper', 'crash'],
@@ -40,9 +42,10 @@ export default defineCase({
     expect('MEM-012', sorted(registered.map(Number)), 'registered brokers when it is back').equals(
       sorted(cluster.nodes),
     );
-    await client.eventually(
+    await client.waitFor(
+      promised('MEM-012', 'the creation of a topic'),
       async () => await errorOfCreation(client, later, [[second, first]]),
-      (errorCode) => errorCode === 0 || errorCode === 36,
+      (errorCode) => errorCode === NONE || errorCode === TOPIC_ALREADY_EXISTS,
     );
     const state = await eventualStored({ client, zookeeper }, later, 0, ({ leader }) => leader === second);
     expect('MEM-012', state?.leader, 'leader of a new topic').equals(second);

@@ -6,7 +6,7 @@
  */
 
 import { errorName } from '../../../spec/protocol/errors.ts';
-import { UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
+import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
 import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import type { Client, Connection } from '../../driver/client.ts';
@@ -168,7 +168,7 @@ export async function readUpTo(
   const fetchMore = async (): Promise<void> => {
     const options = { maxWaitMs: 100, ...(connection ? { connection } : {}) };
     const answer = await client.fetch(topic, 0, next, options);
-    if (answer.errorCode !== 0 && !isRetriable(answer.errorCode))
+    if (answer.errorCode !== NONE && !isRetriable(answer.errorCode))
       unexpected('fetch-error', `Fetch at offset ${next} answered ${errorName(answer.errorCode)}`);
     batches.push(...answer.batches);
     const last = answer.batches.at(-1);

@@ -1,4 +1,5 @@
 /** The znodes of the controller election. */
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { jsonOf, type Znode, type ZooKeeper } from '../../driver/zookeeper.ts';
 import { errorOfCreation, type ZkClients } from './zk-topics.ts';
 
@@ -17,7 +18,7 @@ export async function storedController(zookeeper: ZooKeeper): Promise<StoredCont
 }
 
 /** Waits until `/controller` is created again, and returns the last controller for the check that follows. */
-export const untilElected = async (
+export const eventualController = async (
   { client, zookeeper }: ZkClients,
   before: StoredController,
 ): Promise<StoredController | undefined> =>
@@ -26,13 +27,11 @@ export const untilElected = async (
     (now) => now !== undefined && now.znode.czxid > before.znode.czxid,
   );
 
+export const controllerData = (brokerid: number): string =>
+  JSON.stringify({ version: 2, brokerid, timestamp: '0', kraftControllerEpoch: -1 });
+
 /** The data of `/controller` for a broker that does not exist. */
-export const absentController = JSON.stringify({
-  version: 2,
-  brokerid: 999,
-  timestamp: '0',
-  kraftControllerEpoch: -1,
-});
+export const absentController = controllerData(999);
 
 /**
  * Writes the id of an absent broker to `/controller`, or other data, so that the cluster has no controller until the znode is deleted.
@@ -46,6 +45,6 @@ export async function withoutController(
   await zookeeper.change({ set: '/controller', data });
   return await client.eventually(
     async () => await errorOfCreation(client, 'ktck-never-created', [[node!]], true),
-    (errorCode) => errorCode !== 0,
+    (errorCode) => errorCode !== NONE,
   );
 }

@@ -61,7 +61,7 @@ export class FakeBroker {
   }
 
   /** A broker that talks to the active controller. */
-  static async open(context: CaseContext, id: number, address?: Address): Promise<FakeBroker> {
+  static async open(context: CaseContext, id = unusedId(context), address?: Address): Promise<FakeBroker> {
     const { cluster, untestable } = context;
     const [only = untestable('no node of the cluster is only a controller'), ...others] = cluster.controllers;
     const active = others.length === 0 ? only : (await untilLed(context)).leader;
@@ -71,7 +71,7 @@ export class FakeBroker {
   }
 
   /** A broker that is registered and unfenced. */
-  static async join(context: CaseContext, id: number, address?: Address): Promise<FakeBroker> {
+  static async join(context: CaseContext, id = unusedId(context), address?: Address): Promise<FakeBroker> {
     const broker = await FakeBroker.open(context, id, address);
     await broker.register('first');
     await broker.untilUnfenced();
