@@ -2,7 +2,6 @@ import { defineCase } from '../../case.ts';
 import { withoutController } from '../../testkit/cluster/zk-controller.ts';
 import { createAssigned, storedPartition, untilStored } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker } from '../../testkit/peers/fake-zk-broker.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 const stopping = 901;
 
@@ -23,7 +22,7 @@ export default defineCase({
     const replicas = [[stopping, node], [node, stopping], [stopping], [stopping, 999]];
     await createAssigned({ client, zookeeper }, topic, replicas);
     for (const partition of replicas.keys()) await untilStored({ client, zookeeper }, topic, partition);
-    const shutDown = async (brokerId: number, brokerEpoch: bigint): Promise<Tree> =>
+    const shutDown = async (brokerId: number, brokerEpoch: bigint) =>
       await client.call('ControlledShutdown', {
         brokerId,
         brokerEpoch,
@@ -46,7 +45,7 @@ export default defineCase({
 
     const accepted = await shutDown(stopping, fake.epoch);
     expect('SHD-002', accepted.errorCode, 'error code').isError('NONE');
-    const remaining = (accepted.remainingPartitions as readonly Tree[]).map((one) => one.partitionIndex);
+    const remaining = accepted.remainingPartitions.map((one) => one.partitionIndex);
     expect('SHD-002', remaining, 'partitions that it still leads').equals([3]);
     expect('SHD-002', await stored(0), 'leader and ISR of a partition that it led').equals([node, [node]]);
     expect('SHD-002', await stored(1), 'leader and ISR of a partition that it followed').equals([

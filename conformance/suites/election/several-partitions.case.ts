@@ -1,3 +1,4 @@
+import { NONE, UNKNOWN_TOPIC_OR_PARTITION } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { reorder } from '../../testkit/admin/elections.ts';
 import { rowsOf } from '../../testkit/cluster/brokers.ts';
@@ -44,9 +45,9 @@ export default defineCase({
       { topic: named, partitions: [1, 0] },
     ]);
     expect('ELE-027', codes, 'error codes beside a missing topic and partition').equals({
-      [`${missing}-0`]: 3,
-      [`${named}-1`]: 3,
-      [`${named}-0`]: 0,
+      [`${missing}-0`]: UNKNOWN_TOPIC_OR_PARTITION,
+      [`${named}-1`]: UNKNOWN_TOPIC_OR_PARTITION,
+      [`${named}-0`]: NONE,
     });
     expect('ELE-027', await leaderOf(named), 'leader of the named partition').equals(second);
     expect(

@@ -17,15 +17,15 @@ export default defineCase({
   destructive: true,
 
   async run(context) {
-    const { client, cluster, expect, topicName, untestable } = context;
+    const { client, cluster, expect, topicName } = context;
     const [node] = cluster.nodes as [number];
     const topic = topicName();
     // The other replica stays an eligible leader, so that this one is elected only if it is one, too.
     const other = await FakeBroker.join(context);
-    const { isr } = await createOn(context, topic, [node, other.id], undefined, {
+    await createOn(context, topic, [node, other.id], undefined, {
       'min.insync.replicas': '2',
     });
-    if (isr.length < 2) untestable('the other broker was fenced before the topic was created');
+
     await other.heartbeat({ wantFence: true });
     await untilInSync(client, topic, [node]);
 

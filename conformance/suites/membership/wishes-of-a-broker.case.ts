@@ -36,7 +36,7 @@ export default defineCase({
     await broker.register('first');
     const topic = topicName();
     const [follower] = cluster.nodes as [number];
-    const { leader } = await createOn(context, topic, [id, follower]);
+    const { leader } = await createOn(context, topic, [id, follower], [id, follower], {}, 'REG-031');
     expect('REG-031', leader, 'leader of a topic that was created after the second request').equals(id);
     evidence('unfenced');
 

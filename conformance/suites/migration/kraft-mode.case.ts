@@ -1,4 +1,4 @@
-import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
+import { NONE, TOPIC_ALREADY_EXISTS } from '../../../spec/protocol/generated/error-codes.ts';
 import type { CaseContext } from '../../case.ts';
 import { defineCase } from '../../case.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
@@ -18,8 +18,7 @@ import type { Tree } from '../../wire/tree.ts';
 import { askForProducerId } from './producer-id.ts';
 
 const settledAfterMs = 3_000;
-/** After an attempt that has timed out. */
-const alreadyExists = 36;
+
 const retentionMs = '123456789';
 
 /** The retention of a topic as a broker has it. */
@@ -84,10 +83,11 @@ export default defineCase({
     const late = topicName('late');
     const created = await client.eventually(
       async () => await errorOfCreation(client, late, [nodes]),
-      (errorCode) => errorCode === NONE || errorCode === alreadyExists,
+      // The topic exists after an attempt that has timed out.
+      (errorCode) => errorCode === NONE || errorCode === TOPIC_ALREADY_EXISTS,
     );
     expect('MIG-024', created, 'error code of CreateTopics after the migration')
-      .oneOf([0, alreadyExists])
+      .oneOf([NONE, TOPIC_ALREADY_EXISTS])
       .orStop();
     await client.sleep(settledAfterMs);
     const stored = await zookeeper.children('/brokers/topics');

@@ -42,8 +42,7 @@ export default defineCase({
       const topics = [{ topicId, partitions: [partition] }];
       const body = { brokerId: leader, brokerEpoch, topics };
       const answer = await client.call('AlterPartition', client.version('AlterPartition', 3), body);
-      const [found] = answer.topics;
-      return answer.errorCode || (found?.partitions as readonly Tree[] | undefined)?.[0]?.errorCode;
+      return answer.errorCode || answer.topics[0]?.partitions[0]?.errorCode;
     };
 
     const refusals: readonly [RequirementId, string, string, Tree, bigint?][] = [

@@ -1,3 +1,8 @@
+import {
+  KAFKA_STORAGE_ERROR,
+  NONE,
+  STALE_BROKER_EPOCH,
+} from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { NodeRequest } from '../../driver/client.ts';
 import { promised } from '../../driver/waits.ts';
@@ -6,7 +11,6 @@ import { createAssigned } from '../../testkit/cluster/zk-topics.ts';
 import { FakeZkBroker, goodAnswer, partitionsOf } from '../../testkit/peers/fake-zk-broker.ts';
 
 const follower = 901;
-const [storageError, staleBrokerEpoch] = [56, 77];
 
 const deletes = (request: NodeRequest): boolean =>
   request.api === 'StopReplica' && partitionsOf(request)[0]?.deletePartition === true;
@@ -29,13 +33,13 @@ export default defineCase({
     await fake.untilReceived('LeaderAndIsr', 'CTL-002');
     const stored = jsonOf(await zookeeper.get(path));
 
-    fake.answerTo = (request) => goodAnswer(request, deletes(request) ? storageError : 0);
+    fake.answerTo = (request) => goodAnswer(request, deletes(request) ? KAFKA_STORAGE_ERROR : NONE);
     await zookeeper.change({ create: `/admin/delete_topics/${topic}` });
     const deletion = promised('STM-012', 'StopReplica with delete_partition');
     await fake.waitFor(deletion, (requests) => requests.some(deletes));
     const whole = topicName('whole');
     fake.answerTo = (request) =>
-      deletes(request) ? { errorCode: staleBrokerEpoch, partitionErrors: [] } : goodAnswer(request);
+      deletes(request) ? { errorCode: STALE_BROKER_EPOCH, partitionErrors: [] } : goodAnswer(request);
     await createAssigned({ client, zookeeper }, whole, [[follower]]);
     await zookeeper.change({ create: `/admin/delete_topics/${whole}` });
     await fake.waitFor(deletion, (requests) =>

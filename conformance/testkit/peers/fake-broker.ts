@@ -5,6 +5,7 @@
  *         listens itself.
  * Errors  the case is untestable if no node is only a controller, because brokers do not serve these requests.
  */
+
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import type {
   AlterPartitionRequest,
@@ -13,6 +14,7 @@ import type {
   BrokerRegistrationResponse,
   FetchResponse,
 } from '../../../spec/protocol/generated/message-types.ts';
+import type { RequirementId } from '../../../spec/requirements/index.ts';
 import type { CaseContext } from '../../case.ts';
 import { digest } from '../../driver/chance.ts';
 import type { Client } from '../../driver/client.ts';
@@ -231,7 +233,7 @@ async function surroundingsOf({ client, cluster }: CaseContext): Promise<Surroun
 
 /**
  * Creates a topic with one partition on these brokers, of which the case may play some, and waits until `inSync` are its ISR and its leader
- * serves it. Metadata names a leader a moment before it does.
+ * serves it. Metadata names a leader a moment before it does. A timeout is inconclusive unless a requirement promises this ISR.
  */
 export async function createOn(
   { client, cluster }: Pick<CaseContext, 'client' | 'cluster'>,
@@ -239,6 +241,7 @@ export async function createOn(
   brokerIds: readonly number[],
   inSync = brokerIds,
   configs: Readonly<Record<string, string>> = {},
+  promisedBy?: RequirementId,
 ): Promise<PartitionState> {
   const assignments = [{ partitionIndex: 0, brokerIds: [...brokerIds] }];
   const wanted = {
@@ -250,7 +253,7 @@ export async function createOn(
   };
   const version = client.version('CreateTopics', 7);
   await client.call('CreateTopics', version, { topics: [wanted], timeoutMs: 30_000 });
-  const created = await untilInSync(client, name, inSync);
+  const created = await untilInSync(client, name, inSync, promisedBy);
   if (cluster.nodes.includes(created.leader))
     await client.waitFor(
       preparation(`a leader that serves ${name}-0`),
