@@ -3,7 +3,7 @@
  * Method: a clock that the test sets.
  */
 import { expect, test, vi } from 'vitest';
-import { warnOnce } from './settings.ts';
+import { parseConfig, warnOnce } from './settings.ts';
 
 test('writes each warning once a minute, and at most 100 of them', () => {
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
@@ -14,4 +14,8 @@ test('writes each warning once a minute, and at most 100 of them', () => {
   clock.mockReturnValue(1e9 + 60_000);
   warnOnce('attempt 0');
   expect(write).toHaveBeenLastCalledWith('Warning: attempt 0.\n');
+});
+
+test('a refusal that begins with the name of a setting keeps its spelling', () => {
+  expect(() => parseConfig({ 'log.cleaner.dedupe.buffer.size': '200' })).toThrow(/^log\.cleaner\./);
 });

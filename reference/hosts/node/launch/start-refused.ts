@@ -48,5 +48,6 @@ export function refusalOf(error: unknown): unknown {
   return error;
 }
 
+/** Only a plain word gets a capital: the name of a setting, a file or a topic keeps its spelling. */
 export const sentence = (words: string): string =>
-  `${words.charAt(0).toUpperCase()}${words.slice(1).replace(/\.$/, '')}.`;
+  `${words.replace(/^[a-z](?=[a-z]*[,:]? )/, (letter) => letter.toUpperCase()).replace(/\.$/, '')}.`;
