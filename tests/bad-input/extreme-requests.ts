@@ -16,7 +16,7 @@ import { ask } from '../../reference/testing/sim-client.ts';
 import { type ApiName, apiKeys } from '../../spec/protocol/api-keys.ts';
 import { hasError } from '../support/has-error.ts';
 import { boundaryValues } from './boundary-values.ts';
-import { ExtremeValues, type Vocabulary } from './extreme-values.ts';
+import { ExtremeValues, invalidated, type Vocabulary } from './extreme-values.ts';
 import { SECURITY_APIS, SECURITY_SAMPLES, USER } from './security-samples.ts';
 import { askOn } from './sim-login.ts';
 import { GROUPS, type Shape, shapes, TOPICS, TRANSACTIONAL_ID, UsedCluster } from './used-cluster.ts';
@@ -83,6 +83,7 @@ function send(cluster: UsedCluster, { node, api, version, clientId, user, body }
   const response = askOn(sim, line, [api as never, version, body as never], {
     clientId,
     waitMs: ANSWER_WAIT_MS,
+    changed: invalidated,
   });
   sim.close(line);
   return response;

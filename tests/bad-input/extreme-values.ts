@@ -29,7 +29,10 @@ const meaningOf = (field: string): string => MEANINGS.find(([names]) => names.te
 
 const LONGEST_TEXT = 32_767;
 const TEXTS = ['', ' ', '.', '..', '/', '\0', 'a\nb', '__proto__', '名🙂', '(.*a){1000}', '-1', '01'];
+/** `invalidated` sends these as bytes that are no UTF-8. Each is read as three, so the first text still fits a string and the second does not. */
+const INVALID_TEXTS = ['~'.repeat(10_922), '~'.repeat(10_923)];
 const LONG_TEXTS = [
+  ...INVALID_TEXTS,
   'x'.repeat(249),
   'x'.repeat(250),
   'x'.repeat(LONGEST_TEXT),
@@ -42,6 +45,13 @@ const REMEMBERED = 4;
 const LENGTHS = [0, 1, 1, 1, 1, 1, 1, 2, 2, 3];
 const LONG_LENGTHS = [16, 17, 60];
 const MOST_ELEMENTS = 400;
+
+export function invalidated(frame: Uint8Array): Uint8Array {
+  const bytes = Buffer.from(frame.buffer, frame.byteOffset, frame.length);
+  for (let at = bytes.indexOf(INVALID_TEXTS[0]!); at >= 0; at = bytes.indexOf(INVALID_TEXTS[0]!, at))
+    while (bytes[at] === 0x7e) bytes[at++] = 0xff;
+  return frame;
+}
 
 export interface Vocabulary {
   /** Values that make sense, by the meaning of the field. */

@@ -23,9 +23,9 @@ export function askOn<Name extends PeerApi>(
   sim: SimCluster,
   line: number,
   [api, version, body]: readonly [Name, number, Draft<Messages[`${Name}Request`]>],
-  { clientId = 'test', waitMs = LOGIN_WAIT_MS } = {},
+  { clientId = 'test', waitMs = LOGIN_WAIT_MS, changed = (frame: Uint8Array) => frame } = {},
 ): Messages[`${Name}Response`] | undefined {
-  sim.send(line, encodeRequest(api, version, { correlationId: 1, clientId }, body));
+  sim.send(line, changed(encodeRequest(api, version, { correlationId: 1, clientId }, body)));
   const received = sim.receive(line, waitMs);
   if (!('frame' in received)) return undefined;
   const { end } = decodeResponseHeader(apiKeys[api], version, received.frame);

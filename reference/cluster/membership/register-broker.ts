@@ -4,7 +4,7 @@
  * Shape   a pure function of the request and the view; whether the last process still has a session is told.
  * Units   the broker epoch is the offset of the record, so every later registration has a larger one.
  * Errors  104 for another cluster, 101 while the last process has a session, 102 for a broker of the other mode, 119 for log directories that are missing,
- *         repeated or another broker's, 35 for a feature of the cluster that the broker does not support.
+ *         repeated or another broker's and for a record larger than a batch, 35 for a feature of the cluster that the broker does not support.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java#registerBroker;
  *         KIP-631, KIP-966; the order of checks as Apache Kafka 4.3.1 answers
  */
@@ -13,6 +13,7 @@ import type { Messages } from '../../core/protocol/codec.ts';
 import type { ClusterView } from '../controller/cluster-view.ts';
 import type { Decision } from '../controller/decision.ts';
 import { withoutBroker } from '../controller/partition-changes.ts';
+import { batchFault } from '../controller/record-bounds.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { migrationStateOf, migrationStates } from '../metadata/migration-state.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
@@ -64,6 +65,8 @@ export function decideRegistration(
     inControlledShutdown: state.inControlledShutdown,
     logDirs: [...request.logDirs].sort(),
   });
+  if (batchFault([registration]) !== undefined)
+    return { result: { errorCode: errorCodes.INVALID_REGISTRATION, brokerEpoch: -1 }, records: [] };
   return { result: { errorCode, brokerEpoch }, records: [...cleanUp, registration] };
 }
 

@@ -2,12 +2,13 @@
  * ControllerRegistration: a controller tells the active one where it listens and which features it supports.
  *
  * Shape   a pure function of the request and the metadata. The last registration of a controller replaces the one before.
- * Errors  35 while the metadata.version of the cluster has no record for it.
+ * Errors  35 while the metadata.version of the cluster has no record for it; 18 for a record larger than a batch.
  * Source  KIP-919; kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/ClusterControlManager.java#registerController
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Draft, Messages } from '../../core/protocol/codec.ts';
 import type { Decision } from '../controller/decision.ts';
+import { batchFault } from '../controller/record-bounds.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { hasControllerRegistrations } from '../metadata/metadata-version.ts';
 
@@ -22,8 +23,8 @@ export function decideControllerRegistration(
     return { result: { errorCode: errorCodes.UNSUPPORTED_VERSION, errorMessage }, records: [] }; // REG-039
   }
   const value = { ...registration, endPoints };
-  return {
-    result: { errorCode: errorCodes.NONE, errorMessage: null },
-    records: [{ type: 'RegisterControllerRecord', version: 0, value }],
-  };
+  const records = [{ type: 'RegisterControllerRecord', version: 0, value } as const];
+  const fault = batchFault(records);
+  if (fault !== undefined) return { result: fault, records: [] };
+  return { result: { errorCode: errorCodes.NONE, errorMessage: null }, records };
 }

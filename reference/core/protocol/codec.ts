@@ -14,7 +14,7 @@
  *         bytes and records are views into the input, valid as long as it is. `end` is where the message
  *         ended: the caller handles the bytes after it (WIRE-009).
  * Errors  `MalformedMessage` for bytes that are no message: caught in one place, the pipeline. An unsendable
- *         value asserts.
+ *         value asserts; no decoded value is one.
  * Source  kafka@1eb7644:generator/src/main/java/org/apache/kafka/message/MessageDataGenerator.java
  */
 import { assert } from '../base/assert.ts';
@@ -66,6 +66,13 @@ export class MessageCodec<T> {
     const reader = new Reader(bytes, offset, end);
     const value = this.struct.read(reader) as T;
     return { value, end: reader.at };
+  }
+
+  /** Reads a message without its unknown tagged fields. In another message, such as a stored record, their tags may be known. */
+  decodeKnown(bytes: Uint8Array, offset: number): T {
+    const reader = new Reader(bytes, offset);
+    reader.skipsUnknownTags = true;
+    return this.struct.read(reader) as T;
   }
 
   /** Bytes that `encode` makes; file regions are not counted. */

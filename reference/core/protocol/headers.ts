@@ -90,7 +90,7 @@ export function decodeRequestHeader(bytes: Uint8Array, offset = 0, end = bytes.l
     return { apiKey, apiVersion, correlationId, clientId: '', headerVersion, end: reader.at };
   }
   const length = reader.int16(); // WIRE-003: two bytes in every header version.
-  const clientId = length < 0 ? '' : reader.string(length); // WIRE-010
+  const clientId = length < 0 ? '' : reader.writableString(length); // WIRE-010
   if (headerVersion === 1) {
     return { apiKey, apiVersion, correlationId, clientId, headerVersion, end: reader.at };
   }

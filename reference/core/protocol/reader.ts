@@ -10,7 +10,8 @@
  */
 import { type Int64, readInt32, readInt64 } from './int64.ts';
 import { MalformedMessage } from './malformed.ts';
-import { decodeUtf8 } from './strings.ts';
+import { decodeUtf8, utf8Size } from './strings.ts';
+import { LONGEST_TEXT_BYTES } from './text-too-long.ts';
 import { readUuid } from './uuid.ts';
 
 /** Arrays of one message together have no more. */
@@ -32,6 +33,8 @@ export class Reader {
   at: number;
   /** The first byte that is not ours. */
   readonly end: number;
+  /** Unknown tagged fields are skipped instead of kept. */
+  skipsUnknownTags = false;
   private made = 0;
 
   constructor(bytes: Uint8Array, at = 0, end = bytes.length) {
@@ -125,6 +128,18 @@ export class Reader {
   string(length: number): string {
     const at = this.step(length);
     return decodeUtf8(this.bytes, at, at + length);
+  }
+
+  /**
+   * A string of Kafka's protocol, which the writer can write again. OURS: each byte that is no UTF-8 becomes a character of three
+   * bytes, so a string can outgrow its field.
+   */
+  writableString(length: number): string {
+    if (length > LONGEST_TEXT_BYTES) this.malformed('a string is longer than 32,767 bytes');
+    const text = this.string(length);
+    if (length > LONGEST_TEXT_BYTES / 3 && utf8Size(text) > LONGEST_TEXT_BYTES)
+      this.malformed('a string is longer than 32,767 bytes once its invalid UTF-8 is replaced');
+    return text;
   }
 
   malformed(what: string): never {

@@ -110,10 +110,7 @@ function variable<T>(
 
 function stringCodec(compact: boolean, nullable: boolean): ValueCodec<string | null> {
   return variable<string>(compact ? 'compact' : 'int16', nullable, {
-    read(reader, length) {
-      if (length > 0x7fff) reader.malformed('a string is longer than 32,767 bytes');
-      return reader.string(length);
-    },
+    read: (reader, length) => reader.writableString(length),
     length: utf8Size,
     inline: () => true,
     write: (writer, value) => writer.string(value, compact),

@@ -50,7 +50,7 @@ function parseBody(frame: Uint8Array, header: RequestHeader, api: RegisteredApi)
   if (includes(api.served, apiVersion)) {
     const codec = messageCodec(api.requestName, apiVersion);
     if (codec === undefined) return { unreadable: `${api.name} has no version ${apiVersion}`, header };
-    const body = codec.decode(frame, header.end).value; // WIRE-009: what follows the body is ignored.
+    const body = codec.decodeKnown(frame, header.end); // WIRE-009: what follows the body is ignored.
     return {
       header,
       handler: exceedsLimits(api.name, body, frame.length)

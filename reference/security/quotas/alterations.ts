@@ -8,8 +8,6 @@
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Messages } from '../../core/protocol/codec.ts';
-import { utf8Size } from '../../core/protocol/strings.ts';
-import { LONGEST_TEXT_BYTES } from '../../core/protocol/text-too-long.ts';
 import {
   CLIENT_ID,
   CLIENT_KEYS,
@@ -77,8 +75,6 @@ function entityFault(entity: QuotaEntity): string | undefined {
     if (![USER, CLIENT_ID, IP].includes(entityType))
       return `Unhandled client quota entity type: ${entityType}`;
     if (entityName === '') return `Empty ${entityType} not supported`;
-    if (utf8Size(entityName ?? '') > LONGEST_TEXT_BYTES)
-      return `The name of an entity has at most ${LONGEST_TEXT_BYTES} bytes.`;
   }
   const address = nameIn(entity, IP);
   if (address === undefined) return undefined;
