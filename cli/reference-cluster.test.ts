@@ -4,7 +4,7 @@
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -183,4 +183,45 @@ test.each([
     encoding: 'utf8',
   });
   expect([ran.status, ran.stderr]).toEqual([64, expect.stringContaining(sentence)]);
+});
+
+test.each([
+  ['kraft', 'a file'],
+  ['zk', '--config'],
+])('%s: secrets from %s are in no argument list and no output', { timeout: 90_000 }, async (mode, source) => {
+  const settings = [
+    'listeners=PLAINTEXT://:0,SASL_PLAINTEXT://:0',
+    'sasl.enabled.mechanisms=PLAIN',
+    'listener.name.sasl_plaintext.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_ann="hidden";',
+    'delegation.token.secret.key=hidden',
+  ];
+  mkdirSync(directory, { recursive: true });
+  const file = join(directory, 'server.properties');
+  writeFileSync(file, settings.join('\n'));
+  const given = source === 'a file' ? [file] : settings.flatMap((setting) => ['--config', setting]);
+  const args = [
+    ktck,
+    'reference',
+    ...given,
+    '--data',
+    join(directory, 'data'),
+    '--mode',
+    mode,
+    '--brokers',
+    '2',
+  ];
+  const cluster = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] });
+  const ready = await readyLine(cluster);
+  const argumentLists = ready.nodes.map(({ pid }) => readFileSync(`/proc/${pid}/cmdline`, 'utf8'));
+  expect(JSON.stringify([ready, argumentLists])).not.toContain('hidden');
+
+  const [, stopped] = ready.nodes as [StartedNode, StartedNode];
+  const [, path = ''] = /--settings (\S+)/.exec(stopped.start) ?? [];
+  expect(statSync(path).mode & 0o777).toBe(0o600);
+  process.kill(stopped.pid, 'SIGTERM');
+  await expect.poll(() => isAlive(stopped), { timeout: 30_000 }).toBe(false);
+  // Without its JAAS password the node would not start.
+  const again = spawn('sh', ['-c', `exec ${stopped.start}`], { stdio: ['pipe', 'pipe', 'inherit'] });
+  expect((await readyLine(again)).nodes[0]).toHaveProperty('listeners.SASL_PLAINTEXT');
+  expect([await end(again), await end(cluster), existsSync(path)]).toEqual([0, 0, false]);
 });

@@ -15,6 +15,7 @@ import { fileURLToPath } from 'node:url';
 import { type NodeAddress, SubjectUnavailable } from '../../conformance/driver/operations.ts';
 import { knownRelease } from '../../conformance/driver/ranges.ts';
 import { clusterLayout } from '../../reference/hosts/cluster-layout.ts';
+import { isSecret, settingsFileArgs } from '../../reference/hosts/node/launch/settings-file.ts';
 import { NO_CONTROLLER_YET } from '../../reference/hosts/node/launch/until-asked.ts';
 import { directoryNames } from '../common/files.ts';
 import { Links } from '../common/links.ts';
@@ -96,7 +97,11 @@ export class ReferenceProcess {
       'metadata.log.dir': metadata,
       ...plain
     } = { ...this.config, ...this.#listeners };
-    const settings = Object.entries(plain).flatMap(([key, value]) => ['--config', `${key}=${value}`]);
+    const secrets = Object.entries(plain).filter(([key]) => isSecret(key));
+    const settings = Object.entries(plain).flatMap(([key, value]) =>
+      isSecret(key) ? [] : ['--config', `${key}=${value}`],
+    );
+    if (secrets.length > 0) settings.push(...settingsFileArgs(this.home, Object.fromEntries(secrets)));
     if (metadata !== undefined) settings.push('--config', `metadata.log.dir=${join(this.home, metadata)}`);
     const data = directoryNames(this.config).flatMap((name) => ['--data', join(this.home, name)]);
     const port = ['--port', String(this.address.port)];

@@ -22,7 +22,7 @@ import { runNodes } from '../reference/run-nodes.ts';
 import { usageFault } from '../reference/usage-faults.ts';
 
 /** As commander gives them. */
-type AskedFlags = Omit<ReferenceFlags, 'data'> & { readonly data?: string[] };
+type AskedFlags = Omit<ReferenceFlags, 'data'> & { readonly data?: string[]; readonly settings?: string };
 
 const examples = `
 Examples:
@@ -142,6 +142,10 @@ export function referenceCommand(): Command {
       portNumber,
     )
     .option('--config <k=v>', 'broker configuration of Kafka (repeatable)', setting, {})
+    .option(
+      '--settings <file>',
+      'more configuration as a JSON object; this is how the nodes of a cluster get their secrets',
+    )
     .addHelpText('after', helpText(examples))
     .action((file: string | undefined, asked: AskedFlags, command: Command) =>
       referenceAction(file, asked, command).catch(refused),
@@ -168,11 +172,25 @@ async function withFile(path: string, asked: AskedFlags, command: Command): Prom
   return takesFreePort ? { ...flags, port: await freePort('127.0.0.1') } : flags;
 }
 
+async function settingsIn(path: string): Promise<Readonly<Record<string, string>>> {
+  const { readSettingsFile } = await import('../../reference/hosts/node/launch/settings-file.ts');
+  try {
+    return readSettingsFile(path);
+  } catch (error) {
+    throw error instanceof StartRefused ? new CommandError(exitCodes.usage, error.message) : error;
+  }
+}
+
 async function referenceAction(file: string | undefined, asked: AskedFlags, command: Command): Promise<void> {
-  const { data, ...flags } =
+  const { data, settings, ...given } =
     file === undefined
       ? { ...asked, config: withProvidedValues(asked.config) }
       : await withFile(file, asked, command);
+  const flags = {
+    ...given,
+    config: { ...(settings !== undefined && (await settingsIn(settings))), ...given.config },
+    hasPrivateSettings: file !== undefined || settings !== undefined || 'config.providers' in asked.config,
+  };
   if (data !== undefined) return await runAsAsked({ ...flags, data });
   const temporary = mkdtempSync(join(tmpdir(), 'ktck-reference-'));
   try {

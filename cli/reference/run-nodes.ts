@@ -4,17 +4,16 @@
  * Shape   each way to run is loaded when it is needed, so that one broker does not wait for the code of clusters.
  * Errors  `StartRefused`.
  */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { clusterLayout } from '../../reference/hosts/cluster-layout.ts';
 import { parseClusterConfig, parseConfig } from '../../reference/hosts/node/launch/settings.ts';
+import { isSecret, settingsFileArgs } from '../../reference/hosts/node/launch/settings-file.ts';
 import type { HostedNodeOptions } from '../../reference/hosts/node/launch/start-node.ts';
 import type { End } from '../../reference/hosts/node/launch/until-asked.ts';
 import { remoteLocation } from '../../reference/hosts/node/remote/remote-location.ts';
-import {
-  storeSettings,
-  withCredentials,
-  withoutCredentials,
-  withRemote,
-} from '../../reference/hosts/node/remote/remote-settings.ts';
+import { storeSettings, withRemote } from '../../reference/hosts/node/remote/remote-settings.ts';
 import type { ReleaseName } from '../../spec/protocol/api-keys.ts';
 import { joins, type ReferenceFlags } from './flags.ts';
 
@@ -70,21 +69,40 @@ async function runChildren(flags: ReferenceFlags): Promise<End> {
   const { brokers, controllers, combined, port, clusterId, zookeeper, config, release = NEWEST } = flags;
   // An address with a password in it is refused before it is in the arguments of a node.
   if (storeSettings(config).has('url')) remoteLocation(storeSettings(config), process.env);
-  const environment = withCredentials(process.env, config);
-  const place = { directory: flags.data[0]!, host: '127.0.0.1', port, clusterId, zookeeper, environment };
+  const place = { directory: flags.data[0]!, host: '127.0.0.1', port, clusterId, zookeeper };
   if (flags.mode === 'kraft') {
-    const shared = ['--release', release, ...settingArgs(config)];
-    const options = { ...place, command: thisCommand(), shared, config: parseClusterConfig(config, release) };
-    return await runCluster(clusterLayout({ brokers, controllers, isCombined: combined }), options, write);
+    const options = { ...place, command: thisCommand(), config: parseClusterConfig(config, release) };
+    const layout = clusterLayout({ brokers, controllers, isCombined: combined });
+    return await withSettingArgs(flags, (args) =>
+      runCluster(layout, { ...options, shared: ['--release', release, ...args] }, write),
+    );
   }
   const { 'broker.id': _, ...ofAll } = config; // Each broker checks its id.
-  const command = [...thisCommand(), '--mode', 'zk'];
-  const shared = settingArgs({ ...QUICK_STOP, ...config });
-  const options = { ...place, command, shared, config: parseClusterConfig(ofAll, '3.9.2') };
-  return await runCluster(clusterLayout({ brokers, hasZooKeeper: true }), options, write);
+  const options = {
+    ...place,
+    command: [...thisCommand(), '--mode', 'zk'],
+    config: parseClusterConfig(ofAll, '3.9.2'),
+  };
+  const layout = clusterLayout({ brokers, hasZooKeeper: true });
+  return await withSettingArgs({ ...flags, config: { ...QUICK_STOP, ...config } }, (shared) =>
+    runCluster(layout, { ...options, shared }, write),
+  );
+}
+
+/** Settings among which a secret can be are in a private file while the cluster runs. */
+async function withSettingArgs(
+  { config, hasPrivateSettings }: ReferenceFlags,
+  run: (args: string[]) => Promise<End>,
+): Promise<End> {
+  if (!hasPrivateSettings && !Object.keys(config).some(isSecret))
+    return await run(Object.entries(config).flatMap(([name, value]) => ['--config', `${name}=${value}`]));
+  const directory = mkdtempSync(join(tmpdir(), 'ktck-settings-'));
+  try {
+    return await run(settingsFileArgs(directory, config));
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
 }
 
 const write = (line: string): void => void process.stdout.write(line);
 const thisCommand = (): string[] => [process.execPath, ...process.execArgv, process.argv[1]!, 'reference'];
-const settingArgs = (config: Readonly<Record<string, string>>): string[] =>
-  Object.entries(withoutCredentials(config)).flatMap(([name, value]) => ['--config', `${name}=${value}`]);

@@ -25,11 +25,10 @@ export async function startChild<Line>(
   command: readonly string[],
   args: readonly string[],
   signal: AbortSignal,
-  env: NodeJS.ProcessEnv = process.env,
 ): Promise<ChildNode<Line>> {
   signal.throwIfAborted();
   const [program = '', ...before] = command;
-  const child = spawn(program, [...before, ...args], { detached: true, env });
+  const child = spawn(program, [...before, ...args], { detached: true });
   child.stdin.on('error', () => undefined); // The node has gone.
   createInterface({ input: child.stderr }).on('line', (text) => {
     if (text.startsWith('Warning: ')) reportOnce(text);

@@ -26,10 +26,8 @@ export interface ChildOptions extends ClusterPlace {
   readonly zookeeper?: string | undefined;
   /** `ktck reference` with the mode, as program and arguments. */
   readonly command: readonly string[];
-  /** The arguments that give every node the settings. */
+  /** The arguments that give every node the settings. They have no secret: the ready line repeats them. */
   readonly shared: readonly string[];
-  /** Of every node. It has the secrets, since all users of a machine can read arguments. */
-  readonly environment?: NodeJS.ProcessEnv;
 }
 
 interface Running {
@@ -121,11 +119,11 @@ function nodeArguments(place: NodePlace, zookeeper: string | undefined): string[
 
 /** Starts one node, and remembers how it can be started again. */
 async function startOne(
-  { command, environment }: ChildOptions,
+  { command }: ChildOptions,
   args: readonly string[],
   signal: AbortSignal,
 ): Promise<Running> {
-  const { process: child, line } = await startChild<Ready>(command, args, signal, environment);
+  const { process: child, line } = await startChild<Ready>(command, args, signal);
   const node = line.nodes[0] ?? line.controller!;
   return { process: child, node: { ...node, start: commandAgain(command, args, node.port) } };
 }

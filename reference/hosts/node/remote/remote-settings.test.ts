@@ -9,7 +9,7 @@ import { imitateS3, imitateWebHdfs } from '../../../testing/object-servers.ts';
 import { WireClient } from '../../../testing/wire-client.ts';
 import { startCluster } from '../launch/start-cluster.ts';
 import { remoteLocation } from './remote-location.ts';
-import { storeSettings, withCredentials, withoutCredentials, withRemote } from './remote-settings.ts';
+import { storeSettings, withoutCredentials, withRemote } from './remote-settings.ts';
 
 const keys = { AWS_ACCESS_KEY_ID: 'id', AWS_SECRET_ACCESS_KEY: 'secret' };
 const local = { ...keys, AWS_ENDPOINT_URL: 'http://127.0.0.1:9000/', AWS_REGION: 'made-up-1' };
@@ -61,13 +61,11 @@ test.each([
   expect(() => locate(remote, environment)).not.toThrow('hidden');
 });
 
-test('a child process gets the credentials of the settings by its environment, without a foreign token', () => {
+test('the credentials of the settings count without a token of the environment, and are kept from the broker', () => {
   const texts = { 'rsm.config.s3.access.key.id': 'a', 'rsm.config.s3.secret.access.key': 'b', other: 'c' };
   const environment = { ...local, AWS_SESSION_TOKEN: 'of the other key' };
-  const ofChild = withCredentials(environment, texts) as Record<string, string>;
   expect(withoutCredentials(texts)).toEqual({ other: 'c' });
-  expect(locate('s3://bucket', ofChild)).toEqual(locate('s3://bucket', environment, texts));
-  expect(locate('s3://bucket', ofChild)).toHaveProperty('credentials', {
+  expect(locate('s3://bucket', environment, texts)).toHaveProperty('credentials', {
     accessKeyId: 'a',
     secretAccessKey: 'b',
   });

@@ -37,16 +37,8 @@ function without(texts: Texts, names: readonly string[]): Texts {
   return Object.fromEntries(Object.entries(texts).filter(([name]) => !removed.includes(name)));
 }
 
-/** For all but the store, so that no answer and no argument list can have them. */
+/** For all but the store, so that no answer can have them. */
 export const withoutCredentials = (texts: Texts): Texts => without(texts, Object.keys(CREDENTIALS));
-
-/** The environment in which a child process finds the credentials of these settings. */
-export function withCredentials(environment: NodeJS.ProcessEnv, texts: Texts): NodeJS.ProcessEnv {
-  const settings = storeSettings(texts);
-  const variables = Object.entries(CREDENTIALS).map(([name, variable]) => [variable, settings.get(name)]);
-  const isSet = variables.some(([, value]) => value !== undefined);
-  return isSet ? { ...environment, ...Object.fromEntries(variables) } : environment;
-}
 
 /** Turns tiered storage on, with `remote` in place of the tier that the settings name. `brokers` is absent if it is not known. */
 export function withRemote(texts: Texts, remote: string | undefined, brokers?: number): Texts {
