@@ -5,7 +5,7 @@
  * Errors  a topic with a replica on a lost broker, or with a reassignment, waits until that is over.
  * Source  kafka@3.9:core/src/main/scala/kafka/controller/TopicDeletionManager.scala
  */
-import { ANY_VERSION, isZkFailure } from '../../zookeeper/api/zookeeper.ts';
+import { isZkFailure } from '../../zookeeper/api/zookeeper.ts';
 import { configPath, deleteTopicPath, topicPath } from '../../zookeeper/znodes/paths.ts';
 import { ControlBatch } from '../control-requests/control-batch.ts';
 import {
@@ -18,8 +18,8 @@ import {
 import type { ReplicaState } from '../state-machines/transitions.ts';
 import { setPartitionStates } from './change-partitions.ts';
 import { changeReplicas } from './change-replicas.ts';
-import { type Control, deleteAll, writeAll } from './control.ts';
-import { ask, type Steps } from './steps.ts';
+import { type Control, deleteAll } from './control.ts';
+import { askAll, type Steps } from './steps.ts';
 
 const partitionsOf = ({ topics }: ClusterState, names: readonly string[]): Partition[] =>
   names.flatMap((name) => [...(topics.get(name)?.partitions.values() ?? [])]);
@@ -103,15 +103,18 @@ function* deleteReplicas(control: Control, names: readonly string[]): Steps<void
 
 function* complete(control: Control, name: string, replicas: readonly Replica[]): Steps<void> {
   yield* changeReplicas(control, replicas, 'NonExistentReplica');
-  yield* deleteTree(control, topicPath(name));
+  yield* deleteTrees(control, [topicPath(name)]);
   yield* deleteAll(control, [configPath('topics', name)]);
   yield* deleteAll(control, [deleteTopicPath(name)]);
   control.cluster.removeTopic(name);
 }
 
-function* deleteTree(control: Control, path: string): Steps<void> {
-  const answer = yield* ask({ op: 'getChildren', path });
-  if (isZkFailure(answer)) return;
-  for (const child of answer.children) yield* deleteTree(control, `${path}/${child}`);
-  yield* writeAll(control, [{ op: 'delete', path, version: ANY_VERSION }]);
+/** A whole level at once: the controller does nothing else meanwhile. */
+function* deleteTrees(control: Control, paths: readonly string[]): Steps<void> {
+  const answers = yield* askAll(paths.map((path) => ({ op: 'getChildren', path }) as const));
+  const below = answers.flatMap((answer, at) =>
+    isZkFailure(answer) ? [] : answer.children.map((child) => `${paths[at]}/${child}`),
+  );
+  if (below.length > 0) yield* deleteTrees(control, below);
+  yield* deleteAll(control, paths);
 }

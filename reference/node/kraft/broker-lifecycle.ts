@@ -48,11 +48,14 @@ export interface BrokerLifecycleOptions {
    * asking for it.
    */
   readonly registrationTimeoutMs?: number;
+  readonly warn?: ((sentence: string) => void) | undefined;
 }
 
 /** While something is to change soon the controller hears from the broker this often. */
 const SOON_MS = 10;
 const REGISTER_AGAIN_MS = 500;
+/** A start that has to wait for the session of an earlier process says so after this many refusals. */
+const QUIET_REFUSALS = 3;
 /** A broker that finds no controller leaves without it. */
 const LEAVE_FOR_MS = 5_000;
 /** Refusals that no repetition changes. */
@@ -72,6 +75,7 @@ export class BrokerLifecycle implements Actor {
   #wakeAt: MonotonicMs | undefined = monotonicMs(0);
   #follows = false;
   #hasBegun = false;
+  #duplicateRefusals = 0;
   /** Why the last attempt to register has failed. */
   #obstacle =
     'no active controller has answered. Start the controllers, and check their addresses. With an authorizer, super.users must have the principals of all nodes';
@@ -148,6 +152,13 @@ export class BrokerLifecycle implements Actor {
 
   #refused(errorCode: number): void {
     this.#obstacle = `the controller has answered ${errorName(errorCode)}`;
+    if (
+      errorCode === errorCodes.DUPLICATE_BROKER_REGISTRATION &&
+      ++this.#duplicateRefusals === QUIET_REFUSALS
+    )
+      this.#options.warn?.(
+        `Broker ${this.#options.brokerId} starts when the session of the last process with this id has ended (broker.session.timeout.ms). That process was killed, has stopped without a controller, or is still running`,
+      );
     if (!NEVER.has(errorCode) || this.#options.registrationTimeoutMs === undefined) return;
     const isForeign = errorCode === errorCodes.INCONSISTENT_CLUSTER_ID;
     const hint = isForeign

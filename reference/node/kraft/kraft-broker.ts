@@ -18,7 +18,7 @@ import type { SocketServer } from '../../network/requests/socket-server.ts';
 import type { ReplicaManager } from '../../partitions/replication/replica-manager.ts';
 import { authorizerOf } from '../../security/authorization/authorizer.ts';
 import type { RemoteMetadata } from '../../storage/tiered/remote-metadata.ts';
-import { BrokerMetadata, inOrder } from '../apis/broker-metadata.ts';
+import { BrokerMetadata, type DeleteReplica, inOrder } from '../apis/broker-metadata.ts';
 import { forwardedApis } from '../apis/forwarded-apis.ts';
 import { RemoteController } from '../apis/remote-controller.ts';
 import { CurrentConfig } from '../broker/current-config.ts';
@@ -41,7 +41,7 @@ export class KRaftBroker implements Lifecycle {
   readonly actors: readonly Actor[];
   readonly #parts: BrokerParts & { readonly options: KRaftNodeOptions };
   readonly #raft: OpenRaft;
-  readonly #metadata = new BrokerMetadata();
+  readonly #metadata: BrokerMetadata;
   readonly #controller: OpenController | undefined;
   readonly #broker: Broker;
   readonly #lifecycle: BrokerLifecycle;
@@ -70,7 +70,8 @@ export class KRaftBroker implements Lifecycle {
   ) {
     const { nodeId, controllers, controllerNetwork } = options;
     const { node, snapshots } = raft;
-    const metadata = this.#metadata;
+    const metadata = new BrokerMetadata(nodeId, controllers === undefined);
+    this.#metadata = metadata;
     const current = new CurrentConfig(options);
     this.clusterId = clusterId;
     this.#parts = { options, clusterId, logs, current, channels };
@@ -174,6 +175,7 @@ export class KRaftBroker implements Lifecycle {
       metadataOffset: () => this.#metadata.image.nextOffset - 1,
       load: (now) => this.#load(now),
       follow: (now) => this.#follow(now),
+      warn: options.config.layers.warn,
     });
   }
 
@@ -192,7 +194,16 @@ export class KRaftBroker implements Lifecycle {
   #follow(now: Now): void {
     const { replicas, fetchers, coordinators } = this.#broker;
     this.#applyStoredSettings(); // They may have changed while the broker registered.
-    this.#metadata.start(inOrder(this.#parts.current.before(replicas), fetchers, coordinators), now);
+    const deleteReplica: DeleteReplica = (topic, partition, then) => {
+      fetchers.stop(topic, partition);
+      replicas.announceDeletion(topic, partition);
+      replicas.drop(topic, partition, then);
+    };
+    this.#metadata.start(
+      inOrder(this.#parts.current.before(replicas), fetchers, coordinators),
+      deleteReplica,
+      now,
+    );
   }
 
   #applyStoredSettings(): void {

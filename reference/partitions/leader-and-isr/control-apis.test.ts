@@ -13,6 +13,7 @@ import { Partition } from '../replication/partition.ts';
 import { controlApis } from './control-apis.ts';
 import type { ControlContext } from './control-context.ts';
 import { ControlFence } from './control-fence.ts';
+import { ControlQueue } from './control-queue.ts';
 import { MetadataCache } from './metadata-cache.ts';
 
 type Api = 'LeaderAndIsr' | 'StopReplica' | 'UpdateMetadata';
@@ -41,6 +42,7 @@ beforeEach(() => {
   context = {
     nodeId: 1,
     fence: new ControlFence(() => 40),
+    queue: new ControlQueue(),
     cache,
     replicas: rig.replicas,
     fetchers,

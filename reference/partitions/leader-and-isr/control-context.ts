@@ -4,11 +4,13 @@ import type { Now } from '../../core/base/actor.ts';
 import type { Fetchers } from '../followers/fetchers.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import type { ControlFence } from './control-fence.ts';
+import type { ControlQueue } from './control-queue.ts';
 import type { MetadataCache } from './metadata-cache.ts';
 
 export interface ControlContext {
   readonly nodeId: number;
   readonly fence: ControlFence;
+  readonly queue: ControlQueue;
   readonly cache: MetadataCache;
   readonly replicas: ReplicaManager;
   readonly fetchers: Fetchers;

@@ -1,7 +1,7 @@
 /**
  * LeaderAndIsr: the controller of ZooKeeper mode says which partitions this broker leads and which it follows.
  *
- * Shape   each partition is checked first; then all leaders change, then all followers.
+ * Shape   in slices of partitions. Each partition of a slice is checked first; then all leaders change, then all followers.
  * Errors  77 and 11 for the whole request, repeated for each partition. For one partition 56 offline directory, 103 another topic id,
  *         11 a leader epoch that is not newer, 3 not a replica.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/ReplicaManager.scala#becomeLeaderOrFollower, #makeLeaders, #makeFollowers
@@ -16,6 +16,7 @@ import type { ApiHandler } from '../../network/requests/define-api.ts';
 import { Partition } from '../replication/partition.ts';
 import type { ReplicaManager, TopicIdentity } from '../replication/replica-manager.ts';
 import type { ControlContext } from './control-context.ts';
+import { inSlices } from './control-queue.ts';
 
 type LeaderAndIsr = Messages['LeaderAndIsrRequest'];
 type Answer = Draft<Messages['LeaderAndIsrResponse']>;
@@ -37,15 +38,18 @@ const FULL = 2;
 const FIRST_VERSION_BY_ID = 5;
 
 export function leaderAndIsrHandler(context: ControlContext): ApiHandler<'LeaderAndIsr'> {
-  return ({ apiVersion, body }, respond, now) => {
-    const errorCode = context.fence.check(body);
-    const assigned = partitionsIn(body, errorCode);
-    if (errorCode === errorCodes.NONE) {
-      if (body.isKRaftController && body.type === FULL) setAsideStrays(context, assigned, now);
-      becomeLeaderOrFollower(context, assigned, body.isKRaftController, now);
-    }
-    respond.answer({ errorCode, ...resultsOf(assigned, apiVersion) });
-  };
+  return ({ apiVersion, body }, respond, received) =>
+    context.queue.run(function* (now) {
+      const errorCode = context.fence.check(body);
+      const assigned = partitionsIn(body, errorCode);
+      if (errorCode === errorCodes.NONE) {
+        if (body.isKRaftController && body.type === FULL) setAsideStrays(context, assigned, now);
+        yield* inSlices(assigned, now, (slice, then) =>
+          becomeLeaderOrFollower(context, slice, body.isKRaftController, then),
+        );
+      }
+      respond.answer({ errorCode, ...resultsOf(assigned, apiVersion) });
+    }, received);
 }
 
 /** A partition that is named twice has the later state. @requirement CTL-016 */

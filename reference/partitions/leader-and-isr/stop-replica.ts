@@ -15,6 +15,7 @@ import type { ApiHandler } from '../../network/requests/define-api.ts';
 import { Partition } from '../replication/partition.ts';
 import type { ReplicaManager } from '../replication/replica-manager.ts';
 import type { ControlContext } from './control-context.ts';
+import { inSlices } from './control-queue.ts';
 
 interface Stopped {
   readonly topic: string;
@@ -28,25 +29,26 @@ const NO_EPOCH = -1;
 const EPOCH_DURING_DELETE = -2;
 
 export function stopReplicaHandler(context: ControlContext): ApiHandler<'StopReplica'> {
-  const { fence, replicas, changed } = context;
-  return ({ body }, respond, now) => {
-    const errorCode = fence.check(body);
-    if (errorCode !== errorCodes.NONE) {
-      respond.answer({ errorCode, partitionErrors: [] });
-      return;
-    }
-    const delta = new MetadataDelta();
-    const partitionErrors = partitionsIn(body).map((one) => {
-      const refused = verdictOn(replicas, one);
-      if (refused === errorCodes.NONE) {
-        delta.partitionChanged(replicas.topicId(one.topic) ?? ZERO_UUID, one.partition);
-        stop(context, one, now);
-      }
-      return { topicName: one.topic, partitionIndex: one.partition, errorCode: refused };
-    });
-    changed(delta, now);
-    respond.answer({ errorCode, partitionErrors });
-  };
+  const { fence, replicas, changed, queue } = context;
+  return ({ body }, respond, received) =>
+    queue.run(function* (now) {
+      const errorCode = fence.check(body);
+      const partitionErrors: Messages['StopReplicaResponse']['partitionErrors'][number][] = [];
+      if (errorCode === errorCodes.NONE)
+        yield* inSlices(partitionsIn(body), now, (slice, then) => {
+          const delta = new MetadataDelta();
+          for (const one of slice) {
+            const refused = verdictOn(replicas, one);
+            if (refused === errorCodes.NONE) {
+              delta.partitionChanged(replicas.topicId(one.topic) ?? ZERO_UUID, one.partition);
+              stop(context, one, then);
+            }
+            partitionErrors.push({ topicName: one.topic, partitionIndex: one.partition, errorCode: refused });
+          }
+          changed(delta, then);
+        });
+      respond.answer({ errorCode, partitionErrors });
+    }, received);
 }
 
 /** The form of each version. */

@@ -7,10 +7,12 @@ export function updateMetadataHandler({
   fence,
   cache,
   changed,
+  queue,
 }: ControlContext): ApiHandler<'UpdateMetadata'> {
-  return ({ body }, respond, now) => {
-    const errorCode = fence.check(body);
-    if (errorCode === errorCodes.NONE) changed(cache.update(body), now);
-    respond.answer({ errorCode });
-  };
+  return ({ body }, respond, received) =>
+    queue.run((now) => {
+      const errorCode = fence.check(body);
+      if (errorCode === errorCodes.NONE) changed(cache.update(body), now);
+      respond.answer({ errorCode });
+    }, received);
 }

@@ -5,6 +5,7 @@ import { uuidFromBase64, uuidToBase64 } from '../../../reference/core/protocol/u
 import { Fetchers } from '../../../reference/partitions/followers/fetchers.ts';
 import type { ControlContext } from '../../../reference/partitions/leader-and-isr/control-context.ts';
 import { ControlFence } from '../../../reference/partitions/leader-and-isr/control-fence.ts';
+import { ControlQueue } from '../../../reference/partitions/leader-and-isr/control-queue.ts';
 import { leaderAndIsrHandler } from '../../../reference/partitions/leader-and-isr/leader-and-isr.ts';
 import { MetadataCache } from '../../../reference/partitions/leader-and-isr/metadata-cache.ts';
 import { updateMetadataHandler } from '../../../reference/partitions/leader-and-isr/update-metadata.ts';
@@ -31,6 +32,7 @@ function contextOf(
   const context = {
     nodeId,
     fence,
+    queue: new ControlQueue(),
     cache,
     replicas,
     fetchers,
