@@ -303,7 +303,7 @@ export const authorizationMutants: readonly Mutant[] = [
   {
     id: 'ACL-027-a',
     requirement: 'ACL-027',
-    file: 'reference/node/zookeeper/stored-acls.ts',
+    file: 'reference/node/zookeeper/notified-store.ts',
     from: '=== path)) this.#isOutdated = true;',
     to: '=== path)) this.#isOutdated ||= false;',
     killedBy: 'authorization/znodes',

@@ -235,4 +235,12 @@ export const committedOffsetMutants: readonly Mutant[] = [
     to: 'of changes)',
     killedBy: 'committed-offsets/unreplicated',
   },
+  {
+    id: 'GOF-025-a',
+    requirement: 'GOF-025',
+    file: 'reference/coordinators/groups/any-group.ts',
+    from: 'group.topics === undefined',
+    to: 'false',
+    killedBy: 'committed-offsets/expiry-of-other-protocols',
+  },
 ];

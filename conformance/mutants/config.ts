@@ -474,4 +474,22 @@ export const configMutants: readonly Mutant[] = [
     to: 'if (type >= BROKER) return',
     killedBy: 'config/listed-groups',
   },
+  {
+    id: 'CFG-045-a',
+    requirement: 'CFG-045',
+    file: dynamic,
+    from: 'OF_ONE_BROKERS_LISTENER.test(name)',
+    to: 'false',
+    killedBy: 'config/listener-default',
+  },
+  {
+    id: 'CFG-046-a',
+    requirement: 'CFG-046',
+    file: 'reference/cluster/zk-controller/alter-settings.ts',
+    from: 'passwordFault(change, configs.release) ?? settings',
+    to: 'settings',
+    killedBy: 'config/password-in-zookeeper',
+    mode: 'zk',
+    release: '3.9.2',
+  },
 ];

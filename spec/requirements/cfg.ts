@@ -542,4 +542,32 @@ export const cfg = area('CFG', {
     seenBy: ['wire'],
     source: ['KIP-1142'],
   }),
+  'CFG-045': must({
+    title: 'A setting of one listener is no default of all brokers',
+    text: `An Apache broker MUST answer a change of the cluster default with INVALID_REQUEST (42) when it sets a configuration with
+      the prefix of a listener, and MUST NOT store it. This does not apply to max.connections, max.connection.creation.rate and
+      num.network.threads.`,
+    why: 'Key stores and their passwords belong to one broker.',
+    profile: 'apache',
+    harm: 'other',
+    applies: { ...both, since: '2.8' },
+    seenBy: ['wire'],
+    source: [`${DYNAMIC}#perBrokerConfigs`, 'KIP-226'],
+    observed: asStated,
+  }),
+  'CFG-046': must({
+    title: 'ZooKeeper gets no password in clear text',
+    text: `In ZooKeeper mode an Apache broker without password.encoder.secret MUST answer a change that sets a password of one of its
+      listeners with INVALID_CONFIG (40), and MUST NOT store it.`,
+    why: 'Every client of ZooKeeper can read the settings of a broker.',
+    profile: 'apache',
+    harm: 'data',
+    applies: { modes: ['zk'], since: '2.8' },
+    seenBy: ['wire'],
+    source: [
+      'kafka@3.9:core/src/main/scala/kafka/server/DynamicBrokerConfig.scala#toPersistentProps',
+      'KIP-226',
+    ],
+    observed: ['3.9.2: as stated'],
+  }),
 });

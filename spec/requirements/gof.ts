@@ -306,4 +306,18 @@ export const gof = area('GOF', {
     seenBy: ['wire'],
     source: ['KIP-496'],
   }),
+  'GOF-025': must({
+    title: 'Offsets of a group that is no consumer group stay while it has members',
+    text: `An Apache broker MUST NOT delete expired offsets of a classic group that has members and whose protocol type is not
+      \`consumer\`. This also holds for offsets that were committed with a retention time (GOF-010).`,
+    why: 'The broker cannot read the subscriptions of such a group, so any offset may be in use.',
+    profile: 'apache',
+    harm: 'data',
+    applies: always,
+    seenBy: ['wire', 'time'],
+    source: [
+      'kafka@1eb7644:group-coordinator/src/main/java/org/apache/kafka/coordinator/group/classic/ClassicGroup.java#offsetExpirationCondition',
+      'KIP-211',
+    ],
+  }),
 });

@@ -49,10 +49,10 @@ export class UsedCluster {
   readonly isSecured: boolean;
   readonly #config: Readonly<Record<string, string>>;
 
-  constructor(shape: Shape, seed: number) {
+  constructor(shape: Shape, seed: number, settings: Readonly<Record<string, string>> = {}) {
     const [isSingle, isZk] = [shape === 'single' || shape === 'secured', shape.endsWith('zk')];
     this.isSecured = shape.startsWith('secured');
-    const config = { ...usualConfig, ...(this.isSecured && securedConfig(isZk)) };
+    const config = { ...usualConfig, ...(this.isSecured && securedConfig(isZk)), ...settings };
     this.#config = config;
     this.brokers = isSingle ? [1] : [1, 2];
     this.nodes = shape === 'kraft' ? [...this.brokers, THIRD_NODE] : this.brokers;

@@ -111,6 +111,12 @@ export class Controller implements Actor, ControllerChannel, QuorumListener {
     return this.#committed;
   }
 
+  /** For a decision: the metadata with the records of all earlier decisions, committed or not. */
+  get decided(): MetadataLoader {
+    assert(this.#leadership !== undefined, 'only the active controller decides');
+    return this.#leadership.loader;
+  }
+
   get isActive(): boolean {
     return this.#leadership !== undefined;
   }

@@ -17,9 +17,11 @@ import { batchBytes } from '../quorum/batch-bounds.ts';
 import { MAX_METADATA_BATCH_BYTES } from '../quorum/metadata-log.ts';
 import { type TopicFault, topicFault } from './topic-fault.ts';
 
-/** Why these settings cannot be written, or `undefined`. APPEND can make a value longer than any request carries. */
+/** Why these settings cannot be written, or `undefined`. */
 export function settingsFault(settings: ReadonlyMap<string, string>): TopicFault | undefined {
   for (const [name, value] of settings) {
+    if (utf8Size(name) > LONGEST_TEXT_BYTES)
+      return topicFault(40, `The name of a configuration has at most ${LONGEST_TEXT_BYTES} bytes.`);
     if (utf8Size(value) > LONGEST_TEXT_BYTES)
       return topicFault(40, `The value of configuration ${name} has more than ${LONGEST_TEXT_BYTES} bytes.`);
   }

@@ -10,6 +10,9 @@ import type { ResourcePattern } from '../../security/authorization/acl.ts';
 import type { QuotaEntity } from '../../security/quotas/quota-table.ts';
 import type { TopicImage } from './image.ts';
 
+/** OURS: a broker opens or changes so many of its replicas in one turn. Each takes about a millisecond. */
+export const PARTITIONS_PER_TURN = 100;
+
 export class MetadataDelta {
   /**
    * Topics that are gone, as they were last. Deletions come before everything else (PRP-03 of KRaft's
@@ -28,6 +31,10 @@ export class MetadataDelta {
   readonly changedQuotas: QuotaEntity[] = [];
   /** The patterns of ACLs that were created or deleted. */
   readonly changedAcls: ResourcePattern[] = [];
+  /** Users whose SCRAM credentials changed. */
+  readonly changedUsers = new Set<string>();
+  /** Delegation tokens, by id, that were created, changed or removed. */
+  readonly changedTokens = new Set<string>();
 
   /** @internal */
   partitionChanged(topicId: string, partition: number): void {
@@ -44,6 +51,8 @@ export class MetadataDelta {
       this.changedBrokerConfigs.size === 0 &&
       this.changedQuotas.length === 0 &&
       this.changedAcls.length === 0 &&
+      this.changedUsers.size === 0 &&
+      this.changedTokens.size === 0 &&
       this.changedBrokers.size === 0
     );
   }

@@ -8,6 +8,7 @@
  */
 
 import { assert } from '../../core/base/assert.ts';
+import { TokenIndex } from '../../security/authentication/stored/token-index.ts';
 import { AclIndex } from '../../security/authorization/acl-index.ts';
 import { applyRecord } from './apply.ts';
 import { changesBetween } from './changes-between.ts';
@@ -25,12 +26,15 @@ export interface MetadataBatch {
   readonly records: readonly MetadataRecord[];
 }
 
+type StoredAcl = Extract<MetadataRecord, { type: 'AccessControlEntryRecord' }>['value'];
+
 export class MetadataLoader {
   readonly #image: MutableImage;
   /** Records since a BeginTransactionRecord. */
   #held: MetadataRecord[] | undefined;
-  /** Built when an authorizer first asks for it. */
-  #acls: AclIndex | undefined;
+  /** The indexes are built when they are first asked for, and then follow the records. */
+  #acls: AclIndex<StoredAcl> | undefined;
+  #tokens: TokenIndex | undefined;
 
   constructor(image = new MutableImage()) {
     this.#image = image;
@@ -41,9 +45,14 @@ export class MetadataLoader {
   }
 
   /** The ACLs of the image. */
-  get acls(): AclIndex {
+  get acls(): AclIndex<StoredAcl> {
     this.#acls ??= new AclIndex(keptOfType(this.#image.kept, 'AccessControlEntryRecord')); // ACL-025
     return this.#acls;
+  }
+
+  get tokens(): TokenIndex {
+    this.#tokens ??= new TokenIndex(keptOfType(this.#image.kept, 'DelegationTokenRecord'));
+    return this.#tokens;
   }
 
   /** Records of a metadata transaction are kept back. */
@@ -83,6 +92,7 @@ export class MetadataLoader {
     const delta = this.#image.nextOffset === 0 ? everything : changesBetween(this.#image, loaded);
     this.#image.become(loaded);
     this.#acls = undefined;
+    this.#tokens = undefined;
     this.#held = undefined;
     return delta;
   }
@@ -129,6 +139,12 @@ export class MetadataLoader {
         delta.changedAcls.push(removed.value);
       }
     }
+    if (record.type === 'UserScramCredentialRecord' || record.type === 'RemoveUserScramCredentialRecord')
+      delta.changedUsers.add(record.value.name);
+    if (record.type === 'DelegationTokenRecord' || record.type === 'RemoveDelegationTokenRecord')
+      delta.changedTokens.add(record.value.tokenId);
+    if (record.type === 'DelegationTokenRecord') this.#tokens?.set(record.value);
+    if (record.type === 'RemoveDelegationTokenRecord') this.#tokens?.delete(record.value.tokenId);
     applyRecord(this.#image, record, delta);
   }
 }

@@ -5,6 +5,7 @@
 import { beforeEach, expect, test } from 'vitest';
 import type { Now } from '../../core/base/actor.ts';
 import { monotonicMs, wallMs } from '../../core/base/ids.ts';
+import { AclIndex } from '../../security/authorization/acl-index.ts';
 import { type MemoryClient, MemoryZooKeeper } from '../../testing/memory-zookeeper.ts';
 import type { ZkData } from '../../zookeeper/api/zookeeper.ts';
 import { encodeConfig } from '../../zookeeper/znodes/config.ts';
@@ -179,12 +180,50 @@ test('a cluster that is written to an empty ZooKeeper is read from there again',
   startZooKeeper();
   putTopic('outdated', OTHER, 1);
   const guard = guardOf(claimOf(9, 5));
-  expect(carryOut(writeEverything({ guard, image }))).toBeUndefined();
+  expect(carryOut(writeEverything({ guard, image, acls: new AclIndex() }))).toBeUndefined();
   const again = imageOf(carryOut(readCluster(new MutableImage())) as MetadataRecord[]);
   expect(partitionsIn(again)).toEqual(partitionsIn(image));
   expect([again.configs, again.nextProducerId]).toEqual([image.configs, image.nextProducerId]);
   expect([...again.kept]).toEqual([...image.kept]);
   const { lastZxid } = zookeeper.database;
-  carryOut(writeEverything({ guard, image }));
+  carryOut(writeEverything({ guard, image, acls: new AclIndex() }));
   expect(zookeeper.database.lastZxid).toBe(lastZxid); // Nothing is different any more.
+});
+
+test('a password that was set at the KRaft controllers is not written to ZooKeeper', () => {
+  const encrypted = ['listener.name.old.ssl.key.password', 'encryptedPassword:YQ=='] as const;
+  put('/config/brokers/1', encodeConfig(new Map([encrypted])));
+  const image = new MutableImage();
+  const other = ['log.cleaner.threads', '2'] as const;
+  image.configs.set('4:1', new Map([encrypted, ['listener.name.new.ssl.key.password', 'secret'], other]));
+  carryOut(writeEverything({ guard: guardOf(claimOf(9, 5)), image, acls: new AclIndex() }));
+  const stored = imageOf(carryOut(readCluster(new MutableImage())) as MetadataRecord[]);
+  expect([...stored.configOf(4, '1')]).toEqual([encrypted, other]);
+});
+
+test('a user whose name no znode can have does not stop the writing of others', () => {
+  const key = new Uint8Array(1);
+  const recordsOf = (name: string) => [
+    {
+      type: 'UserScramCredentialRecord',
+      version: 0,
+      value: { name, mechanism: 1, salt: key, storedKey: key, serverKey: key, iterations: 4096 },
+    },
+    {
+      type: 'ClientQuotaRecord',
+      version: 0,
+      value: {
+        entity: [{ entityType: 'user', entityName: name }],
+        key: 'producer_byte_rate',
+        value: 1,
+        remove: false,
+      },
+    },
+  ];
+  const image = imageOf([...recordsOf('..'), ...recordsOf('ann')] as MetadataRecord[]);
+  expect(
+    carryOut(writeEverything({ guard: guardOf(claimOf(9, 5)), image, acls: new AclIndex() })),
+  ).toBeUndefined();
+  const stored = imageOf(carryOut(readCluster(new MutableImage())) as MetadataRecord[]);
+  expect([[...stored.kept.keys()], stored.quotas.size]).toEqual([['UserScramCredentialRecord:1:ann'], 1]);
 });

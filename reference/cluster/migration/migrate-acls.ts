@@ -7,7 +7,8 @@
  *         metadata/src/main/java/org/apache/kafka/metadata/migration/KRaftMigrationZkWriter.java#handleAclsDelta
  */
 import type { Random } from '../../core/ports/random.ts';
-import { aclKey, groupAcls, patternKey, type ResourcePattern } from '../../security/authorization/acl.ts';
+import { aclKey, patternKey, type ResourcePattern } from '../../security/authorization/acl.ts';
+import type { AclIndex } from '../../security/authorization/acl-index.ts';
 import type { ZkWrite } from '../../zookeeper/api/zookeeper.ts';
 import { ACL_CHANGES_PATHS, ACL_FOLDERS, aclFolderPath, isZnodeName } from '../../zookeeper/znodes/acls.ts';
 import { aclRecord } from '../controller/acls.ts';
@@ -46,21 +47,14 @@ const FOLDERS = [
   ...ACL_CHANGES_PATHS,
 ].map((path): ZkWrite => ({ op: 'create', path, data: null, mode: 'persistent' }));
 
-/** Gives the znode of each pattern the ACLs of the image. @requirement ACL-028 */
-export function* writeAcls(
-  guard: Guard,
-  image: MetadataImage,
-  changed: Iterable<ResourcePattern>,
-): Steps<void> {
+/** Gives the znode of each pattern the ACLs of the index. @requirement ACL-028 */
+export function* writeAcls(guard: Guard, acls: AclIndex, changed: Iterable<ResourcePattern>): Steps<void> {
   const patterns = new Map([...changed].map((pattern) => [patternKey(pattern), pattern]));
   if (patterns.size === 0) return;
   const znodes = yield* readAclZnodes(
     [...patterns.values()].filter(({ resourceName }) => isZnodeName(resourceName)),
   );
-  const wanted = groupAcls(keptOfType(image.kept, 'AccessControlEntryRecord'), patternKey);
-  const writes = znodes.flatMap(
-    (znode) => aclWrite(znode, wanted.get(patternKey(znode.pattern)) ?? []) ?? [],
-  );
+  const writes = znodes.flatMap((znode) => aclWrite(znode, acls.ofPattern(znode.pattern)) ?? []);
   yield* writeGuarded(guard, [...FOLDERS, ...writes.filter((write) => !isTooLarge(write))]);
   // Also for a znode that was right already: an earlier controller may have ended before it notified.
   yield* writeGuarded(

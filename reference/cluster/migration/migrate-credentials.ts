@@ -1,8 +1,9 @@
 /**
  * SCRAM credentials and delegation tokens during a migration: copied from ZooKeeper to the metadata log, and afterwards written back.
  *
- * Shape   steps. Writing compares all that ZooKeeper has with the image, and leaves the quotas of a user as they are.
- * Errors  those of `writeGuarded`. A malformed credential or token is not copied: nobody can log in with it.
+ * Shape   steps. Writing compares what ZooKeeper has with the image, and leaves the quotas of a user as they are.
+ * Errors  those of `writeGuarded`. A malformed credential or token is not copied: nobody can log in with it. A user whose
+ *         name no znode can have, such as `..`, is not written back.
  * Source  kafka@3.9:core/src/main/scala/kafka/zk/migration/ZkConfigMigrationClient.scala#iterateClientQuotas,
  *         ZkDelegationTokenMigrationClient.scala
  */
@@ -10,6 +11,7 @@
 import { textOf } from '../../security/authentication/encodings.ts';
 import { SCRAM_KINDS } from '../../security/authentication/mechanisms/scram-keys.ts';
 import { ANY_VERSION, isZkFailure } from '../../zookeeper/api/zookeeper.ts';
+import { isZnodeName } from '../../zookeeper/znodes/acls.ts';
 import { decodeConfig, encodeConfig } from '../../zookeeper/znodes/config.ts';
 import {
   encodeToken,
@@ -25,25 +27,27 @@ import { keptOfType } from '../metadata/kept-records.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
 import {
   credentialsOf,
+  listTokens,
   readTokens,
   tokenNotification,
   withCredentials,
 } from '../zk-controller/credential-znodes.ts';
 import { ask, askAll, type Steps } from '../zk-controller/steps.ts';
-import { notifyOfSettings } from '../zk-controller/write-settings.ts';
+import { settingsNotification } from '../zk-controller/write-settings.ts';
 import { type Guard, writeGuarded } from './guarded-writes.ts';
 
 type Settings = ReadonlyMap<string, string>;
 
 const USERS_PATH = '/config/users';
 
-export const changesCredentials = ({ type }: MetadataRecord): boolean =>
-  type.endsWith('UserScramCredentialRecord') || type.endsWith('DelegationTokenRecord');
-
-/** The settings of all users that have a znode. */
-function* readUsers(): Steps<Map<string, Settings>> {
+/** The names of their znodes. */
+function* listUsers(): Steps<readonly string[]> {
   const listed = yield* ask({ op: 'getChildren', path: USERS_PATH });
-  const names = isZkFailure(listed) ? [] : listed.children;
+  return isZkFailure(listed) ? [] : listed.children;
+}
+
+/** The settings in those of the znodes that exist, by user. */
+function* readUsers(names: readonly string[]): Steps<Map<string, Settings>> {
   const answers = yield* askAll(
     names.map((name) => ({ op: 'getData', path: configPath('users', name) }) as const),
   );
@@ -58,18 +62,27 @@ function* readUsers(): Steps<Map<string, Settings>> {
 
 /** @requirement AUN-042 */
 export function* readCredentialRecords(): Steps<MetadataRecord[]> {
-  const ofUsers = [...(yield* readUsers())].flatMap(([user, settings]) =>
+  const ofUsers = [...(yield* readUsers(yield* listUsers()))].flatMap(([user, settings]) =>
     credentialsOf(settings).flatMap((stored) =>
       stored.credential === undefined ? [] : [scramRecord(user, stored)],
     ),
   );
-  return [...ofUsers, ...(yield* readTokens()).map(tokenRecord)];
+  const znodes = yield* readTokens(yield* listTokens());
+  return [...ofUsers, ...[...znodes.values()].map(({ token }) => tokenRecord(token))];
 }
 
-/** @requirement AUN-042 */
-export function* writeAllCredentials(guard: Guard, image: MetadataImage): Steps<void> {
-  yield* writeUsers(guard, image);
-  yield* writeTokens(guard, image);
+/** Those of ZooKeeper and those of the image. */
+export function* allUsers({ kept }: MetadataImage): Steps<Set<string>> {
+  const stored = (yield* listUsers()).flatMap((name) => desanitize(name) ?? []);
+  return new Set([...stored, ...[...keptOfType(kept, 'UserScramCredentialRecord')].map(({ name }) => name)]);
+}
+
+export function* allTokens({ kept }: MetadataImage): Steps<Set<string>> {
+  const stored = yield* listTokens();
+  return new Set([
+    ...stored,
+    ...[...keptOfType(kept, 'DelegationTokenRecord')].map(({ tokenId }) => tokenId),
+  ]);
 }
 
 const create = (path: string, data: Uint8Array | null) =>
@@ -77,11 +90,12 @@ const create = (path: string, data: Uint8Array | null) =>
 const setData = (path: string, data: Uint8Array) =>
   ({ op: 'setData', path, data, version: ANY_VERSION }) as const;
 
-function* writeUsers(guard: Guard, image: MetadataImage): Steps<void> {
-  const stored = yield* readUsers();
+/** @requirement AUN-042 */
+export function* writeUsers(guard: Guard, image: MetadataImage, changed: Iterable<string>): Steps<void> {
+  const users = [...changed].filter((user) => isZnodeName(sanitize(user)));
+  const stored = yield* readUsers(users.map(sanitize));
   const wanted = credentialsIn(() => image);
-  const inImage = [...keptOfType(image.kept, 'UserScramCredentialRecord')].map(({ name }) => name);
-  for (const user of new Set([...stored.keys(), ...inImage])) {
+  for (const user of users) {
     const before = stored.get(user);
     const changes = SCRAM_KINDS.map((kind) => ({ kind, credential: wanted.scram(user, kind.type) }));
     const after = withCredentials(before ?? new Map(), changes);
@@ -91,18 +105,21 @@ function* writeUsers(guard: Guard, image: MetadataImage): Steps<void> {
       guard,
       before === undefined ? [create(USERS_PATH, null), create(path, data)] : [setData(path, data)],
     );
-    yield* notifyOfSettings('users', sanitize(user));
+    yield* ask(settingsNotification('users', sanitize(user)));
   }
 }
 
-function* writeTokens(guard: Guard, image: MetadataImage): Steps<void> {
-  const stored = new Map((yield* readTokens()).map((token) => [token.tokenId, encodeToken(token)]));
-  const wanted = new Map(
-    [...keptOfType(image.kept, 'DelegationTokenRecord')].map((token) => [token.tokenId, encodeToken(token)]),
-  );
+export function* writeTokens(guard: Guard, image: MetadataImage, changed: Iterable<string>): Steps<void> {
+  const ids = [...changed];
+  const stored = yield* readTokens(ids);
+  const wanted = credentialsIn(() => image);
   const parents = ['/delegation_token', TOKENS_PATH, TOKEN_CHANGES_PATH].map((path) => create(path, null));
-  for (const tokenId of new Set([...stored.keys(), ...wanted.keys()])) {
-    const [path, before, after] = [tokenPath(tokenId), stored.get(tokenId), wanted.get(tokenId)];
+  for (const tokenId of ids) {
+    const path = tokenPath(tokenId);
+    const [before, after] = [stored.get(tokenId)?.token, wanted.token(tokenId)].map(
+      (token) => token && encodeToken(token),
+    );
+    if (before === undefined && after === undefined) continue;
     if (after === undefined) yield* writeGuarded(guard, [{ op: 'delete', path, version: ANY_VERSION }]);
     else if (before === undefined) yield* writeGuarded(guard, [...parents, create(path, after)]);
     else if (textOf(before) !== textOf(after)) yield* writeGuarded(guard, [setData(path, after)]);

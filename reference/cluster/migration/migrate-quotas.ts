@@ -2,11 +2,12 @@
  * Quotas during a migration: copied from ZooKeeper to the metadata log, and afterwards written back to ZooKeeper.
  *
  * Shape   steps. Writing compares what ZooKeeper has, and leaves the other settings of a user as they are.
- * Errors  those of `writeGuarded`.
+ * Errors  those of `writeGuarded`. An entity whose name no znode can have, such as `..`, is not written back.
  * Source  kafka@3.9:core/src/main/scala/kafka/zk/migration/ZkConfigMigrationClient.scala#iterateClientQuotas, #writeClientQuotas
  */
 import { changesOf, entityKey, type QuotaEntity } from '../../security/quotas/quota-table.ts';
 import { ANY_VERSION, isZkFailure } from '../../zookeeper/api/zookeeper.ts';
+import { isZnodeName } from '../../zookeeper/znodes/acls.ts';
 import { decodeConfig, encodeConfig } from '../../zookeeper/znodes/config.ts';
 import { configPath } from '../../zookeeper/znodes/paths.ts';
 import { decodeQuotas, withQuotas, znodeOf } from '../../zookeeper/znodes/quotas.ts';
@@ -14,7 +15,7 @@ import type { MetadataImage } from '../metadata/image.ts';
 import type { MetadataRecord } from '../metadata/records.ts';
 import { parentsOf, readQuotas } from '../zk-controller/quota-znodes.ts';
 import { ask, type Steps } from '../zk-controller/steps.ts';
-import { notifyOfSettings } from '../zk-controller/write-settings.ts';
+import { settingsNotification } from '../zk-controller/write-settings.ts';
 import { type Guard, writeGuarded } from './guarded-writes.ts';
 
 /** @requirement QTA-033 */
@@ -39,6 +40,7 @@ export function* writeQuotas(
 ): Steps<void> {
   for (const entity of entities) {
     const znode = znodeOf(entity);
+    if (!znode.name.split('/').every(isZnodeName)) continue;
     const path = configPath(znode.type, znode.name);
     const answer = yield* ask({ op: 'getData', path });
     const settings =
@@ -53,6 +55,6 @@ export function* writeQuotas(
         yield* writeGuarded(guard, [{ op: 'create', path: parent, data: null, mode: 'persistent' }]);
       yield* writeGuarded(guard, [{ op: 'create', path, data, mode: 'persistent' }]);
     } else yield* writeGuarded(guard, [{ op: 'setData', path, data, version: ANY_VERSION }]);
-    yield* notifyOfSettings(znode.type, znode.name); // MIG-022
+    yield* ask(settingsNotification(znode.type, znode.name)); // MIG-022
   }
 }

@@ -34,7 +34,6 @@ import { claimCluster } from './claim-cluster.ts';
 import { type DriverEvent, type DriverState, nextDriverState } from './driver-states.ts';
 import { type Guard, readProgress, takeOverProgress, writeProgress } from './guarded-writes.ts';
 import { readAclRecords } from './migrate-acls.ts';
-import { changesCredentials } from './migrate-credentials.ts';
 import { readBrokers, readCluster } from './read-cluster.ts';
 import { findAcl, findOversizedSetting } from './uncopied.ts';
 import { writeChanges, writeEverything } from './write-cluster.ts';
@@ -64,7 +63,6 @@ export class MigrationDriver implements Actor {
   #state: DriverState = 'UNINITIALIZED';
   /** While this controller is active. */
   #quorumEpoch: number | undefined;
-  #hasNewCredentials = false;
   #isElected = false;
   #isBusy = false;
   #retryAt: MonotonicMs | undefined;
@@ -92,7 +90,6 @@ export class MigrationDriver implements Actor {
 
   committed(batch: MetadataBatch): void {
     this.#loader.apply(batch, this.#delta);
-    this.#hasNewCredentials ||= batch.records.some(changesCredentials);
   }
 
   /** Only a controller that is not active loads a snapshot. */
@@ -264,24 +261,22 @@ export class MigrationDriver implements Actor {
     }
     const image = this.#image;
     const hasChanged = (): boolean =>
-      this.#delta?.isEmpty === false ||
-      this.#hasNewCredentials ||
-      image.nextProducerId !== this.#nextProducerId;
+      this.#delta?.isEmpty === false || image.nextProducerId !== this.#nextProducerId;
     yield* awaitCondition(hasChanged, IDLE_MS);
     if (!hasChanged()) return undefined;
     const delta = this.#delta!;
-    const credentials = this.#hasNewCredentials;
     const { nextOffset } = image;
     this.#follow();
     const names = [...delta.changedPartitions.keys()].flatMap((id) => image.topicsById.get(id)?.name ?? []);
     yield* writeChanges(
-      { guard: this.#guard!, image },
+      { guard: this.#guard!, image, acls: this.#loader.acls },
       {
         topics: [...names, ...delta.deletedTopics.map(({ name }) => name)],
         topicConfigs: delta.changedTopicConfigs,
         brokerConfigs: delta.changedBrokerConfigs,
         quotas: delta.changedQuotas,
-        credentials,
+        users: delta.changedUsers,
+        tokens: delta.changedTokens,
         acls: delta.changedAcls,
       },
     );
@@ -294,13 +289,12 @@ export class MigrationDriver implements Actor {
   *#writeAll(): Steps<void> {
     this.#follow();
     const { nextOffset } = this.#image;
-    yield* writeEverything({ guard: this.#guard!, image: this.#image });
+    yield* writeEverything({ guard: this.#guard!, image: this.#image, acls: this.#loader.acls });
     yield* this.#note(nextOffset - 1);
   }
 
   #follow(): void {
     this.#delta = new MetadataDelta();
-    this.#hasNewCredentials = false;
     this.#nextProducerId = this.#image.nextProducerId;
   }
 

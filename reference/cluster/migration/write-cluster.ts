@@ -7,7 +7,9 @@
  * Source  kafka@3.9:metadata/src/main/java/org/apache/kafka/metadata/migration/KRaftMigrationZkWriter.java,
  *         core/src/main/scala/kafka/zk/migration/ZkTopicMigrationClient.scala, ZkConfigMigrationClient.scala
  */
+import { isPassword } from '../../core/config/definitions.ts';
 import type { ResourcePattern } from '../../security/authorization/acl.ts';
+import type { AclIndex } from '../../security/authorization/acl-index.ts';
 import type { QuotaEntity } from '../../security/quotas/quota-table.ts';
 import { ANY_VERSION, isZkFailure, type ZkData, type ZkWrite } from '../../zookeeper/api/zookeeper.ts';
 import { decodeConfig, encodeConfig, encodeConfigChange } from '../../zookeeper/znodes/config.ts';
@@ -32,13 +34,15 @@ import { isSameList } from '../state-machines/assignment.ts';
 import { ask, askAll, type Steps } from '../zk-controller/steps.ts';
 import { type Guard, writeGuarded } from './guarded-writes.ts';
 import { allAclPatterns, writeAcls } from './migrate-acls.ts';
-import { writeAllCredentials } from './migrate-credentials.ts';
+import { allTokens, allUsers, writeTokens, writeUsers } from './migrate-credentials.ts';
 import { allQuotaEntities, writeQuotas } from './migrate-quotas.ts';
 import { namesIn, type ReadState, readStates, readTopicsNamed } from './read-cluster.ts';
 
 export interface Target {
   readonly guard: Guard;
   readonly image: MetadataImage;
+  /** Those of the image. */
+  readonly acls: AclIndex;
 }
 
 /** What may be different. */
@@ -48,8 +52,9 @@ export interface ChangedNames {
   /** The name of all brokers together is empty. */
   readonly brokerConfigs: Iterable<string>;
   readonly quotas: Iterable<QuotaEntity>;
-  /** Any SCRAM credential or delegation token. */
-  readonly credentials?: boolean;
+  /** By their SCRAM credentials. */
+  readonly users: Iterable<string>;
+  readonly tokens: Iterable<string>;
   readonly acls: Iterable<ResourcePattern>;
 }
 
@@ -72,8 +77,9 @@ export function* writeChanges(target: Target, changed: ChangedNames): Steps<void
   yield* writeSettings(target, 'topics', [...changed.topicConfigs]);
   yield* writeSettings(target, 'brokers', [...changed.brokerConfigs]);
   yield* writeQuotas(target.guard, target.image, changed.quotas);
-  if (changed.credentials) yield* writeAllCredentials(target.guard, target.image);
-  yield* writeAcls(target.guard, target.image, changed.acls);
+  yield* writeUsers(target.guard, target.image, changed.users);
+  yield* writeTokens(target.guard, target.image, changed.tokens);
+  yield* writeAcls(target.guard, target.acls, changed.acls);
   yield* writeProducerIds(target);
 }
 
@@ -89,7 +95,8 @@ export function* writeEverything(target: Target): Steps<void> {
     topicConfigs: image.topics.keys(),
     brokerConfigs: new Set([...named(BROKER_RESOURCE), ...brokers]),
     quotas: yield* allQuotaEntities(image),
-    credentials: true,
+    users: yield* allUsers(image),
+    tokens: yield* allTokens(image),
     acls: yield* allAclPatterns(image),
   });
   yield* writeGuarded(
@@ -190,8 +197,8 @@ function* writeSettings(
   const answers = yield* askAll(paths.map((path) => ({ op: 'getData', path }) as const));
   for (const [at, answer] of answers.entries()) {
     const name = names[at]!;
-    const settings = image.configOf(resourceType, name);
     const stored = isZkFailure(answer) ? undefined : decodeConfig(answer.data);
+    const settings = withoutNewPasswords(image.configOf(resourceType, name), stored);
     const isGone = type === 'topics' && !image.topics.has(name);
     if (isGone || isSameSettings(settings, stored ?? new Map())) continue;
     const path = paths[at]!;
@@ -202,6 +209,13 @@ function* writeSettings(
     yield* ask({ op: 'create', path: NEXT_CONFIG_CHANGE_PATH, data: change, mode });
   }
 }
+
+/** Every client of ZooKeeper can read the settings. A password that it has already is one that Apache Kafka has encrypted. */
+const withoutNewPasswords = (
+  settings: ReadonlyMap<string, string>,
+  stored: ReadonlyMap<string, string> | undefined,
+): ReadonlyMap<string, string> =>
+  new Map([...settings].filter(([name, value]) => !isPassword(name) || stored?.get(name) === value));
 
 const isSameSettings = (one: ReadonlyMap<string, string>, other: ReadonlyMap<string, string>): boolean =>
   one.size === other.size && [...one].every(([name, value]) => other.get(name) === value);

@@ -2,20 +2,22 @@
  * AlterConfigs and IncrementalAlterConfigs in ZooKeeper mode, for one topic or broker.
  *
  * Shape   steps. Any broker carries them out for topics; settings of a broker go to this broker, which has checked them.
- * Errors  42, 17, 3 for the topic, 40 for its settings.
+ * Errors  42, 17, 3 for the topic, 40 for its settings, and for a password.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/ZkAdminManager.scala#alterConfigs, #incrementalAlterConfigs
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { changedSettings, type ResourceChange } from '../../core/config/change-config.ts';
+import { changedSettings, DELETE, type ResourceChange } from '../../core/config/change-config.ts';
 import { isConfigError } from '../../core/config/config-value.ts';
+import { isPassword } from '../../core/config/definitions.ts';
 import { TOPIC } from '../../core/config/resource.ts';
 import { isZkFailure } from '../../zookeeper/api/zookeeper.ts';
 import { DEFAULT_ENTITY, topicPath } from '../../zookeeper/znodes/paths.ts';
+import { settingsFault } from '../controller/record-bounds.ts';
 import type { TopicConfigs } from '../controller/topic-configs.ts';
 import { type TopicFault, topicFault } from '../controller/topic-fault.ts';
 import { topicNameFault } from '../metadata/topic-name.ts';
 import { ask, type Steps } from './steps.ts';
-import { notifyOfSettings, readSettings, writeSettings } from './write-settings.ts';
+import { changeSettings, type SettingsChange } from './write-settings.ts';
 
 const DONE = topicFault(errorCodes.NONE, null);
 
@@ -29,16 +31,29 @@ export function* alterSettings(
   const name = !isTopic && change.name === '' ? DEFAULT_ENTITY : change.name;
   const unknown = isTopic ? yield* topicFaultOf(name) : undefined;
   if (unknown !== undefined) return unknown;
-  const before = yield* readSettings(type, name);
-  const settings = changedSettings(before, change, configs.release);
-  if (isConfigError(settings)) return topicFault(settings.error, settings.message);
-  const fault = isTopic ? configs.fault(settings, before) : undefined;
-  if (fault !== undefined) return topicFault(errorCodes.INVALID_CONFIG, fault);
-  if (validateOnly) return DONE;
-  const unwritten = yield* writeSettings(type, name, settings);
-  if (unwritten !== undefined) return unwritten;
-  yield* notifyOfSettings(type, name);
-  return DONE;
+  const decide: SettingsChange = (before) => {
+    const settings = changedSettings(before, change, configs.release);
+    if (isConfigError(settings)) return topicFault(settings.error, settings.message);
+    const invalid = isTopic ? configs.fault(settings, before) : undefined;
+    if (invalid !== undefined) return topicFault(errorCodes.INVALID_CONFIG, invalid);
+    const fault = settingsFault(settings);
+    if (fault !== undefined || validateOnly) return fault;
+    return passwordFault(change, configs.release) ?? settings;
+  };
+  return (yield* changeSettings(type, name, decide)) ?? DONE;
+}
+
+/**
+ * Every client of ZooKeeper can read the settings. OURS: with `password.encoder.secret` Kafka stores passwords encrypted.
+ * @requirement CFG-046
+ */
+function passwordFault(
+  { changes }: ResourceChange,
+  release: TopicConfigs['release'],
+): TopicFault | undefined {
+  const password = changes.find(({ name, operation }) => operation !== DELETE && isPassword(name, release));
+  const reason = 'this broker stores no password in ZooKeeper. Set it in the file of the broker';
+  return password && topicFault(errorCodes.INVALID_CONFIG, `Cannot update ${password.name}: ${reason}.`);
 }
 
 function* topicFaultOf(name: string): Steps<TopicFault | undefined> {

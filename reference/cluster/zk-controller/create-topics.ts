@@ -10,7 +10,8 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import type { Random } from '../../core/ports/random.ts';
 import type { MutationQuota } from '../../security/quotas/mutation-quotas.ts';
-import { ANY_VERSION, isZkFailure } from '../../zookeeper/api/zookeeper.ts';
+import { isZkFailure } from '../../zookeeper/api/zookeeper.ts';
+import { readText } from '../../zookeeper/znodes/json.ts';
 import { deleteTopicPath, TOPICS_PATH, topicPath } from '../../zookeeper/znodes/paths.ts';
 import { decodeTopic, encodeTopic } from '../../zookeeper/znodes/topic.ts';
 import type { TopicConfigs, TopicDefaults } from '../controller/topic-configs.ts';
@@ -22,7 +23,7 @@ import { CLUSTER_METADATA_TOPIC, collisionKey, topicNameFault } from '../metadat
 import { assignmentOf, isReassigned } from '../state-machines/assignment.ts';
 import { type PlaceableBroker, placeReplicas } from './placement.ts';
 import { ask, type Steps } from './steps.ts';
-import { writeSettings } from './write-settings.ts';
+import { changeSettings } from './write-settings.ts';
 import { MAX_ZNODE_BYTES, TOO_MANY_PARTITIONS } from './znode-bounds.ts';
 
 export interface TopicCreationContext {
@@ -59,10 +60,7 @@ export function* createTopic(
   const data = encodeTopic({ topicId, partitions });
   if (data.length > MAX_ZNODE_BYTES) return TOO_MANY_PARTITIONS;
   if (!validateOnly) {
-    const unwritten =
-      quotaFault(quota, replicas.length) ??
-      (yield* writeSettings('topics', name, settings)) ??
-      (yield* writeTopic(name, data));
+    const unwritten = quotaFault(quota, replicas.length) ?? (yield* writeTopic(name, data, settings));
     if (unwritten !== undefined) return unwritten;
   }
   return {
@@ -146,9 +144,14 @@ function settingsFault(configs: TopicConfigs, settings: ReadonlyMap<string, stri
   return fault === undefined ? undefined : topicFault(errorCodes.INVALID_CONFIG, fault);
 }
 
-function* writeTopic(name: string, data: Uint8Array): Steps<TopicFault | undefined> {
-  const created = yield* ask({ op: 'create', path: topicPath(name), data, mode: 'persistent' });
-  return isZkFailure(created) ? existing(name) : undefined;
+/** OURS: one transaction. Of two brokers that create the same topic in Kafka, the one that fails can still replace the settings. */
+function writeTopic(
+  name: string,
+  data: Uint8Array,
+  settings: ReadonlyMap<string, string>,
+): Steps<TopicFault | undefined> {
+  const create = { op: 'create', path: topicPath(name), data, mode: 'persistent' } as const;
+  return changeSettings('topics', name, () => settings, { create, exists: existing(name) });
 }
 
 /** `brokers`: in the order of their ids. Returns the number of partitions that were added. */
@@ -162,7 +165,7 @@ export function* createPartitions(
   const path = topicPath(name);
   const answer = yield* ask({ op: 'getData', path });
   const topic = isZkFailure(answer) ? undefined : decodeTopic(answer.data);
-  if (topic === undefined || topic.partitions.size === 0)
+  if (isZkFailure(answer) || topic === undefined || topic.partitions.size === 0)
     return topicFault(errorCodes.UNKNOWN_TOPIC_OR_PARTITION, `The topic '${name}' does not exist.`);
   if ([...topic.partitions.values()].some(isReassigned)) {
     const what = `A partition reassignment is in progress for the topic '${name}'.`;
@@ -180,8 +183,13 @@ export function* createPartitions(
   if (validateOnly) return added.length;
   const exceeded = quotaFault(quota, added.length);
   if (exceeded !== undefined) return exceeded;
-  const written = yield* ask({ op: 'setData', path, data, version: ANY_VERSION });
-  return isZkFailure(written) ? topicFault(errorCodes.UNKNOWN_SERVER_ERROR, null) : added.length;
+  const written = yield* ask({ op: 'setData', path, data, version: answer.stat.version });
+  if (!isZkFailure(written)) return added.length;
+  if (written.failed !== 'bad-version') return topicFault(errorCodes.UNKNOWN_SERVER_ERROR, null);
+  // Another request or the controller has changed the topic, or the answer to this write was lost.
+  const current = yield* ask({ op: 'getData', path });
+  if (!isZkFailure(current) && readText(current.data) === readText(data)) return added.length;
+  return yield* createPartitions({ name, count, assignments }, brokers, validateOnly, room);
 }
 
 function addedReplicas(

@@ -2,13 +2,13 @@
  * Reads and writes SCRAM credentials and delegation tokens in ZooKeeper, and notifies all brokers of a change.
  *
  * Shape   steps. The other settings of a user, its quotas, stay as they are.
- * Errors  those of `writeSettings`; `false` for a token that ZooKeeper has not taken.
+ * Errors  those of `changeSettings`; that of ZooKeeper for a token.
  * Source  kafka@3.9:core/src/main/scala/kafka/zk/KafkaZkClient.scala#setOrCreateDelegationToken, #createTokenChangeNotification
  */
 import type { DelegationToken } from '../../security/authentication/mechanisms/mechanism.ts';
 import { SCRAM_KINDS } from '../../security/authentication/mechanisms/scram-keys.ts';
 import type { ScramChange } from '../../security/authentication/stored/scram-changes.ts';
-import { ANY_VERSION, isZkFailure } from '../../zookeeper/api/zookeeper.ts';
+import { ANY_VERSION, isZkFailure, type ZkErrorName, type ZkWrite } from '../../zookeeper/api/zookeeper.ts';
 import {
   decodeCredential,
   decodeToken,
@@ -22,7 +22,7 @@ import { sanitize } from '../../zookeeper/znodes/entity-names.ts';
 import { writeText } from '../../zookeeper/znodes/json.ts';
 import type { TopicFault } from '../controller/topic-fault.ts';
 import { ask, askAll, type Steps } from './steps.ts';
-import { notifyOfSettings, readSettings, writeSettings } from './write-settings.ts';
+import { changeSettings } from './write-settings.ts';
 
 type Settings = ReadonlyMap<string, string>;
 
@@ -39,25 +39,32 @@ export function withCredentials(settings: Settings, changes: readonly ScramChang
   return changed;
 }
 
-export function* writeCredentials(
+export const writeCredentials = (
   user: string,
   changes: readonly ScramChange[],
-): Steps<TopicFault | undefined> {
-  const name = sanitize(user);
-  const fault = yield* writeSettings(
-    'users',
-    name,
-    withCredentials(yield* readSettings('users', name), changes),
-  );
-  if (fault === undefined) yield* notifyOfSettings('users', name);
-  return fault;
+): Steps<TopicFault | undefined> =>
+  changeSettings('users', sanitize(user), (settings) => withCredentials(settings, changes));
+
+export function* listTokens(): Steps<readonly string[]> {
+  const listed = yield* ask({ op: 'getChildren', path: TOKENS_PATH });
+  return isZkFailure(listed) ? [] : listed.children;
 }
 
-export function* readTokens(): Steps<DelegationToken[]> {
-  const listed = yield* ask({ op: 'getChildren', path: TOKENS_PATH });
-  const ids = isZkFailure(listed) ? [] : listed.children;
+export interface TokenZnode {
+  readonly token: DelegationToken;
+  readonly version: number;
+}
+
+/** By the id of the token. Missing and malformed ones are left out. */
+export function* readTokens(ids: readonly string[]): Steps<Map<string, TokenZnode>> {
   const answers = yield* askAll(ids.map((id) => ({ op: 'getData', path: tokenPath(id) }) as const));
-  return answers.flatMap((answer) => (isZkFailure(answer) ? [] : (decodeToken(answer.data) ?? [])));
+  const znodes = new Map<string, TokenZnode>();
+  for (const [at, answer] of answers.entries()) {
+    if (isZkFailure(answer)) continue;
+    const token = decodeToken(answer.data);
+    if (token?.tokenId === ids[at]!) znodes.set(token.tokenId, { token, version: answer.stat.version });
+  }
+  return znodes;
 }
 
 export const tokenNotification = (tokenId: string) =>
@@ -68,16 +75,18 @@ export const tokenNotification = (tokenId: string) =>
     mode: 'persistent-sequential',
   }) as const;
 
-/** A token that another broker has removed meanwhile is not created again. */
-export function* writeToken(token: DelegationToken, isNew: boolean): Steps<boolean> {
-  const znode = { path: tokenPath(token.tokenId), data: encodeToken(token) };
-  const write = isNew
-    ? ({ ...znode, op: 'create', mode: 'persistent' } as const)
-    : ({ ...znode, op: 'setData', version: ANY_VERSION } as const);
-  return !isZkFailure(yield* ask({ op: 'multi', operations: [write, tokenNotification(token.tokenId)] }));
-}
-
-export function* removeToken(tokenId: string): Steps<void> {
-  const remove = { op: 'delete', path: tokenPath(tokenId), version: ANY_VERSION } as const;
-  yield* ask({ op: 'multi', operations: [remove, tokenNotification(tokenId)] });
+/** Stores the token, or removes it, if its znode still has the version; without a version it must be new. Returns why it has not. */
+export function* writeToken(
+  tokenId: string,
+  token: DelegationToken | undefined,
+  version: number | undefined,
+): Steps<ZkErrorName | undefined> {
+  const path = tokenPath(tokenId);
+  let write: ZkWrite;
+  if (token === undefined) write = { op: 'delete', path, version: version ?? ANY_VERSION };
+  else if (version === undefined)
+    write = { op: 'create', path, data: encodeToken(token), mode: 'persistent' };
+  else write = { op: 'setData', path, data: encodeToken(token), version };
+  const answer = yield* ask({ op: 'multi', operations: [write, tokenNotification(tokenId)] });
+  return isZkFailure(answer) ? answer.failed : undefined;
 }

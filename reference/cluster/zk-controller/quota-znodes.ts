@@ -2,7 +2,7 @@
  * Reads and changes the quotas in ZooKeeper.
  *
  * Shape   steps. Any broker writes them, and notifies all brokers.
- * Errors  for each entity: 42 if it is invalid, or the fault of `writeSettings`.
+ * Errors  for each entity: 42 if it is invalid, or the fault of `changeSettings`.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/ZkAdminManager.scala#describeClientQuotas, #alterClientQuotas,
  *         core/src/main/scala/kafka/zk/AdminZkClient.scala#changeConfigs
  */
@@ -15,7 +15,7 @@ import { configPath } from '../../zookeeper/znodes/paths.ts';
 import { decodeQuotas, type QuotaZnode, withQuotas, znodeOf } from '../../zookeeper/znodes/quotas.ts';
 import type { TopicFault } from '../controller/topic-fault.ts';
 import { ask, askAll, type Steps } from './steps.ts';
-import { notifyOfSettings, readSettings, writeSettings } from './write-settings.ts';
+import { changeSettings } from './write-settings.ts';
 
 function* childrenOf(paths: readonly string[]): Steps<(readonly string[])[]> {
   const answers = yield* askAll(paths.map((path) => ({ op: 'getChildren', path }) as const));
@@ -69,15 +69,14 @@ export function* alterQuotas({
 /** @requirement QTA-032 */
 function* write({ entity, changes }: Alteration): Steps<TopicFault | undefined> {
   const znode = znodeOf(entity);
-  const stored = yield* readSettings(znode.type, znode.name);
-  const values = new Map(decodeQuotas(znode, stored)?.values);
-  for (const { key, value, remove } of changes) {
-    if (remove) values.delete(key);
-    else values.set(key, value);
-  }
-  if (stored.size === 0 && values.size === 0) return undefined;
-  for (const path of parentsOf(znode)) yield* ask({ op: 'create', path, data: null, mode: 'persistent' });
-  const fault = yield* writeSettings(znode.type, znode.name, withQuotas(stored, { entity, values }));
-  if (fault === undefined) yield* notifyOfSettings(znode.type, znode.name);
-  return fault;
+  if (changes.some(({ remove }) => !remove))
+    for (const path of parentsOf(znode)) yield* ask({ op: 'create', path, data: null, mode: 'persistent' });
+  return yield* changeSettings(znode.type, znode.name, (stored) => {
+    const values = new Map(decodeQuotas(znode, stored)?.values);
+    for (const { key, value, remove } of changes) {
+      if (remove) values.delete(key);
+      else values.set(key, value);
+    }
+    return stored.size === 0 && values.size === 0 ? undefined : withQuotas(stored, { entity, values });
+  });
 }

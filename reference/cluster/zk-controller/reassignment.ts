@@ -9,7 +9,7 @@
 import { ANY_VERSION, isZkFailure } from '../../zookeeper/api/zookeeper.ts';
 import { decodeReassignments, encodeReassignments } from '../../zookeeper/znodes/notifications.ts';
 import { REASSIGN_PATH, topicPath } from '../../zookeeper/znodes/paths.ts';
-import { encodeTopic, type ReplicaAssignment } from '../../zookeeper/znodes/topic.ts';
+import { decodeTopic, encodeTopic, type ReplicaAssignment } from '../../zookeeper/znodes/topic.ts';
 import { ControlBatch } from '../control-requests/control-batch.ts';
 import {
   assignmentOf,
@@ -125,12 +125,18 @@ function* writeAssignment(
   { topic, number }: Partition,
   assignment: ReplicaAssignment,
 ): Steps<boolean> {
-  const partitions = new Map([...topic.partitions].map(([of, partition]) => [of, partition.assignment]));
-  partitions.set(number, assignment);
-  const data = encodeTopic({ topicId: topic.id, partitions });
   const path = topicPath(topic.name);
-  const [answer] = yield* writeAll(control, [{ op: 'setData', path, data, version: ANY_VERSION }]);
-  return !isZkFailure(answer!);
+  for (;;) {
+    // OURS: partitions that CreatePartitions has added stay, although the controller does not know them yet.
+    const stored = yield* ask({ op: 'getData', path });
+    if (isZkFailure(stored)) return false;
+    const partitions = new Map(decodeTopic(stored.data)?.partitions);
+    for (const [of, partition] of topic.partitions) partitions.set(of, partition.assignment);
+    partitions.set(number, assignment);
+    const data = encodeTopic({ topicId: topic.id, partitions });
+    const [answer] = yield* writeAll(control, [{ op: 'setData', path, data, version: stored.stat.version }]);
+    if (!isZkFailure(answer!) || answer.failed !== 'bad-version') return !isZkFailure(answer!);
+  }
 }
 
 /** Removes partitions from `/admin/reassign_partitions`, and the znode with the last one. */

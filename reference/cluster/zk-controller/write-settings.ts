@@ -1,12 +1,13 @@
 /**
- * Writes the settings of topics and brokers to ZooKeeper, and notifies all brokers of them.
+ * Changes the settings of topics, brokers, users, client ids and addresses in ZooKeeper, and notifies all brokers of them.
  *
- * Shape   steps. Any broker may write settings; the write checks that the controller is still the one that was read.
+ * Shape   steps. Any broker may write settings; the write checks that the controller is still the one that was read. OURS: it also checks
+ *         that the settings are still those that were read, and is decided again otherwise. Kafka overwrites a concurrent change.
  * Errors  STALE_CONTROLLER_EPOCH while there is no controller, or if it changes meanwhile.
  * Source  kafka@3.9:core/src/main/scala/kafka/zk/KafkaZkClient.scala#setOrCreateEntityConfigs, #createConfigChangeNotification
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { ANY_VERSION, isZkFailure } from '../../zookeeper/api/zookeeper.ts';
+import { isZkFailure, type ZkWrite } from '../../zookeeper/api/zookeeper.ts';
 import { decodeConfig, encodeConfig, encodeConfigChange } from '../../zookeeper/znodes/config.ts';
 import { decodeController } from '../../zookeeper/znodes/controller.ts';
 import {
@@ -19,39 +20,71 @@ import { type TopicFault, topicFault } from '../controller/topic-fault.ts';
 import { ask, type Steps } from './steps.ts';
 import { MAX_ZNODE_BYTES, TOO_MANY_SETTINGS } from './znode-bounds.ts';
 
-export function* readSettings(type: ConfigEntityType, name: string): Steps<ReadonlyMap<string, string>> {
-  const answer = yield* ask({ op: 'getData', path: configPath(type, name) });
-  return (isZkFailure(answer) ? undefined : decodeConfig(answer.data)) ?? new Map();
+type Settings = ReadonlyMap<string, string>;
+type Creation = Extract<ZkWrite, { op: 'create' }>;
+
+/** The new settings, a refusal, or `undefined` if there is nothing to write. It may be asked again after its write was carried out. */
+export type SettingsChange = (before: Settings) => Settings | TopicFault | undefined;
+
+/** A znode that is created in the same transaction as the settings. */
+interface Companion {
+  readonly create: Creation;
+  /** The answer if it exists. */
+  readonly exists?: TopicFault;
 }
 
-export function* writeSettings(
+/** The version is `undefined` if there is no znode. */
+export function* readSettings(
   type: ConfigEntityType,
   name: string,
-  settings: ReadonlyMap<string, string>,
+): Steps<{ readonly settings: Settings; readonly version: number | undefined }> {
+  const answer = yield* ask({ op: 'getData', path: configPath(type, name) });
+  if (isZkFailure(answer)) return { settings: new Map(), version: undefined };
+  return { settings: decodeConfig(answer.data) ?? new Map(), version: answer.stat.version };
+}
+
+/** The usual companion is the notification, so that no broker misses a change whose writer has crashed. */
+export function* changeSettings(
+  type: ConfigEntityType,
+  name: string,
+  change: SettingsChange,
+  companion: Companion = { create: settingsNotification(type, name) },
 ): Steps<TopicFault | undefined> {
+  const path = configPath(type, name);
+  // An attempt is repeated only after another write has succeeded.
+  for (;;) {
+    const { settings: before, version } = yield* readSettings(type, name);
+    const settings = change(before);
+    if (settings === undefined || 'errorCode' in settings) return settings;
+    const data = encodeConfig(settings);
+    if (data.length + (companion.create.data?.length ?? 0) > MAX_ZNODE_BYTES) return TOO_MANY_SETTINGS;
+    const controllerVersion = yield* readControllerVersion();
+    if (controllerVersion === undefined) return moved(type, name);
+    const check = { op: 'check', path: CONTROLLER_PATH, version: controllerVersion } as const;
+    const write: ZkWrite =
+      version === undefined
+        ? { op: 'create', path, data, mode: 'persistent' }
+        : { op: 'setData', path, data, version };
+    const answer = yield* ask({ op: 'multi', operations: [check, write, companion.create] });
+    if (!isZkFailure(answer)) return undefined;
+    const failedAt = answer.results?.findIndex(({ failed }) => failed === answer.failed);
+    if (failedAt === 0) return moved(type, name);
+    const conflicts = version === undefined ? ['node-exists'] : ['bad-version', 'no-node'];
+    if (failedAt === 1 && conflicts.includes(answer.failed)) continue;
+    const unwritten = topicFault(
+      errorCodes.UNKNOWN_SERVER_ERROR,
+      `The settings cannot be written to ${path}.`,
+    );
+    return (answer.failed === 'node-exists' ? companion.exists : undefined) ?? unwritten;
+  }
+}
+
+/** `undefined` if no broker is the controller. */
+function* readControllerVersion(): Steps<number | undefined> {
   const registration = yield* ask({ op: 'getData', path: CONTROLLER_PATH });
-  const controller = isZkFailure(registration) ? undefined : decodeController(registration.data);
-  if (isZkFailure(registration) || controller === undefined || controller.kraftEpoch > 0)
-    return moved(type, name);
-  const [path, data] = [configPath(type, name), encodeConfig(settings)];
-  if (data.length > MAX_ZNODE_BYTES) return TOO_MANY_SETTINGS;
-  const { version } = registration.stat;
-  const set = {
-    op: 'multi',
-    operations: [
-      { op: 'check', path: CONTROLLER_PATH, version },
-      { op: 'setData', path, data, version: ANY_VERSION },
-    ],
-  } as const;
-  const written = yield* ask(set);
-  if (!isZkFailure(written)) return undefined;
-  if (written.results?.[0]?.failed !== 'runtime-inconsistency') return moved(type, name);
-  // The first settings are created without the check.
-  const created = yield* ask({ op: 'create', path, data, mode: 'persistent' });
-  const isDone = !isZkFailure(created) || !isZkFailure(yield* ask(set));
-  return isDone
-    ? undefined
-    : topicFault(errorCodes.UNKNOWN_SERVER_ERROR, `The settings cannot be written to ${path}.`);
+  if (isZkFailure(registration)) return undefined;
+  const controller = decodeController(registration.data);
+  return controller === undefined || controller.kraftEpoch > 0 ? undefined : registration.stat.version;
 }
 
 const moved = (type: string, name: string): TopicFault =>
@@ -60,7 +93,9 @@ const moved = (type: string, name: string): TopicFault =>
     `Cannot set entity configs for ${type} ${name} when there is no controller.`,
   );
 
-export function* notifyOfSettings(type: ConfigEntityType, name: string): Steps<void> {
-  const data = encodeConfigChange(`${type}/${name}`);
-  yield* ask({ op: 'create', path: NEXT_CONFIG_CHANGE_PATH, data, mode: 'persistent-sequential' });
-}
+export const settingsNotification = (type: ConfigEntityType, name: string): Creation => ({
+  op: 'create',
+  path: NEXT_CONFIG_CHANGE_PATH,
+  data: encodeConfigChange(`${type}/${name}`),
+  mode: 'persistent-sequential',
+});

@@ -1,11 +1,14 @@
 /**
- * Goal:   administrative requests become the znodes that Apache Kafka 3.9.2 writes, and are answered when the broker knows the result.
+ * Goal:   administrative requests become the znodes that Apache Kafka 3.9.2 has, and are answered when the broker knows the result.
  * Method: three brokers with ZooKeeper in memory, of which the first is the controller.
  */
 import { expect, test } from 'vitest';
+import { THIS_NODE } from '../../core/base/principal.ts';
 import { SET } from '../../core/config/change-config.ts';
 import { TOPIC } from '../../core/config/resource.ts';
 import { ZkCluster } from '../../testing/zk-cluster.ts';
+import { readText } from '../../zookeeper/znodes/json.ts';
+import { decodeTopic } from '../../zookeeper/znodes/topic.ts';
 import type { CreateTopicsCommand } from '../metadata/admin.ts';
 import type { ZkAdministrator } from './zk-administrator.ts';
 
@@ -37,7 +40,7 @@ const create = (cluster: ZkCluster, broker: number, command: Partial<CreateTopic
     administrator.createTopics({ topics: [], validateOnly: false, timeoutMs: 1_000, ...command }, reply),
   );
 
-test('CreateTopics writes the settings first, then the replicas, and waits for the leaders', () => {
+test('CreateTopics writes the settings and the replicas together, and waits for the leaders', () => {
   const cluster = rig();
   const assignments = [{ partitionIndex: 0, brokerIds: [2, 3] }];
   const topics = [
@@ -45,10 +48,8 @@ test('CreateTopics writes the settings first, then the replicas, and waits for t
   ];
   const { answer } = create(cluster, 1, { topics });
   expect(answer).toMatchObject([{ name: 'orders', errorCode: 0, numPartitions: 1, replicationFactor: 2 }]);
-  expect(cluster.events().slice(0, 4)).toEqual([
-    '1 [/controller 0] sets /config/topics/orders = {"version":1,"config":{"retention.ms":"5"}} ==> no-node',
-    '1 creates /config/topics/orders = {"version":1,"config":{"retention.ms":"5"}}',
-    '1 creates /brokers/topics/orders = 0:2,3',
+  expect(cluster.events().slice(0, 2)).toEqual([
+    '1 [/controller 0] creates /config/topics/orders = {"version":1,"config":{"retention.ms":"5"}} + creates /brokers/topics/orders = 0:2,3',
     '1 [epoch 1] creates /brokers/topics/orders/partitions',
   ]);
 });
@@ -131,8 +132,60 @@ test('settings of a topic are written by any broker, which notifies the others',
     administrator.alterConfigs({ resources, validateOnly: false }, reply),
   );
   expect(answer).toEqual([{ errorCode: 0, errorMessage: null }]);
-  expect(cluster.events().slice(1)).toEqual([
-    '2 creates /config/topics/orders = {"version":1,"config":{"retention.ms":"86400000"}}',
-    '2 creates /config/changes/config_change_ = {"version":2,"entity_path":"topics/orders"}',
+  expect(cluster.events()).toEqual([
+    '2 [/controller 0] creates /config/topics/orders = {"version":1,"config":{"retention.ms":"86400000"}}' +
+      ' + creates /config/changes/config_change_ = {"version":2,"entity_path":"topics/orders"}',
   ]);
+});
+
+test('of two brokers that create a topic at once, the one that fails leaves the settings alone', () => {
+  const cluster = rig();
+  const codes: number[] = [];
+  for (const broker of [1, 2]) {
+    const topics = [
+      { ...NEW_TOPIC, name: 'orders', configs: [{ name: 'retention.ms', value: `${broker}` }] },
+    ];
+    const client = { correlationId: 0, clientId: '', principal: THIS_NODE };
+    cluster.members
+      .get(broker)!
+      .administrator.createTopics({ topics, validateOnly: false, client }, ([topic]) => {
+        codes[broker] = topic!.errorCode;
+      });
+  }
+  cluster.settle();
+  expect(codes.slice(1).sort()).toEqual([0, 36]);
+  expect(readText(cluster.read('/config/topics/orders')!)).toContain(`"retention.ms":"${codes.indexOf(0)}"`);
+});
+
+test('of two requests that add partitions at once, none takes those of the other away', () => {
+  const cluster = rig();
+  cluster.createTopic('orders', [[1]]);
+  const codes: number[] = [];
+  for (const count of [4, 2]) {
+    const command = {
+      topics: [{ name: 'orders', count, assignments: null }],
+      timeoutMs: 1_000,
+      validateOnly: false,
+    };
+    cluster.members.get(1)!.administrator.createPartitions(command, ([topic]) => {
+      codes[count] = topic!.errorCode;
+    });
+  }
+  cluster.advance(1_000);
+  expect([codes[4], codes[2]]).toEqual([0, 37]);
+  expect(decodeTopic(cluster.read('/brokers/topics/orders')!)?.partitions.size).toBe(4);
+});
+
+test('an APPEND that makes a value too long for a response is refused', () => {
+  const cluster = rig();
+  cluster.createTopic('orders', [[1]]);
+  const append = (partition: number) => {
+    const value = Array.from({ length: 2_900 }, (_, at) => `${partition}:${1_000_000 + at}`).join();
+    const changes = [{ name: 'leader.replication.throttled.replicas', operation: 2, value }];
+    const resources = [{ type: TOPIC, name: 'orders', replace: false, changes }];
+    return asked(cluster, 2, (administrator, reply: (altered: readonly object[]) => void) =>
+      administrator.alterConfigs({ resources, validateOnly: false }, reply),
+    ).answer;
+  };
+  expect([append(1), append(2)]).toMatchObject([[{ errorCode: 0 }], [{ errorCode: 40 }]]);
 });

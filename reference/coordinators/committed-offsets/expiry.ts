@@ -12,7 +12,7 @@ import type { CommittedOffsets } from './committed-offsets.ts';
 export interface Keeper {
   /** Since when the group has no members, if it ever had some. */
   readonly emptySinceMs: number | undefined;
-  /** A group that is being rebalanced keeps everything. */
+  /** A group keeps everything while it is being rebalanced, or has members whose topics are unknown. */
   readonly keepsAll: boolean;
   isSubscribed(topic: string): boolean;
 }

@@ -19,7 +19,10 @@ export function keeperOf(group: AnyGroup): Keeper {
   if (group instanceof ConsumerGroup) return { emptySinceMs: undefined, keepsAll: false, isSubscribed };
   return {
     emptySinceMs: group.state === 'Empty' && group.protocolType !== null ? group.stateSinceMs : undefined,
-    keepsAll: group.state === 'PreparingRebalance' || group.state === 'CompletingRebalance',
+    keepsAll:
+      group.state === 'PreparingRebalance' ||
+      group.state === 'CompletingRebalance' ||
+      (group.state === 'Stable' && group.topics === undefined), // GOF-025
     isSubscribed,
   };
 }

@@ -13,6 +13,7 @@
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
 import type { ConfigDefinition } from '../../../spec/protocol/configs.ts';
 import { assert } from '../base/assert.ts';
+import type { Int64 } from '../protocol/int64.ts';
 import { AUTHORIZER_SETTINGS } from './authorizer-settings.ts';
 import type { BrokerConfig, BrokerLayers } from './broker-values.ts';
 import {
@@ -142,6 +143,11 @@ class ParsedBrokerConfig implements BrokerConfig {
     const value = this.value(name);
     if (typeof value !== 'number') assert(false, `${name} is a number`);
     return value;
+  }
+
+  int64(name: string): Int64 {
+    const value = this.number(name);
+    return Number.isFinite(value) ? value : BigInt(this.texts.get(name) ?? this.definition(name)!.default!);
   }
 
   boolean(name: string): boolean {

@@ -7,6 +7,7 @@
  */
 import type { ReleaseName } from '../../../spec/protocol/api-keys.ts';
 import type { ConfigDefinition } from '../../../spec/protocol/configs.ts';
+import type { Int64 } from '../protocol/int64.ts';
 import type { ConfigValue } from './config-value.ts';
 
 /** Where values are set, the nearer before the farther: for this broker, for all brokers, in the file. */
@@ -29,6 +30,8 @@ export interface BrokerConfig {
   /** Any defined value, by Kafka's name. */
   value(name: string): ConfigValue;
   number(name: string): number;
+  /** A `long` with all its digits, for a value that clients see. */
+  int64(name: string): Int64;
   boolean(name: string): boolean;
   /** The parsed value of a string or a list, without blanks around it; `null` if it is not set and has no default. */
   text(name: string): string | null;

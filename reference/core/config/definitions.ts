@@ -40,6 +40,12 @@ export function brokerDefinition(
   return ofAllListeners && { ...ofAllListeners, name };
 }
 
+/** Whether the setting has the type password, after the prefix of a listener and its mechanism if it has one. */
+export function isPassword(name: string, release?: ReleaseName): boolean {
+  const setting = /^listener\.name\.[^.]*\.(?:[^.]*\.)??((?:ssl|sasl)\..*)$/.exec(name)?.[1] ?? name;
+  return brokerDefinition(setting, release)?.type === 'password';
+}
+
 /** The names of all broker configurations that DescribeConfigs lists. */
 export function brokerConfigNames(release: ReleaseName = CONFIG_RELEASE): Iterable<string> {
   return configDefinitions(release).scopes.broker?.keys() ?? [];

@@ -19,6 +19,10 @@ import { topicDefaultFault } from './topic-config.ts';
 /** Whose settings: one broker's own, or the default of all brokers. */
 export type DynamicLayer = 'own' | 'cluster';
 
+/** Of the settings for one listener only these limits can be a default of all brokers. */
+const OF_ONE_BROKERS_LISTENER =
+  /^listener\.name\.[^.]*\.(?!(max\.connections|max\.connection\.creation\.rate|num\.network\.threads)$)/;
+
 /**
  * Why these settings may not be made in the layer, in Kafka's order of asking, or `undefined`.
  * @requirement CFG-025
@@ -41,8 +45,9 @@ export function dynamicFault(
   const [invalid] = valueFaults(settings, broker); // CFG-024
   if (invalid !== undefined) return invalid.reason;
   const perBroker = names.filter((name) => broker.definition(name)?.dynamic === 'per-broker');
-  if (layer === 'cluster' && perBroker.length > 0) {
-    return `Cannot update these configs at default cluster level, broker id must be specified: [${perBroker.join(', ')}]`;
+  const needBrokerId = [...perBroker, ...names.filter((name) => OF_ONE_BROKERS_LISTENER.test(name))]; // CFG-045
+  if (layer === 'cluster' && needBrokerId.length > 0) {
+    return `Cannot update these configs at default cluster level, broker id must be specified: [${needBrokerId.join(', ')}]`;
   }
   // OURS: the listeners are those of the start; what would have no effect is not accepted.
   const ofListeners = [...perBroker, ...names.filter((name) => securesListener(name, broker))];

@@ -14,7 +14,7 @@ import { assert, InvariantBroken } from '../base/assert.ts';
 export type Int64 = number | bigint;
 
 const TWO_32 = 4_294_967_296;
-const MAX_INT64 = 0x7fff_ffff_ffff_ffffn;
+export const MAX_INT64 = 0x7fff_ffff_ffff_ffffn;
 const MIN_INT64 = -0x8000_0000_0000_0000n;
 
 /** A signed 32-bit number. */

@@ -39,7 +39,7 @@ export const describeAclsHandler =
     const filter = filterIn(body);
     if (hasZeroCode(filter)) return respond.close(ZERO_CODE);
     if (authorizer === undefined) return respond.answer(NO_AUTHORIZER);
-    const found = [...authorizer.acls().all()].filter((acl) => matches(filter, acl));
+    const found = [...authorizer.acls().candidatesOf(filter)].filter((acl) => matches(filter, acl));
     const resources = [...groupAcls(found, patternKey).values()].map((acls) => {
       const { resourceType, resourceName, patternType } = acls[0];
       return { resourceType, resourceName, patternType, acls };

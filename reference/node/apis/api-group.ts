@@ -4,6 +4,7 @@ import type { Controller } from '../../cluster/controller/controller.ts';
 import type { ZkAdministrator } from '../../cluster/zk-controller/zk-administrator.ts';
 import type { ApiDefinition } from '../../network/requests/define-api.ts';
 import type { SecurityChange } from '../../network/requests/refusals/security.ts';
+import type { TokenChanges } from '../../security/authentication/stored/token-changes.ts';
 import type { AclStore } from '../../security/authorization/acl-store.ts';
 import type { Authorizer } from '../../security/authorization/authorizer.ts';
 import type { BrokerContext } from './broker-context.ts';
@@ -21,6 +22,10 @@ export interface ApiGroup {
   readonly forwarded: readonly SecurityChange[];
   /** ZooKeeper mode: any broker writes the change to ZooKeeper. */
   readonly withZooKeeper: (
-    context: NodeParts & { readonly administrator: ZkAdministrator; readonly aclStore: AclStore | undefined },
+    context: NodeParts & {
+      readonly administrator: ZkAdministrator;
+      readonly aclStore: AclStore | undefined;
+      readonly tokenStore: TokenChanges | undefined;
+    },
   ) => readonly ApiDefinition[];
 }

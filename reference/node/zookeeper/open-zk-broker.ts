@@ -19,6 +19,7 @@ import { storedValue } from '../../core/config/topic-config.ts';
 import type { Channel } from '../../network/channels/channel.ts';
 import { Channels } from '../../network/channels/channels.ts';
 import { ControlFence } from '../../partitions/leader-and-isr/control-fence.ts';
+import { ControlQueue } from '../../partitions/leader-and-isr/control-queue.ts';
 import type { MetadataCache } from '../../partitions/leader-and-isr/metadata-cache.ts';
 import type { AclIndex } from '../../security/authorization/acl-index.ts';
 import { authorizerOf } from '../../security/authorization/authorizer.ts';
@@ -128,6 +129,7 @@ function connected(
       backoffMs: BACKOFF_MS,
     });
   const fence = new ControlFence(prepared.brokerEpoch, kraft?.epoch);
+  const queue = new ControlQueue();
   const answered: IsrChangesOptions['answered'] = (...answer) => broker.replicas.isrAnswered(...answer);
   const isrChanges = isAtLeast(config().text('inter.broker.protocol.version') ?? '', '2.7-IV2')
     ? new IsrChanges({ controller: toController('isr'), brokerId: nodeId, brokerEpoch, answered })
@@ -187,9 +189,10 @@ function connected(
   });
   const aclStore = prepared.acls && new StoredAcls(zookeeper, prepared.acls);
   const authorizer = aclStore && authorizerOf(options.config, () => aclStore.index);
+  const tokenStore = security.tokens && new StoredTokens(zookeeper, cache.image);
   const side = kraft && { link: kraft, remote, isInCharge: isKRaft };
   const apis: ControllerAccess['apis'] = (partitions) => {
-    const control = { ...partitions, nodeId, cache, isStopping, fence, changed };
+    const control = { ...partitions, nodeId, cache, isStopping, fence, queue, changed };
     const own = zkBrokerApis({
       control,
       settings,
@@ -199,6 +202,7 @@ function connected(
       image,
       ports,
       aclStore,
+      tokenStore,
       security,
     });
     return side ? eitherApis(own, side) : own;
@@ -231,12 +235,12 @@ function connected(
     actors: [
       ...broker.actors,
       settings,
+      queue,
       controller,
       administrator,
       shutdown,
       failures,
-      ...(aclStore === undefined ? [] : [aclStore]),
-      ...(security.tokens === undefined ? [] : [new StoredTokens(zookeeper, cache.image)]),
+      ...[aclStore, tokenStore].filter((store) => store !== undefined),
       ...(kraft?.actors ?? []),
     ],
     close(then) {

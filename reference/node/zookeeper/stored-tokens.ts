@@ -1,103 +1,82 @@
 /**
  * The delegation tokens in ZooKeeper, kept in the metadata of a broker.
  *
- * Shape   an actor that reads all tokens at its start, and again after each notification in `/delegation_token/token_changes`.
- * Units   a notification is kept for 15 minutes.
- * Errors  a malformed token counts as none.
+ * Shape   an actor that reads all tokens at its start, and then those that notifications name. A change is written with the version that
+ *         was read, and decided again if another broker was quicker.
+ * Errors  a malformed token counts as none; −1 if ZooKeeper does not take a change.
  * Source  kafka@3.9:core/src/main/scala/kafka/server/DelegationTokenManagerZk.scala#startup
  */
+import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { tokenRecord, tokenRemoval } from '../../cluster/metadata/credentials.ts';
 import type { MutableImage } from '../../cluster/metadata/image.ts';
-import { keepRecord, keptOfType, removeRecord } from '../../cluster/metadata/kept-records.ts';
-import { readTokens } from '../../cluster/zk-controller/credential-znodes.ts';
-import { ask, askAll, StepRunner, type Steps } from '../../cluster/zk-controller/steps.ts';
-import type { Actor, Now } from '../../core/base/actor.ts';
-import type { MonotonicMs } from '../../core/base/ids.ts';
-import type { DelegationToken } from '../../security/authentication/mechanisms/mechanism.ts';
-import {
-  ANY_VERSION,
-  isZkFailure,
-  type ZkConnection,
-  type ZkEvent,
-  type ZkSessionListener,
-} from '../../zookeeper/api/zookeeper.ts';
+import { keepRecord, removeRecord } from '../../cluster/metadata/kept-records.ts';
+import { listTokens, readTokens, writeToken } from '../../cluster/zk-controller/credential-znodes.ts';
+import type { Steps } from '../../cluster/zk-controller/steps.ts';
+import type { DecideOnTokens, TokenChanges } from '../../security/authentication/stored/token-changes.ts';
+import { TokenIndex } from '../../security/authentication/stored/token-index.ts';
+import type { ZkConnection } from '../../zookeeper/api/zookeeper.ts';
 import { TOKEN_CHANGES_PATH, TOKENS_PATH } from '../../zookeeper/znodes/credentials.ts';
+import { readText } from '../../zookeeper/znodes/json.ts';
+import { type Notification, NotifiedStore } from './notified-store.ts';
 import { createPersistent } from './persistent-znodes.ts';
 
-const CHANGES_KEPT_MS = 15 * 60_000;
+const NOT_WRITTEN = { errorCode: errorCodes.UNKNOWN_SERVER_ERROR };
+const MOST_ATTEMPTS = 10;
 
-export class StoredTokens implements Actor, ZkSessionListener {
+export class StoredTokens extends NotifiedStore implements TokenChanges {
   readonly name = 'stored-tokens';
   readonly #image: MutableImage;
-  readonly #steps: StepRunner;
-  /** When this broker has first seen each notification. */
-  #changes = new Map<string, number>();
-  #hasParents = false;
-  #isOutdated = true;
-  #isReading = false;
+  readonly #index = new TokenIndex();
+  /** Of the znodes, by the id of the token. */
+  readonly #versions = new Map<string, number>();
 
   constructor(zookeeper: ZkConnection, image: MutableImage) {
+    super(zookeeper, [TOKEN_CHANGES_PATH], false);
     this.#image = image;
-    this.#steps = new StepRunner(zookeeper);
-    zookeeper.listen(this);
   }
 
-  connected(): void {
-    this.#isOutdated = true;
+  change(decide: DecideOnTokens, reply: (answer: object) => void): void {
+    this.submit(this.#change(decide), reply, () => reply(NOT_WRITTEN));
   }
 
-  disconnected(): void {}
-
-  expired(): void {}
-
-  watched({ path }: ZkEvent): void {
-    if (path === TOKEN_CHANGES_PATH) this.#isOutdated = true;
-  }
-
-  hasMail(): boolean {
-    return this.#steps.hasMail() || (this.#isOutdated && !this.#isReading);
-  }
-
-  nextDeadline(): MonotonicMs | undefined {
-    return undefined;
-  }
-
-  turn(now: Now): void {
-    if (this.#isOutdated && !this.#isReading) {
-      this.#isOutdated = false;
-      this.#isReading = true;
-      const done = (tokens: readonly DelegationToken[]): void => {
-        this.#isReading = false;
-        this.#replace(tokens);
-      };
-      this.#steps.run(this.#read(now), done, () => {
-        this.#isReading = false;
-        this.#isOutdated = true;
-      });
+  *#change(decide: DecideOnTokens): Steps<object> {
+    yield* this.follow(); // Another broker may have created the token a moment ago.
+    for (let attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
+      const { answer, stored, removed = [] } = decide(this.#index, this.wallMs);
+      const changed = stored === undefined ? removed : [...removed, stored.tokenId];
+      let isWritten = true;
+      for (const tokenId of changed) {
+        const token = tokenId === stored?.tokenId ? stored : undefined;
+        const failed = yield* writeToken(tokenId, token, this.#versions.get(tokenId));
+        // A token that is gone needs no removal, and a new one exists only if the answer to this write was lost.
+        isWritten &&= failed === undefined || failed === (token === undefined ? 'no-node' : 'node-exists');
+      }
+      yield* this.#read(changed);
+      if (isWritten) return answer;
     }
-    this.#steps.turn(now);
+    return NOT_WRITTEN;
   }
 
-  *#read({ monotonicMs }: Now): Steps<DelegationToken[]> {
-    if (!this.#hasParents)
-      for (const path of [TOKENS_PATH, TOKEN_CHANGES_PATH]) yield* createPersistent(path);
-    this.#hasParents = true;
-    const listed = yield* ask({ op: 'getChildren', path: TOKEN_CHANGES_PATH, watch: true });
-    const names = isZkFailure(listed) ? [] : listed.children;
-    this.#changes = new Map(names.map((name) => [name, this.#changes.get(name) ?? monotonicMs]));
-    const old = names.filter((name) => monotonicMs - this.#changes.get(name)! > CHANGES_KEPT_MS);
-    yield* askAll(
-      old.map(
-        (name) => ({ op: 'delete', path: `${TOKEN_CHANGES_PATH}/${name}`, version: ANY_VERSION }) as const,
-      ),
-    );
-    return yield* readTokens();
+  protected *reload(): Steps<void> {
+    for (const path of [TOKENS_PATH, TOKEN_CHANGES_PATH]) yield* createPersistent(path);
+    yield* this.#read([...this.#versions.keys(), ...(yield* listTokens())]);
   }
 
-  #replace(tokens: readonly DelegationToken[]): void {
-    const { kept } = this.#image;
-    for (const { tokenId } of [...keptOfType(kept, 'DelegationTokenRecord')])
-      removeRecord(kept, tokenRemoval(tokenId));
-    for (const token of tokens) keepRecord(kept, tokenRecord(token));
+  protected *apply(notifications: readonly Notification[]): Steps<void> {
+    yield* this.#read(notifications.flatMap(({ data }) => readText(data) ?? []));
+  }
+
+  *#read(ids: readonly string[]): Steps<void> {
+    const znodes = yield* readTokens([...new Set(ids)]);
+    for (const tokenId of ids.filter((id) => !znodes.has(id))) {
+      removeRecord(this.#image.kept, tokenRemoval(tokenId));
+      this.#index.delete(tokenId);
+      this.#versions.delete(tokenId);
+    }
+    for (const [tokenId, { token, version }] of znodes) {
+      keepRecord(this.#image.kept, tokenRecord(token));
+      this.#index.set(token);
+      this.#versions.set(tokenId, version);
+    }
   }
 }

@@ -14,6 +14,7 @@ import type { Handler, Request } from '../../network/requests/handler.ts';
 import { controlApis } from '../../partitions/leader-and-isr/control-apis.ts';
 import type { ControlContext } from '../../partitions/leader-and-isr/control-context.ts';
 import { Partition } from '../../partitions/replication/partition.ts';
+import type { TokenChanges } from '../../security/authentication/stored/token-changes.ts';
 import type { AclStore } from '../../security/authorization/acl-store.ts';
 import { administrativeApis } from '../apis/administrative-apis.ts';
 import type { BrokerContext } from '../apis/broker-context.ts';
@@ -27,6 +28,8 @@ export interface ZkBrokerApiContext extends Pick<BrokerContext, 'image' | 'confi
   readonly administrator: ZkAdministrator;
   /** Absent without an authorizer. */
   readonly aclStore: AclStore | undefined;
+  /** Absent without `delegation.token.secret.key`. */
+  readonly tokenStore: TokenChanges | undefined;
 }
 
 export const zkBrokerApis = (context: ZkBrokerApiContext): readonly ApiDefinition[] => [
@@ -79,7 +82,7 @@ function withSettings({ settings, control }: ZkBrokerApiContext, { name, handler
       // A log that was opened at the start has the settings of that time.
       const delta = new MetadataDelta();
       for (const topic of topics) delta.changedTopicConfigs.add(topic);
-      control.replicas.publish(delta, control.cache.image, then);
+      control.queue.run((after) => void control.replicas.publish(delta, control.cache.image, after), then);
     });
   };
 }

@@ -5,7 +5,8 @@
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/AclControlManager.java#deleteAcls
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { type Acl, type AclFilter, filterFault, groupAcls, MATCH, matches } from './acl.ts';
+import { type Acl, type AclFilter, filterFault, matches } from './acl.ts';
+import type { AclIndex } from './acl-index.ts';
 
 export interface AclResult {
   readonly errorCode: number;
@@ -28,20 +29,29 @@ export const SUCCESS: AclResult = { errorCode: errorCodes.NONE, errorMessage: nu
 /** One request creates or deletes at most so many. An ACL counts once for each filter that matches it. */
 export const MAX_ACLS_PER_REQUEST = 10_000;
 
+/** OURS: a request keeps the node busy for a fraction of a second at most. Only filters that match little of what they name come near it. */
+const MAX_COMPARED_ACLS = 2_000_000;
+
 /** What each filter deletes. Filters do not see each other, so two of them may list one ACL. @requirement ACL-023 */
 export function deletionsOf<Stored extends Acl>(
   filters: readonly AclFilter[],
-  stored: readonly Stored[],
+  stored: AclIndex<Stored>,
 ): Deletion<Stored>[] {
-  const byName = groupAcls(stored, ({ resourceName }) => resourceName);
   let room = MAX_ACLS_PER_REQUEST;
+  let compared = 0;
   return filters.map((filter) => {
     const fault = filterFault(filter);
     if (fault !== undefined) return refused(fault);
-    const { resourceName: name, patternType } = filter;
-    const candidates = name === null || patternType === MATCH ? stored : (byName.get(name) ?? []);
-    const acls = candidates.filter((acl) => matches(filter, acl));
-    if (acls.length > room) return refused(`One request deletes at most ${MAX_ACLS_PER_REQUEST} ACLs.`);
+    if (compared > MAX_COMPARED_ACLS)
+      return refused(
+        `The filters before this one were compared with more than ${MAX_COMPARED_ACLS} ACLs. Send it in another request.`,
+      );
+    const acls: Stored[] = [];
+    for (const acl of stored.candidatesOf(filter)) {
+      compared++;
+      if (matches(filter, acl)) acls.push(acl);
+      if (acls.length > room) return refused(`One request deletes at most ${MAX_ACLS_PER_REQUEST} ACLs.`);
+    }
     room -= acls.length;
     return { ...SUCCESS, acls };
   });

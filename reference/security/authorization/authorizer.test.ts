@@ -7,7 +7,7 @@ import { expect, test, vi } from 'vitest';
 import { THIS_NODE, userPrincipal } from '../../core/base/principal.ts';
 import { parseBrokerConfig } from '../../core/config/broker-config.ts';
 import { UNRESTRICTED } from './access.ts';
-import { type Acl, aclKey } from './acl.ts';
+import { type Acl, aclKey, matches } from './acl.ts';
 import { AclIndex } from './acl-index.ts';
 import { deletionsOf, MAX_ACLS_PER_REQUEST } from './acl-store.ts';
 import { Authorizer } from './authorizer.ts';
@@ -26,6 +26,16 @@ const anAcl: fc.Arbitrary<Acl> = fc.record({
   operation: fc.constantFrom(operations.All, operations.Read, operations.Write, operations.Describe),
   permissionType: fc.constantFrom(2, 3, 3),
 });
+
+const EVERY_ACL = {
+  resourceType: 1,
+  resourceName: null,
+  patternType: 1,
+  principal: null,
+  host: null,
+  operation: 1,
+  permissionType: 1,
+};
 
 function isAllowed(acls: readonly Acl[], operation: number, name: string, withoutAcls: boolean): boolean {
   const applying = acls.filter(
@@ -59,7 +69,7 @@ test('decides as a search through all ACLs, after any additions and removals', (
         stored.delete(aclKey(removed));
       }
     }
-    expect([...index.all()].map(aclKey).sort()).toEqual([...stored.keys()].sort());
+    expect([...index.candidatesOf(EVERY_ACL)].map(aclKey).sort()).toEqual([...stored.keys()].sort());
     const access = authorizerOver(index, withoutAcls).accessOf(ann);
     for (const operation of ['Read', 'Write', 'Describe'] as const) {
       const expected = names.map((name) =>
@@ -127,12 +137,38 @@ test('the filters of one request match a limited number of ACLs', () => {
     resourceName: String(at),
   }));
   const all = { ...read, resourceName: null };
-  const deletions = deletionsOf([all, all, all], stored);
+  const deletions = deletionsOf([all, all, all], new AclIndex(stored));
   expect(deletions.map(({ errorCode, acls }) => [errorCode, acls.length])).toEqual([
     [0, stored.length],
     [0, stored.length],
     [42, 0],
   ]);
+});
+
+test('a filter deletes what a search through all ACLs finds', () => {
+  const aFilter = fc
+    .tuple(anAcl, fc.subarray(Object.entries(EVERY_ACL)), fc.constantFrom({}, { patternType: 2 }))
+    .map(([acl, open, pattern]) => ({ ...acl, ...Object.fromEntries(open), ...pattern }));
+  const acls = fc.uniqueArray(anAcl, { selector: aclKey, maxLength: 60, size: 'max' });
+  const property = fc.property(acls, aFilter, (stored, filter) => {
+    const found = deletionsOf([filter], new AclIndex(stored))[0]!.acls;
+    expect(found.map(aclKey).sort()).toEqual(
+      stored
+        .filter((acl) => matches(filter, acl))
+        .map(aclKey)
+        .sort(),
+    );
+  });
+  fc.assert(property, { numRuns: 300 });
+});
+
+test('filters that are compared with too many ACLs are refused', () => {
+  const stored = new AclIndex(
+    Array.from({ length: 10_000 }, (_, at) => ({ ...read, resourceName: String(at) })),
+  );
+  const filters = new Array(1_000).fill({ ...EVERY_ACL, operation: operations.Write });
+  const codes = deletionsOf(filters, stored).map(({ errorCode }) => errorCode);
+  expect([codes.lastIndexOf(0), codes.indexOf(42)]).toEqual([200, 201]);
 });
 
 test('a super user without a type stops the start', () => {

@@ -7,10 +7,11 @@
  * Source  kafka@3.9:clients/src/main/java/org/apache/kafka/common/security/scram/internals/ScramCredentialUtils.java,
  *         core/src/main/scala/kafka/server/DelegationTokenManagerZk.scala#toJsonCompatibleMap
  */
+import { type Int64, int64, MAX_INT64 } from '../../core/protocol/int64.ts';
 import { fromBase64, toBase64 } from '../../security/authentication/encodings.ts';
 import type { DelegationToken, ScramCredential } from '../../security/authentication/mechanisms/mechanism.ts';
 import { desanitize, sanitize } from './entity-names.ts';
-import { asDigits, asInt, asList, asText, readJson, writeJson } from './json.ts';
+import { asDigits, asInt, asList, asText, readJson, readText, writeText } from './json.ts';
 
 export const TOKENS_PATH = '/delegation_token/tokens';
 /** The data of a notification is the id of the token. */
@@ -36,26 +37,37 @@ export function decodeCredential(text: string | undefined): ScramCredential | un
   return { salt, storedKey, serverKey, iterations };
 }
 
-export const encodeToken = (token: DelegationToken): Uint8Array =>
-  writeJson({
+/** Times have 64 bits, which the numbers of `JSON` lose. Here they pass through it as texts. */
+const QUOTED_TIME = /("\w+Timestamp":)"(\d+)"/g;
+const BARE_TIME = /("\w+Timestamp"\s*:\s*)(-?\d{1,19})(?=\s*[,}])/g;
+
+export function encodeToken(token: DelegationToken): Uint8Array {
+  const json = JSON.stringify({
     version: 3,
     owner: sanitize(token.owner),
     tokenRequester: sanitize(token.requester),
     renewers: token.renewers.map(sanitize),
-    issueTimestamp: Number(token.issueTimestamp),
-    maxTimestamp: Number(token.maxTimestamp),
-    expiryTimestamp: Number(token.expirationTimestamp),
+    issueTimestamp: String(token.issueTimestamp),
+    maxTimestamp: String(token.maxTimestamp),
+    expiryTimestamp: String(token.expirationTimestamp),
     tokenId: token.tokenId,
   });
+  return writeText(json.replace(QUOTED_TIME, '$1$2'));
+}
 
 const asPrincipal = (value: unknown): string | undefined =>
   typeof value === 'string' ? (desanitize(value) ?? undefined) : undefined;
-const asTime = (value: unknown): number | undefined =>
-  Number.isInteger(value) ? Math.max(0, Math.min(value as number, Number.MAX_SAFE_INTEGER)) : undefined;
+
+function asTime(value: unknown): Int64 | undefined {
+  if (typeof value !== 'string' || !/^-?\d{1,19}$/.test(value)) return undefined;
+  const time = BigInt(value);
+  return time < 0 ? 0 : int64(time < MAX_INT64 ? time : MAX_INT64);
+}
 
 /** Before version 3 the owner is the requester. */
 export function decodeToken(data: Uint8Array | null): DelegationToken | undefined {
-  const json = (data && readJson(data)) ?? {};
+  const text = (data && readText(data)) ?? '';
+  const json = readJson(writeText(text.replace(BARE_TIME, '$1"$2"'))) ?? {};
   const token = {
     tokenId: asText(json.tokenId),
     owner: asPrincipal(json.owner),

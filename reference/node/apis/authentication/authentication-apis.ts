@@ -3,7 +3,7 @@ import type { ApiGroup } from '../api-group.ts';
 import { describeTokensApi } from './describe-tokens.ts';
 import { SASL_APIS } from './sasl-apis.ts';
 import { alterScramInZooKeeper, alterScramOnController, describeScramApi } from './scram-apis.ts';
-import { inMetadataLog, inZooKeeper, tokenApis } from './token-apis.ts';
+import { NO_TOKENS, tokenApis, tokensInLog } from './token-apis.ts';
 
 export const authenticationApis: ApiGroup = {
   onBroker: (context) => [...SASL_APIS, describeScramApi(context.image), describeTokensApi(context)],
@@ -12,7 +12,7 @@ export const authenticationApis: ApiGroup = {
     describeScramApi(context.image),
     describeTokensApi(context),
     alterScramOnController(context.controller, context.security.cryptography),
-    ...tokenApis(context, inMetadataLog(context.controller)),
+    ...tokenApis(context, tokensInLog(context.controller)),
   ],
   forwarded: [
     'AlterUserScramCredentials',
@@ -22,6 +22,6 @@ export const authenticationApis: ApiGroup = {
   ],
   withZooKeeper: (context) => [
     alterScramInZooKeeper(context.administrator, context.security.cryptography),
-    ...tokenApis(context, inZooKeeper(context.administrator)),
+    ...tokenApis(context, context.tokenStore ?? NO_TOKENS),
   ],
 };

@@ -97,7 +97,7 @@ export const alterScramInZooKeeper = (
 function* alterZnodes(request: Alteration, cryptography: Cryptography): Steps<Altered> {
   const before = new Map<string, readonly ScramChange[]>();
   for (const { name } of request.deletions)
-    if (name !== '') before.set(name, credentialsOf(yield* readSettings('users', sanitize(name))));
+    if (name !== '') before.set(name, credentialsOf((yield* readSettings('users', sanitize(name))).settings));
   const scram = (user: string, type: number) =>
     before.get(user)?.find(({ kind }) => kind.type === type)?.credential;
   const results = [];

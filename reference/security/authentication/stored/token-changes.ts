@@ -3,8 +3,8 @@
  *
  * Shape   pure decisions for both modes: the answer, the token to store, and the ids of those to remove. OURS: Kafka removes expired
  *         tokens every `delegation.token.expiry.check.interval.ms`. Here a token counts as removed that long after its expiry, and
- *         leaves the store when the next one is created.
- * Units   milliseconds since 1970.
+ *         leaves the store later: each creation examines the next 100 tokens.
+ * Units   milliseconds since 1970, exact in 64 bits.
  * Errors  64, 65, 67, 61, 62, 63 and 66.
  * Source  kafka@1eb7644:metadata/src/main/java/org/apache/kafka/controller/DelegationTokenControlManager.java,
  *         core/src/main/scala/kafka/server/KafkaApis.scala#handleCreateTokenRequest; KIP-48, KIP-373
@@ -13,15 +13,17 @@ import { errorCodes } from '../../../../spec/protocol/errors.ts';
 import { ANONYMOUS, type Principal, principalText, USER } from '../../../core/base/principal.ts';
 import type { BrokerConfig } from '../../../core/config/broker-config.ts';
 import type { Draft, Messages } from '../../../core/protocol/codec.ts';
+import { type Int64, int64, MAX_INT64 } from '../../../core/protocol/int64.ts';
 import { bytesOf } from '../encodings.ts';
 import type { DelegationToken } from '../mechanisms/mechanism.ts';
+import type { TokenIndex } from './token-index.ts';
 import type { TokenSecrets } from './token-secrets.ts';
 
 export interface TokenStore {
   readonly config: BrokerConfig;
   /** `undefined` without `delegation.token.secret.key`. */
   readonly secrets: TokenSecrets | undefined;
-  readonly tokens: readonly DelegationToken[];
+  readonly tokens: TokenIndex;
   readonly wallMs: number;
 }
 
@@ -29,6 +31,14 @@ export interface TokenDecision<Answer> {
   readonly answer: Answer;
   readonly stored?: DelegationToken;
   readonly removed?: readonly string[];
+}
+
+export type DecideOnTokens = (tokens: TokenIndex, wallMs: number) => TokenDecision<object>;
+
+/** The place where tokens are stored: the metadata log, or ZooKeeper. */
+export interface TokenChanges {
+  /** Decides on the stored tokens, stores the decision, and answers. */
+  change(decide: DecideOnTokens, reply: (answer: object) => void): void;
 }
 
 export interface Creation {
@@ -41,14 +51,15 @@ export interface Creation {
 }
 
 type Created = Draft<Messages['CreateDelegationTokenResponse']>;
-type Changed = TokenDecision<{ readonly errorCode: number; readonly expiryTimestampMs: number }>;
+type Changed = TokenDecision<{ readonly errorCode: number; readonly expiryTimestampMs: Int64 }>;
 
-/** OURS: of all principals of a token together, so that it fits a record and a znode. */
+/** OURS: of the owner and the renewers together, and of the requester, so that a token fits a record and a znode. */
 const LONGEST_PRINCIPALS_BYTES = 32_000;
-/** With one new token. */
-const MOST_REMOVALS = 1_000;
+/** With each new token. */
+const EXAMINED_TOKENS = 100;
 
-const after = (wallMs: number, ms: number): number => Math.min(wallMs + ms, Number.MAX_SAFE_INTEGER);
+const least = (one: Int64, other: Int64): Int64 => (one < other ? one : other);
+const after = (wallMs: number, ms: Int64): Int64 => least(int64(BigInt(wallMs) + BigInt(ms)), MAX_INT64);
 const endOf = (token: DelegationToken): number =>
   Math.min(Number(token.expirationTimestamp), Number(token.maxTimestamp));
 
@@ -87,13 +98,14 @@ export function createToken(creation: Creation, store: TokenStore): TokenDecisio
     return {
       answer: { ...principals, errorCode, issueTimestampMs: -1, expiryTimestampMs: -1, maxTimestampMs: -1 },
     };
+  tokens.computeHmacs(secrets!);
   const maxTimestamp = after(
     wallMs,
-    atMost(body.maxLifetimeMs, config.number('delegation.token.max.lifetime.ms')),
+    atMost(body.maxLifetimeMs, config.int64('delegation.token.max.lifetime.ms')),
   );
-  const expirationTimestamp = Math.min(
+  const expirationTimestamp = least(
     maxTimestamp,
-    after(wallMs, config.number('delegation.token.expiry.time.ms')),
+    after(wallMs, config.int64('delegation.token.expiry.time.ms')),
   );
   const times = {
     issueTimestampMs: wallMs,
@@ -104,15 +116,14 @@ export function createToken(creation: Creation, store: TokenStore): TokenDecisio
     answer: { ...principals, ...times, errorCode, tokenId, hmac: secrets!.hmacOf(tokenId) },
     stored: { ...holders, tokenId, issueTimestamp: wallMs, maxTimestamp, expirationTimestamp },
     removed: tokens
+      .next(EXAMINED_TOKENS)
       .filter((token) => isRemoved(token, store))
-      .slice(0, MOST_REMOVALS)
       .map((token) => token.tokenId),
   };
 }
 
 /** A client that asks for 0 or less gets the limit. @requirement AUN-054 */
-const atMost = (askedMs: number | bigint, limitMs: number): number =>
-  askedMs > 0 ? Math.min(Number(askedMs), limitMs) : limitMs;
+const atMost = (askedMs: Int64, limitMs: Int64): Int64 => (askedMs > 0 ? least(askedMs, limitMs) : limitMs);
 
 function creationFault(
   { body, requester, mayCreateFor }: Creation,
@@ -128,7 +139,9 @@ function creationFault(
   // A login with the token gives the user of the owner's name, whatever its type is.
   if (!owner.startsWith(`${USER}:`) || body.ownerPrincipalType?.includes(':'))
     return errorCodes.INVALID_PRINCIPAL_TYPE;
-  const isTooLong = bytesOf([owner, ...renewers].join()).length > LONGEST_PRINCIPALS_BYTES;
+  const isTooLong = [[owner, ...renewers].join(), principalText(requester)].some(
+    (text) => bytesOf(text).length > LONGEST_PRINCIPALS_BYTES,
+  );
   return isTooLong ? errorCodes.INVALID_REQUEST : errorCodes.NONE;
 }
 
@@ -139,15 +152,15 @@ function ownToken(hmac: Uint8Array, principal: Principal, store: TokenStore): De
   const { secrets, tokens } = store;
   if (!mayManageTokens(principal)) return errorCodes.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED;
   if (secrets === undefined) return errorCodes.DELEGATION_TOKEN_AUTH_DISABLED;
-  const token = tokens.find(({ tokenId }) => secrets.isHmacOf(tokenId, hmac));
+  const token = tokens.withHmac(hmac, secrets);
   if (token === undefined || isRemoved(token, store)) return errorCodes.DELEGATION_TOKEN_NOT_FOUND; // AUN-057
   const mayChange = [token.owner, ...token.renewers].includes(principalText(principal)); // AUN-041
   return mayChange ? token : errorCodes.DELEGATION_TOKEN_OWNER_MISMATCH;
 }
 
-function expiringIn(token: DelegationToken, ms: number, { wallMs }: TokenStore): Changed {
+function expiringIn(token: DelegationToken, ms: Int64, { wallMs }: TokenStore): Changed {
   if (endOf(token) < wallMs) return refused(errorCodes.DELEGATION_TOKEN_EXPIRED); // AUN-038
-  const expiryTimestampMs = Math.min(Number(token.maxTimestamp), after(wallMs, ms));
+  const expiryTimestampMs = least(token.maxTimestamp, after(wallMs, ms));
   return {
     answer: { errorCode: errorCodes.NONE, expiryTimestampMs },
     stored: { ...token, expirationTimestamp: expiryTimestampMs },
@@ -164,7 +177,7 @@ export function renewToken(
   if (typeof token === 'number') return refused(token);
   return expiringIn(
     token,
-    atMost(renewPeriodMs, store.config.number('delegation.token.expiry.time.ms')),
+    atMost(renewPeriodMs, store.config.int64('delegation.token.expiry.time.ms')),
     store,
   );
 }
@@ -177,7 +190,7 @@ export function expireToken(
 ): Changed {
   const token = ownToken(hmac, principal, store);
   if (typeof token === 'number') return refused(token);
-  if (expiryTimePeriodMs >= 0) return expiringIn(token, Number(expiryTimePeriodMs), store); // AUN-053
+  if (expiryTimePeriodMs >= 0) return expiringIn(token, expiryTimePeriodMs, store); // AUN-053
   return {
     answer: { errorCode: errorCodes.NONE, expiryTimestampMs: store.wallMs },
     removed: [token.tokenId],

@@ -1,0 +1,28 @@
+import { defineCase } from '../../case.ts';
+import { BROKER, DELETE, described, errorsOf, SET, until } from '../../testkit/admin/configs.ts';
+
+const password = 'listener.name.other.ssl.key.password';
+const marker = 'plugin.marker';
+
+export default defineCase({
+  id: 'config/listener-default',
+  why: 'A password that is accepted for all brokers is stored where none of them uses it.',
+  checks: ['CFG-045'],
+  apis: { DescribeConfigs: 1, IncrementalAlterConfigs: 0 },
+  // A broker that ktck did not start keeps its settings.
+  needs: ['config'],
+
+  async run({ client, expect }) {
+    const resource = '';
+    const [errorCode] = await errorsOf(client, [[BROKER, resource, [[password, SET, 'open sesame']]]]);
+    expect('CFG-045', errorCode, `error code for ${password}`).isError('INVALID_REQUEST');
+
+    // Once a later change is visible, the refused one would be too.
+    await errorsOf(client, [[BROKER, resource, [[marker, SET, 'x']]]]);
+    await until(client, [BROKER, resource, marker], (entry) => entry !== undefined);
+    const entries = await described(client, BROKER, resource);
+    const stored = [marker, password].filter((name) => entries.has(name));
+    expect('CFG-045', stored, 'stored settings, of a later one and the refused one').equals([marker]);
+    await errorsOf(client, [[BROKER, resource, stored.map((name) => [name, DELETE, null])]]);
+  },
+});
