@@ -10,7 +10,8 @@ export default defineCase({
   checks: ['CFG-046'],
   apis: { DescribeConfigs: 1, IncrementalAlterConfigs: 0 },
   // A broker that ktck did not start keeps its settings.
-  needs: ['config'],
+  needs: ['config', 'zookeeper'],
+  until: '4.0',
 
   async run({ client, cluster, expect }) {
     const resource = String(cluster.nodes[0]);
