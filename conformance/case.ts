@@ -59,6 +59,11 @@ export interface CaseDefinition<Id = RequirementId> extends CaseFacts<Id> {
    * which the case starts. By default the subject decides.
    */
   readonly controllers?: number;
+  /**
+   * The brokers that are down at once while the cluster must still elect leaders, if these are half of `nodes` or more. Where brokers are
+   * their own controllers, the case gets enough of them for a majority.
+   */
+  readonly down?: number;
   /** The case stops, kills or damages nodes. It runs last, on its own cluster, and never on a broker that ktck did not start. */
   readonly destructive?: boolean;
   run(context: CaseContext<Id>): Promise<void>;

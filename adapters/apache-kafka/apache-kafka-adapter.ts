@@ -103,7 +103,7 @@ export interface SubjectParts {
 }
 
 /** With enough brokers a coordinator can fail over, as with Kafka's defaults. */
-const replicatedInternalTopics = {
+export const replicatedInternalTopics: Config = {
   'offsets.topic.num.partitions': '3',
   'offsets.topic.replication.factor': '3',
   'transaction.state.log.num.partitions': '3',

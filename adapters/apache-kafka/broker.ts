@@ -31,7 +31,7 @@ const discardMs = 10_000;
 const opening = Buffer.from('0000000e001200000000000100046b74636b', 'hex');
 
 /** Smaller and quicker than a production broker; nothing here changes what it answers. */
-const trimmed = {
+export const trimmed: Readonly<Record<string, string>> = {
   'num.network.threads': '2',
   'num.io.threads': '4',
   'background.threads': '2',

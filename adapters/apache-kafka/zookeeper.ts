@@ -19,6 +19,19 @@ import { until } from './until.ts';
 const host = '127.0.0.1';
 const graceMs = 10_000;
 
+export const zooKeeperMain = 'org.apache.zookeeper.server.ZooKeeperServerMain';
+
+export const zooKeeperSettings = (dataDir: string, port: number): Readonly<Record<string, string>> => ({
+  tickTime: '500',
+  dataDir,
+  clientPort: String(port),
+  clientPortAddress: host,
+  maxSessionTimeout: '600000',
+  maxClientCnxns: '0',
+  'admin.enableServer': 'false',
+  '4lw.commands.whitelist': 'dump',
+});
+
 export class ZooKeeperServer {
   readonly id: number;
   readonly #home: string;
@@ -49,22 +62,13 @@ export class ZooKeeperServer {
   async start(): Promise<void> {
     if (this.#port === 0) this.#port = (await freePorts(1))[0]!;
     mkdirSync(this.#home, { recursive: true });
-    const settings = {
-      tickTime: '500',
-      dataDir: join(this.#home, 'data'),
-      clientPort: String(this.#port),
-      clientPortAddress: host,
-      maxSessionTimeout: '600000',
-      maxClientCnxns: '0',
-      'admin.enableServer': 'false',
-      '4lw.commands.whitelist': 'dump',
-    };
+    const settings = zooKeeperSettings(join(this.#home, 'data'), this.#port);
     const file = join(this.#home, 'zoo.cfg');
     const lines = Object.entries(settings).map(([key, value]) => `${key}=${value}\n`);
     writeFileSync(file, lines.join(''));
     const jvm = ['-Xms32m', '-Xmx128m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
     const flags = [...jvm, ...loggingFlags(this.#home, this.#release, 'zookeeper')];
-    const main = ['-cp', this.#toolchain.classPath, 'org.apache.zookeeper.server.ZooKeeperServerMain', file];
+    const main = ['-cp', this.#toolchain.classPath, zooKeeperMain, file];
     const server = new ManagedProcess(this.#toolchain.java, [...flags, ...main], { cwd: this.#home });
     server.keepStdout();
     this.#process = server;

@@ -8,10 +8,7 @@ import { defaultControl, type LaunchOptions, type NodeSettings } from '../launch
 import { openLaunched } from '../launch/launched-subject.ts';
 
 /** What a subject file says about the broker, apart from its command. */
-export type ExecOptions = Pick<
-  LaunchOptions,
-  'control' | 'sizes' | 'reuse' | 'externalMetadata' | 'configNames'
-> & {
+export type ExecOptions = Omit<LaunchOptions, 'launch' | 'commands'> & {
   readonly settings?: Omit<NodeSettings, 'cwd'>;
 };
 

@@ -1,26 +1,45 @@
 /** The operations on the nodes of a cluster that the runner has started, and the capabilities that they amount to. */
 import type { Capability } from '../../conformance/driver/operations.ts';
 import { fileHandlers } from '../common/files.ts';
+import { remoteHandlers } from '../common/remote-tier.ts';
 import { type Handlers, Unsupported } from '../common/subject.ts';
 import { configFault, takesConfig } from './config-names.ts';
-import type { Config, Control, LaunchOptions } from './launch-options.ts';
+import {
+  type Config,
+  type Control,
+  controllerCounts,
+  hasKafkaPeers,
+  type LaunchOptions,
+} from './launch-options.ts';
 import type { LaunchedCluster } from './launched-cluster.ts';
 import { exitOf } from './own-node.ts';
 
 const hasIsolateCommand = (options: LaunchOptions): boolean =>
   'commands' in options && options.commands.isolate !== undefined;
 
+export const hasSeveralNodes = (options: LaunchOptions): boolean =>
+  (options.sizes ?? []).some((size) => size > 1) ||
+  controllerCounts(options).length > 0 ||
+  options.zookeeper !== undefined;
+
 /** `isOneCommand`: one command runs several brokers, which can only be stopped and started together. */
 export function capabilitiesOf(options: LaunchOptions, isOneCommand: boolean): Capability[] {
   const has = (control: Control): boolean => !isOneCommand && options.control.includes(control);
-  const hasLinks = has('partition') && (options.sizes ?? []).some((size) => size > 1);
+  const isZk = options.zookeeper !== undefined;
+  const hasControllers = controllerCounts(options).length > 0;
   const offered: Partial<Record<Capability, boolean>> = {
     config: takesConfig(options),
     disk: options.control.includes('dataDir'),
     crash: options.control.includes('kill'),
     pause: has('pause'),
     wipe: has('wipe'),
-    links: hasLinks,
+    links: has('partition') && hasSeveralNodes(options),
+    controllers: hasControllers && !isZk,
+    zookeeper: isZk,
+    migration: hasControllers && isZk,
+    listen: hasKafkaPeers(options),
+    remote: options.control.includes('remoteDir'),
+    objects: options.control.includes('remoteDir'),
     isolate: !isOneCommand && hasIsolateCommand(options),
   };
   const optional = (Object.keys(offered) as Capability[]).filter((name) => offered[name]);
@@ -37,8 +56,12 @@ export function requireConfig(options: LaunchOptions, config: Config = {}): void
 
 export function nodeHandlers(options: LaunchOptions, current: () => LaunchedCluster): Handlers {
   /** The cluster, if the subject file allows this to be done to one of its nodes. */
-  const allowing = (control: Control): LaunchedCluster => {
+  const allowing = (control: Control, node?: number): LaunchedCluster => {
     const cluster = current();
+    if (options.zookeeper && node === cluster.backing.zookeeper?.address.id) {
+      if ('launch' in options.zookeeper || control === 'restart') return cluster;
+      throw new Unsupported(control, 'ktck kills and pauses only a ZooKeeper that it starts by "argv"');
+    }
     if (cluster.isOneCommand && control !== 'kill' && control !== 'restart')
       throw new Unsupported(control, 'one command runs all brokers; see "topology" in the subject file');
     if (options.control.includes(control)) return cluster;
@@ -54,21 +77,22 @@ export function nodeHandlers(options: LaunchOptions, current: () => LaunchedClus
       return exit === undefined ? { alive: true } : { alive: false, exit };
     },
     'node.stop': async ({ node, how }) =>
-      await allowing(how === 'kill' ? 'kill' : 'restart').stopNode(node, how),
+      await allowing(how === 'kill' ? 'kill' : 'restart', node).stopNode(node, how),
     'node.start': async ({ node, config }) => {
       requireConfig(options, config);
-      return {
-        node: await allowing(options.control.includes('kill') ? 'kill' : 'restart').startNode(node, config),
-      };
+      const control = options.control.includes('kill') ? 'kill' : 'restart';
+      const isServer = node === current().backing.zookeeper?.address.id;
+      return { node: await (isServer ? current() : allowing(control)).startNode(node, config) };
     },
-    'node.pause': async ({ node }) => await done(allowing('pause').member(node).pause()),
-    'node.resume': async ({ node }) => await done(allowing('pause').member(node).resume()),
+    'node.pause': async ({ node }) => await done(allowing('pause', node).member(node).pause()),
+    'node.resume': async ({ node }) => await done(allowing('pause', node).member(node).resume()),
     'node.wipe': async ({ node }) => await done(allowing('wipe').member(node).wipe()),
     'link.set': async ({ from, to, ...state }) => {
       const cluster = allowing('partition');
       const { links } = cluster;
       if (!links) throw new Unsupported('links', 'the cluster has one node');
-      const fault = links.whyIneffective();
+      // Kafka's clients for single requests, such as AddPartitionsToTxn, do not name their node; no case cuts them.
+      const fault = hasKafkaPeers(options) ? undefined : links.whyIneffective();
       if (fault !== undefined) throw new Unsupported('links', fault);
       links.set(cluster.member(from).plan.nodeId, cluster.member(to).plan.nodeId, state);
       return {};
@@ -76,10 +100,11 @@ export function nodeHandlers(options: LaunchOptions, current: () => LaunchedClus
     ...(hasIsolateCommand(options) && {
       'node.isolate': async ({ node, isCut }) => await done(current().member(node).isolate(isCut)),
     }),
+    ...(options.control.includes('remoteDir') && remoteHandlers(() => current().members[0]!.plan.remoteDir!)),
     ...(options.control.includes('dataDir') &&
       fileHandlers(
         (node, index) => current().member(node).directory(index),
-        (node) => current().member(node).state !== 'stopped',
+        (node) => current().member(node).node.isRunning,
       )),
   };
 }

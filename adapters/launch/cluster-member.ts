@@ -1,28 +1,52 @@
-/** One node of a cluster that the runner has started, with its place in the cluster and what has been done to it. */
-import { mkdirSync, rmSync } from 'node:fs';
+/** One node or service of a cluster that the runner has started, with its place in the cluster and what has been done to it. */
+import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeAddress } from '../../conformance/driver/operations.ts';
 import { directoryNames } from '../common/files.ts';
 import { Refused } from '../common/subject.ts';
 import { contractOf, type NodePlan, withAbsolutePaths } from './cluster-plan.ts';
+import { CommandedNode } from './commanded-node.ts';
 import { ownConfig } from './config-names.ts';
-import type { Config, LaunchOptions } from './launch-options.ts';
+import { type Config, type LaunchOptions, type Starter, settingsOf } from './launch-options.ts';
+import { NodeProcess } from './node-process.ts';
 import type { OwnNode } from './own-node.ts';
+
+const defaultReadyTimeoutMs = 30_000;
+const defaultStopTimeoutMs = 10_000;
+
+interface Surroundings {
+  readonly options: LaunchOptions;
+  readonly timeoutScale: number;
+}
 
 export class ClusterMember {
   readonly plan: NodePlan;
   readonly node: OwnNode;
+  /** The time limit for a start. */
+  readonly readyMs: number;
+  /** The time limit for a clean stop, after which it is killed. */
+  readonly stopMs: number;
   readonly #options: LaunchOptions;
   #config: Config = {};
+  #isNew = true;
   /** As Metadata names it; its id need not be KTCK_NODE_ID. */
   address: NodeAddress;
   /** `starting`: it has not answered since its start. */
   state: 'stopped' | 'starting' | 'running' | 'paused' = 'stopped';
   isIsolated = false;
+  /** It was started, and has not stopped in good order since. */
+  mayHaveSession = false;
 
-  constructor(plan: NodePlan, node: OwnNode, options: LaunchOptions) {
+  constructor(plan: NodePlan, starter: Starter, { options, timeoutScale }: Surroundings) {
+    const { readyTimeoutMs = defaultReadyTimeoutMs, stopTimeoutMs = defaultStopTimeoutMs } =
+      settingsOf(starter);
+    this.readyMs = readyTimeoutMs * Math.max(1, timeoutScale);
+    this.stopMs = stopTimeoutMs * Math.max(1, timeoutScale);
     this.plan = plan;
-    this.node = node;
+    this.node =
+      'launch' in starter
+        ? new NodeProcess(starter.launch)
+        : new CommandedNode(starter.commands, contractOf(plan, {}, true), this.readyMs + this.stopMs);
     this.#options = options;
     this.address = { id: plan.nodeId, ...plan.listen };
   }
@@ -36,15 +60,21 @@ export class ClusterMember {
   /** Returns before the node answers. */
   async start(more: Config = {}): Promise<void> {
     this.#config = { ...this.#config, ...more };
-    mkdirSync(this.plan.dataDir, { recursive: true });
+    // While its disk has failed, a file stands there.
+    if (!existsSync(this.plan.dataDir)) mkdirSync(this.plan.dataDir, { recursive: true });
     const config = ownConfig(this.#options, withAbsolutePaths(this.#config, this.plan));
+    const contract = contractOf(this.plan, config, this.#isNew);
+    this.#isNew = false;
     this.state = 'starting';
-    await this.node.start(contractOf(this.plan, config));
+    this.mayHaveSession = true;
+    await this.node.start(contract);
   }
 
-  async stop(how: 'clean' | 'kill', graceMs: number): Promise<{ bySignal: boolean }> {
+  async stop(how: 'clean' | 'kill', graceMs = this.stopMs): Promise<{ bySignal: boolean }> {
     if (how === 'clean') await this.resume();
+    const wasRunning = this.node.isRunning;
     const stopped = await this.node.stop(how, graceMs);
+    if (wasRunning && !stopped.bySignal) this.mayHaveSession = false;
     this.state = 'stopped';
     return stopped;
   }
@@ -68,9 +98,9 @@ export class ClusterMember {
   }
 
   async wipe(): Promise<void> {
-    if (this.state !== 'stopped')
-      throw new Refused('NODE_RUNS', `node ${this.address.id} must be stopped first`);
+    if (this.node.isRunning) throw new Refused('NODE_RUNS', `node ${this.address.id} must be stopped first`);
     await this.node.wipe?.();
     rmSync(this.plan.dataDir, { recursive: true, force: true });
+    this.#isNew = true;
   }
 }

@@ -1,88 +1,154 @@
 /**
  * Chooses ports and directories for the nodes of one cluster, and tells each node about itself and the others.
  *
- * Shape   a node gets its `NodeContract` as KTCK_… variables; docs/guides/test-your-cluster.md lists them. With proxies, each node is told
+ * Shape   a node gets its `NodeContract` as KTCK_… variables; docs/subject-file.md lists them. With proxies, each node is told
  *         other ports for the other nodes, so that the proxy knows the sender whatever the protocol is. A node that advertises an address
- *         to all others gets one more proxy, which finds the sender in the client id of Kafka's request header.
+ *         to all others gets one more proxy, which finds the sender in the client id of Kafka's request header. Nodes in
+ *         KRaft mode pass addresses on, so they all get those proxies. Brokers have the ids 1 to N; ZooKeeper and the controllers follow.
  */
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { directoryNames } from '../common/files.ts';
 import type { Links } from '../common/links.ts';
 import { freePorts } from '../common/processes.ts';
+import { objectsBelow } from '../common/remote-tier.ts';
 import { hostAndPort, type TcpAddress } from '../tcp/tcp-address.ts';
-import type { Config } from './launch-options.ts';
+import { type Config, type LaunchOptions, settingsOf } from './launch-options.ts';
 
 const loopback = '127.0.0.1';
 
 /** Ports by their names. That of KTCK_LISTEN is `client`. */
 type Ports = Readonly<Record<string, number>>;
 
+type Role = 'broker' | 'controller' | 'zookeeper' | 'service';
+
 /** Another node, as one node reaches it. */
 interface Peer {
   readonly nodeId: number;
+  readonly roles: readonly Role[];
   /** Where clients reach it. */
   readonly listen: string;
   readonly host: string;
   readonly ports: Ports;
 }
 
-/** The place of one node in its cluster. */
+/** The place of one node or service in its cluster. */
 export interface NodePlan {
+  /** 0 for a service. */
   readonly nodeId: number;
+  readonly roles: readonly Role[];
   readonly listen: TcpAddress;
   readonly dataDir: string;
   readonly ports: Ports;
   /** The ports that it may advertise to other nodes: its own, or those of proxies before them. */
   readonly advertisedPorts: Ports;
+  /** Its ports in the lists of all nodes. */
+  readonly listedPorts: Ports;
   readonly peers: readonly Peer[];
   readonly clusterId: string;
   readonly runId: string;
+  /** The address of each service. */
+  readonly services: Readonly<Record<string, string>>;
+  /** The address at which it reaches ZooKeeper. */
+  readonly zookeeper?: string;
+  readonly remoteDir?: string;
 }
 
 export interface PlanRequest {
+  readonly options: LaunchOptions;
+  /** The number of brokers. */
   readonly size: number;
-  /** The addresses of the first nodes; the others get free ports. */
+  /** The number of nodes that are only controllers. */
+  readonly controllers: number;
+  /** The addresses of the first brokers; the other nodes get free ports. */
   readonly addresses: readonly TcpAddress[];
-  readonly portNames: readonly string[];
   /** A directory for this cluster alone. */
   readonly directory: string;
   readonly runId: string;
-  readonly links: Links | undefined;
 }
 
-export async function planCluster(request: PlanRequest): Promise<NodePlan[]> {
-  const { size, addresses, portNames, directory, runId, links } = request;
-  const clusterId = randomBytes(16).toString('base64url').replace(/^[-_]/, 'A');
-  const nodes: Peer[] = [];
-  for (let at = 0; at < size; at++) {
-    const [free, ...others] = await freePorts(1 + portNames.length);
-    const { host, port } = addresses[at] ?? { host: loopback, port: free! };
-    const named = Object.fromEntries(portNames.map((name, index) => [name, others[index]!]));
-    nodes.push({
-      nodeId: at + 1,
-      listen: hostAndPort({ host, port }),
-      host,
-      ports: { client: port, ...named },
+export interface ClusterPlan {
+  /** The brokers, then the controllers. */
+  readonly nodes: readonly NodePlan[];
+  readonly zookeeper: NodePlan | undefined;
+  readonly services: Readonly<Record<string, NodePlan>>;
+}
+
+type Shared = Pick<NodePlan, 'clusterId' | 'runId' | 'services' | 'remoteDir'>;
+
+export async function planCluster(request: PlanRequest, links: Links | undefined): Promise<ClusterPlan> {
+  const { options, size, directory, runId } = request;
+  const services: [name: string, Peer][] = [];
+  for (const [name, starter] of Object.entries(options.services ?? {}))
+    services.push([name, await placed(0, ['service'], settingsOf(starter).ports)]);
+  const shared: Shared = {
+    clusterId: randomBytes(16).toString('base64url').replace(/^[-_]/, 'A'),
+    runId,
+    services: Object.fromEntries(services.map(([name, { listen }]) => [name, listen])),
+    ...(options.control.includes('remoteDir') && { remoteDir: objectsBelow(directory) }),
+  };
+  const server =
+    options.zookeeper && (await placed(size + 1, ['zookeeper'], settingsOf(options.zookeeper).ports));
+  const nodes = await placedNodes(request);
+  const advertised = await Promise.all(nodes.map(async (node) => await proxied(links, node)));
+  const planned = nodes.map(async (node, at): Promise<NodePlan> => {
+    const reached = async (peer: Peer): Promise<Peer> => ({
+      ...peer,
+      ports: options.kraft ? advertised[nodes.indexOf(peer)]! : await proxied(links, peer, node.nodeId),
     });
-  }
-  const planned = nodes.map(async (node): Promise<NodePlan> => {
-    const { nodeId, host, ports } = node;
-    const others = nodes.filter((other) => other !== node);
-    const peers = others.map(async (peer) => ({ ...peer, ports: await proxied(links, peer, nodeId) }));
     return {
-      nodeId,
-      listen: { host, port: ports.client! },
-      dataDir: join(directory, `node-${nodeId}`),
-      ports,
-      advertisedPorts: await proxied(links, node),
-      peers: await Promise.all(peers),
-      clusterId,
-      runId,
+      ...alone(node, join(directory, `node-${node.nodeId}`), shared),
+      advertisedPorts: advertised[at]!,
+      listedPorts: options.kraft ? advertised[at]! : node.ports,
+      peers: await Promise.all(nodes.filter((other) => other !== node).map(reached)),
+      ...(server && { zookeeper: `${loopback}:${(await proxied(links, server, node.nodeId)).client}` }),
     };
   });
-  return await Promise.all(planned);
+  return {
+    nodes: await Promise.all(planned),
+    zookeeper: server && alone(server, join(directory, 'zookeeper'), shared),
+    services: Object.fromEntries(
+      services.map(([name, place]) => [name, alone(place, join(directory, `service-${name}`), shared)]),
+    ),
+  };
 }
+
+async function placedNodes({ options, size, controllers, addresses }: PlanRequest): Promise<Peer[]> {
+  const { ports } = settingsOf(options);
+  const isCombined = controllers === 0 && !options.zookeeper && !options.externalMetadata;
+  const roles: Role[] = isCombined ? ['broker', 'controller'] : ['broker'];
+  const firstController = size + (options.zookeeper ? 2 : 1);
+  const nodes: Peer[] = [];
+  for (let at = 0; at < size; at++) nodes.push(await placed(at + 1, roles, ports, addresses[at]));
+  for (let at = 0; at < controllers; at++)
+    nodes.push(await placed(firstController + at, ['controller'], ports));
+  return nodes;
+}
+
+async function placed(
+  nodeId: number,
+  roles: readonly Role[],
+  portNames: readonly string[] = [],
+  address?: TcpAddress,
+): Promise<Peer> {
+  const [free, ...others] = await freePorts(1 + portNames.length);
+  const { host, port } = address ?? { host: loopback, port: free! };
+  const named = Object.fromEntries(portNames.map((name, index) => [name, others[index]!]));
+  return { nodeId, roles, listen: hostAndPort({ host, port }), host, ports: { client: port, ...named } };
+}
+
+/** The plan without peers and proxies. */
+const alone = ({ nodeId, roles, host, ports }: Peer, dataDir: string, shared: Shared): NodePlan => ({
+  ...shared,
+  nodeId,
+  roles,
+  listen: { host, port: ports.client! },
+  dataDir,
+  ports,
+  advertisedPorts: ports,
+  listedPorts: ports,
+  peers: [],
+});
 
 /** The ports of proxies before the ports of a node, for one sender or for all. */
 async function proxied(links: Links | undefined, { nodeId, ports }: Peer, sender?: number): Promise<Ports> {
@@ -99,27 +165,53 @@ export interface NodeContract {
   readonly variables: Readonly<Record<string, string>>;
 }
 
-export function contractOf(plan: NodePlan, config: Config): NodeContract {
-  const { nodeId, peers, dataDir, runId, clusterId, ports, advertisedPorts } = plan;
+/** `isNew`: its first start, or the first after its data was wiped. */
+export function contractOf(plan: NodePlan, config: Config, isNew: boolean): NodeContract {
+  const { nodeId, roles, peers, dataDir, runId, clusterId, ports, advertisedPorts } = plan;
+  const { services, zookeeper, remoteDir } = plan;
   const listen = hostAndPort(plan.listen);
   const values = { protocol: 1, nodeId, peers, listen, dataDir, config, runId, clusterId };
-  const plain = Object.entries(values).map(([name, value]) => [
+  const clusterName = `ktck-${Buffer.from(clusterId, 'base64url').toString('hex')}`;
+  const added = { isNew, clusterName, ...(zookeeper && { zookeeper }), ...(remoteDir && { remoteDir }) };
+  const named: [string, unknown][] = [
+    ...Object.entries({ ...values, ...added, roles: roles.join(), properties: propertiesOf(config) }),
+    ...Object.entries(services).map(([name, address]): [string, string] => [`service_${name}`, address]),
+    ...Object.keys(ports).flatMap((name) => valuesOfPort(plan, name)),
+  ];
+  const variables = named.map(([name, value]) => [
     variableOf(name),
     typeof value === 'object' ? JSON.stringify(value) : String(value),
   ]);
-  const all = [...peers, { nodeId, host: plan.listen.host, ports }].sort((a, b) => a.nodeId - b.nodeId);
-  const ofPorts = Object.keys(ports).flatMap((name) => {
-    const members = all.map((node) => `${node.nodeId}@${hostAndPort({ ...node, port: node.ports[name]! })}`);
-    return [
-      [variableOf(`port_${name}`), String(ports[name])],
-      [variableOf(`advertisedPort_${name}`), String(advertisedPorts[name])],
-      [variableOf(`nodes_${name}`), members.join()],
-    ];
-  });
   return {
-    line: JSON.stringify({ ...values, ports, advertisedPorts }),
-    variables: Object.fromEntries([...plain, ...ofPorts]),
+    line: JSON.stringify({ ...values, ports, advertisedPorts, ...added, roles, services }),
+    variables: Object.fromEntries(variables),
   };
+}
+
+function valuesOfPort(plan: NodePlan, name: string): [string, unknown][] {
+  const { nodeId, roles, peers, listen, ports, advertisedPorts, listedPorts } = plan;
+  const all = [...peers, { nodeId, roles, host: listen.host, ports: listedPorts }];
+  const listOf = (nodes: typeof all): string =>
+    nodes
+      .toSorted((a, b) => a.nodeId - b.nodeId)
+      .map((node) => `${node.nodeId}@${hostAndPort({ ...node, port: node.ports[name]! })}`)
+      .join();
+  return [
+    [`port_${name}`, ports[name]],
+    [`advertisedPort_${name}`, advertisedPorts[name]],
+    [`nodes_${name}`, listOf(all)],
+    [`brokers_${name}`, listOf(all.filter((node) => node.roles.includes('broker')))],
+    [`controllers_${name}`, listOf(all.filter((node) => node.roles.includes('controller')))],
+  ];
+}
+
+/** The lines of a Java properties file. */
+function propertiesOf(config: Config): string {
+  const escaped = (text: string): string =>
+    text.replace(/[^ -[\]-~]|^ /g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  return Object.entries(config)
+    .map(([name, value]) => `${name}=${escaped(value)}`)
+    .join('\n');
 }
 
 const variableOf = (name: string): string => `KTCK_${name.replace(/[A-Z]/g, '_$&').toUpperCase()}`;

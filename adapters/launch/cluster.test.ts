@@ -24,7 +24,7 @@ appendFileSync(env.KTCK_DATA_DIR + '/starts', 'x');
 console.log('{"level":"info","msg":"ready"}');
 const int = (value) => value.toString(16).padStart(8, '0');
 const own = Number(env.KTCK_PORT_CLIENT);
-const others = JSON.parse(env.KTCK_PEERS).map(({ listen }) => Number(listen.split(':')[1]));
+const others = JSON.parse(env.KTCK_PEERS).filter(({ roles }) => roles.includes('broker')).map(({ listen }) => Number(listen.split(':')[1]));
 const ports = env.ALL ? [own, Number(env.KTCK_PORT_OWN)] : others.toSpliced(env.KTCK_NODE_ID - 1, 0, own);
 // The ids of its brokers count from 0.
 const brokers = ports.map((port, id) => int(id) + '0009' + Buffer.from('127.0.0.1').toString('hex') + int(port));
@@ -133,6 +133,52 @@ test('commands start, pause, cut off, kill and wipe one node', async () => {
     .toEqual([false, false]);
 });
 
+test('controllers follow the brokers, can be killed, and get requests only if they are those of KRaft', async () => {
+  const subject = await open({
+    launch: { argv, cwd },
+    control: ['kill'],
+    sizes: [1, 2],
+    controllers: [0, 1, 3],
+  });
+  expect(await perform(subject, 'cluster.start', { config: {} })).not.toHaveProperty('controllers');
+  expect(envOf(1).KTCK_ROLES).toBe('broker,controller');
+  expect(await perform(subject, 'cluster.start', { config: {}, nodes: 2 })).toMatchObject({
+    controllers: [3],
+  });
+  expect([1, 3].map((nodeId) => envOf(nodeId).KTCK_ROLES)).toEqual(['broker', 'controller']);
+  expect(envOf(1).KTCK_CONTROLLERS_CLIENT).toBe(`3@${envOf(3).KTCK_LISTEN}`);
+  expect(await subject.call('wire.open', { node: 3 })).toHaveProperty('unsupported');
+  await perform(subject, 'node.stop', { node: 3, how: 'kill' });
+  expect([await listens(3), envOf(3).KTCK_IS_NEW]).toEqual([false, 'true']);
+  await perform(subject, 'node.start', { node: 3 });
+  expect([await listens(3), envOf(3).KTCK_IS_NEW]).toEqual([true, 'false']);
+  expect(await subject.call('cluster.start', { config: {}, controllers: 2 })).toHaveProperty('unsupported');
+  await subject.stop();
+  expect(await listens(3)).toBe(false);
+});
+
+test('services start before each cluster and stop after it, also after a failed start', async () => {
+  const store = { launch: { argv, cwd } };
+  const bucket = { commands: { cwd, start: 'mkdir $KTCK_CLUSTER_NAME', stop: 'rmdir $KTCK_CLUSTER_NAME' } };
+  const buckets = (): string[] => fs.readdirSync(cwd).filter((name) => /^ktck-[0-9a-f]{32}$/.test(name));
+  const launch = { argv: ['sh', '-c', `test -d $KTCK_CLUSTER_NAME && exec "${argv[0]}" node.cjs`], cwd };
+  const subject = await open({ launch, control: [], services: { store, bucket } });
+  await perform(subject, 'cluster.start', { config: {} });
+  await perform(subject, 'cluster.start', { config: {} });
+  expect([buckets(), envOf(1).KTCK_SERVICE_STORE]).toEqual([
+    [envOf(1).KTCK_CLUSTER_NAME],
+    envOf(0).KTCK_LISTEN,
+  ]);
+  await subject.stop();
+  expect([buckets(), await listens(0)]).toEqual([[], false]);
+
+  const broken = { commands: { cwd, start: 'echo no such server; exit 3', stop: 'exit 4' } };
+  await expect(open({ launch, control: [], services: { store, bucket, broken } })).rejects.toThrow(
+    /no such server/,
+  );
+  expect([buckets(), await listens(0)]).toEqual([[], false]);
+});
+
 test('a kill that reaches only a wrapper does not count', async () => {
   const wrapper = `require('node:child_process').spawn(process.execPath, ['node.cjs'], { detached: true, stdio: 'ignore' })`;
   const options = { launch: { argv: [process.execPath, '-e', wrapper], cwd }, control: ['kill'] } as const;
@@ -163,6 +209,8 @@ test('a node gets a configuration under its own name, and no other', async () =>
   const subject = await open({ launch: { argv, cwd }, control: [], configNames });
   await perform(subject, 'cluster.start', { config: { 'log.retention.ms': '5' } });
   expect(envOf(1).KTCK_CONFIG).toBe('{"keep":"5"}');
+  await perform(subject, 'cluster.start', { config: { 'log.retention.ms': 'a\\b\nc=é' } });
+  expect(envOf(1).KTCK_PROPERTIES).toBe('keep=a\\u005cb\\u000ac=\\u00e9');
   expect(['log.retention.ms', 'log.roll.ms', 'num.partitions'].map(subject.configFault!)).toEqual([
     undefined,
     'the subject has no log.roll.ms: it rolls by size',

@@ -21,7 +21,8 @@ export class CommandedNode implements OwnNode {
   static readonly #running = new Set<CommandedNode>();
   static {
     process.on('exit', () => {
-      for (const node of CommandedNode.#running) node.#endAtOnce();
+      // Services have started first, and end last.
+      for (const node of [...CommandedNode.#running].reverse()) node.#endAtOnce();
     });
   }
 
@@ -38,6 +39,10 @@ export class CommandedNode implements OwnNode {
     this.#timeoutMs = Math.min(Math.ceil(timeoutMs), longestTimerMs);
   }
 
+  get isRunning(): boolean {
+    return CommandedNode.#running.has(this);
+  }
+
   async start(contract: NodeContract): Promise<void> {
     this.#contract = contract;
     CommandedNode.#running.add(this);
@@ -49,12 +54,12 @@ export class CommandedNode implements OwnNode {
   }
 
   async end(): Promise<string | undefined> {
-    return CommandedNode.#running.has(this) ? undefined : 'was stopped';
+    return this.isRunning ? undefined : 'was stopped';
   }
 
   /** With only one of the two commands, that one ends a cluster that is not needed any more. */
   async stop(how: 'clean' | 'kill'): Promise<{ bySignal: boolean }> {
-    if (!CommandedNode.#running.has(this)) return { bySignal: false };
+    if (!this.isRunning) return { bySignal: false };
     const { stop, kill } = this.#commands;
     const bySignal = stop === undefined || (how === 'kill' && kill !== undefined);
     await this.#run(bySignal ? 'kill' : 'stop');
@@ -110,7 +115,8 @@ export class CommandedNode implements OwnNode {
     };
     const fault = await runInShell(command, { cwd, env: this.#env, timeoutMs: this.#timeoutMs, onOutput });
     if (fault === undefined) return;
-    const node = action === 'reset' ? '' : ` for node ${this.#contract.variables.KTCK_NODE_ID}`;
+    const { KTCK_NODE_ID: id, KTCK_ROLES: roles } = this.#contract.variables;
+    const node = action === 'reset' || roles === 'service' ? '' : ` for node ${id}`;
     const sentence = withOutput(`The ${action} command (${command})${node} ${fault}.`, this);
     throw new Refused(action === 'start' ? 'START_REFUSED' : 'COMMAND_FAILED', sentence, false);
   }

@@ -3,9 +3,17 @@
 /**
  * `restart` and `kill`: a node keeps its data then. `pause`: it can be frozen. `wipe`: it can return without data. `partition`: the nodes
  * reach each other through the runner's proxies. `dataDir`: a node stores its log directory in KTCK_DATA_DIR. `config`: it applies the
- * broker configurations in KTCK_CONFIG.
+ * broker configurations in KTCK_CONFIG. `remoteDir`: when a configuration asks for tiered storage, it keeps the objects in KTCK_REMOTE_DIR.
  */
-export type Control = 'kill' | 'restart' | 'pause' | 'wipe' | 'partition' | 'dataDir' | 'config';
+export type Control =
+  | 'kill'
+  | 'restart'
+  | 'pause'
+  | 'wipe'
+  | 'partition'
+  | 'dataDir'
+  | 'config'
+  | 'remoteDir';
 
 /** What a process that the runner starts supports, unless the file says it. */
 export const defaultControl: readonly Control[] = ['kill', 'restart', 'pause'];
@@ -50,10 +58,21 @@ export interface NodeCommands extends NodeSettings {
   readonly reset?: string;
 }
 
-export type LaunchOptions = ({ readonly launch: LaunchCommand } | { readonly commands: NodeCommands }) & {
+/** How a node or a service is started. */
+export type Starter = { readonly launch: LaunchCommand } | { readonly commands: NodeCommands };
+
+export type LaunchOptions = Starter & {
   readonly control: readonly Control[];
   /** The numbers of nodes that a cluster can have; by default only 1. */
   readonly sizes?: readonly number[];
+  /** The numbers of nodes that are only controllers which a cluster can have. With 0, a single broker is its own controller. */
+  readonly controllers?: readonly number[];
+  /** The controllers serve the APIs of KRaft, and the nodes send each other Kafka's requests. */
+  readonly kraft?: boolean;
+  /** ZooKeeper mode. `controllers` are then those of a migration. */
+  readonly zookeeper?: Starter;
+  /** What starts before the nodes of each cluster, in this order, and stops after them. */
+  readonly services?: Readonly<Record<string, Starter>>;
   /** A healthy cluster serves the next cases too. */
   readonly reuse?: boolean;
   /** No node keeps the metadata of the cluster. */
@@ -61,8 +80,23 @@ export type LaunchOptions = ({ readonly launch: LaunchCommand } | { readonly com
   readonly configNames?: ConfigNames;
 };
 
-export const settingsOf = (options: LaunchOptions): NodeSettings =>
+export const settingsOf = (options: Starter): NodeSettings =>
   'launch' in options ? options.launch : options.commands;
+
+/** Whether the nodes send each other Kafka's requests, so that a case can play one of them. */
+export const hasKafkaPeers = ({ kraft, zookeeper }: LaunchOptions): boolean =>
+  kraft === true || zookeeper !== undefined;
+
+/** The numbers of controllers that a case can ask for. */
+export const controllerCounts = ({ controllers = [] }: LaunchOptions): number[] =>
+  controllers.filter((count) => count > 0);
+
+/** The nodes that are only controllers in a cluster of so many brokers, unless a case asks for a number. */
+export function usualControllers(options: LaunchOptions, brokers: number): number {
+  const counts = controllerCounts(options);
+  const isCombined = counts.length === 0 || (brokers === 1 && options.controllers!.includes(0));
+  return isCombined || options.zookeeper ? 0 : Math.min(...counts);
+}
 
 /** The smallest cluster with so many nodes, or the largest if there is none. */
 export function sizeFor(wanted: number, sizes: readonly number[]): number {

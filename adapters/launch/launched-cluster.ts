@@ -1,38 +1,30 @@
 /**
  * One cluster that the runner has started, from its empty directories to their removal.
  *
- * Shape   each member is one broker. Only a cluster with one member may have more brokers, all of which that member runs.
+ * Shape   each member is one broker. Only a cluster with one member may have more brokers, all of which that member runs. Services,
+ *         ZooKeeper and controllers are in backing-members.ts.
  * Units   times are real milliseconds.
  * Errors  `START_REFUSED` for a node that ends before it answers, `SubjectUnavailable` for one that is not ready in time.
  */
-import { rmSync } from 'node:fs';
+import { mkdirSync, rmSync } from 'node:fs';
 import type { Login } from '../../conformance/driver/access.ts';
 import { type NodeAddress, SubjectUnavailable } from '../../conformance/driver/operations.ts';
 import { Links } from '../common/links.ts';
 import { Refused } from '../common/subject.ts';
 import { isListening, reachAll } from '../tcp/discover.ts';
 import { hostAndPort, isLoopback, type TcpAddress } from '../tcp/tcp-address.ts';
+import { allEnded, BackingMembers } from './backing-members.ts';
 import { ClusterMember } from './cluster-member.ts';
-import { contractOf, type NodePlan, planCluster } from './cluster-plan.ts';
-import { CommandedNode } from './commanded-node.ts';
-import { type Config, type LaunchOptions, settingsOf } from './launch-options.ts';
-import { NodeProcess } from './node-process.ts';
+import { type ClusterPlan, type PlanRequest, planCluster } from './cluster-plan.ts';
+import type { CommandedNode } from './commanded-node.ts';
+import { type Config, hasKafkaPeers } from './launch-options.ts';
 import { becomesHealthy, untilReady } from './readiness.ts';
 
-const defaultReadyTimeoutMs = 30_000;
-/** The time limit for a clean stop, after which the node is killed. */
-const defaultStopTimeoutMs = 10_000;
 /** When all nodes stop at once, each may wait in vain for another one to take over. */
 const discardMs = 1_000;
 
-export interface ClusterRequest {
-  readonly options: LaunchOptions;
-  readonly size: number;
+export interface ClusterRequest extends PlanRequest {
   readonly config: Config;
-  /** The addresses of the first nodes; the others get free ports. */
-  readonly addresses: readonly TcpAddress[];
-  readonly directory: string;
-  readonly runId: string;
   readonly allowRemote: readonly string[];
   readonly login: Login;
   readonly timeoutScale: number;
@@ -41,33 +33,30 @@ export interface ClusterRequest {
 export class LaunchedCluster {
   readonly request: ClusterRequest;
   readonly members: readonly ClusterMember[];
+  readonly backing: BackingMembers;
   readonly links: Links | undefined;
   #brokers: readonly NodeAddress[] = [];
   /** How long the nodes took until they were ready. */
   #startMs = 0;
-  /** Whether a case has given a node another configuration. */
-  #isReconfigured = false;
+  /** Whether a case has changed what no healing restores: the configuration of a node, or the metadata as a played node. */
+  isSpent = false;
 
-  private constructor(request: ClusterRequest, plans: readonly NodePlan[], links: Links | undefined) {
-    const { options } = request;
+  private constructor(request: ClusterRequest, plan: ClusterPlan, links: Links | undefined) {
     this.request = request;
     this.links = links;
-    this.members = plans.map((plan) => {
-      const node =
-        'launch' in options
-          ? new NodeProcess(options.launch)
-          : new CommandedNode(options.commands, contractOf(plan, {}), this.#readyMs + this.#stopMs);
-      return new ClusterMember(plan, node, options);
-    });
+    this.members = plan.nodes
+      .slice(0, request.size)
+      .map((own) => new ClusterMember(own, request.options, request));
+    this.backing = new BackingMembers(plan, request);
   }
 
   /** Starts all nodes at once, and waits until each names all brokers. */
   static async start(request: ClusterRequest): Promise<LaunchedCluster> {
-    const { options, size, addresses } = request;
+    const { options, size, controllers, addresses } = request;
     for (const address of addresses) await requireUnused(address);
-    const links = size > 1 && options.control.includes('partition') ? new Links('any protocol') : undefined;
-    const plans = await planCluster({ ...request, portNames: settingsOf(options).ports ?? [], links });
-    const cluster = new LaunchedCluster(request, plans, links);
+    const hasLinks = options.control.includes('partition') && (size + controllers > 1 || options.zookeeper);
+    const links = hasLinks ? new Links(hasKafkaPeers(options) ? 'kafka' : 'any protocol') : undefined;
+    const cluster = new LaunchedCluster(request, await planCluster(request, links), links);
     try {
       await cluster.#startAll();
       return cluster;
@@ -87,13 +76,14 @@ export class LaunchedCluster {
   }
 
   member(id: number): ClusterMember {
-    const found = this.isOneCommand ? this.members[0] : this.members.find(({ address }) => address.id === id);
+    const nodes = [...this.members, ...this.backing.nodes];
+    const found = nodes.find(({ address }) => address.id === id) ?? (this.isOneCommand && this.members[0]);
     if (!found) throw new Refused('NO_SUCH_NODE', `there is no node ${id}`);
     return found;
   }
 
   async stopNode(id: number, how: 'clean' | 'kill'): Promise<{ bySignal: boolean }> {
-    return await this.member(id).stop(how, this.#stopMs);
+    return await this.member(id).stop(how);
   }
 
   /**
@@ -102,13 +92,18 @@ export class LaunchedCluster {
    */
   async startNode(id: number, config: Config = {}): Promise<NodeAddress> {
     const member = this.member(id);
-    this.#isReconfigured ||= Object.keys(config).length > 0;
-    await member.start(config);
-    const late = await this.#untilBack(member, Math.min(2 * this.#startMs, this.#readyMs));
-    if (late === undefined || this.#hasMajority()) {
-      const starting = this.members.filter(({ state }) => state === 'starting');
+    this.isSpent ||= Object.keys(config).length > 0;
+    const isBroker = this.members.includes(member);
+    if (isBroker) await this.#restart(member, config);
+    else await this.backing.start(member, config);
+    const isBack =
+      isBroker && (await this.#untilBack(member, Math.min(2 * this.#startMs, member.readyMs))) === undefined;
+    if (isBack || this.backing.keepsMetadata(this.members)) {
+      const starting = this.members.filter(
+        (each) => each.state === 'starting' && (each === member || each.node.isRunning),
+      );
       const faults = await Promise.all(
-        starting.map(async (each) => await this.#untilBack(each, this.#readyMs)),
+        starting.map(async (each) => await this.#untilBack(each, each.readyMs)),
       );
       const fault = faults.find((each) => each !== undefined);
       if (fault !== undefined) throw new SubjectUnavailable(fault);
@@ -122,14 +117,15 @@ export class LaunchedCluster {
    */
   async heal(): Promise<boolean> {
     const { members } = this;
-    if (this.#isReconfigured) return false;
-    for (const { state, node } of members)
+    if (this.isSpent) return false;
+    for (const { state, node } of [...members, ...this.backing.all])
       if (state !== 'stopped' && (await node.end()) !== undefined) return false;
     this.links?.open();
+    if (!(await this.backing.heal())) return false;
     const healed = members.map(async (member) => {
       await member.resume();
       await member.isolate(false);
-      if (member.state === 'stopped') await member.start();
+      if (member.state === 'stopped') await this.#restart(member);
       return member.state === 'running' || (await this.#untilBack(member, 2 * this.#startMs)) === undefined;
     });
     const outcomes = await Promise.allSettled(healed);
@@ -140,35 +136,34 @@ export class LaunchedCluster {
   /** Ends all nodes and removes their data. */
   async discard(how: 'clean' | 'kill'): Promise<void> {
     try {
-      await this.#endAll(how);
+      await this.#endAll(how).finally(async () => await this.backing.stopServices());
     } finally {
       this.links?.close();
       rmSync(this.request.directory, { recursive: true, force: true, maxRetries: 5 });
     }
   }
 
-  get #readyMs(): number {
-    const { options, timeoutScale } = this.request;
-    return (settingsOf(options).readyTimeoutMs ?? defaultReadyTimeoutMs) * Math.max(1, timeoutScale);
-  }
-
-  get #stopMs(): number {
-    const { options, timeoutScale } = this.request;
-    return (settingsOf(options).stopTimeoutMs ?? defaultStopTimeoutMs) * Math.max(1, timeoutScale);
-  }
-
   /** The nodes, if one command removes them all. */
   get #resettable(): CommandedNode[] {
     const { options } = this.request;
     const hasReset = 'commands' in options && options.commands.reset !== undefined;
-    return hasReset ? this.members.map(({ node }) => node as CommandedNode) : [];
+    return hasReset
+      ? [...this.members, ...this.backing.controllers].map(({ node }) => node as CommandedNode)
+      : [];
   }
 
   async #startAll(): Promise<void> {
     const beganMs = performance.now();
     await this.#resettable[0]?.reset();
-    await allEnded(this.members.map(async (member) => await member.start(this.request.config)));
+    const { remoteDir } = this.members[0]!.plan;
+    if (remoteDir !== undefined) mkdirSync(remoteDir, { recursive: true });
+    await this.backing.startServices();
+    const controllers = this.backing.initialControllers;
+    await allEnded(
+      [...controllers, ...this.members].map(async (member) => await member.start(this.request.config)),
+    );
     const failed = new AbortController();
+    const serving = controllers.map(async (member) => await this.backing.untilReady(member, failed.signal));
     const ready = this.members.map(async (member) => {
       const { node, plan } = member;
       const lack = (brokers: readonly NodeAddress[]): string | undefined => this.#lackIn(brokers);
@@ -176,7 +171,7 @@ export class LaunchedCluster {
         node,
         listen: plan.listen,
         login: this.request.login,
-        timeoutMs: this.#readyMs,
+        timeoutMs: member.readyMs,
         lack,
         signal: failed.signal,
       };
@@ -185,9 +180,14 @@ export class LaunchedCluster {
       member.state = 'running';
       return brokers;
     });
-    const [brokers] = await Promise.all(ready).finally(() => failed.abort());
+    const [[brokers]] = await Promise.all([Promise.all(ready), ...serving]).finally(() => failed.abort());
     await this.#take(brokers!);
     this.#startMs = performance.now() - beganMs;
+  }
+
+  async #restart(broker: ClusterMember, config: Config = {}): Promise<void> {
+    await this.backing.untilForgotten(broker);
+    await broker.start(config);
   }
 
   /** What the Metadata of a new cluster still lacks. */
@@ -208,6 +208,11 @@ export class LaunchedCluster {
     const { members } = this;
     await reachAll(brokers, hostAndPort(members[0]!.plan.listen), this.request.allowRemote);
     for (const member of members) member.address = brokerOf(member, brokers) ?? brokers[0]!;
+    const taken = brokers.find(({ id }) => this.backing.nodes.some(({ address }) => address.id === id));
+    if (taken !== undefined) {
+      const why = `Metadata names a broker ${taken.id}, but ktck has given this id to a controller or to ZooKeeper`;
+      throw new Refused('START_REFUSED', `${why}. Each node must use its KTCK_NODE_ID.`);
+    }
     this.#brokers =
       members.length === 1 ? brokers : members.map(({ address }) => address).sort((a, b) => a.id - b.id);
   }
@@ -215,7 +220,7 @@ export class LaunchedCluster {
   /** Waits until the node names itself; returns why it has not in this time. */
   async #untilBack(member: ClusterMember, timeoutMs: number): Promise<string | undefined> {
     const { node, plan, address } = member;
-    const isAlone = this.members.length === 1;
+    const isAlone = this.isOneCommand || this.members.length + this.backing.nodes.length === 1;
     const lack = (brokers: readonly NodeAddress[]): string | undefined => {
       if (isAlone) return brokers.length < this.#brokers.length ? 'lacks some of its brokers' : undefined;
       return brokers.some(({ id }) => id === address.id) ? undefined : `lacks broker ${address.id}`;
@@ -234,26 +239,17 @@ export class LaunchedCluster {
     return undefined;
   }
 
-  #hasMajority(): boolean {
-    const active = this.members.filter(
-      ({ state, isIsolated }) => !isIsolated && (state === 'running' || state === 'starting'),
-    );
-    return 2 * active.length > this.members.length;
-  }
-
   async #endAll(how: 'clean' | 'kill'): Promise<void> {
-    const { members } = this;
-    const graceMs = members.length === 1 ? this.#stopMs : discardMs;
+    const nodes = [...this.members, ...this.backing.controllers];
     const resettable = this.#resettable;
-    await allEnded(
-      members.map(async (member) => {
-        // A node that cannot be resumed or cannot rejoin must still end.
-        await Promise.allSettled([member.resume(), member.isolate(false)]);
-        if (resettable.length > 0) return;
-        await member.stop(members.length > 1 && 'commands' in this.request.options ? 'kill' : how, graceMs);
-        await member.wipe();
-      }),
-    );
+    // A node that cannot be resumed or cannot rejoin must still end.
+    await Promise.allSettled(nodes.flatMap((member) => [member.resume(), member.isolate(false)]));
+    const end = async (member: ClusterMember): Promise<void> => {
+      if (nodes.length + Number(this.backing.zookeeper !== undefined) === 1) await member.stop(how);
+      else await member.stop('commands' in this.request.options ? 'kill' : how, discardMs);
+      await member.wipe();
+    };
+    if (resettable.length === 0) await allEnded(nodes.map(end));
     await resettable[0]?.reset();
     for (const node of resettable) node.forget();
   }
@@ -277,10 +273,4 @@ async function requireUnused(address: TcpAddress): Promise<void> {
     'START_REFUSED',
     `Something already listens on ${where}, where ktck should start a node: stop it, or test it as it is with tcp:${where}.`,
   );
-}
-
-/** Like `Promise.all`, but a failure is thrown only after all have ended. */
-async function allEnded(work: readonly Promise<void>[]): Promise<void> {
-  await Promise.allSettled(work);
-  await Promise.all(work);
 }

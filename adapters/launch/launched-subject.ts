@@ -5,20 +5,28 @@
  * Errors  `SubjectUnavailable` when the first start fails; later failures are results of the cases.
  */
 import { mkdtempSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import {
   type AdapterOptions,
+  type NodeAddress,
+  type Operations,
   type Subject,
   SubjectUnavailable,
 } from '../../conformance/driver/operations.ts';
 import { withCheckedFaults } from '../common/checked-faults.ts';
 import { StatedAccess } from '../common/stated-security.ts';
-import { Refused, subjectOf } from '../common/subject.ts';
+import { Refused, subjectOf, Unsupported } from '../common/subject.ts';
 import { operationsOn } from '../tcp/tcp-adapter.ts';
 import type { TcpAddress } from '../tcp/tcp-address.ts';
-import { capabilitiesOf, nodeHandlers, requireConfig } from './cluster-handlers.ts';
+import { capabilitiesOf, hasSeveralNodes, nodeHandlers, requireConfig } from './cluster-handlers.ts';
 import { configFault } from './config-names.ts';
-import { type Config, type LaunchOptions, sizeFor } from './launch-options.ts';
+import {
+  type Config,
+  controllerCounts,
+  type LaunchOptions,
+  sizeFor,
+  usualControllers,
+} from './launch-options.ts';
 import { LaunchedCluster } from './launched-cluster.ts';
 
 export interface Launch {
@@ -44,11 +52,13 @@ export async function openLaunched(launch: Launch, adapterOptions: AdapterOption
       const member = clusters.current.members.find((each) => each.address.id === node);
       return { namedPorts: member?.plan.ports ?? {}, isPaused: member?.state === 'paused', attempts: 1 };
     },
+    (node) => backingAddress(clusters.current, node),
   );
   const stop = async (): Promise<void> => {
     sockets.closeAll();
     await clusters.stop();
   };
+  const counts = controllerCounts(options);
   const isAlone = addresses.length > 0 || 'commands' in options || first.members.length > 1;
   const subject = subjectOf({
     name,
@@ -58,17 +68,19 @@ export async function openLaunched(launch: Launch, adapterOptions: AdapterOption
     clock: 'real',
     keepsTopics: options.reuse === true || !options.control.includes('dataDir'),
     stopsAllNodes: first.isOneCommand,
-    linksCarryMetadata: options.externalMetadata !== true,
+    linksCarryMetadata: !options.externalMetadata && !options.zookeeper && counts.length === 0,
+    controllerCounts: counts,
+    ...(!first.isOneCommand && { mostBrokers: Math.max(...(options.sizes ?? [1])) }),
     reusesClusters: options.reuse === true,
     configFault: (configuration) => configFault(options, configuration),
     handlers: {
       ...sockets.handlers,
       ...access.handlers,
       ...nodeHandlers(options, () => clusters.current),
-      'cluster.start': async ({ config, nodes = 1 }) => {
+      'cluster.start': async ({ config, nodes = 1, controllers }) => {
         requireConfig(options, config);
         sockets.closeAll();
-        return { nodes: [...(await clusters.provide(config, nodes)).brokers] };
+        return nodesOf(await clusters.provide(config, nodes, controllers));
       },
       'cluster.stop': async () => {
         await stop();
@@ -85,6 +97,27 @@ export async function openLaunched(launch: Launch, adapterOptions: AdapterOption
         }),
   });
   return withCheckedFaults(subject, adapterOptions.timeoutScale);
+}
+
+function nodesOf({ brokers, backing }: LaunchedCluster): Operations['cluster.start']['ok'] {
+  const controllers = backing.controllers.map(({ address }) => address.id);
+  return {
+    nodes: [...brokers],
+    ...(controllers[0] !== undefined && { controller: controllers[0], controllers }),
+    ...(backing.zookeeper && { zookeeper: backing.zookeeper.address }),
+  };
+}
+
+/** Where a case reaches a controller or ZooKeeper; `undefined` for a broker. */
+function backingAddress(cluster: LaunchedCluster, node: number): NodeAddress | undefined {
+  const member = cluster.backing.nodes.find(({ address }) => address.id === node);
+  if (member === undefined) return undefined;
+  if (member !== cluster.backing.zookeeper && !cluster.request.options.kraft) {
+    const next = 'if the controllers serve the APIs of KRaft, add topology.kraft: true to the subject file';
+    throw new Unsupported('controllers', `the case sends requests to a controller; ${next}`);
+  }
+  cluster.isSpent = true;
+  return member.address;
 }
 
 /** The clusters of one subject, one after the other. */
@@ -122,7 +155,8 @@ class Clusters {
       );
     }
     if (cluster.isOneCommand) this.#sizes = [1];
-    if (this.#launch.options.control.includes('partition') && Math.max(...this.#sizes) === 1)
+    const { options } = this.#launch;
+    if (options.control.includes('partition') && !hasSeveralNodes({ ...options, sizes: this.#sizes }))
       this.#adapterOptions.progress(
         '"partition" has no effect: it needs a process for each of several nodes (topology.nodes).',
       );
@@ -131,14 +165,23 @@ class Clusters {
   }
 
   /** A cluster with this configuration and, if there is such a size, at least so many nodes. */
-  async provide(config: Config, nodes: number): Promise<LaunchedCluster> {
+  async provide(config: Config, nodes: number, wanted?: number): Promise<LaunchedCluster> {
+    const { options } = this.#launch;
+    if (wanted !== undefined && !controllerCounts(options).includes(wanted))
+      throw new Unsupported(
+        'controllers',
+        `the subject file does not list ${wanted} under topology.controllers`,
+      );
     const size = sizeFor(nodes, this.#sizes);
+    const controllers = wanted ?? usualControllers(options, size);
     const [cluster, isUnused] = [this.#cluster, this.#isUnused];
     this.#isUnused = false;
     const fits =
-      cluster?.request.size === size && JSON.stringify(cluster.request.config) === JSON.stringify(config);
-    if (fits && (isUnused || (this.#launch.options.reuse && (await cluster.heal())))) return cluster;
-    return await this.#start(config, size);
+      cluster?.request.size === size &&
+      cluster.request.controllers === controllers &&
+      JSON.stringify(cluster.request.config) === JSON.stringify(config);
+    if (fits && (isUnused || (options.reuse && (await cluster.heal())))) return cluster;
+    return await this.#start(config, size, controllers);
   }
 
   async stop(): Promise<void> {
@@ -151,11 +194,12 @@ class Clusters {
   }
 
   takeOutput(): string {
-    const members = this.#cluster?.members ?? [];
-    const outputs = members.map(({ node, address }) => {
+    const members = this.#cluster ? [...this.#cluster.members, ...this.#cluster.backing.all] : [];
+    const outputs = members.map(({ node, address, plan }) => {
       const output = node.takeOutput();
       if (members.length === 1 || output === '') return output;
-      return `node ${address.id}:\n${output.slice(-Math.floor(60_000 / members.length))}`;
+      const name = plan.roles.includes('service') ? basename(plan.dataDir) : `node ${address.id}`;
+      return `${name}:\n${output.slice(-Math.floor(60_000 / members.length))}`;
     });
     return outputs.join('');
   }
@@ -168,13 +212,18 @@ class Clusters {
     return undefined;
   }
 
-  async #start(config: Config, size: number): Promise<LaunchedCluster> {
+  async #start(
+    config: Config,
+    size: number,
+    controllers = usualControllers(this.#launch.options, size),
+  ): Promise<LaunchedCluster> {
     await this.stop();
     const { options, addresses } = this.#launch;
     const { workDirectory, allowRemote, access, timeoutScale = 1 } = this.#adapterOptions;
     this.#cluster = await LaunchedCluster.start({
       options,
       size,
+      controllers,
       config,
       addresses,
       directory: mkdtempSync(join(workDirectory, 'cluster-')),

@@ -25,6 +25,10 @@ export class NodeProcess implements OwnNode {
     this.#launch = launch;
   }
 
+  get isRunning(): boolean {
+    return this.#group?.running ?? false;
+  }
+
   async start({ line, variables }: NodeContract): Promise<void> {
     const { argv, cwd, env } = this.#launch;
     if (!existsSync(cwd))

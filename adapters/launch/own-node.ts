@@ -6,6 +6,7 @@ import type { NodeContract } from './cluster-plan.ts';
 export interface OwnNode {
   /** How messages name what starts it. */
   readonly name: string;
+  readonly isRunning: boolean;
   /** Returns before the node answers. */
   start(contract: NodeContract): Promise<void>;
   /** The address that it has chosen itself and printed, if it has. */

@@ -24,7 +24,7 @@ export interface AwaitedNode {
   /** What the brokers in its Metadata lack, as the end of a sentence; `undefined` if the node is ready. */
   readonly lack: (brokers: readonly NodeAddress[]) => string | undefined;
   /** Ends the wait when another node has failed. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** The brokers that the node names when it is ready, or a sentence that says why it was not ready in time. */
@@ -36,12 +36,7 @@ export async function untilReady(awaited: AwaitedNode): Promise<NodeAddress[] | 
     const endpoint = { ...(node.announced() ?? listen), ...login };
     const answer = await metadataAt(endpoint, answerTimeoutMs).catch((error: Error) => error);
     const brokers = answer instanceof Error ? undefined : brokersIn(answer);
-    const how = await node.end();
-    if (how?.startsWith('cannot')) throw new Refused('START_REFUSED', `${node.name} ${how}.`);
-    if (how !== undefined) {
-      const why = `${node.name} ${how} before ${where} answered; it must stay in the foreground.`;
-      throw new Refused('START_REFUSED', withOutput(why, node));
-    }
+    await requireRunning(node, where);
     const lacking = brokers && lack(brokers);
     if (brokers && lacking === undefined) return brokers;
     if (performance.now() > deadline || signal?.aborted) {
@@ -52,6 +47,33 @@ export async function untilReady(awaited: AwaitedNode): Promise<NodeAddress[] | 
       const why = brokers
         ? `answers on ${where}, but after ${limit} its Metadata ${lacking}`
         : `runs, but did not answer on ${where} within ${limit}`;
+      return withOutput(`${node.name} ${why}.`, node);
+    }
+    await sleep(pollMs);
+  }
+}
+
+async function requireRunning(node: OwnNode, where: string): Promise<void> {
+  const how = await node.end();
+  if (how === undefined) return;
+  if (how.startsWith('cannot')) throw new Refused('START_REFUSED', `${node.name} ${how}.`);
+  const why = `${node.name} ${how} before ${where} answered; it must stay in the foreground.`;
+  throw new Refused('START_REFUSED', withOutput(why, node));
+}
+
+/** Waits for a node or service that is no broker; returns why it was not ready in time. */
+export async function untilServing(
+  { node, listen, timeoutMs, signal }: Omit<AwaitedNode, 'login' | 'lack'>,
+  serves: (address: TcpAddress) => Promise<boolean>,
+): Promise<string | undefined> {
+  const deadline = performance.now() + timeoutMs;
+  const where = hostAndPort(listen);
+  for (;;) {
+    const isReady = await serves(listen);
+    await requireRunning(node, where);
+    if (isReady) return undefined;
+    if (performance.now() > deadline || signal?.aborted) {
+      const why = `runs, but did not answer on ${where} (KTCK_LISTEN) within ${timeoutMs / 1000} s (readyTimeoutMs)`;
       return withOutput(`${node.name} ${why}.`, node);
     }
     await sleep(pollMs);

@@ -8,10 +8,9 @@
  * Errors  see reference-process-adapter.ts.
  */
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { type NodeAddress, SubjectUnavailable } from '../../conformance/driver/operations.ts';
 import { knownRelease } from '../../conformance/driver/ranges.ts';
 import { clusterLayout } from '../../reference/hosts/cluster-layout.ts';
@@ -19,6 +18,7 @@ import { isSecret, settingsFileArgs } from '../../reference/hosts/node/launch/se
 import { NO_CONTROLLER_YET } from '../../reference/hosts/node/launch/until-asked.ts';
 import { directoryNames } from '../common/files.ts';
 import { Links } from '../common/links.ts';
+import { ownCommand } from '../common/own-command.ts';
 import { freePorts, ManagedProcess } from '../common/processes.ts';
 import { type ListenerPorts, portsFor, withListeners } from '../common/secured-cluster.ts';
 import { Refused } from '../common/subject.ts';
@@ -31,9 +31,6 @@ const host = '127.0.0.1';
 /** A killed node is missed after this time, and gets its id back. The default is 9 s; much less would fence nodes on a busy machine. */
 const sessionTimeoutMs = 6_000;
 const sessionLookMs = 500;
-const source = fileURLToPath(new URL('../../cli/ktck.ts', import.meta.url));
-/** The package has no sources; there this process is the command. */
-const command = existsSync(source) ? source : process.argv[1]!;
 
 interface NodeParts {
   readonly address: NodeAddress;
@@ -105,7 +102,7 @@ export class ReferenceProcess {
     if (metadata !== undefined) settings.push('--config', `metadata.log.dir=${join(this.home, metadata)}`);
     const data = directoryNames(this.config).flatMap((name) => ['--data', join(this.home, name)]);
     const port = ['--port', String(this.address.port)];
-    const args = [command, 'reference', ...port, ...this.#identity(this.config), ...data, ...settings];
+    const args = [ownCommand, 'reference', ...port, ...this.#identity(this.config), ...data, ...settings];
     const started = new ManagedProcess(process.execPath, args, { cwd: this.home });
     this.#process = started;
     try {

@@ -38,13 +38,16 @@ export function permittedAddresses(address: string, allowRemote: readonly string
   );
 }
 
-/** The handlers. The address of a node is looked up for each new connection. */
+/** The handlers. The address of a node is looked up for each new connection. `otherNode` finds those that are no brokers, and have no login. */
 export const operationsOn = (
   nodes: () => readonly NodeAddress[],
   access: StatedAccess,
   detailsOf: (node: number) => Pick<PlacedNode, 'namedPorts'> & Pick<Endpoint, 'isPaused' | 'attempts'>,
+  otherNode?: (node: number) => NodeAddress | undefined,
 ): SocketOperations =>
   socketOperations(async (node, opening) => {
+    const other = otherNode?.(node);
+    if (other) return other;
     const position = nodes().findIndex((each) => each.id === node);
     if (position < 0) throw new Refused('NO_SUCH_NODE', `there is no node ${node}`);
     const { namedPorts = {}, ...patience } = detailsOf(node);
@@ -70,6 +73,7 @@ export const tcpAdapter: Adapter = {
       address,
       capabilities: ['wire', 'time', 'nodes', ...access.capabilities],
       clock: 'real',
+      mostBrokers: nodes.length,
       handlers: {
         ...sockets.handlers,
         ...access.handlers,

@@ -188,6 +188,8 @@ async function describeCases(session: Session, { claims, isSingle }: Stated): Pr
   );
   const steps = stepsFor(suite, subject, claims);
   if (steps.length === 0) return;
-  tell('\nAdd to the subject file (ktck.subject.yaml), for verdicts on more requirements:');
+  tell(
+    '\nAdd to the subject file (ktck.subject.yaml), for verdicts on more requirements, the cheapest first:',
+  );
   for (const { text, gain } of steps) tell(`  ${`+${gain}`.padStart(5)}  ${text}`);
 }

@@ -1,7 +1,8 @@
 /**
  * What a user can add to a subject file, and how many more requirements then get a verdict.
  *
- * Shape   pure functions. Each step takes the addition that gains most after the steps before it.
+ * Shape   pure functions. Each step takes the cheapest addition that gains something after the steps before it; of equally cheap ones that
+ *         which gains most.
  */
 import type { CaseDefinition } from '../../conformance/case.ts';
 import type { Capability, Subject, Waits } from '../../conformance/driver/operations.ts';
@@ -14,17 +15,16 @@ interface Addition {
   readonly text: string;
   readonly capabilities?: readonly Capability[];
   readonly waits?: Waits;
+  /** What else it changes about the subject. */
+  readonly facts?: Pick<Subject, 'linksCarryMetadata' | 'controllerCounts' | 'mostBrokers' | 'configFault'>;
   /** It is of no use without this capability. */
   readonly after?: Capability;
 }
 
-const additions: readonly Addition[] = [
-  { text: 'launch or commands: how to start, stop and kill a node', capabilities: ['lifecycle', 'crash'] },
-  {
-    text: 'topology: {nodes: [3]}: the broker runs as a cluster',
-    capabilities: ['nodes'],
-    after: 'lifecycle',
-  },
+/** They only state what the broker does anyway. */
+const statements: readonly Addition[] = [
+  { text: 'waits: {retentionMs: …}: the longest time until retention applies', waits: { retentionMs: 1 } },
+  { text: 'waits: {compactionMs: …}: the longest time until a log is compacted', waits: { compactionMs: 1 } },
   { text: 'control: [kill]: a killed node keeps its data', capabilities: ['crash'], after: 'lifecycle' },
   { text: 'control: [pause]: a node may be frozen', capabilities: ['pause'], after: 'lifecycle' },
   {
@@ -33,34 +33,43 @@ const additions: readonly Addition[] = [
     after: 'lifecycle',
   },
   {
+    text: 'security: {authorizer: true}: it refuses what no ACL allows',
+    capabilities: ['acls'],
+    after: 'accounts',
+  },
+];
+
+/** They need a start script, or another set-up of the broker. */
+const setUps: readonly Addition[] = [
+  { text: 'launch or commands: how to start, stop and kill a node', capabilities: ['lifecycle', 'crash'] },
+  {
+    text: 'topology: {nodes: [3]}: the broker runs as a cluster',
+    capabilities: ['nodes'],
+    facts: { mostBrokers: 3 },
+    after: 'lifecycle',
+  },
+  {
     text: 'control: [partition]: the nodes advertise the proxies of ktck',
     capabilities: ['links'],
     after: 'nodes',
   },
   {
-    text: "control: [config]: it applies Kafka's broker settings in KTCK_CONFIG",
-    capabilities: ['config'],
-    after: 'lifecycle',
+    text: 'topology: {controllers: [1]} or {externalMetadata: true}: the metadata is kept outside the brokers',
+    facts: { linksCarryMetadata: false },
+    after: 'nodes',
   },
   {
-    text: "control: [dataDir]: its files in KTCK_DATA_DIR have Kafka's layout",
-    capabilities: ['disk'],
-    after: 'lifecycle',
+    text: 'topology: {nodes: [3, 5]}: a majority is left when two brokers are down',
+    facts: { mostBrokers: 5 },
+    after: 'nodes',
   },
   { text: 'security: {users: […]}: accounts without permissions', capabilities: ['accounts'] },
-  {
-    text: 'security: {authorizer: true}: it refuses what no ACL allows',
-    capabilities: ['acls'],
-    after: 'accounts',
-  },
   {
     text: 'security: {listeners: {SASL_SSL: …}}: a listener with SASL',
     capabilities: ['sasl'],
     after: 'accounts',
   },
   { text: 'security: {listeners: {SSL: …}}: a listener with TLS', capabilities: ['tls'] },
-  { text: 'waits: {retentionMs: …}: the longest time until retention applies', waits: { retentionMs: 1 } },
-  { text: 'waits: {compactionMs: …}: the longest time until a log is compacted', waits: { compactionMs: 1 } },
   {
     text: 'remoteTier: {…} and waits: {tieringMs: …}: topics can keep their records in object storage',
     capabilities: ['remote'],
@@ -70,6 +79,27 @@ const additions: readonly Addition[] = [
     text: 'remoteTier: {directory: …}: the remote objects are files that cases may damage',
     capabilities: ['objects'],
     after: 'remote',
+  },
+];
+
+/** They need a broker that is like Apache Kafka in more than its protocol for clients. */
+const features: readonly Addition[] = [
+  {
+    text: "control: [config]: it applies Kafka's broker settings in KTCK_CONFIG",
+    capabilities: ['config'],
+    facts: { configFault: () => undefined },
+    after: 'lifecycle',
+  },
+  {
+    text: "control: [dataDir]: its files in KTCK_DATA_DIR have Kafka's layout",
+    capabilities: ['disk'],
+    after: 'lifecycle',
+  },
+  {
+    text: 'topology: {controllers: [1, 3], kraft: true}: its controllers serve the APIs of KRaft',
+    capabilities: ['controllers', 'listen'],
+    facts: { linksCarryMetadata: false, controllerCounts: [1, 3] },
+    after: 'lifecycle',
   },
 ];
 
@@ -90,19 +120,23 @@ export function reachOf(suite: readonly CaseDefinition[], subject: Subject, clai
 /** The additions that gain something, in the order in which to make them. */
 export function stepsFor(suite: readonly CaseDefinition[], subject: Subject, claims: Claims): Step[] {
   const before = reachOf(suite, subject, claims);
-  const [best] = additions
-    .filter(({ after }) => after === undefined || subject.capabilities.has(after))
-    .map((addition) => {
-      const extended = extendedBy(subject, addition);
-      return { text: addition.text, extended, gain: reachOf(suite, extended, claims) - before };
-    })
-    .sort((a, b) => b.gain - a.gain);
-  if (best === undefined || best.gain === 0) return [];
-  return [{ text: best.text, gain: best.gain }, ...stepsFor(suite, best.extended, claims)];
+  for (const additions of [statements, setUps, features]) {
+    const [best] = additions
+      .filter(({ after }) => after === undefined || subject.capabilities.has(after))
+      .map((addition) => {
+        const extended = extendedBy(subject, addition);
+        return { text: addition.text, extended, gain: reachOf(suite, extended, claims) - before };
+      })
+      .sort((a, b) => b.gain - a.gain);
+    if (best !== undefined && best.gain > 0)
+      return [{ text: best.text, gain: best.gain }, ...stepsFor(suite, best.extended, claims)];
+  }
+  return [];
 }
 
-const extendedBy = (subject: Subject, { capabilities = [], waits }: Addition): Subject => ({
+const extendedBy = (subject: Subject, { capabilities = [], waits, facts }: Addition): Subject => ({
   ...subject,
+  ...facts,
   capabilities: new Set([...subject.capabilities, ...capabilities]),
   waits: { ...waits, ...subject.waits },
 });

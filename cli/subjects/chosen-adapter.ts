@@ -62,7 +62,7 @@ export async function chosenAdapter(choice: Choice): Promise<Chosen> {
 }
 
 /** The settings that have an effect only where the runner starts the nodes by the file. */
-const ofStartedNodes = ['launch', 'commands', 'control', 'config'] as const;
+const ofStartedNodes = ['launch', 'commands', 'services', 'zookeeper', 'control', 'config'] as const;
 const ofBrokers = [...ofStartedNodes, 'topology', 'limits', 'waits'] as const;
 
 async function plainAdapter(choice: Choice): Promise<Chosen & { unused: readonly (keyof SubjectFile)[] }> {
@@ -81,7 +81,11 @@ async function plainAdapter(choice: Choice): Promise<Chosen & { unused: readonly
   const launch = described && launchOf(described.path, described.file);
   const adapter = await anyAdapterFor(address);
   if (described && address.startsWith('exec:'))
-    return { address, adapter: execAdapter(execOptionsOf(described.file)), unused: ['commands'] };
+    return {
+      address,
+      adapter: execAdapter(execOptionsOf(described.path, described.file)),
+      unused: ['commands'],
+    };
   if (launch && address.startsWith('tcp:')) return { address, adapter: launchAdapter(launch), unused: [] };
   if (address.startsWith('stdio:')) return { address, adapter, unused: ofBrokers };
   return {

@@ -67,12 +67,19 @@ const texts = [
   'launch.argv',
   'launch.env',
   'commands.env',
+  'zookeeper.argv',
+  'zookeeper.env',
   'remoteTier.topicConfig',
 ];
 
 /** Reads `3.9` and `4.0` as the texts that were written. */
 function keepAsWritten(document: Document): void {
-  for (const place of texts) {
+  const services = document.get('services');
+  const names = isMap(services) ? services.items.map(({ key }) => String(key)) : [];
+  for (const place of [
+    ...texts,
+    ...names.flatMap((name) => [`services.${name}.argv`, `services.${name}.env`]),
+  ]) {
     const found = document.getIn(place.split('.'), true);
     const nodes = isMap(found) ? found.items.map(({ value }) => value) : isSeq(found) ? found.items : [found];
     for (const node of nodes) if (isScalar(node) && node.value !== null) node.value = node.source;

@@ -21,9 +21,13 @@ export interface SubjectFile {
   readonly commands?: InAnyFolder<NodeCommands>;
   readonly topology?: {
     readonly nodes: readonly number[];
+    readonly controllers?: readonly number[];
+    readonly kraft?: boolean;
     readonly reuse?: boolean;
     readonly externalMetadata?: boolean;
   };
+  readonly zookeeper?: 'builtin' | ServiceKeys;
+  readonly services?: Readonly<Record<string, ServiceKeys>>;
   readonly config?: ConfigNames;
   readonly control?: readonly string[];
   readonly limits?: Limits;
@@ -32,6 +36,9 @@ export interface SubjectFile {
   readonly commandConfig?: string;
   readonly security?: SecurityKeys;
 }
+
+/** A program that stays in the foreground, or the commands `start` and `stop`. */
+export type ServiceKeys = InAnyFolder<LaunchCommand> | InAnyFolder<NodeCommands>;
 
 export interface UserKeys {
   readonly commandConfig: string;

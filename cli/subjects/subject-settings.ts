@@ -7,10 +7,12 @@ import {
   type LaunchOptions,
   mostNodes,
   type NodeCommands,
+  type Starter,
 } from '../../adapters/launch/launch-options.ts';
+import { providedZooKeeper } from '../../adapters/launch/zookeeper-server.ts';
 import { tcpAddressFault } from '../../adapters/tcp/tcp-address.ts';
 import { unknownRelease } from './releases.ts';
-import type { SubjectFile } from './subject-keys.ts';
+import type { ServiceKeys, SubjectFile } from './subject-keys.ts';
 
 /** A setting that cannot be honoured: its place in the file, and the reason with the next step. */
 export interface SettingFault {
@@ -23,7 +25,13 @@ const commandOf = { kill: 'kill', restart: 'stop', pause: 'pause', wipe: 'wipe' 
 
 export function settingFault(file: SubjectFile): SettingFault | undefined {
   return (
-    sizeFault(file) ?? processFault(file) ?? commandsFault(file) ?? claimsFault(file) ?? listenersFault(file)
+    sizeFault(file) ??
+    rolesFault(file) ??
+    servicesFault(file) ??
+    processFault(file) ??
+    commandsFault(file) ??
+    claimsFault(file) ??
+    listenersFault(file)
   );
 }
 
@@ -35,6 +43,38 @@ function sizeFault({ topology }: SubjectFile): SettingFault | undefined {
   };
 }
 
+function rolesFault({ topology, zookeeper, control = [] }: SubjectFile): SettingFault | undefined {
+  const at = (key: string, reason: string): SettingFault => ({ place: ['topology', key], reason });
+  const hasControllers = topology?.controllers?.some((count) => count > 0) ?? false;
+  if (topology?.kraft && !hasControllers)
+    return at(
+      'kraft',
+      'cases send the requests of KRaft to nodes that are only controllers: add topology.controllers, like [1, 3]',
+    );
+  if (zookeeper !== undefined && hasControllers && !(topology?.kraft && control.includes('config')))
+    return at(
+      'controllers',
+      'with zookeeper the controllers are those of a migration to KRaft: add topology.kraft: true, and config under control',
+    );
+  if (control.includes('remoteDir') && !control.includes('config'))
+    return {
+      place: ['control'],
+      reason: 'cases ask for the remote tier by a configuration: add config beside remoteDir',
+    };
+  return undefined;
+}
+
+function servicesFault({ services = {}, zookeeper }: SubjectFile): SettingFault | undefined {
+  const placed = Object.entries(services).map(([name, keys]) => ({ place: ['services', name], keys }));
+  if (typeof zookeeper === 'object') placed.push({ place: ['zookeeper'], keys: zookeeper });
+  for (const { place, keys } of placed) {
+    if ('argv' in keys === 'start' in keys)
+      return { place, reason: `${place.join('.')} needs either argv, or start and stop` };
+    if ('argv' in keys && keys.argv[0] === '') return { place, reason: 'the name of the program is empty' };
+  }
+  return undefined;
+}
+
 const hasNul = (value: unknown): boolean =>
   typeof value === 'object' && value !== null
     ? Object.entries(value).flat().some(hasNul)
@@ -44,7 +84,7 @@ const hasNul = (value: unknown): boolean =>
 function processFault(file: SubjectFile): SettingFault | undefined {
   if (file.launch?.argv[0] === '')
     return { place: ['launch', 'argv'], reason: 'the name of the program is empty' };
-  const key = (['launch', 'commands'] as const).find((each) => hasNul(file[each]));
+  const key = (['launch', 'commands', 'services', 'zookeeper'] as const).find((each) => hasNul(file[each]));
   return key && { place: [key], reason: `${key} has a NUL character (\\0): delete it` };
 }
 
@@ -90,29 +130,41 @@ function listenersFault({ security, launch, commands }: SubjectFile): SettingFau
 export function launchOf(path: string, file: SubjectFile): LaunchOptions | undefined {
   const { launch, commands } = file;
   const cwd = resolve(dirname(path), (launch ?? commands)?.cwd ?? '.');
-  if (launch !== undefined) return { launch: { ...launch, cwd }, ...supportOf(file) };
+  if (launch !== undefined) return { launch: { ...launch, cwd }, ...supportOf(path, file) };
   if (commands === undefined) return undefined;
   return {
     commands: { ...commands, cwd },
     ...(commands.addresses && { sizes: [commands.addresses.length] }),
-    ...supportOf(file),
+    ...supportOf(path, file),
     control: [...((file.control ?? []) as Control[]), ...controlOf(commands)],
   };
 }
 
 /** What the file says about a broker whose command stands in an `exec:` address. */
-export function execOptionsOf(file: SubjectFile): ExecOptions {
+export function execOptionsOf(path: string, file: SubjectFile): ExecOptions {
   const { argv: _argv, cwd: _cwd, ...settings } = file.launch ?? {};
-  return { ...supportOf(file), settings };
+  return { ...supportOf(path, file), settings };
 }
 
-const supportOf = ({ control = defaultControl, topology, config }: SubjectFile): ExecOptions => ({
-  control: control as readonly Control[],
-  ...(topology && { sizes: topology.nodes }),
-  ...(topology?.reuse && { reuse: true }),
-  ...(topology?.externalMetadata && { externalMetadata: true }),
-  ...(config && { configNames: config }),
-});
+function supportOf(path: string, file: SubjectFile): ExecOptions {
+  const { control = defaultControl, topology, config, zookeeper, services } = file;
+  const { nodes: sizes, ...roles } = topology ?? {};
+  const starterOf = (keys: ServiceKeys): Starter => {
+    const cwd = resolve(dirname(path), keys.cwd ?? '.');
+    return 'argv' in keys ? { launch: { ...keys, cwd } } : { commands: { ...keys, cwd } };
+  };
+  const starters = Object.entries(services ?? {}).map(([name, keys]) => [name, starterOf(keys)]);
+  return {
+    control: control as readonly Control[],
+    ...(sizes && { sizes }),
+    ...roles,
+    ...(config && { configNames: config }),
+    ...(zookeeper && {
+      zookeeper: starterOf(zookeeper === 'builtin' ? { argv: providedZooKeeper } : zookeeper),
+    }),
+    ...(services && { services: Object.fromEntries(starters) }),
+  };
+}
 
 const controlOf = (commands: Omit<NodeCommands, 'cwd'>): Control[] =>
   Object.entries(commandOf).flatMap(([name, command]) => (commands[command] ? [name as Control] : []));

@@ -275,8 +275,15 @@ export interface Subject {
   readonly reusesClusters?: boolean;
   /** `node.stop` and `node.start` act on all nodes at once, because one process runs them. */
   readonly stopsAllNodes?: boolean;
-  /** The brokers may be their own controllers, so that a cut between two of them can disturb more than replication. */
+  /**
+   * `true`: the brokers may be their own controllers, so that a cut between two of them can disturb more than replication, and they need a
+   * majority. `false`: the subject states that the metadata is kept elsewhere.
+   */
   readonly linksCarryMetadata?: boolean;
+  /** The numbers that `cluster.start` takes as `controllers`, if it does not take all. */
+  readonly controllerCounts?: readonly number[];
+  /** The brokers of its largest cluster, if that is known. */
+  readonly mostBrokers?: number;
   /** With the capability `config`: why the subject cannot be given this broker configuration, or `undefined`. */
   readonly configFault?: (name: string) => string | undefined;
   call<Name extends OperationName>(operation: Name, args: Operations[Name]['args']): Promise<Answer<Name>>;

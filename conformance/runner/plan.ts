@@ -13,7 +13,8 @@ import { type Subject, securityCapabilities } from '../driver/operations.ts';
 import { specifiedRange } from '../driver/ranges.ts';
 import { appliesTo } from '../driver/releases.ts';
 import type { Session } from '../driver/session.ts';
-import { configOf, missingWaits, workOf } from './background-work.ts';
+import { configOf } from './background-work.ts';
+import { brokersFor, lackOf } from './case-needs.ts';
 import { isClaimed } from './verdicts.ts';
 
 export type AxisValues = Readonly<Record<string, string | number | boolean>>;
@@ -148,66 +149,12 @@ export function refusalOf(
     const reason = `the case applies to the profile ${needed.join(' or ')}, which the subject does not claim`;
     return { verdict: 'inapplicable', reason };
   }
-  if (definition.needs?.includes('remote') && !subject.capabilities.has('remote')) {
-    const reason = 'the case needs tiered storage; if the broker has it, add remoteTier to the subject file';
-    return { verdict: 'untestable', cause: 'capability', reason };
-  }
-  const started = subject.capabilities.has('lifecycle');
-  if ((definition.destructive || definition.mayCrash) && !started) {
-    const reason = 'the case may stop nodes, and ktck stops only brokers that it has started';
-    return { verdict: 'untestable', cause: 'capability', reason };
-  }
-  if (definition.mayCrash && !permission.allowCrash) {
-    return {
-      verdict: 'untestable',
-      cause: 'permission',
-      reason: 'the case may end the process; it needs --allow-crash',
-    };
-  }
-  const nodes = definition.nodes ?? 1;
-  if (nodes > 1 && !subject.capabilities.has('nodes')) {
-    const reason = `the case needs ${nodes} brokers, and ktck can start only one of this subject`;
-    return { verdict: 'untestable', cause: 'capability', reason };
-  }
-  if (nodes > 1 && definition.destructive && subject.stopsAllNodes) {
-    const reason =
-      'the case disturbs one of several brokers, and one command runs all brokers of this subject';
-    return { verdict: 'untestable', cause: 'capability', reason };
-  }
-  const migrates = definition.needs?.includes('migration') ?? false;
-  if (definition.controllers !== undefined && !migrates && !subject.capabilities.has('controllers')) {
-    const nodesNeeded =
-      definition.controllers === 1
-        ? 'a node that is only a controller'
-        : `${definition.controllers} controllers`;
-    const reason = `the case needs ${nodesNeeded}, which ktck cannot start for this subject`;
-    return { verdict: 'untestable', cause: 'capability', reason };
-  }
-  const wanted = [...(definition.needs ?? []), ...(hasConfig(definition) ? (['config'] as const) : [])];
-  const lacking = [...new Set(wanted)].filter((need) => !subject.capabilities.has(need));
-  if (lacking.length > 0) {
-    return {
-      verdict: 'untestable',
-      cause: 'capability',
-      reason: `the subject offers no ${lacking.join(', ')}`,
-    };
-  }
-  if (definition.needs?.includes('links') && subject.linksCarryMetadata) {
-    const reason =
-      'the case cuts a link that must carry only replication; if the metadata is kept outside the nodes, add topology.externalMetadata: true to the subject file';
-    return { verdict: 'untestable', cause: 'capability', reason };
-  }
-  const [refused] = Object.keys(definition.config ?? {}).flatMap((name) => subject.configFault?.(name) ?? []);
-  if (refused !== undefined) return { verdict: 'untestable', cause: 'capability', reason: refused };
-  const unstated = missingWaits(definition, subject);
-  if (unstated.length > 0) {
-    const reason = `the case waits for ${workOf(definition).join(' and ')}; add ${unstated.join(' and ')} to the subject file`;
-    return { verdict: 'untestable', cause: 'capability', reason };
-  }
-  return undefined;
+  const lack = lackOf(definition, subject);
+  if (lack !== undefined) return { verdict: 'untestable', cause: 'capability', reason: lack };
+  if (!definition.mayCrash || permission.allowCrash) return undefined;
+  const reason = 'the case may end the process; it needs --allow-crash';
+  return { verdict: 'untestable', cause: 'permission', reason };
 }
-
-const hasConfig = (definition: CaseDefinition): boolean => Object.keys(definition.config ?? {}).length > 0;
 
 /** Cases that run on the same cluster. */
 export interface Group {
@@ -227,13 +174,13 @@ type GroupCluster = Pick<Group, 'config' | 'nodes' | 'controllers' | 'secured'>;
 export const isSecured = ({ needs = [] }: CaseDefinition): boolean =>
   needs.some((need) => securityCapabilities.includes(need));
 
-type Offers = Parameters<typeof configOf>[1];
+type Offers = Parameters<typeof configOf>[1] & Parameters<typeof brokersFor>[1];
 
 function clusterOf(definition: CaseDefinition, subject: Offers): GroupCluster {
-  const { nodes = 1, controllers } = definition;
+  const { controllers } = definition;
   return {
     config: configOf(definition, subject),
-    nodes,
+    nodes: brokersFor(definition, subject),
     ...(controllers === undefined ? {} : { controllers }),
     ...(isSecured(definition) && { secured: true }),
   };

@@ -1,5 +1,5 @@
-/** Tests that test-your-cluster.md shows the files of examples/cluster, that a run kills a node of it, and that the Compose form is read. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+/** Tests that test-your-cluster.md shows the files of examples/cluster, that a run kills a node of it, and that its other forms are read or run. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -20,25 +20,35 @@ test.each(['ktck.subject.yaml', 'start-node'])('the page shows %s as it is', (na
   expect(page).toContain(readFileSync(join(example, name), 'utf8')),
 );
 
-test('the form for Compose offers every fault of its commands', () => {
-  const [, text] = /```yaml\n(# ktck.subject.yaml, beside.*?)```/s.exec(page)!;
-  const options = launchOf('/srv/ktck.subject.yaml', parseSubjectFile('f', text!));
-  expect(options).toMatchObject({ sizes: [3], control: ['kill', 'restart', 'pause', 'wipe'] });
-});
+const formOf = (title: string): string =>
+  new RegExp(`(# ktck.subject.yaml, ${title}.*?)\`\`\``, 's').exec(page)![1]!;
 
-test('a run starts the three nodes of the example and kills one', async () => {
-  const subject = join(example, 'ktck.subject.yaml');
-  const run = start([
-    'run',
-    '--subject',
-    subject,
-    '--select',
-    'committed-offsets/after-a-kill',
-    '--out',
-    out,
-  ]);
+async function verdictsOn(subject: string, ...cases: string[]): Promise<string[]> {
+  const run = start(['run', '--subject', subject, ...cases.flatMap((id) => ['--select', id]), '--out', out]);
   const { status, stdout, stderr } = await run.ended;
   expect(status, stdout + stderr).toBe(0);
   const report = JSON.parse(readFileSync(join(out, 'report.json'), 'utf8')) as Report;
-  expect(report.cases.map(({ verdict }) => verdict)).toEqual(['pass']);
+  return report.cases.map(({ verdict }) => verdict);
+}
+
+test('the form with services names a program and a pair of commands', () =>
+  expect(launchOf('/srv/ktck.subject.yaml', parseSubjectFile('f', formOf('with services')))).toMatchObject({
+    services: { etcd: { launch: { cwd: '/srv' } }, bucket: { commands: { cwd: '/srv' } } },
+  }));
+
+test('in the form with ZooKeeper a case plays the controller', async () => {
+  const ktck = `"${process.execPath}" "${join(import.meta.dirname, '../../cli/ktck.ts')}"`;
+  const subject = join(out, 'ktck.subject.yaml');
+  writeFileSync(subject, formOf('with ZooKeeper').replace('exec ktck', `exec ${ktck}`));
+  expect(await verdictsOn(subject, 'leader-and-isr/stale-epochs')).toEqual(['pass', 'pass', 'pass']);
+}, 180_000);
+
+test('the form for Compose offers every fault of its commands', () => {
+  const options = launchOf('/srv/ktck.subject.yaml', parseSubjectFile('f', formOf('beside')));
+  expect(options).toMatchObject({ sizes: [3], control: ['kill', 'restart', 'pause', 'wipe'] });
+});
+
+test('a run starts the nodes of the example and kills one', async () => {
+  const subject = join(example, 'ktck.subject.yaml');
+  expect(await verdictsOn(subject, 'committed-offsets/after-a-kill')).toEqual(['pass']);
 }, 180_000);

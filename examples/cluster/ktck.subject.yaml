@@ -4,15 +4,16 @@ version: 0.3.0
 kind: broker
 launch:
   argv: [./start-node]
-  ports: [raft]
+  ports: [peer]
   readyTimeoutMs: 60000
 topology:
   nodes: [3]
+  controllers: [1, 3]
   reuse: true
-control: [restart, kill, pause, wipe, partition]
+control: [restart, kill, pause, wipe, partition, config]
 waits:
   failoverMs: 20000
   retentionMs: 5000
   compactionMs: 5000
 claims:
-  profiles: [protocol]
+  profiles: [protocol, isr]

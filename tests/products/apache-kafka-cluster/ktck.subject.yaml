@@ -6,7 +6,8 @@ source: https://github.com/apache/kafka
 kind: broker
 launch:
   argv: [./start]
-  ports: [controller]
+  ports: [peer]
+  env: { RELEASE: 4.3.1, SHORT_WAITS: yes }
   readyTimeoutMs: 300000
   stopTimeoutMs: 60000
 topology:

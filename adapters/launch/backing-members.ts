@@ -1,0 +1,123 @@
+/**
+ * What runs in a cluster beside its brokers: services, ZooKeeper, and the nodes that are only controllers.
+ *
+ * Shape   cases can disturb ZooKeeper and the controllers, but no service. With ZooKeeper the controllers are those of a migration, and the
+ *         case starts them.
+ * Errors  `START_REFUSED` for one that ends before it answers, `SubjectUnavailable` for one that is not ready in time.
+ */
+import { SubjectUnavailable } from '../../conformance/driver/operations.ts';
+import { isListening } from '../tcp/discover.ts';
+import type { TcpAddress } from '../tcp/tcp-address.ts';
+import { ClusterMember } from './cluster-member.ts';
+import type { ClusterPlan, PlanRequest } from './cluster-plan.ts';
+import { CommandedNode } from './commanded-node.ts';
+import type { Config } from './launch-options.ts';
+import { untilServing } from './readiness.ts';
+import { opensSessions, storeClusterId, untilIdIsFree } from './zookeeper-server.ts';
+
+type Request = PlanRequest & { readonly timeoutScale: number };
+
+const isActive = ({ node, state, isIsolated }: ClusterMember): boolean =>
+  node.isRunning && !isIsolated && state !== 'paused';
+
+const hasMajority = (members: readonly ClusterMember[]): boolean =>
+  2 * members.filter(isActive).length > members.length;
+
+export class BackingMembers {
+  readonly controllers: readonly ClusterMember[];
+  readonly zookeeper: ClusterMember | undefined;
+  /** In the order of their starts; ZooKeeper is the last. */
+  readonly #services: readonly ClusterMember[];
+  readonly #request: Request;
+
+  constructor({ nodes, zookeeper, services }: ClusterPlan, request: Request) {
+    const { options, size } = request;
+    this.#request = request;
+    this.controllers = nodes.slice(size).map((plan) => new ClusterMember(plan, options, request));
+    this.zookeeper = zookeeper && new ClusterMember(zookeeper, options.zookeeper!, request);
+    const stated = Object.entries(services).map(
+      ([name, plan]) => new ClusterMember(plan, options.services![name]!, request),
+    );
+    this.#services = this.zookeeper ? [...stated, this.zookeeper] : stated;
+  }
+
+  get all(): ClusterMember[] {
+    return [...this.#services, ...this.controllers];
+  }
+
+  /** Those that have an id. */
+  get nodes(): ClusterMember[] {
+    return this.all.filter(({ plan }) => !plan.roles.includes('service'));
+  }
+
+  /** The controllers that start together with the brokers. */
+  get initialControllers(): readonly ClusterMember[] {
+    return this.zookeeper ? [] : this.controllers;
+  }
+
+  async startServices(): Promise<void> {
+    for (const service of this.#services) await this.start(service);
+    const { zookeeper, controllers } = this;
+    if (zookeeper && controllers.length > 0)
+      await storeClusterId(zookeeper.address, zookeeper.plan.clusterId);
+  }
+
+  /** One that fails to stop does not keep the others running. */
+  async stopServices(): Promise<void> {
+    const faults: unknown[] = [];
+    for (const service of this.#services.toReversed())
+      await service.stop('clean').catch((error: unknown) => faults.push(error));
+    if (faults.length > 0) throw faults[0];
+  }
+
+  async start(member: ClusterMember, config: Config = {}): Promise<void> {
+    await member.start(config);
+    await this.untilReady(member);
+  }
+
+  async untilReady(member: ClusterMember, signal?: AbortSignal): Promise<void> {
+    const { node, plan, readyMs: timeoutMs } = member;
+    const serves = this.#testOf(member);
+    const fault = serves && (await untilServing({ node, listen: plan.listen, timeoutMs, signal }, serves));
+    if (fault !== undefined) throw new SubjectUnavailable(fault);
+    member.state = 'running';
+  }
+
+  /** Waits until a broker that has not stopped in good order can register again. */
+  async untilForgotten({ mayHaveSession, address, readyMs }: ClusterMember): Promise<void> {
+    const { zookeeper } = this;
+    if (mayHaveSession && zookeeper?.state === 'running')
+      await untilIdIsFree(zookeeper.address, address.id, readyMs);
+  }
+
+  /** Whether enough nodes run for a broker to join the cluster. */
+  keepsMetadata(brokers: readonly ClusterMember[]): boolean {
+    const { zookeeper, controllers } = this;
+    if (zookeeper) return isActive(zookeeper) || hasMajority(controllers);
+    if (controllers.length > 0) return hasMajority(controllers);
+    return this.#request.options.externalMetadata === true || hasMajority(brokers);
+  }
+
+  /** Ends pauses and isolations, and starts what was stopped. Returns whether all run again. */
+  async heal(): Promise<boolean> {
+    const healed = [...this.#services, ...this.initialControllers].map(async (member) => {
+      await member.resume();
+      await member.isolate(false);
+      if (member.state === 'stopped') await this.start(member);
+    });
+    return (await Promise.allSettled(healed)).every(({ status }) => status === 'fulfilled');
+  }
+
+  /** How the runner sees that it is ready; `undefined` if it is ready when its start command has returned. */
+  #testOf(member: ClusterMember): ((address: TcpAddress) => Promise<boolean>) | undefined {
+    if (member === this.zookeeper) return opensSessions;
+    const isKraft = this.#request.options.kraft && this.controllers.includes(member);
+    return member.node instanceof CommandedNode && !isKraft ? undefined : isListening;
+  }
+}
+
+/** Like `Promise.all`, but a failure is thrown only after all have ended. */
+export async function allEnded(work: readonly Promise<void>[]): Promise<void> {
+  await Promise.allSettled(work);
+  await Promise.all(work);
+}

@@ -1,0 +1,88 @@
+/**
+ * The ZooKeeper of a cluster that the runner starts: the server that ktck provides, and what the runner asks any server.
+ *
+ * Units   times are real milliseconds.
+ * Source  observed on 2.8.2: a broker that was killed is refused its id until ZooKeeper ends its session.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { framed } from '../../conformance/driver/session.ts';
+import {
+  decodeConnected,
+  decodeZkReply,
+  encodeConnect,
+  encodeZkRequest,
+  type ZkReply,
+  type ZkRequest,
+} from '../../conformance/wire/zookeeper.ts';
+import { Line } from '../common/line.ts';
+import { ownCommand } from '../common/own-command.ts';
+import { connected } from '../common/sockets.ts';
+import { Refused } from '../common/subject.ts';
+import { hostAndPort, type TcpAddress } from '../tcp/tcp-address.ts';
+
+const answerTimeoutMs = 5_000;
+const pollMs = 250;
+
+/** The server of the reference. */
+export const providedZooKeeper: readonly string[] = [
+  'sh',
+  '-c',
+  'exec "$0" "$1" reference --mode zk --brokers 0 --port "$KTCK_PORT_CLIENT" --data "$KTCK_DATA_DIR"',
+  process.execPath,
+  ownCommand,
+];
+
+/** The replies to the requests, in a session of their own; `undefined` if the server does not answer. */
+async function ask(server: TcpAddress, ...requests: ZkRequest[]): Promise<ZkReply[] | undefined> {
+  const socket = await connected(server.host, server.port).catch(() => undefined);
+  if (socket === undefined) return undefined;
+  const line = new Line(socket);
+  const exchange = async (payload: Uint8Array): Promise<Uint8Array> => {
+    line.send(Buffer.from(framed(payload)));
+    const answer = await line.receive(answerTimeoutMs);
+    if (!('frame' in answer)) throw new Error('no answer');
+    return new Uint8Array(Buffer.from(answer.frame, 'base64'));
+  };
+  try {
+    if (decodeConnected(await exchange(encodeConnect(answerTimeoutMs))).sessionId === 0n) return undefined;
+    const replies: ZkReply[] = [];
+    for (const [at, request] of requests.entries())
+      replies.push(decodeZkReply(request.op, await exchange(encodeZkRequest(at + 1, request))));
+    return replies;
+  } catch {
+    return undefined;
+  } finally {
+    line.close();
+  }
+}
+
+/** A server may accept connections before it serves. */
+export const opensSessions = async (server: TcpAddress): Promise<boolean> =>
+  (await ask(server)) !== undefined;
+
+/** Waits until the session that a killed broker has left behind no longer owns its id, or until the time is over. */
+export async function untilIdIsFree(server: TcpAddress, brokerId: number, withinMs: number): Promise<void> {
+  const deadline = performance.now() + withinMs;
+  const owner = async (): Promise<bigint | undefined> => {
+    const fields = { path: `/brokers/ids/${brokerId}`, watch: false };
+    const [reply] = (await ask(server, { op: 'getData', fields })) ?? [];
+    return (reply?.fields.stat as { readonly ephemeralOwner: bigint } | undefined)?.ephemeralOwner;
+  };
+  const former = await owner();
+  while (former && (await owner()) === former && performance.now() < deadline) await sleep(pollMs);
+}
+
+/** Brokers then take this cluster id, which the controllers of a migration must have too. */
+export async function storeClusterId(server: TcpAddress, id: string): Promise<void> {
+  const create = (path: string, text: string): ZkRequest => ({
+    op: 'create',
+    fields: { path, data: new TextEncoder().encode(text), flags: 0 },
+  });
+  const data = JSON.stringify({ version: '1', id });
+  const [, reply] = (await ask(server, create('/cluster', ''), create('/cluster/id', data))) ?? [];
+  if (reply?.error === 'OK') return;
+  throw new Refused(
+    'START_REFUSED',
+    `ZooKeeper at ${hostAndPort(server)} did not create /cluster/id (${reply?.error ?? 'no answer'}): it must be empty for each cluster.`,
+  );
+}

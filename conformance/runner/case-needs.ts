@@ -1,0 +1,93 @@
+/**
+ * Compares what a case needs with what its subject offers.
+ *
+ * Shape   pure functions. A reason names the key of the subject file that removes it. That ktck has not started the broker is the reason
+ *         only if nothing else is lacking.
+ */
+import type { CaseDefinition } from '../case.ts';
+import type { Capability, Subject } from '../driver/operations.ts';
+import { missingWaits, workOf } from './background-work.ts';
+
+type Lack = (definition: CaseDefinition, subject: Subject) => string | undefined;
+
+/** What a broker has as soon as ktck starts it. */
+const ofStartedBrokers: readonly Capability[] = ['lifecycle', 'crash', 'pause'];
+const outsideMetadata = 'add topology.controllers or topology.externalMetadata to the subject file';
+
+/** The brokers of the cluster on which the case runs. */
+export function brokersFor(
+  { nodes = 1, down = 0 }: CaseDefinition,
+  { linksCarryMetadata }: Pick<Subject, 'linksCarryMetadata'>,
+): number {
+  return linksCarryMetadata ? Math.max(nodes, 2 * down + 1) : nodes;
+}
+
+const remoteTier: Lack = ({ needs = [] }, { capabilities }) =>
+  needs.includes('remote') && !capabilities.has('remote')
+    ? 'the case needs tiered storage; if the broker has it, add remoteTier to the subject file'
+    : undefined;
+
+const brokers: Lack = (definition, subject) => {
+  const { nodes = 1, down, destructive } = definition;
+  const { capabilities, stopsAllNodes, mostBrokers = Number.POSITIVE_INFINITY } = subject;
+  if (nodes > 1 && !capabilities.has('nodes'))
+    return `the case needs ${nodes} brokers, and ktck can start only one of this subject`;
+  if (nodes > 1 && destructive && stopsAllNodes)
+    return 'the case disturbs one of several brokers, and one command runs all brokers of this subject';
+  if (nodes > mostBrokers) return `the case needs ${nodes} brokers; the cluster has ${mostBrokers}`;
+  const needed = brokersFor(definition, subject);
+  if (needed <= mostBrokers) return undefined;
+  return `the case needs a majority while ${down} brokers are down; add ${needed} to topology.nodes, or ${outsideMetadata}`;
+};
+
+const controllers: Lack = ({ controllers: count, needs = [] }, { capabilities, controllerCounts }) => {
+  if (count === undefined) return undefined;
+  const isOffered = capabilities.has(needs.includes('migration') ? 'migration' : 'controllers');
+  if (isOffered && (controllerCounts?.includes(count) ?? true)) return undefined;
+  const nodes = count === 1 ? 'a node that is only a controller' : `${count} controllers`;
+  return `the case needs ${nodes}; if the broker has such nodes, add ${count} to topology.controllers in the subject file`;
+};
+
+/** Under `needs`, `controllers` only asks that no broker is the controller. */
+function offers({ capabilities, linksCarryMetadata }: Subject, need: Capability): boolean {
+  if (capabilities.has(need)) return true;
+  if (need === 'controllers') return linksCarryMetadata === false && !capabilities.has('zookeeper');
+  return !capabilities.has('lifecycle') && ofStartedBrokers.includes(need);
+}
+
+const capabilities: Lack = ({ needs = [], config = {} }, subject) => {
+  const wanted = new Set<Capability>(Object.keys(config).length > 0 ? [...needs, 'config'] : needs);
+  const lacking = [...wanted].filter((need) => !offers(subject, need));
+  return lacking.length > 0 ? `the subject offers no ${lacking.join(', ')}` : undefined;
+};
+
+const links: Lack = ({ needs = [] }, { linksCarryMetadata }) =>
+  needs.includes('links') && linksCarryMetadata
+    ? `the case cuts a link that must carry only replication; if the metadata is kept outside the brokers, ${outsideMetadata}`
+    : undefined;
+
+const settings: Lack = ({ config = {} }, { configFault }) =>
+  Object.keys(config).flatMap((name) => configFault?.(name) ?? [])[0];
+
+const waits: Lack = (definition, subject) => {
+  const unstated = missingWaits(definition, subject);
+  if (unstated.length === 0) return undefined;
+  return `the case waits for ${workOf(definition).join(' and ')}; add ${unstated.join(' and ')} to the subject file`;
+};
+
+const lifecycle: Lack = ({ destructive, mayCrash, needs = [] }, { capabilities }) =>
+  (destructive ||
+    mayCrash ||
+    needs.some((need) => ofStartedBrokers.includes(need) && !capabilities.has(need))) &&
+  !capabilities.has('lifecycle')
+    ? 'the case may stop nodes, and ktck stops only brokers that it has started'
+    : undefined;
+
+/** What the subject lacks for the case, or `undefined`. */
+export function lackOf(definition: CaseDefinition, subject: Subject): string | undefined {
+  for (const lack of [remoteTier, brokers, controllers, capabilities, links, settings, waits, lifecycle]) {
+    const reason = lack(definition, subject);
+    if (reason !== undefined) return reason;
+  }
+  return undefined;
+}
