@@ -161,3 +161,39 @@ test('a subject that stops all brokers at once gets only the destructive cases f
       ?.verdict;
   expect([verdictWith(1), verdictWith(3)]).toEqual([undefined, 'untestable']);
 });
+
+describe('what a case needs', () => {
+  const reasonOn = (definition: CaseDefinition, offered: string, facts: Partial<Subject> = {}) => {
+    const subject = { capabilities: new Set(offered.split(' ')), ...facts } as Subject;
+    return refusalOf(definition, subject, { release: '4.3.1', allowCrash: true })?.reason;
+  };
+
+  test('brokers that are their own controllers must keep a majority', () => {
+    const definition = make('a/two-down', { nodes: 3, down: 2, destructive: true });
+    const on = (facts: Partial<Subject>) => reasonOn(definition, 'lifecycle nodes', facts);
+    expect(on({ linksCarryMetadata: true, mostBrokers: 3 })).toContain('add 5 to topology.nodes');
+    expect(on({ linksCarryMetadata: true, mostBrokers: 5 })).toBeUndefined();
+    expect(on({ linksCarryMetadata: false, mostBrokers: 3 })).toBeUndefined();
+    const sizes = [true, false].map(
+      (linksCarryMetadata) =>
+        groupCases([definition], { capabilities: new Set(), linksCarryMetadata })[0]!.nodes,
+    );
+    expect(sizes).toEqual([5, 3]);
+  });
+
+  test('external metadata takes the place of a controller that the case does not use', () => {
+    const definition = make('a/apart', { needs: ['controllers'] });
+    expect(reasonOn(definition, 'lifecycle', { linksCarryMetadata: false })).toBeUndefined();
+    expect(reasonOn(definition, 'lifecycle', { linksCarryMetadata: true })).toContain(
+      'offers no controllers',
+    );
+  });
+
+  test('a running broker gets the reason that starting it would not remove', () => {
+    const killing = { needs: ['crash'], destructive: true } as const;
+    const on = (extra: Partial<CaseDefinition>) => reasonOn(make('a/b', extra), 'nodes', { mostBrokers: 1 });
+    expect(on({ ...killing, nodes: 3 })).toBe('the case needs 3 brokers; the cluster has 1');
+    expect(on({ ...killing, config: { a: '1' } })).toBe('the subject offers no config');
+    expect(on(killing)).toContain('stops only brokers that it has started');
+  });
+});

@@ -15,6 +15,7 @@ export default defineCase({
   why: 'Operators lower min.insync.replicas to go on writing while a broker is down.',
   checks: ['ELE-017'],
   nodes: 3,
+  down: 2,
   apis: { IncrementalAlterConfigs: 0 },
   needs: ['crash'],
   destructive: true,

@@ -13,6 +13,7 @@ export default defineCase({
   why: 'It is better to wait for the broker with all records than to continue without some of them.',
   checks: ['ELE-002'],
   nodes: 3,
+  down: 2,
   needs: ['crash'],
   destructive: true,
   minEvidence: { returned: 1 },

@@ -15,6 +15,7 @@ export default defineCase({
   why: 'An operator who gives up the records of a lost broker wants the partition back.',
   checks: ['ELE-023'],
   nodes: 3,
+  down: 2,
   apis: { IncrementalAlterConfigs: 0 },
   needs: ['crash'],
   config: { 'unclean.leader.election.interval.ms': '1000' },

@@ -6,6 +6,7 @@ export default defineCase({
   why: 'Scripts write booleans as True or TRUE.',
   checks: ['ELE-024'],
   nodes: 3,
+  down: 2,
   needs: ['crash'],
   destructive: true,
 

@@ -10,6 +10,7 @@ export default defineCase({
   since: '3.9',
   needs: ['remote', 'lifecycle'],
   nodes: 3,
+  down: 2,
   optionalConfig: quickUncleanElection,
   destructive: true,
 

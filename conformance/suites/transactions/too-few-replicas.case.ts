@@ -29,6 +29,7 @@ export default defineCase({
     'transaction.state.log.min.isr': '2',
   },
   nodes: 3,
+  down: 2,
   destructive: true,
 
   async run(context) {
