@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { startSimulated } from '../../hosts/sim/start-simulated.ts';
 import { alterSettings, createTopicWith, deleteTopic } from '../../testing/sim-admin.ts';
-import { ask, produce, readAll } from '../../testing/sim-client.ts';
+import { ask, produce, readAll, shown } from '../../testing/sim-client.ts';
 
 const BROKER = {
   'remote.log.storage.system.enable': 'true',
@@ -229,6 +229,27 @@ test('segments that an unclean election has cut off are removed when their epoch
   deleteRecords(cluster, 3, 2);
   cluster.advance(1_000);
   expect(remoteBases(cluster)).toEqual([]);
+});
+
+test('a former leader that has only heard of turning tiering off leaves later copies alone', () => {
+  const config = { ...BROKER, 'rlmm.config.remote.log.metadata.topic.replication.factor': '3' };
+  const cluster = startSimulated({ brokers: 3, controllers: 1 }, { seed: 1, config });
+  cluster.advance(1_000);
+  const ofMetadata = shown(cluster, 1, '__remote_log_metadata').leaderId;
+  const [former, next] = [1, 2, 3].filter((id) => id !== ofMetadata);
+  createTopicWith(cluster, next, 't', [former, next], TOPIC);
+  cluster.advance(1_000);
+  for (const text of texts(3)) produce(cluster, former, 't', text);
+  cluster.advance(1_000);
+  expect(alterSettings(cluster, next, { topic: 't' }, TURNED_OFF)).toBe(0);
+  cluster.advance(1_000);
+  cluster.setLink(former, 4, { isCut: true });
+  cluster.setLink(4, former, { isCut: true });
+  expect(alterSettings(cluster, next, { topic: 't' }, TOPIC)).toBe(0);
+  cluster.advance(12_000);
+  for (const text of texts(7).slice(3)) expect(produce(cluster, next, 't', text)[0]).toBe(0);
+  cluster.advance(3_000);
+  expect(remoteBases(cluster)).toEqual([2, 4]);
 });
 
 test('remote.log.manager.copy.max.bytes.per.second limits copying', () => {

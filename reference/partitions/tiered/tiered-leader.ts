@@ -26,6 +26,7 @@ export class TieredLeader {
   readonly #openedStartOffset: Offset;
   #retention = new TotalRetention();
   #doomedId = '';
+  #givenUpIds: ReadonlySet<string> | undefined;
   /** The segments that end in an epoch before the first one of the log, as of that epoch. */
   #ofEarlierEpochs: { readonly firstEpoch: number; readonly ids: string[] } | undefined;
 
@@ -38,6 +39,8 @@ export class TieredLeader {
   /** Brings the highest copied offset and the log start up to date. */
   update(segments: RemoteSegments, now: Now): void {
     const { log } = this.#partition;
+    if (log.config.tiered) this.#givenUpIds = undefined;
+    else this.#givenUpIds ??= new Set(Array.from(segments.all(), ({ id }) => id));
     if (!log.config.tiered || this.#isUnsettled(segments)) {
       this.#retention = new TotalRetention();
       return;
@@ -80,6 +83,7 @@ export class TieredLeader {
       leaderEpoch: this.leaderEpoch,
       openedStartOffset: this.#openedStartOffset,
       doomedId: this.#doomedId,
+      givenUpIds: this.#givenUpIds,
     };
   }
 

@@ -56,9 +56,10 @@ export class DeletionChecks {
         throw new Violation(
           `${name} has deleted records again (from ${start} to ${before} on broker ${node})`,
         );
-      const hasRisen = isLeader && start > (starts.get(key) ?? start);
+      // A lost log start is 0, until the leader has found the first remote segment.
+      const hasMoved = isLeader && start > 0 && start !== (starts.get(key) ?? start);
       if (
-        hasRisen &&
+        hasMoved &&
         log.epochAt(start) === undefined &&
         metadata.segmentsOf({ topic, topicId, partition }) !== undefined
       )

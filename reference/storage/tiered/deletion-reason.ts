@@ -32,6 +32,8 @@ export interface LeaderView {
   readonly openedStartOffset: Offset;
   /** The segment whose deletion this leader has asked for last. The request can take effect even if it has failed. */
   readonly doomedId: string;
+  /** The segments that there were when it heard that tiering is turned off. Later ones are of a leader that has turned it on again. */
+  readonly givenUpIds: ReadonlySet<string> | undefined;
 }
 
 /** Who asks: a broker that has read the deletion of the topic, the broker that has begun the copy, or the leader. */
@@ -44,9 +46,10 @@ export function deletionReason(
 ): DeletionReason | undefined {
   if (evidence.kind === 'topic-deleted') return 'topic-deleted';
   if (evidence.kind !== 'leader') return segment.state === 'copy-started' ? 'copy-given-up' : undefined;
-  const { log, leaderEpoch, doomedId } = evidence;
+  const { log, leaderEpoch, doomedId, givenUpIds } = evidence;
   if (segment.state === 'delete-started' || segment.id === doomedId) return 'deletion-begun';
-  if (!log.config.tiered) return log.config.remoteDeleteOnDisable ? 'tiering-turned-off' : undefined; // TIR-018
+  if (!log.config.tiered)
+    return log.config.remoteDeleteOnDisable && givenUpIds?.has(segment.id) ? 'tiering-turned-off' : undefined; // TIR-018
   // A leader that was replaced and does not know it leaves the segments of later epochs alone.
   if (lastEpochOf(segment) > leaderEpoch) return undefined;
   const isBelowStart = segment.endOffset <= log.logStartOffset;
