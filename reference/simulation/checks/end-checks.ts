@@ -10,7 +10,6 @@ import { offset } from '../../core/base/ids.ts';
 import type { SimCluster } from '../../hosts/sim/sim-cluster.ts';
 import { Partition } from '../../partitions/replication/partition.ts';
 import type { ReplicaManager } from '../../partitions/replication/replica-manager.ts';
-import type { PartitionLog } from '../../storage/log/partition-log.ts';
 import { Violation } from '../violation.ts';
 import { fetchedBatches } from './fetched-batches.ts';
 import type { Histories } from './histories.ts';
@@ -23,7 +22,7 @@ export function notInSync(image: MetadataImage, brokers: Brokers): string | unde
   for (const [topic, state] of partitionsOf(image)) {
     const { partition, replicas, isr, leader, leaderEpoch, addingReplicas, removingReplicas } = state;
     const name = `${topic.name}-${partition}`;
-    const logs = logsOf(topic, state, brokers);
+    const logs = replicasOf(topic, state, brokers).map((replica) => replica?.log);
     const ends = new Set(logs.flatMap((log) => [log?.logEndOffset, log?.highWatermark]));
     if (leader < 0 || isr.length < replicas.length || ends.size !== 1 || ends.has(undefined)) {
       const shown = logs.map(
@@ -47,12 +46,20 @@ export function checkLogs(
   for (const [topic, state] of partitionsOf(image)) {
     if (isInternalTopic(topic.name)) continue;
     const history = histories.of(topic.id, state.partition, topic.name);
-    const logs = logsOf(topic, state, brokers) as PartitionLog[];
+    const replicas = replicasOf(topic, state, brokers) as Partition[];
+    const logs = replicas.map(({ log }) => log);
     // A log start that was in no checkpoint yet is lost with the process.
     const start = offset(Math.max(...logs.map(({ logStartOffset }) => logStartOffset)));
     const contents = logs.map((log, at) => {
       const batches = log.config.tiered
-        ? [...fetchedBatches(cluster, state.replicas[at]!, log, Math.max(start, history.deletableEnd))]
+        ? [
+            ...fetchedBatches(
+              cluster,
+              state.replicas[at]!,
+              replicas[at]!,
+              Math.max(start, history.deletableEnd),
+            ),
+          ]
         : [...batchesIn(log, start)].map(({ bytes, position }) => batchAt(bytes, position));
       return new Map(batches.map(({ baseOffset, crc }) => [baseOffset, crc]));
     });
@@ -77,13 +84,13 @@ function* partitionsOf(image: MetadataImage): Iterable<readonly [TopicImage, Par
   }
 }
 
-function logsOf(
+function replicasOf(
   { id, name }: TopicImage,
   { partition, replicas }: PartitionImage,
   brokers: Brokers,
-): (PartitionLog | undefined)[] {
+): (Partition | undefined)[] {
   return replicas.map((node) => {
     const found = brokers.get(node)?.find(name, partition);
-    return found instanceof Partition && found.topicId === id ? found.log : undefined;
+    return found instanceof Partition && found.topicId === id ? found : undefined;
   });
 }

@@ -6,7 +6,7 @@
 import { errorCodes } from '../../../spec/protocol/errors.ts';
 import { batchesIn } from '../../core/records/batch-cursor.ts';
 import type { SimCluster } from '../../hosts/sim/sim-cluster.ts';
-import type { PartitionLog } from '../../storage/log/partition-log.ts';
+import type { Partition } from '../../partitions/replication/partition.ts';
 import { ask } from '../../testing/sim-client.ts';
 import { Violation } from '../violation.ts';
 import { type Batch, batchAt } from './partition-history.ts';
@@ -16,15 +16,17 @@ const MAX_BYTES = 1 << 20;
 export function* fetchedBatches(
   cluster: SimCluster,
   node: number,
-  log: PartitionLog,
+  replica: Partition,
   from: number,
 ): Iterable<Batch> {
-  const { topic, partition, highWatermark } = log;
+  const { topic, partition, highWatermark, log } = replica;
   const broken = (what: string): Violation =>
     new Violation(`a consumer cannot read ${topic}-${partition} from broker ${node} (${what})`);
   for (let next = from; next < highWatermark; ) {
     const topics = [{ topic, partitions: [{ partition, fetchOffset: next, partitionMaxBytes: MAX_BYTES }] }];
+    const { leaderEpoch } = replica;
     const answer = ask(cluster, node, 'Fetch', 12, { maxBytes: MAX_BYTES, sessionEpoch: -1, topics });
+    if (replica.leaderEpoch !== leaderEpoch) continue; // The election of a preferred leader has ended the remote read.
     const { errorCode, records } = answer?.responses[0]?.partitions[0] ?? {};
     if (errorCode !== errorCodes.NONE || !records?.length)
       throw broken(`error ${errorCode} and no records at ${next}`);
