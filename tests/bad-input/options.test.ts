@@ -15,6 +15,7 @@ test.each<[string, () => unknown]>([
   ['users', () => startCluster({ user: { ann: 'secret' } } as never)],
   ['tls', () => startCluster({ TLS: true } as never)],
   ['dataDirectory', () => startCluster({ dataDir: 'data' } as never)],
+  ['authorizer.class.name', () => startCluster({ config: { 'authoriser.class.name': 'a' } })],
   ['deny', () => startCluster({ users: { a: 'b' }, acls: [{ ...acl, deyn: true }] } as never)],
   [
     'checksum.crc32c',

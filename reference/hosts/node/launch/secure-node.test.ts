@@ -59,6 +59,18 @@ test('offers only the named cipher suites, and closes connections without a hand
   }
 });
 
+test('sends the intermediate authority of a PKCS12 store', async () => {
+  const { nodes } = await started({
+    'security.inter.broker.protocol': 'SSL',
+    'ssl.keystore.location': `${import.meta.dirname}/../formats/fixtures/keytool.p12`,
+    'ssl.keystore.password': 'secret',
+  });
+  const client = connectTls({ host, port: nodes[0]!.port, rejectUnauthorized: false });
+  await once(client, 'secureConnect');
+  expect(client.getPeerCertificate(true).issuerCertificate.subject.CN).toBe('middle');
+  client.destroy();
+});
+
 test('a token counts once the issuer publishes its key', async () => {
   const { publicKey, privateKey } = generateKeyPairSync('ed25519');
   const keys: object[] = [];

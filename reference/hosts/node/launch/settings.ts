@@ -5,6 +5,7 @@
  * Source  kafka@1eb7644:core/src/main/scala/kafka/Kafka.scala
  */
 import type { ReleaseName } from '../../../../spec/protocol/api-keys.ts';
+import { similarName } from '../../../../spec/protocol/similar-name.ts';
 import { type BrokerConfig, parseBrokerConfig } from '../../../core/config/broker-config.ts';
 import { isConfigError } from '../../../core/config/config-value.ts';
 import { InvalidSetting } from '../../../security/authentication/settings/invalid-setting.ts';
@@ -22,6 +23,16 @@ const OPTIONS_OF_THEIR_OWN = new Map([
   ['process.roles', 'the mode'],
 ]);
 
+/** OURS: without one of these the broker would be more open than meant, so a misspelling gets no mere warning. */
+const PROTECTING = [
+  'authorizer.class.name',
+  'listener.security.protocol.map',
+  'listeners',
+  'sasl.oauthbearer.expected.issuer',
+  'security.inter.broker.protocol',
+  'ssl.client.auth',
+];
+
 /** Replaces the variables of config providers. It comes before anything else reads the settings. */
 export function withProvidedValues(texts: Readonly<Record<string, string>>): Record<string, string> {
   try {
@@ -36,6 +47,12 @@ export function parseConfig(texts: Readonly<Record<string, string>>, release?: R
     const own = OPTIONS_OF_THEIR_OWN.get(name);
     if (own !== undefined)
       throw new StartRefused('config', `${name} is not a setting here: ${own} has an option of its own`);
+    const meant = similarName(name, PROTECTING);
+    if (meant !== undefined && meant !== name)
+      throw new StartRefused(
+        'config',
+        `Kafka has no setting ${JSON.stringify(name)}. Did you mean ${meant}?`,
+      );
   }
   const config = parseBrokerConfig(withoutCredentials(texts), release, warnOnce);
   if (isConfigError(config)) throw new StartRefused('config', sentence(config.message));
