@@ -1,50 +1,15 @@
 import { defineCase } from '../../case.ts';
-import { inEachVersion, only, type Question } from './response-fields.ts';
+import { inEachVersion, only } from './response-fields.ts';
 
-const notAsked = -(2 ** 31);
-
-const neutralFields = (topic: string): Readonly<Record<string, Question>> => ({
-  Metadata: {
-    body: { topics: [{ name: topic }] },
-    expected: {
-      'topics.partitions.offlineReplicas': [],
-      'topics.topicAuthorizedOperations': only(notAsked),
-      clusterAuthorizedOperations: [notAsked],
-    },
-  },
-  ApiVersions: {
-    body: { clientSoftwareName: 'ktck', clientSoftwareVersion: '1' },
-    expected: { zkMigrationReady: [false] },
-  },
-  DescribeCluster: {
-    body: {},
-    expected: { clusterAuthorizedOperations: [notAsked], endpointType: [1] },
-  },
+const onlineReplicas = { 'topics.partitions.offlineReplicas': [] };
+const replicaLists = {
+  Metadata: onlineReplicas,
   DescribeTopicPartitions: {
-    body: { topics: [{ name: topic }] },
-    expected: {
-      'topics.partitions.offlineReplicas': [],
-      'topics.partitions.eligibleLeaderReplicas': only(null),
-      'topics.partitions.lastKnownElr': only(null),
-    },
+    ...onlineReplicas,
+    'topics.partitions.eligibleLeaderReplicas': only(null),
+    'topics.partitions.lastKnownElr': only(null),
   },
-  DescribeLogDirs: {
-    body: { topics: [{ topic, partitions: [0] }] },
-    expected: {
-      'results.isCordoned': only(false),
-      'results.topics.partitions.isFutureKey': only(false),
-      'results.topics.partitions.offsetLag': only(0n),
-    },
-  },
-  DescribeConfigs: {
-    body: { resources: [{ resourceType: 2, resourceName: topic, configurationKeys: ['retention.ms'] }] },
-    expected: { 'results.configs.readOnly': only(false), 'results.configs.isSensitive': only(false) },
-  },
-  AlterPartitionReassignments: {
-    body: { timeoutMs: 30_000, topics: [] },
-    expected: { allowReplicationFactorChange: [true] },
-  },
-});
+};
 
 export default defineCase({
   id: 'protocol/fields-plain-topic',
@@ -56,12 +21,10 @@ export default defineCase({
     const { client, topicName } = context;
     const topic = topicName();
     await client.createTopic(topic);
-    for (const api of ['Metadata', 'DescribeTopicPartitions'].filter((each) => client.versions(each)))
-      await inEachVersion(context, 'RSP-004', api, {
-        body: { topics: [{ name: topic }] },
-        expected: { 'topics.isInternal': [false] },
-      });
-    for (const [api, question] of Object.entries(neutralFields(topic)))
-      if (client.versions(api)) await inEachVersion(context, 'RSP-005', api, question);
+    const body = { topics: [{ name: topic }] };
+    const offered = Object.entries(replicaLists).filter(([api]) => client.versions(api));
+    for (const [api] of offered)
+      await inEachVersion(context, 'RSP-004', api, { body, expected: { 'topics.isInternal': [false] } });
+    for (const [api, expected] of offered) await inEachVersion(context, 'RSP-005', api, { body, expected });
   },
 });

@@ -1,0 +1,22 @@
+import { defineCase } from '../../case.ts';
+import { inEachVersion, only } from './response-fields.ts';
+
+export default defineCase({
+  id: 'protocol/fields-plain-directory',
+  why: 'A wrong flag makes an operator wait for a move that does not exist, or avoid a usable directory.',
+  checks: ['RSP-017'],
+  apis: { DescribeLogDirs: 0 },
+
+  async run(context) {
+    const topic = context.topicName();
+    await context.client.createTopic(topic);
+    await inEachVersion(context, 'RSP-017', 'DescribeLogDirs', {
+      body: { topics: [{ topic, partitions: [0] }] },
+      expected: {
+        'results.isCordoned': only(false),
+        'results.topics.partitions.isFutureKey': only(false),
+        'results.topics.partitions.offsetLag': only(0n),
+      },
+    });
+  },
+});
