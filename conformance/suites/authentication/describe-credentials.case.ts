@@ -3,6 +3,7 @@ import {
   NONE,
   RESOURCE_NOT_FOUND,
 } from '../../../spec/protocol/generated/error-codes.ts';
+import type { DescribeUserScramCredentialsResponse } from '../../../spec/protocol/generated/message-types.ts';
 import { defineCase } from '../../case.ts';
 import { scramCodes } from '../../driver/sasl/scram.ts';
 import {
@@ -13,7 +14,6 @@ import {
   offeredScram,
   upsertion,
 } from '../../testkit/security/scram-credentials.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'authentication/describe-credentials',
@@ -28,12 +28,12 @@ export default defineCase({
     const name = await offeredScram(context);
     const [ann, bob, nobody] = [topicName('ann'), topicName('bob'), topicName('nobody')];
     await alter(client, [upsertion(ann, name, 'secret', 4100), upsertion(bob, name, 'secret')]);
-    const credentialsIn = ({ results }: Tree, wanted: string): unknown[] =>
-      (results as readonly Tree[])
+    const credentialsIn = ({ results }: DescribeUserScramCredentialsResponse, wanted: string): unknown[] =>
+      results
         .filter(({ user }) => user === wanted)
-        .flatMap(({ credentialInfos }) => credentialInfos as readonly Tree[])
+        .flatMap(({ credentialInfos }) => credentialInfos)
         .map(({ mechanism, iterations }) => [mechanism, iterations]);
-    const hasBoth = (response: Tree): boolean =>
+    const hasBoth = (response: DescribeUserScramCredentialsResponse): boolean =>
       [ann, bob].every((user) => credentialsIn(response, user).length > 0);
 
     for (const [what, names] of Object.entries({

@@ -1,10 +1,15 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import { preparation } from '../../driver/waits.ts';
-import { checkpointBytes, cleanerOffsets, segmentsOf } from '../../testkit/files/partition-directory.ts';
+import {
+  checkpointBytes,
+  checkpointOffset,
+  cleanerOffsets,
+  segmentsOf,
+} from '../../testkit/files/partition-directory.ts';
 import { wallClock } from '../../testkit/records/appends.ts';
 import { dataOf, type Row, rowsOf, Table } from '../../testkit/records/compacted-topic.ts';
 import { untilServed } from '../../testkit/records/list-offsets.ts';
-import { firstDirtyOffset, untilDirtyOffset } from './cleaner-checkpoint.ts';
+import { firstDirtyOffset } from './cleaner-checkpoint.ts';
 
 const hourMs = 3_600_000n;
 const cleanRecords = 200;
@@ -46,9 +51,10 @@ export default defineCase({
     for (let at = 0; at < 4; at++) await table.send(rowsOf(20, 4, at));
     await table.close();
     await table.cleaned('CMP-020', 'remaining offsets after the first round');
-    await untilDirtyOffset(context, table.topic, 0, (offset) => offset !== undefined);
+    const readEntry = () => checkpointOffset(cluster.disk(node), cleanerOffsets, table.topic);
+    await client.within(60_000, readEntry, (offset) => offset !== undefined);
     const active = (await segmentsOf(cluster.disk(node), table.topic)).at(-1)!.base;
-    const dirty = await firstDirtyOffset(context, table.topic);
+    const dirty = await readEntry();
     expect('CMP-020', dirty !== undefined, `${cleanerOffsets} is valid and has an entry for the partition`)
       .equals(true)
       .orStop();

@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import type { ConfigEntry } from '../../testkit/admin/configs.ts';
 import {
   BROKER,
   DELETE,
@@ -11,15 +12,12 @@ import {
   valuesOf,
   waitForConfig,
 } from '../../testkit/admin/configs.ts';
-import type { Tree } from '../../wire/tree.ts';
 import { fileAtLimits } from './limits.ts';
 
 const [millis, minutes, hours] = ['log.retention.ms', 'log.retention.minutes', 'log.retention.hours'];
 
-const synonymsOf = (entry: Tree | undefined): string[] =>
-  ((entry?.synonyms ?? []) as readonly Tree[]).map(
-    ({ name, value, source }) => `${name}=${value} (${source})`,
-  );
+const synonymsOf = (entry: ConfigEntry | undefined): string[] =>
+  (entry?.synonyms ?? []).map(({ name, value, source }) => `${name}=${value} (${source})`);
 
 export default defineCase({
   id: 'config/coarser-units',

@@ -1,6 +1,7 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import type { Client } from '../../driver/client.ts';
+import type { ConfigEntry } from '../../testkit/admin/configs.ts';
 import {
   BROKER,
   type Change,
@@ -11,14 +12,13 @@ import {
   TOPIC,
   until,
 } from '../../testkit/admin/configs.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 const name = 'max.message.bytes';
 const broker = 'message.max.bytes';
 const kafkaDefault = '1048588';
 
-const synonymsOf = (entry: Tree | undefined): unknown[][] =>
-  ((entry?.synonyms ?? []) as readonly Tree[]).map((row) => [row.name, row.value, row.source]);
+const synonymsOf = (entry: ConfigEntry | undefined): unknown[][] =>
+  (entry?.synonyms ?? []).map((row) => [row.name, row.value, row.source]);
 
 /** The settings of all brokers. The controller may have made min.insync.replicas. */
 const defaultsOfAll = async (client: Client): Promise<unknown[][]> =>
@@ -54,13 +54,17 @@ export default defineCase({
         .equals([NONE])
         .orStop();
     };
-    const inForce = async (where: string, value: string, source: number): Promise<Tree | undefined> => {
+    const inForce = async (
+      where: string,
+      value: string,
+      source: number,
+    ): Promise<ConfigEntry | undefined> => {
       const entry = await until(client, [TOPIC, where, name], (row) => row?.value === value);
       expect('CFG-017', [entry?.value, entry?.configSource], `value and source of ${name}`).equals([
         value,
         source,
       ]);
-      const [first] = (entry?.synonyms ?? []) as readonly Tree[];
+      const [first] = entry?.synonyms ?? [];
       expect('CFG-018', [first?.value, first?.source], 'the first synonym').equals([value, source]);
       evidence('layers');
       return entry;

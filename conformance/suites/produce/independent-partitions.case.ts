@@ -2,7 +2,6 @@ import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
 import { endOffset, wallClock } from '../../testkit/records/appends.ts';
 import { batch, flipBit, records } from '../../testkit/records/batches.ts';
-import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
   id: 'produce/independent-partitions',
@@ -33,7 +32,7 @@ export default defineCase({
 
     const topics = answer.responses;
     expect('PRD-008', topics.length, 'topics in the answer').equals(1).orStop();
-    const partitions = topics[0]?.partitionResponses as readonly Tree[];
+    const partitions = topics[0]?.partitionResponses ?? [];
     const codes = new Map(partitions.map(({ index, errorCode }) => [index, errorCode]));
     expect('PRD-008', partitions.map(({ index }) => Number(index)).sort(), 'partitions in the answer').equals(
       [0, 1, 2, 9],
