@@ -68,3 +68,15 @@ test('cases pass with three controllers', limits, async () => {
   const cases = suite.filter((definition) => isThorough || sensitive.test(definition.id));
   expect(await faultsOf(await open('?controllers=3'), cases, needsSoleVoter), command).toEqual([]);
 });
+
+// With these seeds a broker is behind in the metadata, or the requests of another broker arrive first.
+test.each([
+  ['state-machines/configurations-of-a-deleted-topic', 26],
+  ['membership/played-controller', 1],
+  ['controller/absent-brokers', 1],
+])('%s passes on three brokers with seed %i', limits, async (id, seed) => {
+  const subject = await openSimulated(allProfiles, '?brokers=3', seed);
+  const cases = suite.filter((definition) => definition.id === id);
+  const { results } = await simRun(subject, cases, {}, { seed });
+  expect(results.map(({ verdict }) => verdict)).toEqual(['pass']);
+});
