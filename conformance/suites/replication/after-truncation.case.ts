@@ -1,7 +1,7 @@
 import { type CaseContext, defineCase } from '../../case.ts';
 import type { NodeDisk } from '../../driver/cluster.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
-import { eventualPartition, untilInSync, untilLeader } from '../../testkit/cluster/replicas.ts';
+import { eventualIsr, eventualPartition, untilInSync, untilLeader } from '../../testkit/cluster/replicas.ts';
 import { storeAtLeader } from '../../testkit/cluster/replicated-topic.ts';
 import { storedController } from '../../testkit/cluster/zk-controller.ts';
 import {
@@ -47,7 +47,7 @@ export default defineCase({
     if (before.leader === old && flushed === 4) evidence('removed');
     await cluster.mend(old, next);
     await cluster.start(old);
-    await untilInSync(client, topic, [next, old], 'REP-001');
+    const { isr } = await eventualIsr(client, topic, [next, old]);
 
     const starts = await client.eventually(
       async () => await epochStarts(disk, topic),
@@ -57,7 +57,11 @@ export default defineCase({
       'LEC-002',
       starts?.length ? Math.max(...starts) : undefined,
       'last start offset in leader-epoch-checkpoint',
-    ).atMost(1);
+    )
+      .atMost(1)
+      .orStop();
+    // A wrong checkpoint can keep the replica out of the ISR, so that is checked first.
+    if (isr.length < 2) await untilInSync(client, topic, [next, old], 'REP-001');
     const { baseOffset } = await producer.write(1, 'b');
     expect('REP-003', baseOffset, 'offset of the next record').equals(2n).orStop();
     for (const file of [recoveryPoints, highWatermarks])
