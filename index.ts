@@ -26,6 +26,7 @@ export {
   defineCases,
   type OwnCases,
 } from './conformance/case.ts';
+export type { Client, Connection } from './conformance/driver/client.ts';
 export type {
   LibraryAnswer,
   LibraryArgs,
@@ -54,7 +55,20 @@ export {
   type LibraryFunctions,
   type PlugIn,
 } from './conformance/driver/plug-in.ts';
+export * as retriableErrors from './conformance/driver/retriable-errors.ts';
+export { preparation, promised } from './conformance/driver/waits.ts';
+export { Brokers } from './conformance/testkit/cluster/brokers.ts';
+export { createDurableTopic } from './conformance/testkit/cluster/durable-topics.ts';
+export { findGroup, Member } from './conformance/testkit/groups/classic-member.ts';
+export { Consumer, openConsumers } from './conformance/testkit/groups/consumer-member.ts';
+export { IdempotentProducer } from './conformance/testkit/producers/idempotent-producer.ts';
+export {
+  TransactionalProducer,
+  type TransactionOptions,
+} from './conformance/testkit/producers/transactional-producer.ts';
+export { openProducer } from './conformance/testkit/producers/transactions.ts';
 export { checkedBatch as batch } from './conformance/testkit/records/batches.ts';
+export type { Api, RequestOf, ResponseOf } from './conformance/wire/messages.ts';
 export type { ClusterFaults } from './reference/hosts/embedded/cluster-faults.ts';
 export type { FailingApi } from './reference/hosts/embedded/error-answers.ts';
 export type { PlannedFault, WhichRequests } from './reference/hosts/embedded/request-faults.ts';
@@ -70,6 +84,7 @@ export {
   startCluster,
 } from './reference/hosts/node/launch/start-cluster.ts';
 export { StartRefused } from './reference/hosts/node/launch/start-refused.ts';
+export * as errorCodes from './spec/protocol/generated/error-codes.ts';
 export type { Level, Profile, Requirement } from './spec/requirements/define.ts';
 export { type RequirementId, requirementIds, requirements } from './spec/requirements/index.ts';
 export type { OwnRequirement } from './spec/requirements/own.ts';

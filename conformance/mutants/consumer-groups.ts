@@ -155,6 +155,14 @@ export const consumerGroupMutants: readonly Mutant[] = [
     killedBy: 'consumer-groups/assignors',
   },
   {
+    id: 'CGP-015-c',
+    requirement: 'CGP-015',
+    file: assignors,
+    from: 'Math.floor(partitions / subscribers.length) + Number(i < partitions % subscribers.length)',
+    to: 'i === 0 ? partitions : 0',
+    killedBy: 'consumer-groups/assignors',
+  },
+  {
     id: 'CGP-016-a',
     requirement: 'CGP-016',
     file: shard,

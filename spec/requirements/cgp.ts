@@ -176,7 +176,7 @@ export const cgp = area('CGP', {
     title: 'The assignors uniform and range share out the partitions evenly',
     text: `With the assignor uniform, which is the default, the numbers of partitions of members with the same topics MUST differ by at
       most one. With the assignor range each member MUST get consecutive partitions of each topic, and the same numbers of
-      topics with equally many partitions.`,
+      topics with equally many partitions; in each topic the numbers of partitions of its subscribers MUST differ by at most one.`,
     why: 'No consumer has much more to do than the others. Range brings records with one key in two topics to one consumer.',
     profile: 'apache',
     harm: 'other',

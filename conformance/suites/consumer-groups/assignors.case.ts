@@ -30,6 +30,10 @@ export default defineCase({
       expect('CGP-015', sizes, 'numbers of partitions').equals([3, 3, 4]);
       return;
     }
+    for (const topic of topics) {
+      const sizes = members.map((member) => numbersOf(member.has(), topic).length).sort();
+      expect('CGP-015', sizes, 'numbers of partitions of one topic').equals([1, 2, 2]);
+    }
     for (const member of members) {
       const [one, other] = topics.map((topic) => numbersOf(member.has(), topic));
       expect('CGP-015', one, 'partitions of a member in the first topic').holds(isRun, 'consecutive numbers');
