@@ -5,14 +5,15 @@
  * Errors  an error code that is not part of a rebalance throws with the name of the API.
  * Source  the order of the requests is that of Apache Kafka's Java client.
  */
+
+import { coordinatorErrors } from '../../conformance/driver/retriable-errors.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
-
-const NONE = 0;
-const REBALANCE_IN_PROGRESS = 27;
-const MEMBER_ID_REQUIRED = 79;
-/** The coordinator loads, is not available, or is elsewhere: that passes. */
-const passing = new Set([14, 15, 16]);
+import {
+  MEMBER_ID_REQUIRED,
+  NONE,
+  REBALANCE_IN_PROGRESS,
+} from '../../spec/protocol/generated/error-codes.ts';
 
 /** A subscription of version 0 to no topic. Brokers only pass it on. */
 const subscription = new Uint8Array(10);
@@ -24,7 +25,8 @@ export async function findCoordinator(client: RawClient, group: string): Promise
   for (;;) {
     const { errorCode } = await client.call('FindCoordinator', 2, { key: group, keyType: 0 });
     if (errorCode === NONE) return;
-    if (!passing.has(errorCode as number)) throw new Error(`FindCoordinator answered error ${errorCode}`);
+    if (!coordinatorErrors.has(errorCode as number))
+      throw new Error(`FindCoordinator answered error ${errorCode}`);
     await pause(20);
   }
 }
@@ -77,7 +79,7 @@ class Member {
       this.#generationId = answer.generationId as number;
       const errorCode = answer.errorCode as number;
       if (errorCode === NONE) return answer;
-      if (passing.has(errorCode)) await pause(20);
+      if (coordinatorErrors.has(errorCode)) await pause(20);
       else if (errorCode !== MEMBER_ID_REQUIRED) throw new Error(`JoinGroup answered error ${errorCode}`);
     }
   }

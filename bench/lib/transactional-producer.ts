@@ -4,12 +4,11 @@
  * Errors  an error code that a client does not retry throws.
  */
 
+import { busyCoordinatorErrors } from '../../conformance/driver/retriable-errors.ts';
 import { buildBatch } from '../../conformance/wire/batch.ts';
 import { RawClient } from '../../conformance/wire/raw-client.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 
-/** COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR, CONCURRENT_TRANSACTIONS. */
-const retriable = new Set<unknown>([14, 15, 16, 51]);
 const value = new Uint8Array(100);
 
 /** Asks until the answer has no error. */
@@ -17,7 +16,8 @@ async function succeeded(what: string, ask: () => Promise<Tree>): Promise<Tree> 
   for (;;) {
     const answer = await ask();
     if (answer.errorCode === 0) return answer;
-    if (!retriable.has(answer.errorCode)) throw new Error(`${what} answered error ${answer.errorCode}`);
+    if (!busyCoordinatorErrors.has(answer.errorCode))
+      throw new Error(`${what} answered error ${answer.errorCode}`);
   }
 }
 

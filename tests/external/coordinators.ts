@@ -7,12 +7,12 @@
  * Errors  a request that is refused is an error with its API and code; what passes by itself is asked again.
  * Source  KIP-98 for the order of a transaction.
  */
+
 import type { KafkaClient } from '../../conformance/driver/kafka-client.ts';
+import { busyCoordinatorErrors } from '../../conformance/driver/retriable-errors.ts';
 import { buildBatch } from '../../conformance/wire/batch.ts';
 import type { Tree } from '../../conformance/wire/tree.ts';
 
-/** COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR, CONCURRENT_TRANSACTIONS: they pass. */
-const passing = new Set([14, 15, 16, 51]);
 const attempts = 200;
 
 const topLevel = ({ errorCode }: Tree): number => errorCode as number;
@@ -29,7 +29,8 @@ export async function asked(
     const answer = await client.request(api, version, body);
     const code = codeOf(answer);
     if (code === 0) return answer;
-    if (!passing.has(code) || attempt === attempts) throw new Error(`${api} is answered with error ${code}`);
+    if (!busyCoordinatorErrors.has(code) || attempt === attempts)
+      throw new Error(`${api} is answered with error ${code}`);
     await client.sleep(50);
   }
 }
