@@ -119,9 +119,12 @@ export abstract class FailoverClient {
     return await this.client.within(timeoutMs, next, (value) => value !== undefined, limits);
   }
 
-  protected async disconnect(node: number): Promise<void> {
-    await this.#connections.get(node)?.close();
-    this.#connections.delete(node);
+  /** Closes the connections to these nodes, by default all. */
+  protected async disconnect(nodes: readonly number[] = [...this.#connections.keys()]): Promise<void> {
+    for (const node of nodes) {
+      await this.#connections.get(node)?.close();
+      this.#connections.delete(node);
+    }
   }
 
   protected nextBroker(): void {

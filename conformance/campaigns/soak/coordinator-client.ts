@@ -1,4 +1,5 @@
 /** Asks the coordinator of one group or transactional id, and looks for it again after a failure. */
+import type { Api } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 import type { EnduringClient } from './enduring-client.ts';
 
@@ -18,7 +19,7 @@ export class CoordinatorClient {
 
   /** One attempt, in the highest common version up to `atMost`. Without a response there is no error code. */
   async ask(
-    api: string,
+    api: Api,
     atMost: number,
     body: Tree,
     errorOf: (answer: Tree) => unknown = ({ errorCode }) => errorCode,
@@ -35,7 +36,7 @@ export class CoordinatorClient {
   async #find(): Promise<number | undefined> {
     const version = this.#client.version('FindCoordinator', 3);
     const asked = { key: this.key, ...(version >= 1 ? { keyType: keyTypes[this.#kind] } : {}) };
-    const { errorCode, nodeId } = await this.#client.askAny('FindCoordinator', version, asked);
+    const { errorCode, nodeId } = await this.#client.callAny('FindCoordinator', version, asked);
     return errorCode === 0 ? (nodeId as number) : undefined;
   }
 }

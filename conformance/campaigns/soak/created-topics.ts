@@ -48,7 +48,7 @@ export class CreatedTopics {
     const topic = { name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
     const version = this.#client.version('CreateTopics', 5);
     await this.#client.until(`${name} is not created`, async () => {
-      const { topics } = await this.#client.askAny('CreateTopics', version, { topics: [topic], timeoutMs });
+      const { topics } = await this.#client.callAny('CreateTopics', version, { topics: [topic], timeoutMs });
       const code = (topics as readonly Tree[])[0]?.errorCode;
       return code === 0 || code === exists ? true : undefined;
     });

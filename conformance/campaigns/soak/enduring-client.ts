@@ -1,22 +1,24 @@
 /**
- * A client for a cluster whose nodes come and go: a request without a response is a value, and the next one uses a new connection.
+ * The failover client of a soak. It caches leaders, as real clients do.
  *
  * Units   timeouts are milliseconds before scaling.
- * Errors  a response that cannot be read throws `CaseEnded`, because no fault of a soak explains it. `Stalled` after very many attempts in
- *         vain: attempts are counted, not time, so that a busy machine gets more of it.
+ * Errors  a response that cannot be read throws `CaseEnded`, because no fault of a soak explains it. `Stalled` if a wait times out.
  */
+
 import { WireConnection } from '../../driver/connection.ts';
 import { OperationFailed } from '../../driver/endings.ts';
+import { FailoverClient } from '../../driver/failover-client.ts';
+import { KafkaClient } from '../../driver/kafka-client.ts';
 import { perform } from '../../driver/perform.ts';
 import { Restrictions } from '../../driver/restrictions.ts';
 import { runningNodes, type Session } from '../../driver/session.ts';
 import { Transcript } from '../../driver/transcript.ts';
+import { poll } from '../../driver/waits.ts';
+import type { Api, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 
-/** Longer than a broker needs on a busy machine, and shorter than a frozen one sleeps. */
-const answerMs = 8_000;
-const betweenAttemptsMs = 100;
-const mostAttempts = 2_000;
+/** The response timeout is longer than a broker needs on a busy machine, and shorter than a pause. */
+const limits = { responseTimeoutMs: 8_000, recoveryTimeoutMs: 200_000, intervalMs: 100 };
 
 /** The cluster did not come back. */
 export class Stalled extends Error {
@@ -38,18 +40,21 @@ export class LeaderEpochs {
   }
 }
 
-export class EnduringClient {
+export class EnduringClient extends FailoverClient {
   readonly #session: Session;
   readonly #transcript = new Transcript();
-  readonly #connections = new Map<number, WireConnection>();
   /** The leaders that Metadata named last, by partition; wrong after an election, as in every client. */
   readonly #leaders = new Map<string, number>();
   readonly #leaderEpochs = new LeaderEpochs();
-  #next = 0;
   #isClosed = false;
 
   constructor(session: Session) {
+    super(new KafkaClient(session, new Transcript()), limits);
     this.#session = session;
+  }
+
+  get running(): number[] {
+    return runningNodes(this.#session).map(({ id }) => id);
   }
 
   /** The highest common version up to `atMost`. */
@@ -57,38 +62,34 @@ export class EnduringClient {
     return Math.min(this.#session.common(api)?.max ?? 0, atMost);
   }
 
-  /** The response, or `undefined` if there is none for whatever reason. */
-  async ask(node: number, api: string, version: number, body: Tree): Promise<Tree | undefined> {
-    const connection = await this.#connectionTo(node);
-    const reply = await connection?.tryRequest(api, version, body, { timeoutMs: answerMs });
-    if (reply?.kind === 'answer') return reply.body;
-    this.#connections.delete(node);
-    await connection?.close();
-    return undefined;
-  }
-
   /** Repeats an attempt until it has a result. */
   async until<Result>(what: string, attempt: () => Promise<Result | undefined>): Promise<Result> {
-    for (let attempts = 0; attempts < mostAttempts; attempts++) {
-      const result = await attempt();
-      if (result !== undefined) return result;
-      await this.pause();
-    }
-    throw new Stalled(`the cluster did not recover: ${what}`);
+    const { recoveryTimeoutMs: timeoutMs, intervalMs } = limits;
+    const { value } = await poll(
+      (ms) => this.pause(ms),
+      attempt,
+      (result) => result !== undefined,
+      { timeoutMs, intervalMs },
+    );
+    if (value === undefined) throw new Stalled(`the cluster did not recover: ${what}`);
+    return value;
   }
 
   /** The response of any broker that runs; asks one after the other until there is one. */
-  async askAny(api: string, version: number, body: Tree): Promise<Tree> {
+  async callAny<Name extends Api>(
+    api: Name,
+    version: number,
+    body: RequestOf<Name>,
+  ): Promise<ResponseOf<Name>> {
     return await this.until(`no broker answers ${api}`, async () => {
-      const nodes = runningNodes(this.#session);
-      const node = nodes[this.#next++ % Math.max(1, nodes.length)];
-      return node && (await this.ask(node.id, api, version, body));
+      this.nextBroker();
+      return await this.askAny(api, version, body);
     });
   }
 
   /** The broker that serves requests about topics, if there is one. */
   async controller(): Promise<number | undefined> {
-    const { controllerId } = await this.askAny('Metadata', this.version('Metadata', 9), { topics: [] });
+    const { controllerId } = await this.callAny('Metadata', this.version('Metadata', 9), { topics: [] });
     return runningNodes(this.#session).find(({ id }) => id === controllerId)?.id;
   }
 
@@ -98,7 +99,7 @@ export class EnduringClient {
     const asked = { topics: [{ name: topic }], allowAutoTopicCreation: false };
     const body =
       node === undefined
-        ? await this.askAny('Metadata', version, asked)
+        ? await this.callAny('Metadata', version, asked)
         : await this.ask(node, 'Metadata', version, asked);
     const [found] = (body?.topics ?? []) as readonly Tree[];
     return this.#leaderEpochs.withoutOlder(topic, (found?.partitions ?? []) as readonly Tree[]);
@@ -121,24 +122,21 @@ export class EnduringClient {
   }
 
   /** Waits, by default as long as between two attempts; ends the work of a client that was closed. */
-  async pause(ms = betweenAttemptsMs): Promise<void> {
+  async pause(ms = limits.intervalMs): Promise<void> {
     if (this.#isClosed) throw new Stalled('the client was closed');
     await perform(this.#session.subject, 'time.advance', { ms });
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    for (const connection of this.#connections.values()) await connection.close();
-    this.#connections.clear();
+    await this.disconnect();
   }
 
-  async #connectionTo(node: number): Promise<WireConnection | undefined> {
-    const known = this.#connections.get(node);
-    if (known) return known;
+  /** Also a refused login is a value: a broker that is starting may not know the account yet. */
+  override async connect(node: number): Promise<WireConnection | undefined> {
     try {
       const opened = await WireConnection.open(this.#session, this.#transcript, node);
       opened.restrictions = new Restrictions(this.#session);
-      this.#connections.set(node, opened);
       return opened;
     } catch (error) {
       if (error instanceof OperationFailed) return undefined;

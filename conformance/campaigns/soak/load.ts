@@ -69,7 +69,7 @@ async function newProducer(client: EnduringClient): Promise<Producer> {
   const version = client.version('InitProducerId', 4);
   const body = { transactionalId: null, transactionTimeoutMs: 60_000 };
   return await client.until('no broker gives out producer ids', async () => {
-    const { errorCode, producerId, producerEpoch } = await client.askAny('InitProducerId', version, body);
+    const { errorCode, producerId, producerEpoch } = await client.callAny('InitProducerId', version, body);
     return errorCode === 0 ? ({ producerId, producerEpoch } as Producer) : undefined;
   });
 }

@@ -71,12 +71,12 @@ export async function deleteTopics(client: EnduringClient, topicNames: readonly 
 /** A cluster that names no broker as its controller takes the request at any. */
 async function askController(
   client: EnduringClient,
-  api: string,
+  api: 'CreateTopics' | 'DeleteTopics',
   version: number,
   body: Tree,
 ): Promise<Tree | undefined> {
   const controller = await client.controller();
   return await (controller === undefined
-    ? client.askAny(api, version, body)
+    ? client.callAny(api, version, body)
     : client.ask(controller, api, version, body));
 }

@@ -108,7 +108,7 @@ export class Brokers extends FailoverClient {
     this.replicatedTopics.clear();
     for (const node of nodes) {
       this.#lost.delete(node);
-      await this.disconnect(node);
+      await this.disconnect([node]);
     }
   }
 }
