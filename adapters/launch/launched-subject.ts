@@ -70,6 +70,7 @@ export async function openLaunched(launch: Launch, adapterOptions: AdapterOption
     stopsAllNodes: first.isOneCommand,
     linksCarryMetadata: !options.externalMetadata && !options.zookeeper && counts.length === 0,
     controllerCounts: counts,
+    hasOwnControllers: counts.length > 0 && !options.kraft,
     ...(!first.isOneCommand && { mostBrokers: Math.max(...(options.sizes ?? [1])) }),
     reusesClusters: options.reuse === true,
     configFault: (configuration) => configFault(options, configuration),

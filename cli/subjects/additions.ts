@@ -65,6 +65,10 @@ const setUps: readonly Addition[] = [
   },
   { text: 'security: {users: […]}: accounts without permissions', capabilities: ['accounts'] },
   {
+    text: 'security: {users: […], authorizer: true}: accounts without permissions, and ACLs',
+    capabilities: ['accounts', 'acls'],
+  },
+  {
     text: 'security: {listeners: {SASL_SSL: …}}: a listener with SASL',
     capabilities: ['sasl'],
     after: 'accounts',

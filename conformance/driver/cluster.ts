@@ -8,6 +8,8 @@ export interface Cluster {
   readonly controllers: readonly number[];
   /** The first of them, if there is one. */
   readonly controller?: number;
+  /** They have a protocol of their own: a case that connects to one is untestable, so none can tell which is active. */
+  readonly hasOwnControllers?: boolean;
   /** ZooKeeper, in ZooKeeper mode. It can be stopped, started, paused and cut off like the others. */
   readonly zookeeper?: number;
   /** The times that the subject states, not yet scaled. One that it does not state is absent. */

@@ -282,6 +282,8 @@ export interface Subject {
   readonly linksCarryMetadata?: boolean;
   /** The numbers that `cluster.start` takes as `controllers`, if it does not take all. */
   readonly controllerCounts?: readonly number[];
+  /** Its controllers have a protocol of their own: cases can disturb them, but cannot connect to them. */
+  readonly hasOwnControllers?: boolean;
   /** The brokers of its largest cluster, if that is known. */
   readonly mostBrokers?: number;
   /** With the capability `config`: why the subject cannot be given this broker configuration, or `undefined`. */

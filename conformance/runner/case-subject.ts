@@ -37,6 +37,7 @@ export class CaseSubject {
       clock: subject.clock,
       ...(subject.keepsTopics === undefined ? {} : { keepsTopics: subject.keepsTopics }),
       ...(subject.stopsAllNodes && { stopsAllNodes: true }),
+      ...(subject.hasOwnControllers && { hasOwnControllers: true }),
       ...(subject.waits && { waits: subject.waits }),
       call,
       diagnostics: () => subject.diagnostics(),

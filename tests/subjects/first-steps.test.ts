@@ -60,5 +60,7 @@ test('doctor says which addition to the subject file gives how many more verdict
   const { status, stdout } = ktck('doctor', `exec:${process.execPath} ${broker}`);
   expect(status).toBe(0);
   expect(stdout).toMatch(/\+[1-9]\d* {2}topology: /);
-  expect(stdout).toMatch(/\+[1-9]\d* {2}(control: \[config\]|waits: )/);
+  expect(stdout).toMatch(
+    /\+[1-9]\d* {2}waits: .*\+[1-9]\d* {2}topology: .*\+[1-9]\d* {2}control: \[config\]/s,
+  );
 });

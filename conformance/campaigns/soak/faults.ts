@@ -123,7 +123,7 @@ export class Faults {
       const { count } = created;
       await this.#until('no other controller creates topics', async () => created.count > count + 1);
       took = `, and topics were created again after ${Math.round(performance.now() - killedAtMs)} ms`;
-      this.counts.killedControllers++;
+      if (!cluster.hasOwnControllers) this.counts.killedControllers++;
     }
     let lostBytes = 0;
     if (wasZkController && (losesTail || losesDisk)) await this.#untilOutOfSync(node);
@@ -269,9 +269,10 @@ export class Faults {
   }
 
   async #activeController(): Promise<number> {
-    const { cluster, client } = this.#parts;
+    const { cluster, client, random } = this.#parts;
     const [only, ...others] = cluster.controllers;
     if (others.length === 0) return only!;
+    if (cluster.hasOwnControllers) return cluster.controllers[random(cluster.controllers.length)]!;
     return await activeController(client, cluster.controllers);
   }
 
