@@ -6,32 +6,14 @@
  * Units   timeouts are milliseconds of the subject's clock, before `--timeout-scale` applies.
  * Errors  `try…` and `receive…` return a closed connection or a timeout as a value. Other methods end the case with the ending `unexpected`.
  */
+
 import type { ParsedBatch } from '../wire/batch.ts';
 import type { Tree } from '../wire/tree.ts';
+import type { Reply, RequestOptions } from './replies.ts';
 import type { Call } from './typed-calls.ts';
 import type { Waiter } from './waits.ts';
 
-export interface Answered {
-  readonly kind: 'answer';
-  readonly body: Tree;
-  readonly header: Tree;
-  readonly frame: Uint8Array;
-  /** Bytes after the message. Clients skip them, so only cases about this check them. */
-  readonly trailingBytes: number;
-}
-
-export type Reply = Answered | { readonly kind: 'closed' } | { readonly kind: 'timeout' };
-
-export interface RequestOptions {
-  readonly clientId?: string | null;
-  readonly correlationId?: number;
-  readonly timeoutMs?: number;
-  /** Unknown tagged fields to add to header and body: `{ header: [{tag, data}], body: [...] }`. */
-  readonly unknownTags?: {
-    readonly header?: readonly { tag: number; data: Uint8Array }[];
-    readonly body?: readonly { tag: number; data: Uint8Array }[];
-  };
-}
+export type { Answered, Reply, RequestOptions } from './replies.ts';
 
 export interface Connection {
   /** Sends one request and returns its response; a closed connection or a timeout ends the case. */

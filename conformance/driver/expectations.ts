@@ -7,9 +7,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { errorName, isErrorName } from '../../spec/protocol/errors.ts';
 import type { RequirementId } from '../../spec/requirements/index.ts';
-import type { Reply } from './client.ts';
 import { CaseEnded } from './endings.ts';
 import type { Expect, Expectation, Outcome } from './expect.ts';
+import type { Reply } from './replies.ts';
 
 /** The result of one comparison. */
 export interface Observation {

@@ -1,8 +1,8 @@
 /** Typed requests on top of untyped ones. */
 import type { Api, RequestOf, ResponseOf } from '../wire/messages.ts';
 import type { Tree } from '../wire/tree.ts';
-import type { RequestOptions } from './client.ts';
 import { CaseEnded } from './endings.ts';
+import type { RequestOptions } from './replies.ts';
 import type { Session } from './session.ts';
 
 /** Sends a request with typed fields and returns its typed response. Without a version it uses the highest common one. */
