@@ -74,7 +74,7 @@ const onTheWay: readonly Omit<Mutant, 'mode' | 'release'>[] = [
     id: 'MIG-013-a',
     requirement: 'MIG-013',
     file: driver,
-    from: 'yield* writeEverything({ guard: this.#guard!, image: this.#image });',
+    from: 'yield* writeEverything({ guard: this.#guard!, image: this.#image, acls: this.#loader.acls });',
     to: '',
     killedBy: 'migration/next-controller',
   },

@@ -103,8 +103,8 @@ export const protocolMutants: readonly Mutant[] = [
     id: 'WIRE-010-a',
     requirement: 'WIRE-010',
     file: headers,
-    from: "const clientId = length < 0 ? '' : reader.string(length);",
-    to: "const clientId = length < 0 ? reader.malformed('no client id') : reader.string(length);",
+    from: "const clientId = length < 0 ? '' : reader.writableString(length);",
+    to: "const clientId = length < 0 ? reader.malformed('no client id') : reader.writableString(length);",
     killedBy: 'protocol/client-ids',
   },
   {

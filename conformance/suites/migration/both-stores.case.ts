@@ -188,8 +188,8 @@ async function changePartitions({
 
   await change('DeleteTopics', { timeoutMs, topics: [{ name: 'new' }] });
   await stores.expectPartitions('MIG-010', 'after DeleteTopics', { 'new/0': undefined });
-  const left = async (): Promise<unknown> => await stores.zookeeper.get('/config/topics/new');
-  await stores.expect('MIG-010', 'settings of the deleted topic', left, undefined);
+  const left = async (): Promise<unknown> => (await stores.zookeeper.get('/config/topics/new')) ?? null;
+  await stores.expect('MIG-010', 'settings of the deleted topic', left, null);
 
   const configs = [{ name: 'retention.ms', value: '1000010' }];
   await change('CreateTopics', { timeoutMs, topics: [assigned('later', [[0, [a, b]]], { configs })] });
