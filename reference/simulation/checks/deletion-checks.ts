@@ -30,8 +30,8 @@ const folderOf = (key: string): string => key.slice(0, key.indexOf('/') + 1);
 
 export class DeletionChecks {
   readonly #context: DeletionContext;
-  /** Broker → topic id and partition → the log start at the last check. */
-  readonly #logStarts = new Map<number, Map<string, number>>();
+  /** Broker → topic id and partition → the log at the last check. */
+  readonly #seen = new Map<number, Map<string, { readonly start: number; readonly end: number }>>();
 
   constructor(context: DeletionContext) {
     this.#context = context;
@@ -40,8 +40,8 @@ export class DeletionChecks {
   /** @requirement TIR-058 TIR-059 */
   checkLogStarts({ node, replicas, metadata }: TieredBroker): void {
     const { histories, image, hasLostLogStarts } = this.#context;
-    const starts = this.#logStarts.get(node) ?? new Map<string, number>();
-    this.#logStarts.set(node, starts);
+    if (!this.#seen.has(node)) this.#seen.set(node, new Map());
+    const seen = this.#seen.get(node)!;
     for (const { log, topicId, topic, partition, isLeader } of replicas.partitions()) {
       if (log.offline || !image().topicsById.has(topicId)) continue;
       const { name, deletableEnd } = histories.of(topicId, partition, topic);
@@ -50,14 +50,16 @@ export class DeletionChecks {
         throw new Violation(
           `${name} begins behind records that nobody has deleted (at ${start} on broker ${node})`,
         );
-      // An empty log is that of a replica that has come back.
-      const before = log.logEndOffset === 0 ? 0 : (starts.get(key) ?? 0);
+      const { start: before, end } = seen.get(key) ?? { start, end: 0 };
+      seen.set(key, { start, end: log.logEndOffset });
+      // A replica that begins anew takes the start of its leader, which may never have heard of an unanswered DeleteRecords.
+      if (log.logEndOffset === 0 || log.localLogStartOffset > end) continue;
       if (start < before && !hasLostLogStarts(node))
         throw new Violation(
           `${name} has deleted records again (from ${start} to ${before} on broker ${node})`,
         );
       // A lost log start is 0, until the leader has found the first remote segment.
-      const hasMoved = isLeader && start > 0 && start !== (starts.get(key) ?? start);
+      const hasMoved = isLeader && start > 0 && start !== before;
       if (
         hasMoved &&
         log.epochAt(start) === undefined &&
@@ -66,7 +68,6 @@ export class DeletionChecks {
         throw new Violation(
           `${name} begins at an offset without a leader epoch (${start} on broker ${node})`,
         );
-      starts.set(key, start);
     }
   }
 
