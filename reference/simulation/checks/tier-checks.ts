@@ -70,7 +70,11 @@ export class TierChecks {
       const segments = metadata.segmentsOf(partition);
       if (segments === undefined) return `broker ${node} does not know the remote segments of ${key}`;
       if (log.lacksProducers) return `broker ${node} has not restored the producers of ${key}`;
-      const [halfDone] = segments.unfinished();
+      // An interrupted copy stays until finished ones have its offsets, which the log may not have reached after an unclean election.
+      const closedEnd = partition.isLeader ? log.segments.at(-1)!.baseOffset : 0;
+      const halfDone = [...segments.unfinished()].find(
+        ({ state, endOffset }) => state !== 'copy-started' || endOffset <= closedEnd,
+      );
       if (halfDone !== undefined) return `${key} has a remote segment in the state ${halfDone.state}`;
       const lineage = { leaderEpochs: log.epochs, endOffset: log.logEndOffset };
       const copiedEnd = segments.copiedEndOffset(lineage, log.logStartOffset);

@@ -54,7 +54,7 @@ export function deletionReason(
   if (lastEpochOf(segment) > leaderEpoch) return undefined;
   const isBelowStart = segment.endOffset <= log.logStartOffset;
   if (isBelowStart) return 'below-log-start';
-  if (segment.state === 'copy-started') return isReplaced(segment, evidence) ? 'copy-replaced' : undefined;
+  if (segment.state === 'copy-started' && isReplaced(segment, evidence)) return 'copy-replaced';
   return isCutOff(segment, evidence) ? 'cut-off' : undefined;
 }
 
