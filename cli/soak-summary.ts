@@ -8,8 +8,10 @@ const number = (value: number): string => value.toLocaleString('en-US');
 
 export function soakSummary(result: SoakResult): string {
   const { acknowledged, read, repeatedBatches, commits, transactions, createdTopics } = result;
+  const { beforeLastFault } = result;
+  const exposed = beforeLastFault === undefined ? '' : ` (${number(beforeLastFault)} before the last fault)`;
   const load = [
-    `${number(acknowledged)} records acknowledged`,
+    `${number(acknowledged)} records acknowledged${exposed}`,
     `${number(read)} read`,
     `${number(repeatedBatches)} batches sent again`,
     `${number(commits)} offsets committed`,

@@ -75,6 +75,8 @@ export interface SoakResult {
   readonly undecided?: string;
   readonly counts: FaultCounts;
   readonly acknowledged: number;
+  /** Only these records have had to survive a fault. */
+  readonly beforeLastFault?: number | undefined;
   /** By partition. */
   readonly acknowledgedIn: readonly number[];
   readonly repeatedBatches: number;
@@ -144,6 +146,7 @@ class Soak {
   readonly #beganMs = performance.now();
   #areFaultsOver = false;
   #isOver = false;
+  #beforeLastFault: number | undefined;
 
   constructor(session: Session, options: LoadOptions) {
     this.#session = session;
@@ -198,6 +201,7 @@ class Soak {
       ...(hasNoVerdict ? { undecided: undecided! } : {}),
       counts: this.#faults.counts,
       acknowledged: history.total,
+      beforeLastFault: this.#beforeLastFault,
       acknowledgedIn: history.acknowledged,
       repeatedBatches: history.repeatedBatches,
       read: history.read,
@@ -307,6 +311,7 @@ class Soak {
     await this.#chooseController();
     for (const [at, fault] of plan.entries()) {
       if (this.#history.problems.length > 0) return;
+      this.#beforeLastFault = this.#history.total;
       const happened = await this.#faults.inject(fault);
       await this.#faults.recovered();
       await this.#faults.untilWritten();

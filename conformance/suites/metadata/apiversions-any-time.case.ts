@@ -1,5 +1,6 @@
 import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { defineCase } from '../../case.ts';
+import { apiNameOf } from '../../driver/ranges.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 export default defineCase({
@@ -27,11 +28,9 @@ export default defineCase({
     expect('META-003', new Set(expected.map(([key]) => key)).size, 'number of different keys').equals(
       expected.length,
     );
-    expect(
-      'META-003',
-      expected.every(([, min, max]) => min >= 0 && min <= max),
-      'ranges are in order',
-    ).equals(true);
+    const invalid = expected.filter(([, min, max]) => min < 0 || min > max);
+    const named = invalid.map(([key, min, max]) => `${apiNameOf(key) ?? key} from ${min} to ${max}`);
+    expect('META-003', named, 'the list of APIs with an invalid range').equals([]);
 
     const connection = await client.connect();
     for (const moment of ['first', 'second', 'after Metadata']) {

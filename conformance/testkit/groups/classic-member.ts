@@ -201,6 +201,8 @@ export class Group {
     });
     if (new Set(members.map(({ generation }) => generation)).size > 1)
       untestable('declined', 'the members of the group are never in one generation (GRP-004)');
+    if (!members.some(({ id, joined }) => joined.leader === id))
+      unexpected('no-leader', 'the leader that JoinGroup names is none of the members');
     const assignments = Object.fromEntries(members.map(({ id }, index) => [id, bytes(`m${index}`)]));
     for (const member of members)
       await member.sendSync(member.joined.leader === member.id ? assignments : {});
