@@ -77,6 +77,7 @@ const runnerFolders = [
   'library/',
   'client/',
   'runner/',
+  'played-clients/',
   'reports/',
   'ledger/',
   'campaigns/',

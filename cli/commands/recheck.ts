@@ -55,7 +55,7 @@ export const recheckCommand = (): Command =>
     .action(recheckAction);
 
 async function recheckAction(path: string, { out, format }: RecheckFlags): Promise<void> {
-  const { header, cases } = readReport(path);
+  const { header, cases, summary } = readReport(path);
   if (resolve(path) === resolve(out))
     throw new CommandError(exitCodes.usage, `--out ${out} is the report itself: choose another folder.`);
   const frames = readEvidence(path, { cases });
@@ -90,6 +90,7 @@ async function recheckAction(path: string, { out, format }: RecheckFlags): Promi
       header: { ...facts, suite: suiteFacts(suite, header.subject.claims.release, tool.version) },
       results,
       leftovers: [],
+      clients: summary.clients,
     },
     { frames: stored, strict: header.invocation.argv.includes('--strict') },
   );

@@ -1,10 +1,10 @@
-/** `ktck smoke`: five verdicts in a second or two, to see whether anything works. */
+/** `ktck smoke`: five verdicts and the table of clients, to see within seconds what works. */
 
 import { Command } from 'commander';
-import { Progress, standardScreen } from '../../conformance/reports/terminal.ts';
+import { clientsText, Progress, standardScreen } from '../../conformance/reports/terminal.ts';
 import { caseName } from '../../conformance/runner/case-result.ts';
 import { repeatCommand } from '../../conformance/runner/command-line.ts';
-import type { CaseResult } from '../../conformance/runner/result.ts';
+import type { CaseResult, ClientCell } from '../../conformance/runner/result.ts';
 import { harmlessLines } from '../../conformance/wire/harmless.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { CommandError, exitCodes } from '../exit.ts';
@@ -22,16 +22,20 @@ const brokerCases = [
   'offsets/both-ends',
 ];
 
+/** With the start of ktck and the deletion of topics, the table is there within 15 seconds. */
+const clientsMs = 10_000;
+
 const examples = `
 Examples:
   ktck smoke tcp:127.0.0.1:9092
   ktck smoke 'stdio:python3 adapter.py'
 
-The exit codes are those of ktck run.`;
+ktck plays the requests of the clients itself; none has to be installed. The exit codes are those
+of ktck run, and come from the five cases.`;
 
 /** The command. */
 export const smokeCommand = (): Command =>
-  addSubject(new Command('smoke').description('run five quick cases'))
+  addSubject(new Command('smoke').description('show which clients work, and run five quick cases'))
     .addHelpText('after', helpText(examples))
     .action(smoke);
 
@@ -41,6 +45,8 @@ async function smoke(named: string | undefined, flags: SubjectFlags): Promise<vo
   const outcome = await runSubject({
     ...(await chosenAdapter(choiceOf(named, flags))),
     few: brokerCases,
+    clientsMs,
+    showClients,
     briefly: true,
     jobs: brokerCases.length,
     selection: { select: [], skip: [], reqs: [], levels: [] },
@@ -51,6 +57,12 @@ async function smoke(named: string | undefined, flags: SubjectFlags): Promise<vo
   });
   for (const result of outcome.report?.cases ?? []) process.stdout.write(textOf(result));
   process.exitCode = outcome.exitCode;
+}
+
+function showClients(cells: readonly ClientCell[]): void {
+  const { isTTY = false, columns = 100 } = process.stdout;
+  const screen = standardScreen();
+  process.stdout.write(clientsText(cells, { ...screen, colour: screen.colour && isTTY, columns }));
 }
 
 /** One line for the verdict, and for a failure its cause and the command that repeats it. */

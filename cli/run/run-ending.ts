@@ -1,7 +1,9 @@
 /** What stands on the terminal after the last case of a run, or after a merge. */
 
+import { claimedPart, unclaimedText } from '../../conformance/reports/claimed.ts';
 import { leftOutText, nothingAppliesText, notRunNotice } from '../../conformance/reports/not-run.ts';
 import {
+  clientsText,
   findingsText,
   knownFaultsText,
   mechanismTable,
@@ -14,13 +16,16 @@ import type { SubjectRun } from './run-report.ts';
 
 const shownLeftovers = 5;
 
-/** A table, the ranked list of what is wrong, what did not run, and the summary as the last line. */
+/** The table of clients, one by mechanism, the ranked list of what is wrong, what did not run, and the summary as the last line. */
 export function endingText({ summary, report, folder }: SubjectRun, screen: Screen): string {
   const results = report?.cases ?? [];
+  const claimed = report && claimedPart(report);
+  const unclaimed = report && claimed && unclaimedText(report, claimed);
   const parts = [
-    `\n${mechanismTable(summary, screen)}\n`,
+    `\n${clientsText(summary.clients, screen)}`,
+    `${mechanismTable(claimed?.summary ?? summary, screen)}${unclaimed ? `${unclaimed}\n` : ''}\n`,
     knownFaultsText(results, screen),
-    findingsText(results, screen),
+    findingsText(report ?? { cases: [] }, screen),
   ];
   const notRun = report && notRunNotice(summary, report.header.subject);
   if (notRun) parts.push(`${paint(screen, 'yellow', notRun.text)}\n`);

@@ -53,9 +53,13 @@ export const reportPath = ({ out, address }: Pick<ReportRequest, 'out' | 'addres
 
 /** Writes the end of a report. */
 function closed(folder: ReportFolder, outcome: RunOutcome, strict: boolean, claims?: Claims): SubjectRun {
-  const { results, leftovers, notRun, leftOut, stoppedEarly } = outcome;
+  const { results, leftovers, notRun, leftOut, stoppedEarly, clients } = outcome;
   const judged = summarise(results, leftovers, strict, notRun, leftOut, claims);
-  const summary = { ...judged, exitCode: exitCodeOfEnd(judged.exitCode, stoppedEarly) };
+  const summary = {
+    ...judged,
+    ...(clients && { clients }),
+    exitCode: exitCodeOfEnd(judged.exitCode, stoppedEarly),
+  };
   const report = folder.finish(summary, stoppedEarly);
   const { path, frames } = folder;
   if (report) folder.html(renderHtml(report, frames));

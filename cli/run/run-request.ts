@@ -1,4 +1,5 @@
 import type { Adapter } from '../../conformance/driver/operations.ts';
+import type { ClientCell } from '../../conformance/runner/result.ts';
 import type { Profile } from '../../spec/requirements/define.ts';
 import type { AnySubject } from '../subjects/subjects.ts';
 import type { ReportRequest } from './run-report.ts';
@@ -29,6 +30,10 @@ export interface RunRequest extends ReportRequest {
   readonly briefly?: boolean;
   /** Only a few quick cases: these of a broker, or as many of a library. */
   readonly few?: readonly string[];
+  /** Also play the known clients on a broker, within this time. */
+  readonly clientsMs?: number;
+  /** Gets the table of clients before any case runs. */
+  readonly showClients?: (cells: readonly ClientCell[]) => void;
   /** The address of the brokers behind the proxy of a client; by default the reference in this process. */
   readonly cluster?: string;
   readonly signal?: AbortSignal;

@@ -11,8 +11,13 @@ import { join } from 'node:path';
 import { parseApacheAddress } from '../../adapters/apache-kafka/address.ts';
 import type { CaseDefinition } from '../../conformance/case.ts';
 import type { LibrarySubject } from '../../conformance/driver/library/subject.ts';
-import type { AdapterOptions, Subject } from '../../conformance/driver/operations.ts';
+import {
+  type AdapterOptions,
+  type Subject,
+  SubjectUnavailable,
+} from '../../conformance/driver/operations.ts';
 import { libraryCases } from '../../conformance/library/library-cases.ts';
+import { playClients } from '../../conformance/played-clients/client-table.ts';
 import { historyOf } from '../../conformance/reports/evidence-history.ts';
 import { caseName } from '../../conformance/runner/case-result.ts';
 import { recordedDurations } from '../../conformance/runner/durations.ts';
@@ -21,7 +26,7 @@ import { brokerFacts } from '../../conformance/runner/header.ts';
 import { endedInTime } from '../../conformance/runner/left-out.ts';
 import { firstOfEachAxis, selectCases } from '../../conformance/runner/plan.ts';
 import { mostRequirementsFirst, roundsOf } from '../../conformance/runner/rounds.ts';
-import { Run } from '../../conformance/runner/run.ts';
+import { Run, type RunOutcome } from '../../conformance/runner/run.ts';
 import { lackingFor, runLibrary } from '../../conformance/runner/run-library.ts';
 import type { RunListener, RunOptions } from '../../conformance/runner/run-options.ts';
 import { loadCases, loadSuite } from '../../conformance/runner/suite.ts';
@@ -125,14 +130,37 @@ async function runOnBroker(
     signal: stop.signal,
   };
   const hasVariants = request.address === 'builtin:reference' && request.release === undefined && !budget;
-  const outcome = await (hasVariants
-    ? (await import('./reference-variants.ts')).runInVariants(
-        { ...options, cases: selected },
-        opening,
-        shortened,
-      )
-    : new Run(options).go());
+  const outcome = await withClients(request, options, async () =>
+    hasVariants
+      ? await (await import('./reference-variants.ts')).runInVariants(
+          { ...options, cases: selected },
+          opening,
+          shortened,
+        )
+      : await new Run(options).go(),
+  );
   return report.finish(budget ? endedInTime(outcome, cases, budget) : outcome);
+}
+
+/** Plays the clients first. On a broker that ktck cannot start again they come last, because they might end it. */
+async function withClients(
+  request: RunRequest,
+  options: RunOptions,
+  run: () => Promise<RunOutcome>,
+): Promise<RunOutcome> {
+  const { subject, signal, timeoutScale } = options;
+  if (request.clientsMs === undefined) return await run();
+  const early = subject.capabilities.has('lifecycle') || request.showClients ? undefined : await run();
+  if (early && (early.notRun || signal?.aborted)) return early;
+  request.progress.note('Playing the requests of the known clients.');
+  const played = playClients(subject, { ...options, limitMs: request.clientsMs * timeoutScale });
+  const { clients, leftovers } = await played.catch((error: unknown) => {
+    if (early && error instanceof SubjectUnavailable) return { clients: undefined, leftovers: [] };
+    throw error;
+  });
+  if (clients) request.showClients?.(clients);
+  const outcome = early ?? (await run());
+  return { ...outcome, clients, leftovers: [...outcome.leftovers, ...leftovers].sort() };
 }
 
 function listenerOf(

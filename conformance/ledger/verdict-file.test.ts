@@ -42,14 +42,15 @@ const reportOf = (...cases: readonly CaseResult[]): Report =>
         name: 'a',
         version: '1',
         address: 'a',
+        identity: { apiVersions: { JoinGroup: '0-6', Produce: '0-9' } },
         claims: { profiles: ['protocol'], release: '4.3.1' },
       },
     },
     summary: { counts: {}, requirements: [{ id: 'GRP-016' }, { id: 'META-002' }, { id: 'PRD-002' }] },
     cases,
   }) as unknown as Report;
-const committed = (cases: readonly CaseResult[], notServed = '6') =>
-  committedVerdicts(reportOf(...cases), () => request, { JoinGroup: { advertised: '0-6', notServed } });
+const committed = (cases: readonly CaseResult[], notServed = '6', bytes = request) =>
+  committedVerdicts(reportOf(...cases), () => bytes, { JoinGroup: { advertised: '0-6', notServed } });
 
 test('a version that is never answered violates META-002, not what the case was about to check', () => {
   const { requirements, failures } = committed([closed]);
@@ -64,7 +65,7 @@ test('a version that is never answered violates META-002, not what the case was 
       verdict: 'fail',
       cases: ['groups/leaving'],
       action: 'Answer JoinGroup instead of closing the connection, or do not advertise this version',
-      affects: 'kafka-python 3.0.12',
+      affects: expect.stringMatching(/^6 of 15 known clients/),
       example: {
         case: 'groups/leaving',
         frames: ['→ JoinGroupRequest v6, 10 bytes: 000b0006000000010000', '← the connection was closed'],
@@ -105,7 +106,7 @@ test('a version that other requests are answered in leaves the violation where i
 
 test('a repeated run keeps the text and bytes of the same failure', () => {
   const first = committed([wrongCode('aaaaaaa1')]);
-  const second = committed([wrongCode('bbbbbbb2')]);
+  const second = committed([wrongCode('bbbbbbb2')], '6', request.with(7, 2));
   expect(second).not.toEqual(first);
   expect(withKnownFacts(second, first)).toEqual(first);
   expect(differences(first, second)).toEqual([]);

@@ -6,7 +6,7 @@
  * Units   frames are hexadecimal, without their length, and cut after `mostBytes`.
  */
 import { apiName } from '../../spec/protocol/api-keys.ts';
-import { affectedText, clientsBrokenBy } from '../reports/affected-clients.ts';
+import { affectedText, type Senders, sendersIn } from '../reports/affected-clients.ts';
 import { correction, remedy } from '../reports/causes.ts';
 import { leftOutText } from '../reports/not-run.ts';
 import { caseName } from '../runner/case-result.ts';
@@ -95,7 +95,7 @@ export function committedVerdicts(
           isViolatedByKnownFaults(id, results) ? 'known-fault' : stateOf(id, results, claims),
         ]),
     ),
-    failures: failuresOf(results, read),
+    failures: failuresOf(results, sendersIn(results, header.subject.identity?.apiVersions), read),
   };
 }
 
@@ -133,7 +133,7 @@ interface Violation {
   readonly isLast: boolean;
 }
 
-function violationsOf(result: CaseResult): Violation[] {
+function violationsOf(result: CaseResult, senders: Senders): Violation[] {
   const { verdict, reqs, checks } = result;
   if (verdict === 'crash' || verdict === 'timeout')
     return [
@@ -141,7 +141,7 @@ function violationsOf(result: CaseResult): Violation[] {
         requirement: reqs[0]!,
         verdict,
         action: remedy(result),
-        clients: clientsBrokenBy(result),
+        clients: senders(result),
         result,
         isEnd: true,
         isLast: true,
@@ -154,7 +154,7 @@ function violationsOf(result: CaseResult): Violation[] {
       verdict: check.verdict,
       cause: result.knownFault?.id ?? apiOf(check),
       action: correction(check),
-      clients: clientsBrokenBy(result, check),
+      clients: senders(result, check),
       result,
       isEnd: check.checkId.endsWith('#unexpected'),
       isLast: at === violated.length - 1,
@@ -165,9 +165,13 @@ function violationsOf(result: CaseResult): Violation[] {
 const apiOf = ({ req, message }: CheckResult): string | undefined =>
   req === served ? / (\w+) v\d+/.exec(message)?.[1] : undefined;
 
-function failuresOf(results: readonly CaseResult[], read: (path: string) => Uint8Array): CommittedFailure[] {
+function failuresOf(
+  results: readonly CaseResult[],
+  senders: Senders,
+  read: (path: string) => Uint8Array,
+): CommittedFailure[] {
   const groups = grouped(
-    results.flatMap(violationsOf),
+    results.flatMap((result) => violationsOf(result, senders)),
     (each) => `${each.requirement} ${each.verdict} ${each.cause}`,
   );
   return [...groups.entries()]

@@ -1,13 +1,17 @@
 /**
- * Which clients a failure breaks, by the requests that they were seen to send.
+ * Which clients a failure affects: those that would send its request to this broker, in a version that fails.
  *
- * Shape   pure functions. A crash concerns every client; an invalid request that is accepted without harm concerns none that sends correct ones.
- * Source  spec/protocol/client-usage.json
+ * Shape   pure functions. A crash affects every client.
+ * Source  spec/protocol/client-usage.json, and played-clients/clients.ts for the lowest versions of the clients that it has.
  */
 import usage from '../../spec/protocol/client-usage.json' with { type: 'json' };
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
-import { mechanismOf, mechanismOfRequirement } from '../runner/mechanisms.ts';
+import type { VersionRange } from '../driver/ranges.ts';
+import { isPlayed, negotiated, playedClients } from '../played-clients/clients.ts';
+import { mechanismOfRequirement } from '../runner/mechanisms.ts';
 import type { CaseResult, CheckResult } from '../runner/result.ts';
+import { isCutShort } from './symptoms.ts';
+import { triggerOf } from './triggers.ts';
 
 const clients: Readonly<Record<string, Readonly<Record<string, readonly number[]>>>> = usage.clients;
 const everyClient = Object.keys(clients);
@@ -38,28 +42,53 @@ const requestsOf: Readonly<Record<string, readonly string[]>> = {
   'committed-offsets': ['OffsetCommit', 'OffsetFetch', 'OffsetDelete'],
 };
 
-/** The clients that one failure breaks, by name. */
-export function clientsBrokenBy(result: CaseResult, check?: CheckResult): readonly string[] {
-  if (result.verdict === 'crash' || result.verdict === 'timeout') return everyClient;
-  if (result.surface === 'client') return [];
-  if (check && ((isMisuse(check) && !isHarmful(check)) || isAboutFiles(check))) return [];
-  const slug = check ? mechanismOfRequirement(check.req) : mechanismOf(result.caseId);
-  const named = /\b([A-Z]\w+) v(\d+)\b/.exec(check?.checkId.endsWith('#unexpected') ? check.message : '');
-  if (named) return senders([[named[1]!, Number(named[2])]]);
-  const seen = (result.evidence ?? []).flatMap(({ label = '' }): [string, number][] => {
-    const [, api, version] = /^(\w+?)(?:Request|Response) v(\d+) /.exec(label) ?? [];
-    return api === undefined ? [] : [[api, Number(version)]];
-  });
-  const expected = requestsOf[slug];
-  if (expected === undefined) return senders(seen);
-  const relevant = seen.filter(([api]) => expected.includes(api));
-  return senders(relevant.length > 0 ? relevant : expected.map((api) => [api]));
+/** The names of the clients that a failed check affects, or the end of a case. */
+export type Senders = (result: CaseResult, check?: CheckResult) => readonly string[];
+
+/** `apiVersions` is as in the header of a report; without it the broker counts as having all versions. */
+export function sendersIn(
+  results: readonly CaseResult[],
+  apiVersions?: Readonly<Record<string, string>>,
+): Senders {
+  const versionsRun = new Map<string, Set<unknown>>();
+  for (const { caseId, axes } of results)
+    versionsRun.set(caseId, (versionsRun.get(caseId) ?? new Set()).add(axes?.version));
+  const offered = (api: string): VersionRange | undefined => {
+    const [, min, max] = /^(\d+)-(\d+)$/.exec(apiVersions ? (apiVersions[api] ?? '') : '0-999') ?? [];
+    return min === undefined ? undefined : { min: Number(min), max: Number(max) };
+  };
+  const sending = (apis: readonly string[], version?: number): string[] =>
+    everyClient.filter((name) =>
+      apis.some((api) => versionsSent(name, api, offered(api)).some((each) => each === (version ?? each))),
+    );
+  return (result, check) => {
+    if (check === undefined) return everyClient;
+    if (result.surface === 'client' || isAboutFiles(check) || triggerOf(check.req) === 'invalid') return [];
+    const [, named, number] = /(?:reply to|answer to|answering) (\w+) v(\d+)/.exec(check.message) ?? [];
+    if (named !== undefined) return sending([named], Number(number));
+    const { api, version } = (check.diag === 'wrong-correlation' ? undefined : check.exchange) ?? {};
+    const ofMechanism = requestsOf[mechanismOfRequirement(check.req)];
+    if (api === undefined) return sending(ofMechanism ?? []);
+    // Only a case that has tried several versions shows that the others work.
+    const hasTriedOthers = result.axes?.version === version && versionsRun.get(result.caseId)!.size > 1;
+    if (isCutShort(check) || hasTriedOthers) return sending([api], version);
+    return sending(ofMechanism === undefined || ofMechanism.includes(api) ? [api] : ofMechanism);
+  };
+}
+
+function versionsSent(name: string, api: string, offered: VersionRange | undefined): number[] {
+  if (offered === undefined) return [];
+  const played = playedClients.find(({ recordedAs }) => recordedAs === name);
+  if (played && isPlayed(api)) return [negotiated(played, api, offered) ?? []].flat();
+  return (clients[name]![api] ?? [])
+    .map((seen) => Math.min(seen, offered.max))
+    .filter((each) => each >= offered.min);
 }
 
 /** In words, for the end of "Affects …". */
 export function affectedText(broken: readonly string[]): string {
   if (broken.length === everyClient.length) return 'every client';
-  if (broken.length === 0) return 'no correct request of the known clients';
+  if (broken.length === 0) return 'none of the known clients';
   const known = everyClient.filter((name) => broken.includes(name)).map((name) => name.replace(/ \(.*/, ''));
   const names = known.slice(0, 2).join(' and ');
   return broken.length <= 2
@@ -67,25 +96,5 @@ export function affectedText(broken: readonly string[]): string {
     : `${broken.length} of ${everyClient.length} known clients, such as ${names}`;
 }
 
-/** Clients that send one of the requests, in this version if there is one. */
-const senders = (asked: readonly (readonly [string, number?])[]): string[] =>
-  everyClient.filter((name) =>
-    asked.some(([api, version]) => {
-      const versions = clients[name]![api];
-      return versions !== undefined && (version === undefined || versions.includes(version));
-    }),
-  );
-
-/** The subject should have refused something, or filled a field beside an error differently. */
-function isMisuse({ diag, expected = '', actual = '', path = '' }: CheckResult): boolean {
-  if (/^(anything but 0|a closed connection)/.test(expected)) return true;
-  if (expected === '-1' && /offset|watermark/.test(path)) return true;
-  return diag === 'is-error' && !/^(0|NONE)/.test(expected) && /^(0\b|-?\d+ [A-Z_]+$)/.test(actual);
-}
-
 const isAboutFiles = ({ req }: CheckResult): boolean =>
   requirements[req as RequirementId]?.profile === 'disk';
-
-/** Correct clients send such requests too, for example a member that has not yet learned that it lost a partition. */
-const isHarmful = ({ req }: CheckResult): boolean =>
-  ['data', 'client'].includes(requirements[req as RequirementId]?.harm);

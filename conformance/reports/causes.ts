@@ -6,11 +6,8 @@
 import type { Requirement } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { noTopic } from '../driver/topics.ts';
-import type { CaseResult, CheckResult } from '../runner/result.ts';
-
-/** A case that ended without an answer fails for this cause, whichever requirement it was about to check. */
-export const sharedCause = ({ checkId, diag, message }: CheckResult): string | undefined =>
-  checkId.endsWith('#unexpected') ? `${diag} ${commonReason(message)}` : undefined;
+import type { CaseResult, CheckResult, ClientCell } from '../runner/result.ts';
+import { isCutShort, symptomOf } from './symptoms.ts';
 
 /** What a process printed last names the cause of a crash, whichever case it ended in. */
 export const lastWords = (reason = ''): string | undefined =>
@@ -20,40 +17,64 @@ export const lastWords = (reason = ''): string | undefined =>
 export const commonReason = (reason: string): string =>
   reason.replace(/ktck-[0-9a-f]{8}-[\w-]+/g, 'a topic').replace(/ v\d+/g, '');
 
-/** What to change about a violated requirement, in one line: the place, and the rule that it has to follow. */
+/** What to change about a violated requirement, in one line: the error code if that is wrong, and the rule that the broker has to follow. */
 export function correction(check: CheckResult): string {
-  const { diag, message, req } = check;
-  if (sharedCause(check) !== undefined) {
-    const [, api] = /instead of answering (\w+)/.exec(message) ?? [];
-    if (diag === 'closed' && api)
-      return `Answer ${api} instead of closing the connection, or do not advertise this version`;
-    return diag === 'no-answer' ? `Answer each request: ${message}` : `Correct the answer: ${message}`;
-  }
+  const { message, req } = check;
+  if (isCutShort(check)) return remedyOfEnding(message);
   const requirement = requirements[req as RequirementId];
   if (requirement === undefined) return message;
-  const change =
-    requirement.profile === 'client' ? `Correct the client: ${faultOfClient(check)}` : changeFor(check);
-  return `${change}. ${ruleFor(check, requirement)}`;
+  const rule = ruleFor(check, requirement);
+  if (requirement.profile === 'client') return `Correct the client: ${faultOfClient(check)}. ${rule}`;
+  const { error } = symptomOf(check);
+  if (error === undefined) return rule;
+  if (error.expected === 'NONE') return `Serve this request instead of returning ${error.actual}. ${rule}`;
+  return `Return ${error.expected} instead of ${error.actual === 'NONE' ? 'success' : error.actual}. ${rule}`;
+}
+
+function remedyOfEnding(message: string): string {
+  const [, closed] = /instead of answering (\w+)/.exec(message) ?? [];
+  if (closed) return `Answer ${closed} instead of closing the connection, or do not advertise this version`;
+  if (/tagged fields/.test(message)) return 'Leave out tagged fields that have their default value';
+  if (/not answered|no response/.test(message)) return 'Answer this request within its time limit';
+  if (/cannot be read/.test(message))
+    return 'Write the response with exactly the fields of the requested version';
+  if (/lacks the requested|entries in/.test(message))
+    return 'Return an entry for everything that the request names';
+  if (/correlation id/.test(message))
+    return 'Answer requests in their order, and send no response to a Produce with acks=0';
+  return 'Return a response with which a client can go on';
+}
+
+/** What to change about the cause that breaks a played client. */
+export function remedyOfCell({ cause = '', requirement, exchange }: ClientCell): string {
+  const violated = requirements[requirement as RequirementId];
+  if (violated) return ruleFor({ path: cause }, violated);
+  return exchange?.error
+    ? `Serve this request instead of returning ${exchange.error}`
+    : remedyOfEnding(cause);
+}
+
+/** For example `Fetch v4, Metadata v4 and v5`. */
+export function lacksText(lacks: readonly string[]): string {
+  const parts = [...new Set(lacks)].sort().map((each) => each.split(' '));
+  return parts
+    .map(([api, version], at) =>
+      parts[at - 1]?.[0] === api ? ` and ${version}` : `${at > 0 ? ', ' : ''}${parts[at]!.join(' ')}`,
+    )
+    .join('');
 }
 
 /** The checks of a client compare a sentence with "none"; a long one is cut, and is no JSON then. */
 const faultOfClient = ({ actual = '' }: CheckResult): string =>
   actual.replace(/^"|"$/g, '').replaceAll('\\"', '"');
 
-/** Names a value only where it is the same in every run, such as an error code. */
-function changeFor({ path, expected = '', actual = '' }: CheckResult): string {
-  const where = path === undefined ? '' : ` as ${path}`;
-  if (expected.startsWith('a closed connection')) return 'Close the connection';
-  if (expected === 'anything but 0') return `Return an error${where}, not 0`;
-  if (/^-?\d+ [A-Z_]+$/.test(actual)) return `Return ${expected}${where}, not ${actual}`;
-  if (path === undefined) return 'Correct the answer';
-  return `Correct ${/^(an?|the|no|every|each) /.test(path) ? '' : 'the '}${path}`;
-}
-
 const wordsOf = (text: string): Set<string> => new Set(text.toLowerCase().match(/[a-z]{3,}|\d+/g));
 
 /** The normative sentence of the requirement that has most words in common with the check, without its full stop. */
-function ruleFor({ path = '', expected = '' }: CheckResult, { text, level }: Requirement): string {
+function ruleFor(
+  { path = '', expected = '' }: Pick<CheckResult, 'path' | 'expected'>,
+  { text, level }: Requirement,
+): string {
   const seen = wordsOf(`${path} ${expected}`);
   const common = (sentence: string): number => [...wordsOf(sentence)].filter((word) => seen.has(word)).length;
   const sentences = text.replace(/\s+/g, ' ').split(/(?<=\.) (?=[A-Z])/);
@@ -81,7 +102,7 @@ export function remedy({ verdict, caseId, reason = 'no reason was given' }: Case
       return `Report this bug in ktck: ${reason}`;
     default:
       return lacksTopic(reason)
-        ? `No topic can be created (${reason.replace(`${noTopic}: `, '')}). Correct CreateTopics, or create empty topics yourself and name each with --topic`
+        ? `No topic can be created (${reason.replace(`${noTopic}: `, '')}). Make CreateTopics accept it, or create empty topics yourself and name each with --topic`
         : `Make the preparation of the case work: ${reason}`;
   }
 }

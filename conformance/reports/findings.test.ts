@@ -1,14 +1,18 @@
 /**
- * Goal    the list of what is wrong shows one entry for each cause, the worst and most frequent first, and each failure comes with a command
+ * Goal    the list of what is wrong shows one entry for each cause, ranked by trigger and consequence, and each failure comes with a command
  *         that repeats it where ktck runs.
- * Method  results made here: many failures of one requirement, one of another, a crash, a warning.
+ * Method  results made here, with the checks that young brokers have failed.
  */
 import { expect, test } from 'vitest';
+import { requirements } from '../../spec/requirements/index.ts';
 import { repeatCommand, runCommand } from '../runner/command-line.ts';
 import type { CaseResult, CheckResult, Header, Summary, Verdict } from '../runner/result.ts';
-import { effectText, findingsOf } from './findings.ts';
+import { clientTable } from './client-table.ts';
+import { effectText, linesOf } from './finding-text.ts';
+import { findingsOf } from './findings.ts';
 import { notRunNotice } from './not-run.ts';
 import { findingsText, summaryLine } from './terminal.ts';
+import { labelledTriggers } from './triggers.ts';
 
 const check = (req: string, verdict: Verdict, message = 'x'): CheckResult => ({
   checkId: 'c',
@@ -23,134 +27,181 @@ function result(caseId: string, verdict: Verdict, checks: CheckResult[] = [], re
   return { caseId, verdict, checks, ...(reason ? { reason } : {}) } as unknown as CaseResult;
 }
 
-const results = [
-  result('fetch/one', 'fail', [check('FET-001', 'fail')]),
-  ...Array.from({ length: 70 }, () => result('produce/a', 'fail', [check('PRD-002', 'fail', 'often')])),
-  ...Array.from({ length: 3 }, () => result('produce/b', 'fail', [check('PRD-002', 'fail', 'rarely')])),
-  result('produce/c', 'warn', [check('PRD-003', 'warn'), check('PRD-002', 'pass')]),
-  result('log/a', 'inconclusive', [], 'the cluster did not start'),
-  result('log/b', 'inconclusive', [], 'the cluster did not start'),
-  result('protocol/keys', 'crash', [], 'gone'),
-  result('protocol/other', 'pass', [check('WIRE-001', 'pass')]),
-];
-
 const screen = { write: () => undefined, isTTY: false, colour: false, columns: 80 };
 
-test('groups failures by requirement and ranks them', () => {
-  expect(findingsOf(results)).toMatchObject([
-    { requirement: 'FET-001', failures: 1, harm: 'data' },
-    {
-      verdict: 'crash',
-      cases: [{ id: 'protocol/keys', failures: 1 }],
-      action: 'Find out why the broker ended during protocol/keys: gone',
-      affects: 'every client',
-    },
-    {
-      verdict: 'fail',
-      requirement: 'PRD-002',
-      failures: 73,
-      cases: [
-        { id: 'produce/a', failures: 70 },
-        { id: 'produce/b', failures: 3 },
-      ],
-      message: 'often',
-      clients: 15,
-    },
-    { verdict: 'inconclusive', failures: 2, message: 'the cluster did not start' },
-    { verdict: 'warn', requirement: 'PRD-003' },
+/** A result with one failed check. */
+function failed(req, path, actual, expected, more = {}) {
+  const diag = /^[A-Z_]+$/.test(expected) ? 'is-error' : 'equals';
+  const seen = {
+    ...check(req, 'fail', `${path} is ${actual}, expected ${expected}`),
+    diag,
+    path,
+    actual,
+    expected,
+  };
+  return result('a/b', 'fail', [{ ...seen, ...more }]);
+}
+
+const findings = (...cases) => findingsOf({ cases });
+const order = (...cases) => findings(...cases).map(({ requirement, title }) => requirement ?? title);
+const exchange = (api, version, more = {}) => ({ exchange: { api, version, ...more } });
+const ended = (req, message, more = {}) =>
+  result(`a/${req}`, 'fail', [{ ...check(req, 'fail', message), checkId: 'a/b#unexpected', ...more }]);
+
+const silentMember = failed(
+  'GRP-007',
+  'Heartbeat after a member was silent',
+  '0 NONE',
+  'REBALANCE_IN_PROGRESS',
+);
+const duplicate = failed('IDM-001', 'records after a retry', '["a", "a"]', '["a"]');
+const unchecked = failed('VAL-019', 'offsets and values', '[2, 2]', '[2, 3]');
+const otherCode = failed('TXN-003', 'error code', '90 PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH');
+const sideField = failed('LOF-002', 'error code, offset and timestamp', '[0, 0, -2]', '[0, 0, -1]');
+
+test('ranks ordinary traffic above faults, invalid input and harmless differences, however often they fail', () => {
+  const all = [...Array(9).fill(otherCode), sideField, ...Array(5).fill(unchecked), duplicate, silentMember];
+  expect(order(...all)).toEqual(['GRP-007', 'IDM-001', 'VAL-019', 'LOF-002', 'TXN-003']);
+});
+
+test('each labelled trigger belongs to a requirement', () => {
+  expect([...labelledTriggers.keys()].filter((id) => !(id in requirements))).toEqual([]);
+});
+
+test('takes the consequence from the check, and shows the worst check of a requirement', () => {
+  const records = (offset) => `[{offset: ${offset}, value: "a"}]`;
+  const moved = failed('GUA-012', 'records', records(0), records(3));
+  const lost = failed('GUA-012', 'records', '[]', records(3));
+  expect([moved, lost, otherCode, sideField].map((each) => findings(each)[0].consequence)).toEqual([
+    'offset',
+    'records',
+    'code',
+    'detail',
+  ]);
+  const checks = [
+    failed('TXN-004', 'last stable offset', '0', '2'),
+    failed('TXN-004', 'committed records', '["x"]', '[]'),
+  ];
+  const [both] = findings(
+    result(
+      'a/b',
+      'fail',
+      checks.flatMap((each) => each.checks),
+    ),
+  );
+  expect(both.found).toBe('committed records is ["x"], expected []');
+});
+
+test('says what was sent, what came back, what an application sees and what to change', () => {
+  const seen = {
+    request: '{groupId: "g"}',
+    response: '{errorCode: MEMBER_ID_REQUIRED}',
+    error: 'MEMBER_ID_REQUIRED',
+    errorMessage: 'no id',
+  };
+  const refused = failed(
+    'GRP-004',
+    'error code, generation, protocol and leader',
+    '[79, -1, "", ""]',
+    '[0, -1, "", ""]',
+    exchange('JoinGroup', 5, seen),
+  );
+  expect(linesOf(findings(refused)[0]).map(({ label, text }) => `${label}: ${text}`)).toEqual([
+    'Sent: JoinGroup v5 {groupId: "g"}',
+    'Received: {errorCode: MEMBER_ID_REQUIRED}',
+    'Message: no id',
+    'Found: error code is MEMBER_ID_REQUIRED, expected NONE',
+    expect.stringMatching(
+      /^Effect: In ordinary traffic an application gets an error for a valid request\. Affects 14 of 15/,
+    ),
+    expect.stringMatching(/^Change: Serve this request instead of returning MEMBER_ID_REQUIRED\. .*MUST/),
   ]);
 });
 
-test('the terminal shows the same list within its width, and omits it for a single failure', () => {
-  const text = findingsText(results, screen);
-  expect(text).toMatch(
-    /^What is wrong\n {2}fail {5}1 × FET-001 .*\n {2}crash {4}1 × protocol\/keys\n.*73 × PRD-002 .* in 2 cases\n/s,
-  );
-  expect(text.split('\n').filter((line) => line.startsWith('     ') && line.length > 80)).toEqual([]);
-  expect(findingsText(results.slice(0, 1), screen)).toBe('');
-});
-
-test('ranks wrong data above a stalled client, a crash and the rest, however often they fail', () => {
-  const failing = (req: string, times: number) =>
-    Array.from({ length: times }, () => result('a/b', 'fail', [check(req, 'fail')]));
-  const all = [
-    ...failing('PRD-002', 9),
-    result('a/c', 'crash'),
-    ...failing('GRP-006', 3),
-    ...failing('IDM-007', 1),
+test('lists failures under the basic failure that explains them, and only if that one occurred', () => {
+  const followers = [
+    failed('IDM-017', 'base offset of the second batch', '0', '1'),
+    failed('GUA-012', 'records', '[]', '["a"]'),
   ];
-  expect(findingsOf(all).map(({ harm }) => harm)).toEqual(['data', 'client', 'crash', 'other']);
+  expect(order(...followers)).toEqual(['IDM-017', 'GUA-012']);
+  expect(findings(...followers, failed('PRD-007', 'base offset', '0', '3'))).toMatchObject([
+    { requirement: 'PRD-007', followers: ['GUA-012', 'IDM-017'], failures: 3 },
+  ]);
 });
 
-test('an accepted commit of a former member concerns clients', () => {
-  const accepted = { ...check('CGP-010', 'fail'), expected: 'anything but 0', actual: '0' };
-  const evidence = [{ label: 'OffsetCommitResponse v9 on connection 1' }];
-  const [finding] = findingsOf([{ ...result('consumer-groups/a', 'fail', [accepted]), evidence } as never]);
-  expect(effectText(finding!)).toMatch(/^Data can be lost, repeated or wrong\. Affects (?!no)/);
+test('counts a client with the version that it would negotiate with this broker', () => {
+  const at = (version, each) => ({ ...each, axes: { version } });
+  const wrong = at(1, failed('LOF-001', 'latest offset', '2', '3', exchange('ListOffsets', 1)));
+  const cases = [wrong, at(0, result('a/b', 'pass'))];
+  const affects = (ListOffsets) =>
+    findingsOf({ cases, header: { subject: { identity: { apiVersions: { ListOffsets } } } } })[0].affects;
+  expect([affects('0-1'), affects('0-9')]).toEqual(['every client', 'segmentio/kafka-go 0.4.51']);
+  expect(effectText(findings(unchecked)[0])).not.toContain('Affects');
 });
 
-test('a cause that blocks many cases comes first, once', () => {
-  const reason = (at: number) => `the topic that the case needs could not be created: error ${at % 2}`;
-  const blocked = Array.from({ length: 12 }, (_, at) => result(`a/${at}`, 'inconclusive', [], reason(at)));
-  const [, first, second, third] = findingsText([...results, ...blocked], screen).split('\n');
-  expect(first).toMatch(/12 × No topic can be created \(error 0\)\. .* --topic/);
-  expect(second).toContain('It keeps 12 cases from a verdict.');
-  expect(third).toContain('FET-001');
+test('requests that are not answered are one cause for all requirements and versions', () => {
+  const closed = (req, version) =>
+    ended(req, `the connection was closed instead of answering Fetch v${version}`);
+  expect(findings(closed('FET-001', 4), closed('FET-002', 5))).toMatchObject([
+    {
+      title: 'the connection was closed instead of answering Fetch',
+      failures: 2,
+      action: 'Answer Fetch instead of closing the connection, or do not advertise this version',
+    },
+  ]);
+});
+
+test('a cause that blocks many cases comes first, once, with the message of the broker', () => {
+  const reason = 'the topic that the case needs could not be created: INVALID_TOPIC_EXCEPTION (17)';
+  const seen = exchange('CreateTopics', 7, {
+    error: 'INVALID_TOPIC_EXCEPTION',
+    errorMessage: 'partitions must be positive',
+  });
+  const blocked = Array.from({ length: 12 }, (_, at) => ({
+    ...result(`a/${at}`, 'inconclusive', [], reason),
+    ...seen,
+  }));
+  const text = findingsText({ cases: [silentMember, ...blocked] }, screen);
+  expect(text).toMatch(
+    /^What is wrong\n 1\. inconclusive CreateTopics is answered with INVALID_TOPIC_EXCEPTION .*partitions must be positive.*It keeps 12 cases.*--topic.* 2\. fail GRP-007/s,
+  );
+  expect(text.split('\n').filter((line) => line.startsWith('    ') && line.length > 80)).toEqual([]);
+  expect(findingsText({ cases: [silentMember] }, screen)).toBe('');
 });
 
 test('crashes with the same last words are one cause', () => {
   const reason = (id: string) => `after ${id} node 0 is gone: ended with code 2 (panic: no such key)`;
   const crash = (id: string) => result(id, 'crash', [], reason(id));
-  expect(findingsOf([crash('fetch/a'), crash('produce/b')])).toEqual([
-    expect.objectContaining({
+  expect(findings(crash('fetch/a'), crash('produce/b'))).toMatchObject([
+    {
       failures: 2,
+      affects: 'every client',
       action: 'Correct the error that ended the broker: panic: no such key',
-    }),
+    },
   ]);
 });
 
-test('counts clients that send the request in the version that fails', () => {
-  const of = (version: number, more: object = {}): unknown => {
-    const label = `FetchResponse v${version} on connection 1`;
-    const failed = { ...check('FET-032', 'fail'), ...more };
-    return findingsOf([{ ...result('fetch/a', 'fail', [failed]), evidence: [{ label }] } as never])[0];
-  };
-  expect(of(4)).toMatchObject({ clients: 1, affects: 'rskafka 0.6.0' });
-  expect(of(4, { expected: 'anything but 0', actual: '0' })).toMatchObject({
-    clients: 0,
-    action: expect.stringMatching(/^Return an error, not 0\. /),
+test('what breaks a played client comes first, and the table names what would unlock the most', () => {
+  const cell = (client, feature, state, ...lacks) => ({
+    client,
+    feature,
+    state,
+    lacks,
+    cause: `${lacks} is not advertised`,
   });
-});
-
-test('requests that are not answered are one cause for all requirements and versions', () => {
-  const closed = (req: string, version: number) =>
-    result('fetch/a', 'fail', [
-      {
-        ...check(req, 'fail', `the connection was closed instead of answering Fetch v${version}`),
-        checkId: 'fetch/a#unexpected',
-        diag: 'closed',
-      },
-    ]);
-  const [finding, ...others] = findingsOf([closed('FET-001', 4), closed('FET-002', 5)]);
-  expect(others).toEqual([]);
-  expect([finding!.failures, finding!.requirement, finding!.action]).toEqual([
-    2,
-    undefined,
-    'Answer Fetch instead of closing the connection, or do not advertise this version',
+  const clients = [
+    cell('kafka-python 3.0', 'produce', 'breaks', 'InitProducerId'),
+    cell('kafka-python 3.0', 'idempotence', 'not offered', 'InitProducerId'),
+    cell('kafka-python 3.0', 'transactions', 'not offered', 'InitProducerId', 'AddPartitionsToTxn', 'EndTxn'),
+  ];
+  const [first] = findingsOf({ cases: [silentMember], summary: { clients } });
+  expect([first.action, effectText(first)]).toEqual([
+    'Advertise and serve InitProducerId',
+    expect.stringContaining('It breaks produce for kafka-python 3.0.'),
   ]);
-});
-
-test('advice names the place and the rule, and no value of this one run', () => {
-  const adviceFor = (req: string, seen: object) =>
-    findingsOf([result('produce/a', 'fail', [{ ...check(req, 'fail'), ...seen }])])[0]!.action;
-  expect(
-    adviceFor('PRD-002', { expected: 'INVALID_REQUIRED_ACKS', actual: '0 NONE', path: 'error code' }),
-  ).toMatch(/^Return INVALID_REQUIRED_ACKS as error code, not 0 NONE\. With any other value of acks/);
-  const advice = adviceFor('VAL-008', { expected: '1798166791640', actual: '5', path: 'max timestamp' });
-  expect(advice).toMatch(
-    /^Correct the max timestamp\. On a topic with message.timestamp.type=LogAppendTime .*leader$/,
+  expect(clientTable(clients).next).toBe(
+    'InitProducerId would unlock the most next: produce and idempotence for kafka-python 3.0.',
   );
-  expect(advice).not.toContain('1798166791640');
 });
 
 test('the printed command repeats the case in a clone with the options of the run', () => {

@@ -1,158 +1,134 @@
 /**
- * What is wrong in a run, ranked and grouped, for the terminal and the page.
+ * What is wrong in a run, grouped by cause and ranked, for the terminal, the page and the summary in Markdown.
  *
- * Shape   one finding for each cause: a broken requirement, or an API that is not answered, with all its failures. A cause that blocks
- *         many cases comes first; then broken MUSTs and crashes by their harm, what could not be decided, and broken SHOULDs. Of equal
- *         harm, what breaks most clients comes first.
+ * Shape   first what breaks the played clients, then a cause that blocks many cases, then the rest by trigger and consequence (failures.ts).
+ *         Of equal ones a MUST comes before a SHOULD, and then what affects most clients.
  */
-import { type Harm, harms } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
-import type { CaseResult, CheckResult, Verdict } from '../runner/result.ts';
+import type { CaseResult, ClientCell, Header } from '../runner/result.ts';
 import { isKnownFailure } from '../runner/verdicts.ts';
-import { affectedText, clientsBrokenBy } from './affected-clients.ts';
-import { commonReason, correction, lacksTopic, lastWords, remedy, sharedCause } from './causes.ts';
+import { affectedText, sendersIn } from './affected-clients.ts';
+import { lacksText } from './causes.ts';
+import { type Failure, failuresOf, failuresOfCell, severityOf } from './failures.ts';
+import { followUpsIn } from './follow-ups.ts';
 
-/** Failures with one cause. */
-export interface Finding {
-  readonly verdict: Verdict;
+/** Failures with one cause, and the worst of them as the example. */
+export interface Finding
+  extends Pick<Failure, 'verdict' | 'trigger' | 'consequence' | 'found' | 'exchange' | 'action'> {
   /** The broken requirement; absent where a case ended without a check, or where several have this cause. */
   readonly requirement?: string;
+  readonly title: string;
   /** Runs of cases, one for each value of their axes. */
   readonly failures: number;
   /** Most failures first. */
   readonly cases: readonly { readonly id: string; readonly failures: number }[];
-  /** What was seen most often. */
-  readonly message: string;
-  /** What a maintainer of the broker can do, in one line. */
-  readonly action: string;
-  /** How many clients it breaks, and in words which. */
+  /** The cells of the table of clients that it breaks. */
+  readonly cells: readonly ClientCell[];
+  /** Other requirements whose failures follow from it. */
+  readonly followers: readonly string[];
+  /** How many clients it affects, and in words which. */
   readonly clients: number;
   readonly affects: string;
-  /** Absent where nothing was decided. */
-  readonly harm?: Harm;
   /** Whether it keeps many cases from testing anything. */
   readonly isBlocking: boolean;
+}
+
+/** What findings are made from. */
+export interface Findable {
+  readonly cases: readonly CaseResult[];
+  readonly header?: { readonly subject: Pick<Header['subject'], 'identity'> };
+  readonly summary?: { readonly clients?: readonly ClientCell[] };
 }
 
 /** A cause blocks from this number of cases on. */
 const manyCases = 10;
 
-const harmTexts: Readonly<Record<Harm, string>> = {
-  data: 'Data can be lost, repeated or wrong.',
-  client: 'A client can stall or end.',
-  crash: 'The broker can end or stop answering.',
-  other: '',
-};
-
-/** The effect of a finding, in one or two sentences. */
-export function effectText({ isBlocking, cases, harm, clients, affects }: Finding): string {
-  if (isBlocking)
-    return `It keeps ${cases.length === 1 ? '1 case' : `${cases.length} cases`} from a verdict.`;
-  if (harm === undefined) return 'Nothing was decided.';
-  return harm !== 'other' && clients === 0
-    ? harmTexts[harm]
-    : `${harmTexts[harm]} Affects ${affects}.`.trim();
-}
-
-/** Verdicts of one line are ranked together. */
-const ranks: readonly (readonly Verdict[])[] = [
-  ['kit-fault'],
-  ['crash', 'timeout', 'fail'],
-  ['harness-fault', 'inconclusive'],
-  ['warn'],
-];
-const rankOf = (verdict: Verdict): number => ranks.findIndex((together) => together.includes(verdict));
-const endings: readonly Verdict[] = ['crash', 'timeout'];
-
-interface Failure {
-  readonly key: string;
-  readonly verdict: Verdict;
-  readonly requirement?: string;
-  readonly caseId: string;
-  readonly message: string;
-  readonly action: string;
-  readonly clients: readonly string[];
-  readonly harm?: Harm;
-  /** Whether the case ended before it could check its requirements. */
-  readonly isCutShort: boolean;
-}
-
 /** The findings, worst first. */
-export function findingsOf(results: readonly CaseResult[]): Finding[] {
+export function findingsOf({ cases, header, summary }: Findable): Finding[] {
+  const senders = sendersIn(cases, header?.subject.identity.apiVersions);
+  const failures = underOwnRules([
+    ...(summary?.clients ?? []).flatMap(failuresOfCell),
+    ...cases.filter((result) => !isKnownFailure(result)).flatMap((result) => failuresOf(result, senders)),
+  ]);
+  const causeOf = followUpsIn(failures);
   const groups = new Map<string, Failure[]>();
-  for (const failure of results.filter((result) => !isKnownFailure(result)).flatMap(failuresOf)) {
-    const group = groups.get(failure.key);
-    if (group) group.push(failure);
-    else groups.set(failure.key, [failure]);
+  for (const failure of failures) {
+    const key = causeOf(failure) ?? failure.key;
+    if (!groups.has(key)) groups.set(key, []);
+    groups.get(key)!.push(failure);
   }
-  return [...groups.values()]
-    .map(findingOf)
+  return [...groups]
+    .map(([key, group]) => findingOf(key, group))
     .sort(
       (a, b) =>
+        Number(b.verdict === 'kit-fault') - Number(a.verdict === 'kit-fault') ||
+        b.cells.length - a.cells.length ||
         blockedBy(b) - blockedBy(a) ||
-        rankOf(a.verdict) - rankOf(b.verdict) ||
-        harmRank(a.harm) - harmRank(b.harm) ||
+        rankOf(a) - rankOf(b) ||
+        Number(a.verdict === 'warn') - Number(b.verdict === 'warn') ||
         b.clients - a.clients ||
         b.failures - a.failures,
     );
 }
 
-const blockedBy = ({ isBlocking, cases }: Finding): number => (isBlocking ? cases.length : 0);
-const harmRank = (harm: Harm = 'other'): number => harms.indexOf(harm);
-
-/** A request without a usable answer stalls its client, whichever requirement was about to be checked. */
-const harmOf = (check: CheckResult): Harm =>
-  sharedCause(check) === undefined ? (requirements[check.req as RequirementId]?.harm ?? 'other') : 'client';
-
-/** One for each requirement that the run of a case broke, or one for its end. */
-function failuresOf(result: CaseResult): Failure[] {
-  const { caseId, verdict, checks, reason } = result;
-  const message = reason ?? 'no reason was given';
-  const ended = { verdict, caseId, message, action: remedy(result), clients: clientsBrokenBy(result) };
-  if (endings.includes(verdict))
-    return [{ ...ended, key: `${verdict} ${lastWords(reason) ?? caseId}`, harm: 'crash', isCutShort: true }];
-  const cause = lacksTopic(reason) ? 'no topic' : commonReason(message);
-  if (verdict !== 'fail' && verdict !== 'warn')
-    return rankOf(verdict) < 0 ? [] : [{ ...ended, key: `${verdict} ${cause}`, isCutShort: true }];
-  const broken = checks.filter((check) => check.verdict === 'fail' || check.verdict === 'warn');
-  return [...new Set(broken.map(({ req }) => req))].map((requirement) => {
-    const check = broken.find(({ req }) => req === requirement)!;
-    const { verdict: how, message } = check;
-    const key = `${how} ${sharedCause(check) ?? requirement}`;
-
-    return {
-      key,
-      verdict: how,
-      requirement,
-      caseId,
-      message,
-      action: correction(check),
-      clients: clientsBrokenBy(result, check),
-      harm: harmOf(check),
-      isCutShort: sharedCause(check) !== undefined,
-    };
-  });
+/** A refusal or a missing response that only the cases of one requirement have met is a violation of this requirement. */
+function underOwnRules(failures: readonly Failure[]): Failure[] {
+  const rules = new Map<string, Set<string | undefined>>();
+  for (const { key, requirement } of failures) rules.set(key, (rules.get(key) ?? new Set()).add(requirement));
+  return failures.map((each) =>
+    rules.get(each.key)!.size === 1 ? { ...each, key: each.requirement ?? each.key } : each,
+  );
 }
 
-function findingOf(failures: readonly Failure[]): Finding {
-  const { verdict, requirement, harm, isCutShort } = failures[0]!;
-  const cases = counted(failures.map(({ caseId }) => caseId));
-  const isOne = failures.every((failure) => failure.requirement === requirement);
-  const clients = [...new Set(failures.flatMap((failure) => failure.clients))];
-  const message = counted(failures.map((failure) => failure.message))[0]![0];
+const blockedBy = ({ isBlocking, cases, clients, consequence }: Finding): number =>
+  isBlocking && (clients > 0 || consequence === undefined) ? cases.length : 0;
+
+/** A request that no known client sends to this broker is no ordinary traffic. */
+const rankOf = (finding: Finding): number =>
+  severityOf(
+    (finding.exchange || finding.trigger === 'ordinary') && finding.clients === 0
+      ? { ...finding, trigger: 'invalid' }
+      : finding,
+  );
+
+function findingOf(key: string, group: readonly Failure[]): Finding {
+  const own = group.filter((failure) => failure.key === key);
+  const { verdict, trigger, consequence, found, exchange, action, caseId } = exampleOf(
+    own.length > 0 ? own : group,
+  );
+  const cells = group.flatMap(({ cell }) => cell ?? []);
+  const cases = counted(group.flatMap((failure) => failure.caseId ?? []));
+  const violated = [...new Set(group.flatMap((failure) => failure.requirement ?? []))];
+  const requirement = violated.includes(key) ? key : undefined;
+  const isEnded = requirement === undefined && /^(crash|timeout|inconclusive|\w+-fault) /.test(key);
+  const clients = [...new Set(own.flatMap((failure) => failure.clients))];
+  const lacks = cells.flatMap((cell) => cell.lacks ?? []);
+  const stopped = new Set(group.filter(({ isCutShort }) => isCutShort).map((failure) => failure.caseId));
   return {
     verdict,
-    ...(requirement === undefined || !isOne ? {} : { requirement }),
-    failures: failures.length,
+    ...(requirement === undefined ? {} : { requirement }),
+    title: requirements[requirement as RequirementId]?.title ?? (isEnded ? caseId! : key),
+    failures: cases.reduce((sum, [, times]) => sum + times, 0),
     cases: cases.map(([id, times]) => ({ id, failures: times })),
-    message,
-    action: failures.find((failure) => failure.message === message)!.action,
+    cells,
+    followers: violated.filter((id) => id !== requirement).sort(),
+    trigger,
+    ...(consequence && { consequence }),
+    found,
+    exchange,
+    action: lacks.length > 0 ? `Advertise and serve ${lacksText(lacks)}` : action,
     clients: clients.length,
     affects: affectedText(clients),
-    ...(harm === undefined ? {} : { harm }),
-    isBlocking: isCutShort && cases.length >= manyCases,
+    isBlocking: stopped.size >= manyCases,
   };
 }
+
+/** What a played client has met, or else the worst failure. Of equal ones the first that affects most clients. */
+const exampleOf = (failures: readonly Failure[]): Failure =>
+  failures.reduce((best, each) => {
+    const order = Number(!each.cell) - Number(!best.cell) || severityOf(each) - severityOf(best);
+    return (order || best.clients.length - each.clients.length) < 0 ? each : best;
+  });
 
 /** Each text once with its number, the most frequent first. */
 function counted(texts: readonly string[]): [string, number][] {

@@ -100,7 +100,7 @@ describe.each(knownFaults)('$id', async (fault) => {
       expect(text).toContain(fault.evidence[0].shows);
     }
     expect(JSON.parse(badge(report))).toMatchObject({ color: 'yellow' });
-    expect(findingsText(report.cases, screen)).toBe('');
+    expect(findingsText(report, screen)).toBe('');
     expect(summaryLine(report.summary, 'x')).toBe('1 known fault; exit 0; report: x');
   });
 

@@ -1,18 +1,19 @@
 /**
- * A run on a terminal: progress and failures while it runs, then a table by mechanism and the ranked findings.
+ * A run on a terminal: progress and failures while it runs, then the table of clients, a table by mechanism and the ranked findings.
  *
  * Shape   on a terminal one line is rewritten; elsewhere plain lines are printed, one every fifty cases. Everything goes to standard error.
  */
 
-import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { caseName } from '../runner/case-result.ts';
 import { repeatCommand } from '../runner/command-line.ts';
 import { evidenceLines, faultsIn, faultTitle, violatedBy } from '../runner/known-faults.ts';
 import { mechanisms } from '../runner/mechanisms.ts';
-import type { CaseResult, Summary, Verdict } from '../runner/result.ts';
+import type { CaseResult, ClientCell, Summary, Verdict } from '../runner/result.ts';
 import { isKnownFailure } from '../runner/verdicts.ts';
 import { harmless, harmlessLines } from '../wire/harmless.ts';
-import { effectText, type Finding, findingsOf } from './findings.ts';
+import { clientTable, clientTableTitle, type ShownCell } from './client-table.ts';
+import { linesOf, timesText } from './finding-text.ts';
+import { type Findable, type Finding, findingsOf } from './findings.ts';
 
 /** Where the text goes. */
 export interface Screen {
@@ -125,7 +126,7 @@ const columns: readonly [string, readonly Verdict[]][] = [
 ];
 
 /** The table by mechanism, then one row for all. */
-export function mechanismTable(summary: Summary, screen: Screen): string {
+export function mechanismTable(summary: Pick<Summary, 'counts' | 'byMechanism'>, screen: Screen): string {
   const known = mechanisms.map((mechanism) => mechanism.slug as string);
   const others = Object.keys(summary.byMechanism).filter((slug) => !known.includes(slug));
   const rows = [...known, ...others]
@@ -151,31 +152,63 @@ function painted(screen: Screen, column: number, cell: string): string {
   return column === 1 || column === 5 ? paint(screen, 'red', cell) : cell;
 }
 
-const shownFindings = 10;
-const longestAction = 500;
-const indent = ' '.repeat(8);
+const stateColours = {
+  works: 'green',
+  breaks: 'red',
+  'not offered': 'grey',
+  'not tested': 'yellow',
+} as const;
 
-/** Indented lines that fit the screen. */
-function paragraph(text: string, { columns: width }: Screen): string {
-  const lines = text.match(new RegExp(`\\S.{0,${Math.max(40, width - indent.length - 2)}}(?= |$)|\\S+`, 'g'));
-  return (lines ?? []).map((line) => `${indent}${line}\n`).join('');
+/** The table of clients with its notes; nothing if the run has not played them. */
+export function clientsText(cells: readonly ClientCell[] | undefined, screen: Screen): string {
+  if (cells === undefined) return '';
+  const { heads, rows, notes, next } = clientTable(cells);
+  const texts = [
+    heads,
+    ...rows.map(({ client, cells: shown }) => [client, ...shown.map(({ text }) => text)]),
+  ];
+  const padded = (text: string, column: number): string =>
+    column === heads.length - 1
+      ? text
+      : text.padEnd(Math.max(...texts.map((row) => row[column]!.length)) + 2);
+  const cell = ({ state, text }: ShownCell, at: number): string =>
+    paint(screen, stateColours[state], padded(text, at + 1));
+  return [
+    `${paint(screen, 'bold', clientTableTitle)}\n${heads.map(padded).join('')}\n`,
+    ...rows.map((row) => `${padded(harmless(row.client), 0)}${row.cells.map(cell).join('')}\n`),
+    ...notes.map((note, at) => paragraph(harmless(note), screen, `  (${at + 1}) `)),
+    next === undefined ? '' : paragraph(harmless(next), screen, ''),
+    '\n',
+  ].join('');
 }
 
-function findingText(finding: Finding, screen: Screen): string {
-  const { verdict, requirement, failures, cases, action, isBlocking } = finding;
-  const title = requirement && `${requirement} ${requirements[requirement as RequirementId]?.title ?? ''}`;
-  const advice = harmless(action.length > longestAction ? `${action.slice(0, longestAction)}…` : action);
-  const head = `  ${paint(screen, colourOf(verdict), verdict.padEnd(5))} ${String(failures).padStart(4)} ×`;
-  if (isBlocking) return `${head} ${advice}.\n${paragraph(effectText(finding), screen)}`;
-  const where = cases.length === 1 ? '' : ` in ${cases.length} cases`;
-  return `${head} ${title ?? cases[0]!.id}${where}\n${paragraph(`${advice}. ${effectText(finding)}`, screen)}`;
+const shownFindings = 10;
+
+/** Lines that fit the screen: the first behind `lead`, the others indented as far. */
+function paragraph(text: string, { columns: width }: Screen, lead = ' '.repeat(8), mostLines = 8): string {
+  const room = Math.max(40, width - lead.length - 4);
+  const pattern = new RegExp(`\\S.{0,${room}}(?= |$)|\\S{1,${room}}`, 'g');
+  const lines = text.match(pattern) ?? [];
+  const shown = lines.slice(0, mostLines).join(`\n${' '.repeat(lead.length)}`);
+  return `${lead}${shown}${lines.length > mostLines ? ' …' : ''}\n`;
+}
+
+function findingText(finding: Finding, at: number, screen: Screen): string {
+  const { verdict, requirement, title } = finding;
+  const times = timesText(finding);
+  const name = harmless([requirement, title, times && `(${times})`].filter(Boolean).join(' '));
+  const lines = linesOf(finding).map(({ label, text }) =>
+    paragraph(harmless(text), screen, `    ${label.padEnd(9)}`, ['Effect', 'Change'].includes(label) ? 5 : 2),
+  );
+  const word = paint(screen, verdict === 'breaks' ? 'red' : colourOf(verdict), verdict);
+  return `${String(at + 1).padStart(2)}. ${word} ${name}\n${lines.join('')}`;
 }
 
 /** The ranked list of what is wrong; nothing for a single failure, which was printed while the run went on. */
-export function findingsText(results: readonly CaseResult[], screen: Screen): string {
-  const findings = findingsOf(results);
-  if (findings.length < 2 && !findings[0]?.isBlocking) return '';
-  const lines = findings.slice(0, shownFindings).map((finding) => findingText(finding, screen));
+export function findingsText(report: Findable, screen: Screen): string {
+  const findings = findingsOf(report);
+  if (findings.length < 2 && !findings[0]?.isBlocking && !findings[0]?.cells.length) return '';
+  const lines = findings.slice(0, shownFindings).map((finding, at) => findingText(finding, at, screen));
   const rest = findings.length - shownFindings;
   const more = rest > 0 ? `  … and ${rest} more in the report\n` : '';
   return `${paint(screen, 'bold', 'What is wrong')}\n${lines.join('')}${more}\n`;

@@ -35,7 +35,7 @@ export function caseResult({
   counters,
   run,
 }: Known): CaseResult {
-  const { verdict, attribution, checks, reason, claimedNotExercised } = judgement;
+  const { verdict, attribution, checks, reason, claimedNotExercised, exchange } = judgement;
   const knownFault = knownFaultOf({ caseId: definition.id, verdict, checks }, run.subject.address);
   const fine = verdict === 'pass' || verdict === 'inapplicable' || knownFault !== undefined;
   return {
@@ -54,6 +54,7 @@ export function caseResult({
     repro: { command: reproCommand(definition, axis, run), env: {} },
     attribution,
     ...(reason === undefined ? {} : { reason: withoutSecrets(reason) }),
+    ...(exchange && { exchange }),
     ...(claimedNotExercised ? { claimedNotExercised } : {}),
     ...(knownFault === undefined ? {} : { knownFault }),
   };

@@ -26,6 +26,18 @@ export type Verdict = (typeof verdicts)[number];
 /** Where the cause of the verdict lies. */
 export type Attribution = 'subject' | 'harness' | 'kit' | 'environment';
 
+/** A request and its response, each in one short line. */
+export interface Exchange {
+  readonly api: string;
+  readonly version: number;
+  readonly request?: string;
+  /** Absent if none came, or if it cannot be read. */
+  readonly response?: string;
+  /** The name of the first error in the response, and the first `error_message`. */
+  readonly error?: string;
+  readonly errorMessage?: string;
+}
+
 /** One failed expectation, or all expectations of a requirement if none failed. */
 export interface CheckResult {
   readonly checkId: string;
@@ -39,6 +51,8 @@ export interface CheckResult {
   readonly path?: string;
   readonly ambiguity?: string;
   readonly specUrl: string;
+  /** Of a failed check on a broker. */
+  readonly exchange?: Exchange;
 }
 
 /** Evidence for a result. The bytes are in the file `path` below the report's folder. */
@@ -99,6 +113,8 @@ export interface CaseResult {
   readonly attribution: Attribution;
   /** Why the case did not run or ended early, in one sentence. */
   readonly reason?: string;
+  /** The last exchange of an inconclusive case. */
+  readonly exchange?: Exchange;
   /** Set if the case could not test something that the subject claims to support. */
   readonly claimedNotExercised?: boolean;
   /** Set if the case ran in another mode or release of the subject than the header names. */
@@ -206,6 +222,31 @@ export interface Challenge {
   readonly ruling?: { readonly date: string; readonly outcome: string; readonly reason: string };
 }
 
+/** The columns of the table of clients. `admin` creates and deletes a topic. */
+export const clientFeatures = [
+  'connect',
+  'produce',
+  'consume',
+  'groups',
+  'idempotence',
+  'transactions',
+  'admin',
+] as const;
+export type ClientFeature = (typeof clientFeatures)[number];
+
+/** How one feature of one client fares on the broker. */
+export interface ClientCell {
+  readonly client: string;
+  readonly feature: ClientFeature;
+  readonly state: 'works' | 'breaks' | 'not offered' | 'not tested';
+  /** Absent if it works. */
+  readonly cause?: string;
+  readonly requirement?: string;
+  /** The APIs or versions that the client needs and the broker does not advertise, for example `Fetch v4`. */
+  readonly lacks?: readonly string[];
+  readonly exchange?: Exchange;
+}
+
 /** Counts over the whole run. */
 export interface Summary {
   readonly counts: Readonly<Record<Verdict, number>>;
@@ -228,6 +269,8 @@ export interface Summary {
   readonly challenges?: readonly Challenge[];
   /** How many results with the verdict `fail` are known faults; absent if none is. */
   readonly knownFaults?: number;
+  /** Absent if the run did not play the clients. */
+  readonly clients?: readonly ClientCell[];
   readonly exitCode: number;
 }
 

@@ -19,7 +19,7 @@ import {
   sizeOf,
   wantsAxis,
 } from './plan.ts';
-import type { CaseResult, LeftOut, NotRun } from './result.ts';
+import type { CaseResult, ClientCell, LeftOut, NotRun } from './result.ts';
 import { CaseRunner, type Planned } from './run-cases.ts';
 import type { RunOptions } from './run-options.ts';
 import { RunRecord } from './run-record.ts';
@@ -33,6 +33,7 @@ export interface RunOutcome {
   /** Cases that ran with the first value of each axis only, because the run was stopped. */
   readonly partly?: readonly string[];
   readonly leftOut?: LeftOut;
+  readonly clients?: readonly ClientCell[] | undefined;
 }
 
 /** A group of a round. */

@@ -8,6 +8,7 @@ import type { CaseDefinition } from '../case.ts';
 import type { Ending } from '../driver/endings.ts';
 import { type Subject, SubjectUnavailable } from '../driver/operations.ts';
 import { ClusterHost } from './cluster-host.ts';
+import { withExchanges } from './exchanges.ts';
 import { type Executed, execute } from './execute.ts';
 import { missingEntry } from './missing-entries.ts';
 import { type AxisValues, isSecured } from './plan.ts';
@@ -30,6 +31,14 @@ interface Judged {
 
 /** The verdict of one run of a case. Without a reference every exception is a `kit-fault`. */
 export async function judgeExecution(
+  judged: Judged,
+  executed: Executed,
+  openReference: OpenReference | undefined,
+): Promise<Judgement> {
+  return withExchanges(await judgementOf(judged, executed, openReference), executed);
+}
+
+async function judgementOf(
   judged: Judged,
   { trace, transcript, endPosition }: Executed,
   openReference: OpenReference | undefined,

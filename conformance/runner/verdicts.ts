@@ -11,7 +11,7 @@ import type { CaseFacts } from '../case.ts';
 import type { Ending } from '../driver/endings.ts';
 import type { Observation } from '../driver/expectations.ts';
 import { appliesTo } from '../driver/releases.ts';
-import type { Attribution, CaseResult, CheckResult, Verdict } from './result.ts';
+import type { Attribution, CaseResult, CheckResult, Exchange, Verdict } from './result.ts';
 
 /** The profiles and the release that the subject claims. They decide which requirements are enforced. */
 export interface Claims {
@@ -38,6 +38,7 @@ export interface Judgement {
   readonly checks: readonly CheckResult[];
   readonly reason?: string;
   readonly claimedNotExercised?: boolean;
+  readonly exchange?: Exchange;
 }
 
 /** Whether a violation of the requirement counts against the subject. */

@@ -51,15 +51,21 @@ function inJavaScript(program: string, protocol: GroupProtocol = 'classic'): () 
   });
 }
 
+/** A Python that has the clients. */
+export function pythonWithClients(): string {
+  const folder = cached('python', [join(here, 'python/requirements.txt')], (target) => {
+    runTool('python3', ['-m', 'venv', target], here);
+    runTool(join(target, 'bin/pip'), ['install', '-q', '-r', join(here, 'python/requirements.txt')], here);
+  });
+  return join(folder, 'bin/python');
+}
+
 function inPython(program: string, protocol: GroupProtocol = 'classic'): () => StartMember {
   return () => {
-    const folder = cached('python', [join(here, 'python/requirements.txt')], (target) => {
-      runTool('python3', ['-m', 'venv', target], here);
-      runTool(join(target, 'bin/pip'), ['install', '-q', '-r', join(here, 'python/requirements.txt')], here);
-    });
+    const python = pythonWithClients();
     const path = join(here, 'python', `${program}.py`);
     return (member) => ({
-      command: [join(folder, 'bin/python'), path, ...positional(member)],
+      command: [python, path, ...positional(member)],
       env: protocolIn(protocol),
       leaves: 'stdin',
     });

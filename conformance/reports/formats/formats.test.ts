@@ -60,6 +60,7 @@ function reportOf(cases: readonly CaseResult[], change: { strict?: boolean; argv
         name: 'a <broker> `x`',
         version: '1.0',
         kind: 'attached',
+        identity: { apiVersions: {} },
         address: 'tcp:127.0.0.1:9092',
         claims: { profiles: ['protocol'], release: '4.3.1', capabilities: [] },
       },
@@ -199,8 +200,9 @@ test('markdown shows each failure and keeps text of the subject in code spans', 
   const spans = seen.filter((token) => token.type === 'codespan').map(({ text }) => text);
   expect(spans).toContain('PRD-002: @somebody `code` ``more`` | cell | <img src=x> [a](b)');
   const items = seen.flatMap((token) => (token.type === 'list_item' ? [token.text as string] : []));
-  const isCause = (text: string): boolean => text.includes(' ×): ') || text.includes('more causes');
-  expect([items.filter(isCause).length, items.filter((text) => !isCause(text)).length]).toEqual([11, 48]);
+  const isCause = (text: string): boolean => text.includes('- Change: ') || text.includes('more causes');
+  const isFailure = (text: string): boolean => /^\*\*[\w-]+\*\* ` produce\/\S+ `: /.test(text);
+  expect([items.filter(isCause).length, items.filter(isFailure).length]).toEqual([11, 48]);
 });
 
 describe('badge', () => {

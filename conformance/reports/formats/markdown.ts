@@ -1,13 +1,15 @@
 /**
  * A summary in Markdown, for the page of a GitHub workflow, a merge request or an issue.
  *
- * Shape   totals by mechanism, the causes of failures, then at most fifty failures. Text of the subject stands in code spans, where Markdown, HTML and mentions do
+ * Shape   the table of clients, totals by mechanism, the causes of failures, then at most fifty failures. Text of the subject stands in code spans, where Markdown, HTML and mentions do
  *         not work. GitHub refuses a summary of more than 1 MiB.
  */
-import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { evidenceLines, faultsIn, faultTitle, violatedBy } from '../../runner/known-faults.ts';
 import type { Report } from '../../runner/result.ts';
-import { effectText, type Finding, findingsOf } from '../findings.ts';
+import { claimedPart, unclaimedText } from '../claimed.ts';
+import { clientTable, clientTableTitle } from '../client-table.ts';
+import { linesOf, timesText } from '../finding-text.ts';
+import { type Finding, findingsOf } from '../findings.ts';
 import { leftOutText } from '../not-run.ts';
 import { byMechanism, countsOf, type Entry, entriesOf, type Outcome } from './entries.ts';
 import { oneLine, wellFormed } from './plain-text.ts';
@@ -19,8 +21,8 @@ const longestText = 400;
 /** The report as one Markdown section. */
 export function renderMarkdown(report: Report): string {
   const { header, summary } = report;
-  const entries = entriesOf(report);
-  const failures = entries.filter(({ outcome }) => outcome === 'failed' || outcome === 'error');
+  const claimed = claimedPart(report);
+  const failures = entriesOf(report).filter(({ outcome }) => outcome === 'failed' || outcome === 'error');
   const subject = code(`${header.subject.name} ${header.subject.version}`.trim());
   const sound = `no checked MUST is violated${summary.knownFaults ? ', apart from known faults' : ''}`;
   const verdict = summary.exitCode === 0 ? sound : `exit code ${summary.exitCode}`;
@@ -30,8 +32,10 @@ export function renderMarkdown(report: Report): string {
     ...[leftOutText(summary)].flatMap((text) => (text === undefined ? [] : [text, ''])),
     `Tested as Kafka ${header.subject.claims.release} (${header.subject.claims.profiles.join(', ')}): ${verdict}.`,
     '',
-    ...tableOf(entries),
+    ...clientsOf(report),
+    ...tableOf(entriesOf(claimed)),
     '',
+    ...[unclaimedText(report, claimed)].flatMap((text) => (text === undefined ? [] : [text, ''])),
     ...knownFaultsOf(report),
     ...causesOf(report),
     ...failures.slice(0, shownFailures).map(failureOf),
@@ -40,6 +44,27 @@ export function renderMarkdown(report: Report): string {
   ]
     .join('\n')
     .replace(/\n{2,}$/, '\n');
+}
+
+function clientsOf({ summary }: Report): string[] {
+  if (summary.clients === undefined) return [];
+  const { heads, rows, notes, next } = clientTable(summary.clients);
+  const row = (texts: readonly string[]): string => `| ${texts.join(' | ')} |`;
+  return [
+    `### ${clientTableTitle}`,
+    '',
+    row(heads),
+    row(heads.map(() => '---')),
+    ...rows.map(({ client, cells }) =>
+      row([client, ...cells.map(({ state, text }) => (state === 'breaks' ? `**${text}**` : text))]),
+    ),
+    '',
+    ...notes.map((note, at) => `${at + 1}. ${code(note)}`),
+    ...(next === undefined ? [] : ['', next]),
+    '',
+    '### By mechanism',
+    '',
+  ];
 }
 
 function knownFaultsOf({ cases }: Report): string[] {
@@ -51,8 +76,8 @@ function knownFaultsOf({ cases }: Report): string[] {
 }
 
 /** What is wrong, grouped by cause; the most harmful comes first. */
-function causesOf({ cases }: Report): string[] {
-  const findings = findingsOf(cases);
+function causesOf(report: Report): string[] {
+  const findings = findingsOf(report);
   if (findings.length === 0) return [];
   const rest = findings.length - shownFindings;
   return [
@@ -67,10 +92,13 @@ function causesOf({ cases }: Report): string[] {
 }
 
 function findingOf(finding: Finding): string {
-  const { verdict, requirement, cases, failures, action } = finding;
-  const title = requirements[requirement as RequirementId]?.title;
-  const name = title === undefined ? code(cases[0]!.id) : `${requirement} ${title}`;
-  return `1. **${verdict}** ${name} (${failures} ×): ${code(action)} ${effectText(finding)}`;
+  const { verdict, requirement, title } = finding;
+  const times = timesText(finding);
+  const name = requirement === undefined ? code(title) : `${requirement} ${title}`;
+  const lines = linesOf(finding).map(
+    ({ label, text }) => `   - ${label}: ${label === 'Effect' || label === 'Also' ? text : code(text)}`,
+  );
+  return [`1. **${verdict}** ${name}${times && ` (${times})`}`, ...lines].join('\n');
 }
 
 const columns: readonly Outcome[] = ['passed', 'failed', 'error', 'skipped'];

@@ -1,10 +1,12 @@
-/** The first page: the result in one sentence, the numbers, what is wrong, and what was not checked. */
+/** The first page: the result in one sentence, the table of clients, the numbers, what is wrong, and what was not checked. */
 import type { VNode } from 'preact';
-import { type RequirementId, requirements } from '../../../spec/requirements/index.ts';
 import { faultsIn } from '../../runner/known-faults.ts';
 import { mechanisms } from '../../runner/mechanisms.ts';
 import type { Report, Verdict } from '../../runner/result.ts';
-import { effectText, type Finding, findingsOf } from '../findings.ts';
+import { claimedPart, unclaimedText } from '../claimed.ts';
+import { clientTable, clientTableTitle } from '../client-table.ts';
+import { linesOf, timesText } from '../finding-text.ts';
+import { type Finding, findingsOf } from '../findings.ts';
 import { leftOutText, notRunNotice } from '../not-run.ts';
 import { h } from './element.ts';
 import { knownFaultView } from './known-faults.ts';
@@ -25,6 +27,7 @@ export function overview(report: Report): VNode {
   const { tone, text } = headline(report);
   const { claims } = report.header.subject;
   const profiles = claims.profiles.length === 1 ? 'profile' : 'profiles';
+  const claimed = claimedPart(report);
   return page('/', 'Overview', [
     h('p', { class: `headline ${tone}` }, text),
     ...notRun(report),
@@ -32,13 +35,44 @@ export function overview(report: Report): VNode {
       `Tested as Kafka ${claims.release} with the ${profiles} ${claims.profiles.join(', ')}. `,
       'Only a violated MUST that these include is a failure.',
     ]),
-    tiles(report),
+    ...clients(report),
     ...wrongs(report),
     ...knownFaults(report),
     h('h3', {}, 'By mechanism'),
-    mechanismTable(report),
-    ...blindSpots(report),
+    tiles(claimed),
+    mechanismTable(claimed),
+    h('p', { class: 'muted' }, unclaimedText(report, claimed) ?? ''),
+    ...blindSpots(claimed),
   ]);
+}
+
+const tones = { works: 'good', breaks: 'bad', 'not offered': 'calm', 'not tested': 'warn' } as const;
+
+function clients({ summary }: Report): VNode[] {
+  if (summary.clients === undefined) return [];
+  const { heads, rows, notes, next } = clientTable(summary.clients);
+  const shown = rows.map(({ client, cells }) =>
+    row([
+      client,
+      ...cells.map(({ state, text, cause }) =>
+        h('span', { class: `badge ${tones[state]}`, title: cause }, text),
+      ),
+    ]),
+  );
+  return [
+    h('h3', {}, clientTableTitle),
+    table(clientTableTitle, heads, shown),
+    ...(notes.length === 0
+      ? []
+      : [
+          h(
+            'ol',
+            { class: 'notes' },
+            notes.map((note) => h('li', {}, note)),
+          ),
+        ]),
+    ...(next === undefined ? [] : [h('p', {}, h('b', {}, next))]),
+  ];
 }
 
 function notRun({ summary, header }: Report): VNode[] {
@@ -111,7 +145,7 @@ const shownFindings = 10;
 
 /** The findings, worst first; an example of each says what was seen. */
 function wrongs(report: Report): VNode[] {
-  const findings = findingsOf(report.cases);
+  const findings = findingsOf(report);
   if (findings.length === 0) return [];
   const list = (from: number, to: number): VNode =>
     h('ol', { class: 'findings', start: from + 1 }, findings.slice(from, to).map(findingItem));
@@ -126,36 +160,30 @@ function wrongs(report: Report): VNode[] {
 }
 
 function findingItem(finding: Finding): VNode {
-  const { verdict, requirement, failures, cases, message, action } = finding;
-  const title = requirement === undefined ? '' : (requirements[requirement as RequirementId]?.title ?? '');
-  const name = requirement === undefined ? caseLink(cases[0]!.id) : requirementLink(requirement);
+  const { verdict, requirement, title, cases } = finding;
   const links = cases.map(({ id, failures: times }) =>
     h('span', {}, [caseLink(id), ...(times > 1 ? [` × ${times}`] : [])]),
   );
   const rest = links.slice(shownCases);
+  const more = h('details', {}, [h('summary', {}, `${rest.length} more cases`), h('div', {}, joined(rest))]);
+  const lines = linesOf(finding).flatMap(({ label, text }) => [
+    h('dt', {}, label),
+    h('dd', { class: 'seen' }, ['Sent', 'Received', 'Message'].includes(label) ? h('code', {}, text) : text),
+  ]);
+  const where = [
+    h('dt', {}, 'Cases'),
+    h('dd', {}, [...joined(links.slice(0, shownCases)), rest.length > 0 && more]),
+  ];
   return h('li', {}, [
     h('div', {}, [
       badge(verdict),
       ' ',
-      name,
-      ` ${title} `,
-      h('span', { class: 'times' }, times(failures, cases.length)),
+      requirement !== undefined && requirementLink(requirement),
+      h('b', {}, ` ${title} `),
+      h('span', { class: 'times' }, timesText(finding)),
     ]),
-    ...(action.includes(message) ? [] : [h('div', { class: 'seen' }, message)]),
-    h('div', { class: 'seen' }, `${action}.`),
-    h('div', { class: 'muted' }, [
-      `${effectText(finding)} `,
-      ...(requirement === undefined && links.length === 1 ? [] : joined(links.slice(0, shownCases))),
-    ]),
-    ...(rest.length === 0
-      ? []
-      : [h('details', {}, [h('summary', {}, `${rest.length} more cases`), h('div', {}, joined(rest))])]),
+    h('dl', { class: 'facts' }, links.length === 0 ? lines : [...lines, ...where]),
   ]);
-}
-
-function times(failures: number, cases: number): string {
-  const runs = failures === 1 ? '1 failure' : `${failures} failures`;
-  return cases === 1 ? runs : `${runs} in ${cases} cases`;
 }
 
 const joined = (parts: readonly VNode[]): (VNode | string)[] =>

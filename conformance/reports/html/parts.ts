@@ -4,12 +4,13 @@ import type { RequirementState, Verdict } from '../../runner/result.ts';
 import { h } from './element.ts';
 
 /** A verdict as a coloured word, with a sign for readers who do not see the colour. */
-export function badge(verdict: Verdict | RequirementState): VNode {
+export function badge(verdict: Verdict | RequirementState | 'breaks'): VNode {
   const signs: Readonly<Record<string, string>> = {
     pass: '✓',
     'covered-pass': '✓',
     fail: '✗',
     'covered-fail': '✗',
+    breaks: '✗',
     crash: '✗',
     timeout: '✗',
     warn: '!',
@@ -30,9 +31,9 @@ export function badge(verdict: Verdict | RequirementState): VNode {
 }
 
 /** The class that colours a verdict. */
-export function toneOf(verdict: Verdict | RequirementState): 'good' | 'bad' | 'warn' | 'calm' {
+export function toneOf(verdict: Verdict | RequirementState | 'breaks'): 'good' | 'bad' | 'warn' | 'calm' {
   if (verdict === 'pass' || verdict === 'covered-pass') return 'good';
-  if (['fail', 'crash', 'timeout', 'kit-fault', 'harness-fault', 'covered-fail'].includes(verdict))
+  if (['fail', 'breaks', 'crash', 'timeout', 'kit-fault', 'harness-fault', 'covered-fail'].includes(verdict))
     return 'bad';
   return ['warn', 'covered-warn', 'inconclusive'].includes(verdict) ? 'warn' : 'calm';
 }

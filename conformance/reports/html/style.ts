@@ -39,7 +39,7 @@ tr[hidden] { display:none; } tbody tr:hover { background:color-mix(in srgb, var(
 .badge { display:inline-block; border-radius:99px; padding:.05rem .6rem; font-size:.86rem; font-weight:600; white-space:nowrap; }
 .badge.good { background:var(--good-back); color:var(--good); } .badge.bad { background:var(--bad-back); color:var(--bad); } .badge.warn { background:var(--warn-back); color:var(--warn); } .badge.calm { background:var(--calm-back); color:var(--calm); }
 .id { font-family:ui-monospace, Consolas, monospace; font-size:.92em; white-space:nowrap; }
-.findings { padding-left:1.6rem; } .findings > li { margin:.9rem 0; } .times { color:var(--soft); white-space:nowrap; }
+.findings { padding-left:1.6rem; } .findings > li { margin:1.3rem 0; } .findings .facts { margin:.4rem 0; gap:.15rem 1rem; } .notes { overflow-wrap:anywhere; margin:.5rem 0; } .times { color:var(--soft); white-space:nowrap; }
 .seen { overflow-wrap:anywhere; display:-webkit-box; -webkit-box-orient:vertical; -webkit-line-clamp:3; overflow:hidden; }
 .plain { list-style:none; padding:0; } .plain > li { margin:.6rem 0; } .links { display:inline-block; max-width:26rem; }
 blockquote { margin:1rem 0; padding:.9rem 1.2rem; background:var(--card); border:1px solid var(--line); border-left:4px solid var(--link); border-radius:8px; font-size:1.06rem; }

@@ -6,7 +6,7 @@
  */
 
 import { caseName } from '../../runner/case-result.ts';
-import type { CaseResult, Header, NotRun, Report } from '../../runner/result.ts';
+import type { CaseResult, ClientCell, Header, NotRun, Report } from '../../runner/result.ts';
 import { parseShard, type Shard, shardText } from '../../runner/shards.ts';
 
 /** A report with the name under which the user knows it. */
@@ -22,6 +22,7 @@ export interface Merged {
   readonly leftovers: readonly string[];
   readonly notRun?: NotRun;
   readonly stoppedEarly?: string;
+  readonly clients?: readonly ClientCell[] | undefined;
 }
 
 /** Why these reports are not all shards of one run, in one sentence; `undefined` if they are. */
@@ -123,6 +124,7 @@ export function merged(parts: readonly Pick<Part, 'report'>[]): Merged {
     header: headerOf(reports, earliest),
     results: results.sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1)),
     leftovers: [...new Set(reports.flatMap(({ summary }) => summary.leftovers))].sort(),
+    clients: reports.find(({ summary }) => summary.clients)?.summary.clients,
     ...(notRun.length === 0 ? {} : { notRun: joined(notRun) }),
     ...(stopped[0] === undefined ? {} : { stoppedEarly: stopped[0] }),
   };

@@ -1,0 +1,182 @@
+/**
+ * Fills the table of clients and features: plays each feature of each client on one cluster of the subject.
+ *
+ * Shape   all cells are played at once. One that could not be prepared, or during which the broker ended, is played again alone.
+ * Units   `limitMs` is real milliseconds for the whole table.
+ * Errors  `SubjectUnavailable` if the cluster does not start. The table has no influence on verdicts or the exit code.
+ */
+
+import { once } from 'node:events';
+import { digest } from '../driver/chance.ts';
+import { deleteTopics } from '../driver/delete-topics.ts';
+import { CaseEnded, OperationFailed } from '../driver/endings.ts';
+import { KafkaClient } from '../driver/kafka-client.ts';
+import { AdapterFault } from '../driver/library/subject.ts';
+import { prefixOf, type Subject } from '../driver/operations.ts';
+import { Permits } from '../driver/permits.ts';
+import { withoutSecrets } from '../driver/secrets.ts';
+import { absence, type Session } from '../driver/session.ts';
+import { Transcript } from '../driver/transcript.ts';
+import { CaseSubject } from '../runner/case-subject.ts';
+import { ClusterHost } from '../runner/cluster-host.ts';
+import { exchangeOf } from '../runner/exchanges.ts';
+import { type ClientCell, type ClientFeature, clientFeatures } from '../runner/result.ts';
+import type { Claims } from '../runner/verdicts.ts';
+import { type PlayedClient, playedClients } from './clients.ts';
+import { features, play } from './features.ts';
+import { Broken, Player } from './player.ts';
+
+export interface PlayOptions {
+  readonly claims: Claims;
+  readonly timeoutScale: number;
+  readonly limitMs: number;
+  readonly signal?: AbortSignal;
+}
+
+type Outcome = Omit<ClientCell, 'client' | 'feature'>;
+
+/** The part of the time limit that one step may take before the client counts as stalled. */
+const patience = 0.7;
+const tidyMs = 2_000;
+
+const notTested = (cause: string): Outcome => ({ state: 'not tested', cause: withoutSecrets(cause) });
+
+/** The cells, client by client, and the topics that could not be deleted. */
+export async function playClients(
+  subject: Subject,
+  options: PlayOptions,
+): Promise<{ readonly clients: ClientCell[]; readonly leftovers: string[] }> {
+  const host = new ClusterHost(subject, options);
+  const places = playedClients.flatMap((client) => clientFeatures.map((feature) => ({ client, feature })));
+  try {
+    await host.start({});
+    const table = new Table(host, options);
+    const outcomes = await table.fill(places);
+    return {
+      clients: places.map(({ client, feature }, at) => ({ client: client.name, feature, ...outcomes[at]! })),
+      leftovers: table.leftovers,
+    };
+  } finally {
+    await host.stop();
+  }
+}
+
+interface Place {
+  readonly client: PlayedClient;
+  readonly feature: ClientFeature;
+}
+
+class Table {
+  readonly leftovers: string[] = [];
+  readonly #host: ClusterHost;
+  readonly #options: PlayOptions;
+  readonly #prefix: string;
+  readonly #time: AbortSignal;
+  #plays = 0;
+
+  constructor(host: ClusterHost, options: PlayOptions) {
+    const { limits, clock } = host.subject;
+    this.#host = host;
+    this.#options = options;
+    this.#prefix = `${prefixOf(limits)}${digest(clock === 'real' ? `${Date.now()}-${process.pid}` : '').slice(0, 8)}-`;
+    const limit = clock === 'real' ? [AbortSignal.timeout(options.limitMs)] : [];
+    this.#time = AbortSignal.any([...limit, ...(options.signal ? [options.signal] : [])]);
+  }
+
+  async fill(places: readonly Place[]): Promise<Outcome[]> {
+    const { clock, limits } = this.#host.subject;
+    const permits = new Permits(clock === 'virtual' ? 1 : (limits?.maxTopics ?? places.length));
+    const outcomes = await Promise.all(
+      places.map((place) => permits.use(async () => await this.#play(place))),
+    );
+    const hasEnded = await this.#hasEnded();
+    if (hasEnded && (await this.#host.replace()) !== undefined) return outcomes;
+    for (const [at, place] of places.entries()) {
+      const { state, lacks } = outcomes[at]!;
+      const isDoubtful = state === 'not tested' || (hasEnded && state === 'breaks' && !lacks);
+      if (!isDoubtful || this.#time.aborted) continue;
+      outcomes[at] = await this.#play(place);
+      if ((await this.#hasEnded()) && (await this.#host.replace()) !== undefined) break;
+    }
+    return outcomes;
+  }
+
+  /** Deletes the topic on a broker that goes on running. */
+  async #tidyUp(topic: string): Promise<void> {
+    const { keepsTopics, capabilities } = this.#host.subject;
+    if (!(keepsTopics ?? !capabilities.has('lifecycle'))) return;
+    const deletion = async (client: KafkaClient, session: Session): Promise<string[]> =>
+      await deleteTopics(session, client, [topic]);
+    const left = await this.#within(AbortSignal.timeout(tidyMs), new Transcript(), deletion).catch(
+      () => undefined,
+    );
+    this.leftovers.push(...(left ?? [topic]));
+  }
+
+  async #hasEnded(): Promise<boolean> {
+    return !this.#time.aborted && (await absence(this.#host.session)) !== undefined;
+  }
+
+  async #play({ client: facts, feature }: Place): Promise<Outcome> {
+    if (facts.isTool && feature === 'admin') return notTested('the client does not have this feature');
+    const { limitMs } = this.#options;
+    const { advertised } = this.#host.session;
+    const topic = `${this.#prefix}${feature}-${++this.#plays}`;
+    const transcript = new Transcript();
+    let player: Player | undefined;
+    try {
+      const isDone = await this.#within(this.#time, transcript, async (client) => {
+        player = new Player(facts, client, (api) => advertised.get(api), limitMs * patience);
+        await play(player, feature, topic);
+        return true;
+      });
+      if (isDone) return { state: 'works' };
+      const { cause, sinceMs = Number.POSITIVE_INFINITY } = player?.waiting ?? {};
+      if (performance.now() - sinceMs >= limitMs * patience) throw cause;
+      return notTested(`it did not end within ${limitMs / 1000} s`);
+    } catch (error) {
+      const isOffered = advertised.has(features[feature].offeredBy);
+      return outcomeOf(error, isOffered, transcript);
+    } finally {
+      if (player?.hasOwnTopic || player?.client.hasCreated(topic)) await this.#tidyUp(topic);
+    }
+  }
+
+  /** Does the work with a client of its own, which can send nothing afterwards; `undefined` if the time is up first. */
+  async #within<Result>(
+    time: AbortSignal,
+    transcript: Transcript,
+    work: (client: KafkaClient, session: Session) => Promise<Result>,
+  ): Promise<Result | undefined> {
+    if (time.aborted) return undefined;
+    const own = new CaseSubject(this.#host.subject);
+    const session = { ...this.#host.session, subject: own.subject };
+    const client = new KafkaClient(session, transcript);
+    const late = once(AbortSignal.any([time]), 'abort').then(() => undefined);
+    try {
+      return await Promise.race([work(client, session), late]);
+    } catch (error) {
+      throw client.restrictions.excuse ? new CaseEnded(client.restrictions.excuse) : error;
+    } finally {
+      await client.dispose().catch(() => undefined);
+      own.close();
+    }
+  }
+}
+
+function outcomeOf(error: unknown, isOffered: boolean, transcript: Transcript): Outcome {
+  const isUnusable = error instanceof CaseEnded && error.ending.kind === 'unexpected';
+  if (!(error instanceof Broken || isUnusable)) {
+    const isExpected = [CaseEnded, OperationFailed, AdapterFault].some((kind) => error instanceof kind);
+    return notTested(isExpected ? (error as Error).message : `the answers cannot be used: ${error}`);
+  }
+  const { requirement, lacks = [] } = error instanceof Broken ? error : {};
+  const exchange = lacks.length > 0 ? undefined : exchangeOf(transcript.exchangeBefore(transcript.position));
+  return {
+    state: isOffered ? 'breaks' : 'not offered',
+    cause: withoutSecrets(error.message),
+    ...(requirement && isOffered && { requirement }),
+    ...(lacks.length > 0 && { lacks }),
+    ...(exchange && { exchange }),
+  };
+}

@@ -1,0 +1,171 @@
+/**
+ * Sends requests as one client would: in the version that it negotiates, and again after the errors that it retries.
+ *
+ * Shape   a body has the fields of all versions; those that the negotiated version lacks are left out.
+ * Units   `patienceMs` is milliseconds of the subject's clock, for one step with its repetitions.
+ * Errors  `Broken` where the client would fail or wait for ever.
+ */
+import { errorName, errorRow } from '../../spec/protocol/errors.ts';
+import type { RequirementId } from '../../spec/requirements/index.ts';
+import { rowsOf } from '../driver/destinations.ts';
+import { CaseEnded } from '../driver/endings.ts';
+import type { KafkaClient } from '../driver/kafka-client.ts';
+import type { VersionRange } from '../driver/ranges.ts';
+import { errorsIn } from '../runner/exchanges.ts';
+import { type Field, messageOf, versionsOf } from '../wire/schema.ts';
+import type { Tree, Value } from '../wire/tree.ts';
+import {
+  type Advertised,
+  highestCommon,
+  negotiated,
+  type PlayedApi,
+  type PlayedClient,
+  versionsOfClient,
+} from './clients.ts';
+
+/** The client cannot go on. */
+export class Broken extends Error {
+  override readonly name = 'Broken';
+  /** The rule that the answer violates, where the step knows it. */
+  readonly requirement: RequirementId | undefined;
+  /** APIs or versions that the broker would have to advertise. */
+  readonly lacks: readonly string[];
+
+  constructor(cause: string, requirement?: RequirementId, lacks: readonly string[] = []) {
+    super(cause);
+    this.requirement = requirement;
+    this.lacks = lacks;
+  }
+}
+
+const longestRetryMs = 500;
+/** A coordinator may wait for further members. Silence for less than this does not show that it never answers. */
+const longestJoinMs = 20_000;
+
+interface Asking {
+  /** The client sends no newer version in this situation. */
+  readonly atMost?: number;
+  /** Errors that the caller handles. */
+  readonly handles?: readonly string[];
+}
+
+export class Player {
+  readonly facts: PlayedClient;
+  readonly client: KafkaClient;
+  readonly advertised: Advertised;
+  readonly patienceMs: number;
+  /** What the current step waits for, and since when in real milliseconds. */
+  waiting: { readonly cause: Error; readonly sinceMs: number } | undefined;
+  /** The client has created a topic and not deleted it. */
+  hasOwnTopic = false;
+  /** The broker has accepted ApiVersions v5. */
+  usesVersion5 = false;
+  #lastSent: PlayedApi | undefined;
+
+  constructor(facts: PlayedClient, client: KafkaClient, advertised: Advertised, patienceMs: number) {
+    this.facts = facts;
+    this.client = client;
+    this.advertised = advertised;
+    this.patienceMs = patienceMs;
+  }
+
+  version(api: PlayedApi, atMost = Number.POSITIVE_INFINITY): number | undefined {
+    const offered = this.advertised(api);
+    const max = offered && Math.max(offered.min, Math.min(offered.max, atMost));
+    return negotiated(this.facts, api, offered && { ...offered, max: max! });
+  }
+
+  /** Ends the play unless the client has a version for each of these APIs. */
+  require(apis: readonly PlayedApi[]): void {
+    const missing = apis.filter((api) => this.version(api) === undefined);
+    if (missing.length > 0)
+      throw this.#lacking(missing.map((api) => [api, versionsOfClient(this.facts, api)]));
+  }
+
+  /** If the last request had a version that the broker does not advertise, that is the cause of its failure. */
+  unadvertised(apis: readonly PlayedApi[]): Broken | undefined {
+    const missing = apis.filter((api) => this.version(api)! < this.advertised(api)!.min);
+    if (!missing.some((api) => api === this.#lastSent)) return undefined;
+    return this.#lacking(missing.map((api) => [api, versionsOfClient(this.facts, api)]));
+  }
+
+  /** Why the client turns the feature off, if it does. */
+  undetected(feature: keyof NonNullable<PlayedClient['detects']>): Broken | undefined {
+    const missing = Object.entries(this.facts.detects?.[feature] ?? {}).filter(
+      ([api, versions]) => highestCommon(versions, this.advertised(api)) === undefined,
+    );
+    return missing.length === 0 ? undefined : this.#lacking(missing);
+  }
+
+  /** The response, which has no error but those that the caller handles. */
+  async ask(api: PlayedApi, body: Tree, { atMost, handles = [] }: Asking = {}): Promise<Tree> {
+    this.require([api]);
+    const version = this.version(api, atMost)!;
+    return await this.until(async () => {
+      const response = await this.send(api, version, body);
+      const code = errorsIn(response).find((each) => !handles.includes(errorName(each) ?? ''));
+      if (code === undefined) return response;
+      const refusal = new Broken(`${api} v${version} is answered with ${errorName(code) ?? `error ${code}`}`);
+      if (errorRow(code)?.retriable) return refusal;
+      throw refusal;
+    });
+  }
+
+  /** One request, whatever the errors of its response. */
+  async send(api: PlayedApi, version: number, body: Tree): Promise<Tree> {
+    const name = `${api} v${version}`;
+    const unanswered = `${name} is not answered within ${Math.round(this.patienceMs / 1000)} s`;
+    const mayBeLate = api === 'JoinGroup' && this.patienceMs < longestJoinMs;
+    const silence = mayBeLate
+      ? new CaseEnded({ kind: 'inconclusive', reason: unanswered })
+      : new Broken(unanswered);
+    const outer = this.waiting;
+    this.#lastSent = api;
+    this.waiting ??= { cause: silence, sinceMs: performance.now() };
+    const request = inVersion(body, messageOf(`${api}Request`).fields, version);
+    const reply = await this.client.tryRequest(api, version, request, { timeoutMs: this.patienceMs });
+    this.waiting = outer;
+    if (reply.kind === 'timeout') throw silence;
+    if (reply.kind === 'closed') throw new Broken(`the connection was closed instead of answering ${name}`);
+    if (reply.trailingBytes > 0 && this.facts.rejectsTrailingBytes && api !== 'ApiVersions')
+      throw new Broken(`the response to ${name} has bytes after its last field`, 'WIRE-019');
+    return reply.body;
+  }
+
+  /** Repeats the step while it returns the reason why the client would try again. */
+  async until<Result>(step: () => Promise<Result | Broken>): Promise<Result> {
+    const outer = this.waiting;
+    const sinceMs = performance.now();
+    const began = await this.client.now();
+    for (let retryMs = 20; ; retryMs = Math.min(2 * retryMs, longestRetryMs)) {
+      const result = await step();
+      this.waiting = outer;
+      if (!(result instanceof Broken)) return result;
+      if ((await this.client.now()).monotonicMs - began.monotonicMs >= this.patienceMs) throw result;
+      this.waiting = outer ?? { cause: result, sinceMs };
+      await this.client.sleep(retryMs);
+    }
+  }
+
+  #lacking(missing: readonly (readonly [api: string, versions: string])[]): Broken {
+    const lacks = missing.map(([api, versions]) => {
+      const offered = this.advertised(api);
+      return offered ? `${api} v${closest(versionsOf(versions), offered)}` : api;
+    });
+    const isVersion = missing.some(([api]) => this.advertised(api));
+    const cause = `${lacks.join(', ')} ${lacks.length === 1 ? 'is' : 'are'} not advertised`;
+    return new Broken(cause, isVersion ? 'META-028' : undefined, lacks);
+  }
+}
+
+const closest = (versions: readonly number[], { min }: VersionRange): number =>
+  versions.findLast((version) => version < min) ?? versions[0]!;
+
+function inVersion(tree: Tree, fields: readonly Field[], version: number): Tree {
+  const kept = fields.filter(({ key, inVersion: has }) => has(version) && key in tree);
+  const inner = ({ key, fields: nested }: Field): Value =>
+    nested && tree[key] !== null
+      ? rowsOf(tree[key]).map((row) => inVersion(row, nested, version))
+      : tree[key]!;
+  return Object.fromEntries(kept.map((field) => [field.key, inner(field)]));
+}

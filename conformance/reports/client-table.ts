@@ -1,0 +1,79 @@
+/**
+ * The table of clients and features, arranged for all formats: the rows, the causes as numbered notes, and what to add next.
+ *
+ * Shape   pure functions.
+ */
+import { type ClientCell, clientFeatures } from '../runner/result.ts';
+import { commonReason, lacksText } from './causes.ts';
+import { listed } from './finding-text.ts';
+
+export interface ShownCell {
+  readonly state: ClientCell['state'];
+  /** The state with the number of its note. */
+  readonly text: string;
+  readonly cause: string | undefined;
+}
+
+export interface ClientTable {
+  readonly heads: readonly string[];
+  readonly rows: readonly { readonly client: string; readonly cells: readonly ShownCell[] }[];
+  /** The first has the number 1. */
+  readonly notes: readonly string[];
+  readonly next: string | undefined;
+}
+
+export const clientTableTitle = 'What works for which client';
+
+export function clientTable(cells: readonly ClientCell[]): ClientTable {
+  // Versions that are missing make one note for each client.
+  const keyOf = ({ client, cause = '', lacks, requirement }: ClientCell): string =>
+    lacks && requirement ? client : commonReason(cause);
+  const noted = (['breaks', 'not tested'] as const).flatMap((state) =>
+    cells.filter((cell) => cell.state === state),
+  );
+  const keys = [...new Set(noted.map(keyOf))];
+  const shown = (cell: ClientCell): ShownCell => {
+    const { state, cause } = cell;
+    return {
+      state,
+      cause,
+      text: noted.includes(cell) ? `${state} (${keys.indexOf(keyOf(cell)) + 1})` : state,
+    };
+  };
+  const noteOf = (key: string): string => {
+    const same = noted.filter((cell) => keyOf(cell) === key);
+    const lacks = same.flatMap((cell) => cell.lacks ?? []);
+    const [said] = same.flatMap(({ exchange }) => exchange?.errorMessage ?? []);
+    const cause = same.every((cell) => cell.cause === same[0]!.cause)
+      ? same[0]!.cause!
+      : lacks.length > 0
+        ? `${key} needs ${lacksText(lacks)}`
+        : key;
+    return said === undefined ? cause : `${cause}: ${JSON.stringify(said)}`;
+  };
+  return {
+    heads: ['client', ...clientFeatures],
+    rows: [...new Set(cells.map(({ client }) => client))].map((client) => ({
+      client,
+      cells: cells.filter((cell) => cell.client === client).map(shown),
+    })),
+    notes: keys.map(noteOf),
+    next: nextStep(cells),
+  };
+}
+
+/** The APIs or versions that let most cells be played, for each one that is added. */
+function nextStep(cells: readonly ClientCell[]): string | undefined {
+  const waiting = cells.filter(({ lacks }) => lacks !== undefined);
+  const [best] = waiting
+    .map(({ lacks }) => ({
+      added: lacks!,
+      unlocked: waiting.filter((cell) => cell.lacks!.every((each) => lacks!.includes(each))),
+    }))
+    .sort((a, b) => b.unlocked.length / b.added.length - a.unlocked.length / a.added.length);
+  if (best === undefined) return undefined;
+  const features = clientFeatures.filter((feature) => best.unlocked.some((cell) => cell.feature === feature));
+  const clients = [...new Set(best.unlocked.map(({ client }) => client))];
+  const whom = clients.length > 2 ? `${clients.length} clients` : listed(clients);
+  return `${listed(best.added)} would unlock the most next: ${listed(features)} for ${whom}.`;
+}

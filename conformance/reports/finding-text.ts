@@ -1,0 +1,84 @@
+/** A finding in words, the same in every format: what was sent, what came back, what an application would see, and what to change. */
+import type { ClientCell } from '../runner/result.ts';
+import type { Finding } from './findings.ts';
+import type { Consequence } from './symptoms.ts';
+import type { Trigger } from './triggers.ts';
+
+export interface FindingLine {
+  readonly label: 'Sent' | 'Received' | 'Message' | 'Found' | 'Effect' | 'Change' | 'Also';
+  readonly text: string;
+}
+
+const triggerTexts: Readonly<Record<Trigger, string>> = {
+  ordinary: 'In ordinary traffic',
+  fault: 'After a fault, in a race or with a rare request',
+  invalid: 'After an invalid request',
+};
+
+const consequenceTexts: Readonly<Record<Consequence, string>> = {
+  records: 'an application can miss records or get wrong ones',
+  crash: 'the broker ends or stops answering',
+  stall: 'an application stalls or fails',
+  error: 'an application gets an error for a valid request',
+  offset: 'an application gets a wrong offset',
+  accepted: 'the client sees success where it should be refused',
+  state: 'the client gets a wrong answer and can act on it',
+  detail: 'A value differs on which applications hardly depend.',
+  code: 'Only the error code differs; nothing is lost.',
+};
+
+const shownFollowers = 12;
+
+export function linesOf(finding: Finding): FindingLine[] {
+  const { exchange, title, found, action, followers } = finding;
+  const rest = followers.length - shownFollowers;
+  const others = `${followers.slice(0, shownFollowers).join(', ')}${rest > 0 ? ` and ${rest} more` : ''}`;
+  const lines: (readonly [FindingLine['label'], string | false | undefined])[] = [
+    ['Sent', exchange && `${exchange.api} v${exchange.version} ${exchange.request ?? ''}`.trim()],
+    ['Received', exchange?.response],
+    ['Message', exchange?.errorMessage],
+    ['Found', !action.includes(found) && found !== title && found],
+    ['Effect', effectText(finding)],
+    ['Change', `${action}.`],
+    ['Also', followers.length > 0 && `Check ${others} again after this change.`],
+  ];
+  return lines.flatMap(([label, text]) => (text ? [{ label, text }] : []));
+}
+
+/** For example `3 failures in 2 cases`; empty where only played clients have failed. */
+export function timesText({ failures, cases }: Finding): string {
+  if (failures === 0) return '';
+  return `${failures} ${failures === 1 ? 'failure' : 'failures'}${cases.length > 1 ? ` in ${cases.length} cases` : ''}`;
+}
+
+export function effectText({
+  isBlocking,
+  cases,
+  cells,
+  trigger,
+  consequence,
+  affects,
+  clients,
+}: Finding): string {
+  const blocked = isBlocking ? ` It keeps ${cases.length} cases from a verdict.` : '';
+  if (consequence === undefined) return blocked.trim() || 'Nothing was decided.';
+  const what = consequenceTexts[consequence];
+  if (what.endsWith('.')) return `${what}${blocked}`;
+  const isTold = trigger === 'invalid' || (clients === 0 && cells.length === 0 && trigger === 'fault');
+  const who = cells.length > 0 ? ` It breaks ${cellsText(cells)}.` : isTold ? '' : ` Affects ${affects}.`;
+  return `${triggerTexts[trigger]} ${what}.${who}${blocked}`;
+}
+
+/** For example `produce and groups for kcat 1.7.1; groups for Java 4.3.1`. */
+function cellsText(cells: readonly ClientCell[]): string {
+  const clients = new Map<string, string[]>();
+  for (const name of new Set(cells.map(({ client }) => client))) {
+    const broken = cells.filter(({ client }) => client === name).map(({ feature }) => feature);
+    const features = broken.includes('connect') ? 'everything' : listed(broken);
+    clients.set(features, [...(clients.get(features) ?? []), name]);
+  }
+  return [...clients].map(([features, names]) => `${features} for ${listed(names)}`).join('; ');
+}
+
+export const listed = (words: readonly string[]): string =>
+  words.length < 2 ? words.join('') : `${words.slice(0, -1).join(', ')} and ${words.at(-1)}`;

@@ -1,0 +1,67 @@
+/**
+ * Failures that follow from the failure of a basic behaviour, and are listed under it.
+ *
+ * Shape   a rule applies only in a run in which its cause has failed, in the way that `shows` names.
+ */
+import type { RequirementId } from '../../spec/requirements/index.ts';
+import type { Failure } from './failures.ts';
+
+interface Rule {
+  readonly cause: RequirementId;
+  readonly shows?: RegExp;
+  /** It explains a failure whose first check is about this, under any requirement: the API, a blank, and the value. */
+  readonly checks?: RegExp;
+  /** It explains failed checks of these requirements. */
+  readonly requirements?: readonly RequirementId[];
+}
+
+/** The most basic come first. */
+const rules: readonly Rule[] = [
+  {
+    cause: 'PRD-007',
+    shows: /base offset/,
+    checks: /base offset/,
+    requirements: ['PRD-008', 'PRD-009', 'PIPE-001', 'FET-029', 'GUA-004', 'GUA-012'],
+  },
+  {
+    cause: 'PRD-001',
+    checks: /waited for correlation id|no request was waiting/,
+    requirements: ['PIPE-001', 'PIPE-006'],
+  },
+  { cause: 'FET-004', requirements: ['FET-005', 'FET-006', 'FET-016'] },
+  {
+    cause: 'MARK-003',
+    checks: /last stable offset|latest.* level 1/,
+    requirements: ['MARK-006', 'MARK-023'],
+  },
+  { cause: 'LOF-001', shows: /^(?!.*level 1)/, checks: /^ListOffsets .*\b(end|latest)\b/ },
+  { cause: 'LOF-002', checks: /^ListOffsets .*\b(start|earliest)\b/ },
+  {
+    cause: 'LOF-003',
+    requirements: ['BAT-003', 'LOF-004', 'LOF-005', 'LOF-008', 'LOF-017', 'MARK-005', 'IDX-008', 'VAL-021'],
+  },
+  { cause: 'MARK-007', checks: /aborted transactions|committed records/ },
+  { cause: 'GOF-004', shows: /^OffsetFetch answers/, checks: /^OffsetFetch .*offset/i },
+  { cause: 'GRP-004', checks: /the leader that JoinGroup names/ },
+  { cause: 'GRP-007', requirements: ['GRP-010', 'GRP-011', 'GRP-024', 'GRP-037', 'GRP-040'] },
+];
+
+/** Returns for each failure the requirement from whose failure it follows, if there is one. */
+export function followUpsIn(failures: readonly Failure[]): (failure: Failure) => string | undefined {
+  const applying = rules.filter(({ cause, shows }) =>
+    failures.some(
+      ({ key, trigger, consequence, found }) =>
+        key === cause &&
+        trigger !== 'invalid' &&
+        consequence !== 'detail' &&
+        consequence !== 'code' &&
+        (shows?.test(found) ?? true),
+    ),
+  );
+  return ({ key, subject, exchange }) => {
+    const own = applying.findIndex(({ cause }) => cause === key);
+    const explains = ({ requirements, checks }: Rule): boolean | undefined =>
+      requirements?.includes(key as RequirementId) || checks?.test(`${exchange?.api} ${subject}`);
+    return applying.slice(0, own < 0 ? undefined : own).find(explains)?.cause;
+  };
+}

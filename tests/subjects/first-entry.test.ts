@@ -1,0 +1,142 @@
+/**
+ * Goal    of one serious fault and several harmless ones, the serious one is the first entry of "What is wrong", once, under its own rule.
+ * Method  the simulated reference behind a proxy with the faults; `KTCK_SEED` chooses the harmless ones. The clients are played, and the
+ *         cases run that check the serious rule, a rule that is known to fail with it, or one of the harmless ones. With
+ *         `KTCK_ALL_CASES=1` all cases run that share a cluster.
+ */
+import { expect, test } from 'vitest';
+import { chanceOf } from '../../conformance/driver/chance.ts';
+import { playClients } from '../../conformance/played-clients/client-table.ts';
+import { findingsOf } from '../../conformance/reports/findings.ts';
+import { buildBatch, readBatches, specOf } from '../../conformance/wire/batch.ts';
+import { joinBytes } from '../../conformance/wire/bytes.ts';
+import { faultyBroker } from '../support/faulty-broker.ts';
+import { briefSuite, isCheap, isThorough, repeating, seed, simRun } from '../support/sim-run.ts';
+
+const claims = { profiles: ['protocol'], release: '4.3.1' };
+const code = (api, from, to) => ({
+  api,
+  response: ({ errorCode }) => errorCode === from && { errorCode: to },
+});
+const asks = (request) => request.topics[0].partitions[0];
+const offsets = (change) => ({
+  api: 'ListOffsets',
+  response: (row, request) => 'offset' in row && row.errorCode === 0 && change(row, asks(request).timestamp),
+});
+const batches =
+  (change) =>
+  ({ records }) =>
+    records?.length > 0 && {
+      records: joinBytes(readBatches(records).batches.map((batch) => buildBatch(change(specOf(batch))))),
+    };
+const field = (api, side, name, change) => ({
+  api,
+  [side]: (row, request) => name in row && { [name]: change(row[name], row, request) },
+});
+
+const harmless = Object.entries({
+  'LOF-002': offsets((_, asked) => asked === -2n && { timestamp: -2n }),
+  'IDM-003': code('Produce', 47, 90),
+  'PRD-002': code('Produce', 21, 42),
+  'PRD-010': code('Produce', 2, 0),
+  'TOP-001': code('CreateTopics', 17, 42),
+  'GOF-008': code('OffsetCommit', 12, 0),
+  'GRP-020': code('JoinGroup', 24, 42),
+  'WIRE-021': field('Fetch', 'response', 'highWatermark', (value) => (value < 0n ? 0n : value)),
+  'VAL-007': { api: 'Fetch', response: batches((batch) => ({ ...batch, partitionLeaderEpoch: -1 })) },
+});
+
+/** The rule, the fault, and the rules whose failures have to be listed under it. */
+const serious = [
+  [
+    'PRD-007',
+    field('Produce', 'response', 'baseOffset', (value) => (value > 0n ? 0n : value)),
+    'IDM-017',
+    'IDM-004',
+    'PRD-009',
+  ],
+  ['PRD-001', field('Produce', 'request', 'acks', (acks) => acks || 1)],
+  ['LOF-001', offsets(({ offset }, asked) => asked === -1n && offset > 0n && { offset: offset - 1n })],
+  ['LOF-002', offsets(({ offset }, asked) => asked === -2n && { offset: offset + 1n })],
+  ['LOF-003', offsets((_, asked) => asked >= 0n && { offset: -1n, timestamp: -1n }), 'LOF-008', 'MARK-005'],
+  ['FET-001', code('Fetch', 1, 0)],
+  [
+    'FET-004',
+    field('Fetch', 'response', 'records', (bytes, _, request) =>
+      bytes.subarray(0, asks(request).partitionMaxBytes),
+    ),
+    'FET-016',
+  ],
+  ['FET-007', field('Fetch', 'request', 'maxWaitMs', () => 0)],
+  ['FET-015', { api: 'Fetch', response: batches((batch) => ({ ...batch, crc: 1 })) }],
+  ['WIRE-011', field('Fetch', 'response', 'records', (bytes) => (bytes?.length > 0 ? bytes : null))],
+  [
+    'VAL-013',
+    {
+      api: 'Fetch',
+      response: batches((batch) => ({
+        ...batch,
+        records: batch.records.map((each) => ({ ...each, headers: [] })),
+      })),
+    },
+  ],
+  ['MARK-003', field('Fetch', 'response', 'lastStableOffset', (_, row) => row.highWatermark), 'MARK-006'],
+  ['MARK-007', field('Fetch', 'response', 'abortedTransactions', (listed) => listed && [])],
+  ['TXN-005', field('EndTxn', 'request', 'committed', () => false)],
+  [
+    'TXN-010',
+    field('InitProducerId', 'request', 'transactionTimeoutMs', (ms) =>
+      ms > 0 && ms < 900_000 ? 900_000 : ms,
+    ),
+  ],
+  [
+    'TOP-024',
+    field('InitProducerId', 'response', 'producerId', (id, _, request) =>
+      request.transactionalId === null && id > 100n ? id % 100n : id,
+    ),
+  ],
+  ['GOF-002', field('OffsetFetch', 'response', 'committedOffset', (offset) => (offset < 0n ? 0n : offset))],
+  ['GOF-004', field('OffsetFetch', 'response', 'committedOffset', () => -1n)],
+  ['GRP-004', field('JoinGroup', 'response', 'leader', (leader) => leader && 'nobody')],
+  ['GRP-006', code('Heartbeat', 27, 0)],
+  [
+    'GRP-007',
+    field('JoinGroup', 'request', 'sessionTimeoutMs', (ms) =>
+      ms >= 6000 && ms < 1_800_000 ? 1_800_000 : ms,
+    ),
+  ],
+  ['GRP-015', field('SyncGroup', 'response', 'assignment', () => new Uint8Array(0))],
+  ['TOP-026', field('FindCoordinator', 'response', 'port', (port) => Math.min(port, 0))],
+  ['META-013', field('Metadata', 'response', 'controllerId', () => 77)],
+  [
+    'META-028',
+    field('ApiVersions', 'response', 'minVersion', (min, { apiKey }) => (apiKey === 1 ? 10 : min)),
+  ],
+];
+
+const suite = (await briefSuite()).filter((definition) => isCheap(definition) && !definition.needs?.length);
+
+test.each(serious)(
+  'a violation of %s comes first',
+  { timeout: 300_000 },
+  async (rule, fault, ...followers) => {
+    const draw = chanceOf(seed, rule);
+    const others = harmless.filter(([id]) => id !== rule);
+    while (others.length > 4) others.splice(draw(others.length), 1);
+    const wanted = [rule, ...followers, ...others.map(([id]) => id)];
+    const cases = suite.filter(
+      ({ checks, isDrawn }) => isThorough || (!isDrawn && checks.some((id) => wanted.includes(id))),
+    );
+    const broker = await faultyBroker([...others.map(([, each]) => each), fault]);
+    const { clients } = await playClients(broker, { claims, timeoutScale: 1, limitMs: 6_000 });
+    const { results } = await simRun(broker, cases, {}, { claims });
+    const findings = findingsOf({ cases: results, summary: { clients } });
+    const order = findings.map(
+      ({ requirement, title, found }) => `${requirement ?? title}: ${found.slice(0, 100)}`,
+    );
+    const context = `${order.join('\n')}\n${repeating('tests/subjects/first-entry.test.ts')}`;
+    expect(findings.map(({ requirement }) => requirement).lastIndexOf(rule), context).toBe(0);
+    expect(findings[0].followers, context).toEqual(expect.arrayContaining(followers));
+    expect(findings.length, context).toBeGreaterThan(2);
+  },
+);

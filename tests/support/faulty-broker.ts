@@ -1,0 +1,75 @@
+/** The simulated reference behind a proxy that changes requests and responses. */
+import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+import type { Subject } from '../../conformance/driver/operations.ts';
+import { fromBase64, toBase64 } from '../../conformance/driver/perform.ts';
+import { framed } from '../../conformance/driver/session.ts';
+import {
+  decodeRequest,
+  decodeResponse,
+  encodeRequest,
+  encodeResponse,
+} from '../../conformance/wire/request.ts';
+import type { Tree, Value } from '../../conformance/wire/tree.ts';
+import { allProfiles } from './sim-run.ts';
+
+/** Returns the fields to replace in one struct of a message, at any depth. */
+type Change = (struct: Tree, request: Tree) => Tree | false;
+
+export interface Fault {
+  readonly api: string;
+  readonly request?: Change;
+  readonly response?: Change;
+}
+
+function changed(value: Value, change: Change, request: Tree): Value {
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value;
+  if (Array.isArray(value)) return value.map((each) => changed(each, change, request));
+  const inner = Object.fromEntries(
+    Object.entries(value).map(([key, each]) => [key, changed(each, change, request)]),
+  );
+  return { ...inner, ...change(inner, request) };
+}
+
+/** Messages that cannot be decoded pass as they are. */
+function orUnchanged(bytes: string, change: (payload: Uint8Array) => Uint8Array | undefined): string {
+  try {
+    const result = change(fromBase64(bytes));
+    return result ? toBase64(result) : bytes;
+  } catch {
+    return bytes;
+  }
+}
+
+export async function faultyBroker(faults: readonly Fault[]): Promise<Subject> {
+  const inner = await openSimulated(allProfiles);
+  const asked = new Map<string, ReturnType<typeof decodeRequest>>();
+  const applied = (side: 'request' | 'response', api: string, body: Tree, request: Tree): Tree =>
+    faults.reduce(
+      (tree, fault) =>
+        fault.api === api && fault[side] ? (changed(tree, fault[side], request) as Tree) : tree,
+      body,
+    );
+  const onRequest = (connection: number, bytes: Uint8Array): Uint8Array | undefined => {
+    const request = decodeRequest(bytes.subarray(4));
+    const { api, version, header, body } = request;
+    asked.set(`${connection} ${header.correlationId}`, request);
+    const next = applied('request', api, body, body);
+    return next === body ? undefined : framed(encodeRequest(api, version, next, header as never));
+  };
+  const onResponse = (connection: number, frame: Uint8Array): Uint8Array | undefined => {
+    const { api, version, body: request } = asked.get(`${connection} ${Buffer.from(frame).readInt32BE(0)}`)!;
+    const { header, body } = decodeResponse(api, version, frame);
+    const next = applied('response', api, body, request);
+    return next === body ? undefined : encodeResponse(api, version, next, header as never);
+  };
+  const call = async (operation: string, args: { connection: number; bytes: string }): Promise<unknown> => {
+    const isSent = operation === 'wire.send';
+    const sent = isSent
+      ? { ...args, bytes: orUnchanged(args.bytes, (bytes) => onRequest(args.connection, bytes)) }
+      : args;
+    const answer = (await inner.call(operation as never, sent as never)) as { ok?: { frame?: string } };
+    if (answer.ok?.frame === undefined) return answer;
+    return { ok: { frame: orUnchanged(answer.ok.frame, (frame) => onResponse(args.connection, frame)) } };
+  };
+  return { ...inner, call: call as Subject['call'] };
+}
