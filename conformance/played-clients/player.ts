@@ -39,8 +39,9 @@ export class Broken extends Error {
 }
 
 const longestRetryMs = 500;
-/** A coordinator may wait for further members. Silence for less than this does not show that it never answers. */
-const longestJoinMs = 20_000;
+/** A broker may be starting, or a coordinator waiting for members. A shorter delay does not show that the client would wait for ever. */
+const longestDelayMs = 20_000;
+const ofStartingBroker = /^(COORDINATOR_|NOT_COORDINATOR|LEADER_NOT_AVAILABLE|NOT_LEADER|CONCURRENT_)/;
 
 interface Asking {
   /** The client sends no newer version in this situation. */
@@ -105,20 +106,18 @@ export class Player {
       const response = await this.send(api, version, body);
       const code = errorsIn(response).find((each) => !handles.includes(errorName(each) ?? ''));
       if (code === undefined) return response;
-      const refusal = new Broken(`${api} v${version} is answered with ${errorName(code) ?? `error ${code}`}`);
-      if (errorRow(code)?.retriable) return refusal;
-      throw refusal;
+      const error = errorName(code) ?? `error ${code}`;
+      const cause = `${api} v${version} is answered with ${error}`;
+      if (ofStartingBroker.test(error)) return this.#slow(cause);
+      if (errorRow(code)?.retriable) return new Broken(cause);
+      throw new Broken(cause);
     });
   }
 
   /** One request, whatever the errors of its response. */
   async send(api: PlayedApi, version: number, body: Tree): Promise<Tree> {
     const name = `${api} v${version}`;
-    const unanswered = `${name} is not answered within ${Math.round(this.patienceMs / 1000)} s`;
-    const mayBeLate = api === 'JoinGroup' && this.patienceMs < longestJoinMs;
-    const silence = mayBeLate
-      ? new CaseEnded({ kind: 'inconclusive', reason: unanswered })
-      : new Broken(unanswered);
+    const silence = this.#slow(`${name} is not answered`);
     const outer = this.waiting;
     this.#lastSent = api;
     this.waiting ??= { cause: silence, sinceMs: performance.now() };
@@ -133,18 +132,27 @@ export class Player {
   }
 
   /** Repeats the step while it returns the reason why the client would try again. */
-  async until<Result>(step: () => Promise<Result | Broken>): Promise<Result> {
+  async until<Result>(step: () => Promise<Result>): Promise<Exclude<Result, Error>> {
     const outer = this.waiting;
     const sinceMs = performance.now();
     const began = await this.client.now();
     for (let retryMs = 20; ; retryMs = Math.min(2 * retryMs, longestRetryMs)) {
       const result = await step();
       this.waiting = outer;
-      if (!(result instanceof Broken)) return result;
+      if (!(result instanceof Error)) return result as Exclude<Result, Error>;
       if ((await this.client.now()).monotonicMs - began.monotonicMs >= this.patienceMs) throw result;
       this.waiting = outer ?? { cause: result, sinceMs };
       await this.client.sleep(retryMs);
     }
+  }
+
+  /** What it means if this lasts as long as the client waits. */
+  #slow(cause: string): Error {
+    if (this.patienceMs >= longestDelayMs) return new Broken(cause);
+    return new CaseEnded({
+      kind: 'inconclusive',
+      reason: `${cause} for ${Math.round(this.patienceMs / 1000)} s`,
+    });
   }
 
   #lacking(missing: readonly (readonly [api: string, versions: string])[]): Broken {

@@ -122,10 +122,12 @@ const sideFields = /timestamp|append time|leader epoch|metadata|throttle|error m
 
 function consequenceOf(subject: string, { req, diag, expected = '', actual = '' }: CheckResult): Consequence {
   const { harm = 'other', title = '' } = requirements[req as RequirementId] ?? {};
-  if (/^a closed connection|^an? error|^one error/.test(expected) || /is refused/.test(subject))
+  if (/^a closed connection|^a rejection|^an? error|^one error/.test(expected) || /is refused/.test(subject))
     return 'accepted';
   if (diag === 'is-answer' || /^\{kind: "(closed|timeout)"/.test(actual)) return 'stall';
-  if (harm === 'other') return 'detail';
+  // A consumer fetches again after a part of the records, and takes a null list for an empty one.
+  const isPart = subject.startsWith('offsets read') && expected.startsWith(`${actual.slice(0, -1)}, `);
+  if (harm === 'other' || isPart || (actual === 'null' && expected.includes('[]'))) return 'detail';
   const [head = ''] = subject.split(/ (?:of|for|at|in|with|that|when|while|before) /);
   const [sideField] = sideFields.exec(head) ?? [];
   if (sideField !== undefined && !/offset|record|value/.test(head))

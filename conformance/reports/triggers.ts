@@ -74,4 +74,4 @@ export const labelledTriggers: ReadonlyMap<string, Trigger> = new Map([
 export const triggerOf = (requirement: string): Trigger => labelledTriggers.get(requirement) ?? 'fault';
 
 /** Checks under an ordinary requirement whose request few applications send. */
-export const rareRequests = /min_bytes 0|exactly min_bytes|at offset -1|number of entries for the topic/;
+export const rareRequests = /min_bytes 0|exactly min_bytes|at offset -\d|number of entries for the topic/;
