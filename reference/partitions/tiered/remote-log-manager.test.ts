@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { startSimulated } from '../../hosts/sim/start-simulated.ts';
-import { alterSettings, createTopicWith, deleteTopic } from '../../testing/sim-admin.ts';
+import { alterSettings, createTopicWith, deleteTopic, reassign } from '../../testing/sim-admin.ts';
 import { ask, produce, readAll, shown } from '../../testing/sim-client.ts';
 
 const BROKER = {
@@ -250,6 +250,27 @@ test('a former leader that has only heard of turning tiering off leaves later co
   for (const text of texts(7).slice(3)) expect(produce(cluster, next, 't', text)[0]).toBe(0);
   cluster.advance(3_000);
   expect(remoteBases(cluster)).toEqual([2, 4]);
+});
+
+test('a leader copies again at once if another one has completed the deletions that failed in an outage', () => {
+  const cluster = startSimulated({ brokers: 2, controllers: 1 }, { seed: 1, config: BROKER });
+  const lead = (replicas) => {
+    reassign(cluster, 1, 't', replicas);
+    ask(cluster, 1, 'ElectLeaders', 2, { electionType: 0, topicPartitions: null, timeoutMs: 1_000 });
+    cluster.advance(1_000);
+  };
+  createTopicWith(cluster, 1, 't', [1, 2], TOPIC);
+  cluster.advance(1_000);
+  cluster.remote.set({ failPercent: 100 });
+  write(cluster, 3);
+  cluster.advance(1_000);
+  lead([2, 1]);
+  cluster.remote.set({});
+  cluster.advance(1_000);
+  lead([1, 2]);
+  write(cluster, 2);
+  cluster.advance(1_000);
+  expect(remoteBases(cluster)).toEqual([0, 2]);
 });
 
 test('remote.log.manager.copy.max.bytes.per.second limits copying', () => {

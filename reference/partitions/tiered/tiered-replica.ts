@@ -64,7 +64,8 @@ export class TieredReplica {
 
   /** Work that has failed is tried again. @requirement TIR-009 */
   resume(): void {
-    const isDown = this.#isFailing.copy && this.#isFailing.delete;
+    // Without a deletion to repeat, nothing would show that the tier is back.
+    const isDown = this.#isFailing.copy && this.#isFailing.delete && this.#jobs.delete !== 'idle';
     this.#passesWhileDown = isDown ? this.#passesWhileDown + 1 : 0;
     const resumed: readonly Work[] =
       this.#passesWhileDown % PASSES_BETWEEN_COPIES === 0 ? ['copy', 'delete'] : ['delete'];
