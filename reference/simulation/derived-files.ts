@@ -47,6 +47,7 @@ export const derivedFiles = Object.keys(KINDS) as readonly DerivedFiles[];
 
 /** In the log directory, the index cache and all logs but those of internal topics. */
 export function harmFiles(disk: Disk, names: readonly DerivedFiles[], harm: Harm): void {
+  if (!disk.exists(SIM_LOG_DIRECTORY)) return; // The broker has ended early in its first start.
   const folders = disk
     .list(SIM_LOG_DIRECTORY)
     .filter(({ name, directory }) => directory && !name.startsWith('__'));
