@@ -11,6 +11,7 @@ import type { MetadataImage } from '../../cluster/metadata/image.ts';
 import { batchesIn } from '../../core/records/batch-cursor.ts';
 import type { SimRemoteStore } from '../../hosts/sim/sim-remote-store.ts';
 import { Partition } from '../../partitions/replication/partition.ts';
+import { epochAt } from '../../storage/tiered/lineage.ts';
 import { objectKey, type RemotePartition } from '../../storage/tiered/remote-segment.ts';
 import { Violation } from '../violation.ts';
 import type { Histories } from './histories.ts';
@@ -60,11 +61,12 @@ export class DeletionChecks {
         );
       // A lost log start is 0, until the leader has found the first remote segment.
       const hasMoved = isLeader && start > 0 && start !== before;
-      if (
-        hasMoved &&
-        log.epochAt(start) === undefined &&
-        metadata.segmentsOf({ topic, topicId, partition }) !== undefined
-      )
+      const segments =
+        hasMoved && start < log.localLogStartOffset
+          ? metadata.segmentsOf({ topic, topicId, partition })
+          : undefined;
+      const around = [...(segments?.finished(start) ?? [])].filter(({ startOffset }) => startOffset <= start);
+      if (around.length > 0 && around.every((segment) => epochAt(segment, start) === undefined))
         throw new Violation(
           `${name} begins at an offset without a leader epoch (${start} on broker ${node})`,
         );

@@ -77,7 +77,9 @@ export class TierChecks {
       );
       if (halfDone !== undefined) return `${key} has a remote segment in the state ${halfDone.state}`;
       const lineage = { leaderEpochs: log.epochs, endOffset: log.logEndOffset };
-      const copiedEnd = segments.copiedEndOffset(lineage, log.logStartOffset);
+      // A log start that was lost may be below records that were deleted before their copy.
+      const { deletableEnd } = this.#histories.of(partition.topicId, partition.partition, partition.topic);
+      const copiedEnd = segments.copiedEndOffset(lineage, offset(Math.max(log.logStartOffset, deletableEnd)));
       if (partition.isLeader && copiedEnd < log.segments.at(-1)!.baseOffset)
         return `${key} has closed segments that are not copied (from ${copiedEnd})`;
     }

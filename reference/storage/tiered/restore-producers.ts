@@ -31,13 +31,15 @@ export function* remoteSnapshotAt(tiered: TieredLog, at: Offset): RemoteWork<Uin
   return encodeSnapshot(producers.entries(), tiered.digest);
 }
 
-/** Returns the offset of the snapshot, or the log start if there is none. */
+/** Returns the offset of the snapshot, or the first offset to replay if there is none. */
 function* loadLatestSnapshot(
   tiered: TieredLog,
   atMost: Offset,
   producers: ProducerStateManager,
 ): RemoteWork<Offset> {
   for (let end = atMost; end > tiered.log.logStartOffset; ) {
+    const [first] = tiered.segments.finished(offset(end - 1));
+    if (first === undefined || first.startOffset >= end) return end; // These records were deleted before their copy.
     const { segment, endOffset } = spanAt(tiered, offset(end - 1));
     const isUsable = endOffset === segment.endOffset && endOffset <= atMost;
     const bytes = isUsable ? yield* findObject(segment, 'snapshot') : undefined;
