@@ -28,6 +28,12 @@ const rules: readonly Rule[] = [
     checks: /waited for correlation id|no request was waiting/,
     requirements: ['PIPE-001', 'PIPE-006'],
   },
+  { cause: 'VAL-013', requirements: ['BAT-001', 'BAT-008', 'VAL-010', 'VAL-014', 'CMP-002', 'CMP-019'] },
+  {
+    cause: 'FET-007',
+    shows: /less than min_bytes/,
+    checks: /^Fetch (batches in the answer|partitions with records|reply)/,
+  },
   { cause: 'FET-004', requirements: ['FET-005', 'FET-006', 'FET-016'] },
   {
     cause: 'MARK-003',
