@@ -12,6 +12,7 @@ import { type Capability, type Subject, SubjectUnavailable } from '../../driver/
 import { perform } from '../../driver/perform.ts';
 import type { Session } from '../../driver/session.ts';
 import { Transcript } from '../../driver/transcript.ts';
+import { preparation } from '../../driver/waits.ts';
 import { ZooKeeper } from '../../driver/zookeeper.ts';
 import { startCluster } from '../../runner/cluster-host.ts';
 import { untilInSync } from '../../testkit/cluster/replicas.ts';
@@ -100,7 +101,8 @@ async function electLastBroker(client: Client, cluster: Cluster): Promise<void> 
   while ((await client.eventually(elected, (id) => id !== undefined)) !== last)
     await zookeeper.tryChange({ delete: '/controller' });
   // Clients find the controller in Metadata, which follows later.
-  await client.eventually(
+  await client.waitFor(
+    preparation('the controller in Metadata'),
     async () => await client.call('Metadata', client.version('Metadata', 9), { topics: [] }),
     ({ controllerId }) => controllerId === last,
   );

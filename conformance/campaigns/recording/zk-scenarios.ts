@@ -4,6 +4,7 @@
  * Shape   those that need nothing from the controller are the same as in scenarios.ts. Where a new controller is elected, answers of ZooKeeper
  *         reach broker 2 late, so that broker 1 wins and recordings can be compared.
  */
+import { preparation } from '../../driver/waits.ts';
 import { jsonOf, ZooKeeper } from '../../driver/zookeeper.ts';
 import { errorOfElection } from '../../testkit/admin/elections.ts';
 import { refusesToStart } from '../../testkit/admin/log-dirs.ts';
@@ -105,7 +106,8 @@ export const zkScenarios: Readonly<Record<string, Scenario>> = {
       await step(`a client asks broker ${asked} for a producer id`);
       const connection = await client.connect(asked);
       const body = { transactionalId: null, transactionTimeoutMs: 60_000 };
-      await client.eventually(
+      await client.waitFor(
+        preparation('a producer id'),
         async () => await connection.call('InitProducerId', client.version('InitProducerId', 5), body),
         ({ errorCode }) => errorCode === 0,
       );

@@ -1,7 +1,6 @@
 import { defineCase } from '../../case.ts';
 import { fetchBody, readFetch } from '../../driver/data-requests.ts';
 import { steadyBrokers } from '../../testkit/admin/move-leader.ts';
-import { special } from '../../testkit/records/list-offsets.ts';
 import { mostlyRemote } from '../../testkit/tiered/tiered-topic.ts';
 
 export default defineCase({
@@ -18,7 +17,7 @@ export default defineCase({
     const { client, cluster, expect } = context;
     const [leader, follower] = cluster.nodes as [number, number];
     const topic = await mostlyRemote(context, { replicas: [leader, follower] });
-    await topic.untilOffset(special.earliestLocal, 20n);
+    await topic.untilLocalStart(20n);
     const connection = await client.connect(leader);
     for (const version of [client.versions('Fetch')?.min ?? 4, client.version('Fetch', 12)]) {
       for (const offset of [0n, 19n]) {

@@ -27,8 +27,7 @@ export default defineCase({
     await topic.write(23 - Number(axis.laterEpochAt));
     if (hasLocalRetention(context)) await topic.change({ [localBytes]: String(13 * topic.batchBytes) });
     await topic.untilRemote(10n);
-    if (hasLocalRetention(context) && boundaryOf(context) === 'visible')
-      await topic.untilOffset(special.earliestLocal, 10n);
+    if (hasLocalRetention(context) && boundaryOf(context) === 'visible') await topic.untilLocalStart(10n);
     await deleteRecords(client, topic.name, 2n);
     const epochs = await epochsOf(context, topic, 2n);
     // The new replica keeps what it fetches.

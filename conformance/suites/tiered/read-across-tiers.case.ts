@@ -73,7 +73,7 @@ export default defineCase({
     if (hasLocalRetention(context)) {
       await topic.change({ 'local.retention.ms': String(minuteMs) });
       // A broker need not close its last segment for its age (TIR-011).
-      if (boundaryOf(context) === 'visible') await topic.untilOffset(special.earliestLocal, end);
+      if (boundaryOf(context) === 'visible') await topic.untilLocalStart(end, 'TIR-011');
       else await topic.untilRemote(end);
     }
     expect('TIR-028', await ends(), 'earliest and latest offset with the fewest local records').equals([

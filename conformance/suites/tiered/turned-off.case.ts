@@ -14,7 +14,7 @@ export default defineCase({
   async run(context) {
     const { expect, offers } = context;
     const topic = await mostlyRemote(context);
-    await topic.untilOffset(special.earliestLocal, 20n);
+    await topic.untilLocalStart(20n);
     await topic.change({ 'remote.storage.enable': 'false', 'remote.log.delete.on.disable': 'true' });
     expect('TIR-018', await topic.untilOffset(special.earliest, 20n), 'log start offset')
       .equals(20n)

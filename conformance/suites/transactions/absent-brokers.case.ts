@@ -1,6 +1,7 @@
 import { errorName, errorRow } from '../../../spec/protocol/errors.ts';
 import { type CaseContext, defineCase } from '../../case.ts';
 import { produceBody } from '../../driver/data-requests.ts';
+import { promised } from '../../driver/waits.ts';
 import { firstErrorIn } from '../../testkit/cluster/no-effect.ts';
 import { listedBrokers, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { untilDone } from '../../testkit/cluster/retries.ts';
@@ -121,7 +122,8 @@ async function writeWithoutCoordinator(context: CaseContext): Promise<void> {
   };
   await cluster.stop(coordinator, 'kill');
   await askBoth('right after the kill');
-  await client.eventually(
+  await client.waitFor(
+    promised('GUA-007', 'the lost coordinator to disappear from Metadata'),
     async () => await listedBrokers(client),
     (ids) => !ids.includes(coordinator),
   );

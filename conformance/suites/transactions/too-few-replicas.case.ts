@@ -1,4 +1,5 @@
 import { defineCase } from '../../case.ts';
+import { promised } from '../../driver/waits.ts';
 import { expectNoEffect } from '../../testkit/cluster/no-effect.ts';
 import { partitionState, untilInSync, untilPartition } from '../../testkit/cluster/replicas.ts';
 import { describeTransaction, markersIn } from '../../testkit/producers/describe-transactions.ts';
@@ -67,7 +68,8 @@ export default defineCase({
     await replaced.add(topic, 1);
     const stop = async (node: number, of: string): Promise<void> => {
       await cluster.stop(node, 'clean');
-      await client.eventually(
+      await client.waitFor(
+        promised('ISR-001', `broker ${node} to leave the ISR`),
         async () => await partitionState(client, of, { connection: open.connection }),
         ({ isr }) => !isr.includes(node),
       );

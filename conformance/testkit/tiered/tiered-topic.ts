@@ -222,6 +222,12 @@ export class TieredTopic {
     return start;
   }
 
+  /** Waits until the local log starts at this offset or later. */
+  async untilLocalStart(offset: bigint, promisedBy: RequirementId = 'TIR-010'): Promise<void> {
+    const awaited = promised(promisedBy, `the local log to start at offset ${offset} (ListOffsets −4)`);
+    await this.#waitForOffset(awaited, special.earliestLocal, offset);
+  }
+
   /** Waits until the segment with this offset has been copied. */
   async untilCopied(offset: bigint): Promise<void> {
     await this.#waitForOffset(
