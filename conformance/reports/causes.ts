@@ -7,7 +7,7 @@ import type { Requirement } from '../../spec/requirements/define.ts';
 import { type RequirementId, requirements } from '../../spec/requirements/index.ts';
 import { noTopic } from '../driver/topics.ts';
 import type { CaseResult, CheckResult, ClientCell } from '../runner/result.ts';
-import { isCutShort, symptomOf } from './symptoms.ts';
+import { isCutShort, isOverdue, symptomOf } from './symptoms.ts';
 
 /** What a process printed last names the cause of a crash, whichever case it ended in. */
 export const lastWords = (reason = ''): string | undefined =>
@@ -20,7 +20,7 @@ export const commonReason = (reason: string): string =>
 /** What to change about a violated requirement, in one line: the error code if that is wrong, and the rule that the broker has to follow. */
 export function correction(check: CheckResult): string {
   const { message, req } = check;
-  if (isCutShort(check)) return remedyOfEnding(message);
+  if (isCutShort(check) && !isOverdue(check)) return remedyOfEnding(message);
   const requirement = requirements[req as RequirementId];
   if (requirement === undefined) return message;
   const rule = ruleFor(check, requirement);

@@ -11,6 +11,7 @@ import {
   type Consequence,
   consequences,
   isCutShort,
+  isOverdue,
   type Symptom,
   steeringErrors,
   symptomOf,
@@ -50,7 +51,7 @@ function endingKey(message: string): string {
 
 /** A response to acks=0 is taken for the response to the next request. */
 const keyOf = (check: CheckResult): string =>
-  isCutShort(check) && !(check.req === 'PRD-001' && check.diag === 'wrong-correlation')
+  isCutShort(check) && !isOverdue(check) && !(check.req === 'PRD-001' && check.diag === 'wrong-correlation')
     ? endingKey(check.message)
     : check.req;
 

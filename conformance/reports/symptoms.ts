@@ -34,6 +34,9 @@ export interface Symptom {
 /** Whether the case ended for want of a usable response, whichever requirement it was about to check. */
 export const isCutShort = ({ checkId }: CheckResult): boolean => checkId.endsWith('#unexpected');
 
+/** Whether a state has not come that the requirement of the check promises. */
+export const isOverdue = ({ diag }: CheckResult): boolean => diag === 'timed-out';
+
 /** Errors that tell a correct client what to do next; with another code it does something else. */
 export const steeringErrors = /OFFSET_OUT_OF_RANGE|REBALANCE_IN_PROGRESS/;
 

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
 import { defineCase } from '../../conformance/case.ts';
 import { preparation, promised } from '../../conformance/driver/waits.ts';
+import { findingsOf } from '../../conformance/reports/findings.ts';
 import { seed, simRun } from '../support/sim-run.ts';
 
 const protocol = { profiles: ['protocol'], release: '4.3.1' };
@@ -33,6 +34,8 @@ test('a promised state that does not come fails its requirement, also an undecla
     verdict: 'fail',
     message: 'timed out waiting for a new leader after 1 s',
   });
+  const [finding] = findingsOf({ cases: [result] });
+  expect(finding).toMatchObject({ requirement: 'GUA-013', action: expect.stringContaining('as leader') });
 });
 
 test('a promise of a profile that the subject does not claim leaves the case untestable', async () => {
