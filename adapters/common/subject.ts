@@ -13,7 +13,7 @@ import {
   type Subject,
   SubjectUnavailable,
 } from '../../conformance/driver/operations.ts';
-import { unknownOption } from '../../spec/protocol/similar-name.ts';
+import { unknownOperation } from '../../spec/protocol/similar-name.ts';
 import answers from '../../spec/schemas/answer.schema.json' with { type: 'json' };
 
 const operationNames = Object.keys(answers.$defs satisfies Record<OperationName, object>).filter((name) =>
@@ -56,7 +56,7 @@ export interface SubjectFacts extends Omit<Subject, 'call' | 'capabilities'> {
 }
 
 export function subjectOf({ handlers, capabilities, ...facts }: SubjectFacts): Subject {
-  const unknown = unknownOption('handlers', handlers, operationNames);
+  const unknown = unknownOperation('handlers', handlers, operationNames);
   if (unknown !== undefined) throw new TypeError(unknown);
   const call = async <Name extends OperationName>(
     name: Name,

@@ -4,7 +4,7 @@
  * Shape   `defineAdapter` for a broker, `defineLibrary` for a codec, an index or a log that is a JavaScript module.
  * Errors  an adapter may throw: the run reports it as a fault of the file, not of the subject.
  */
-import { unknownOption } from '../../spec/protocol/similar-name.ts';
+import { unknownOperation, unknownOption } from '../../spec/protocol/similar-name.ts';
 import {
   type LibraryAnswer,
   type LibraryArgs,
@@ -74,7 +74,7 @@ export function defineLibrary(definition: LibraryDefinition): PlugIn {
   const { name, version, operations } = definition;
   const unknown =
     unknownOption('defineLibrary', definition, ['name', 'version', 'operations']) ??
-    unknownOption('operations', operations, Object.keys(libraryOperations));
+    unknownOperation('operations', operations, Object.keys(libraryOperations));
   if (unknown !== undefined) throw new TypeError(unknown);
   const call = async <Name extends LibraryOperationName>(
     operation: Name,

@@ -28,6 +28,16 @@ export function unknownOption(owner: string, options: object, known: readonly st
   return `${owner} has no option ${name}. ${hint}`;
 }
 
+/** Like `unknownOption` for the functions of an adapter, which may have members of its own: only operations have a dot in their names. */
+export function unknownOperation(
+  owner: string,
+  members: object,
+  known: readonly string[],
+): string | undefined {
+  const meant = Object.entries(members).filter(([name]) => name.includes('.') || similarName(name, known));
+  return unknownOption(owner, Object.fromEntries(meant), known);
+}
+
 /** How many characters must be added, removed, replaced or swapped with the next to get from one text to the other. */
 function editDistance(from: string, to: string): number {
   const rows = [Array.from({ length: to.length + 1 }, (_, at) => at)];

@@ -47,3 +47,9 @@ test('an unknown flag of a subcommand is wrong usage, and no verdict', () => {
   });
   expect([status, stderr]).toEqual([64, expect.stringContaining('Did you mean --json?')]);
 });
+
+test('an adapter may have members of its own beside its operations', () => {
+  const own = { connections: new Map(), lookUp() {} };
+  expect(() => defineLibrary({ name: 'a', version: '1', operations: own } as never)).not.toThrow();
+  expect(() => subjectOf({ ...facts, handlers: own } as never)).not.toThrow();
+});
