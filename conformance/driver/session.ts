@@ -18,7 +18,7 @@ import {
   SubjectUnavailable,
 } from './operations.ts';
 import { fromBase64, perform, toBase64 } from './perform.ts';
-import { apiNameOf, commonRange, specifiedRange, type VersionRange } from './ranges.ts';
+import { apiNameOf, commonRange, specifiedRange, type VersionRange, versionUpTo } from './ranges.ts';
 
 /** What is known of the cluster after the opening. */
 export interface Session {
@@ -33,6 +33,8 @@ export interface Session {
   readonly isStopped?: (node: number) => boolean;
   /** An empty topic that the user has created. The running case takes it in place of one that the subject did not create. */
   readonly existingTopic?: { readonly name: string; readonly inPlaceOf: string };
+  /** The subject has answered the request of `answersMetadata`, so its silence means that it has stopped serving. */
+  readonly hasServed?: boolean;
   readonly limits?: Limits;
   readonly remoteTier?: RemoteTier;
   readonly deadlines: Deadlines;
@@ -106,10 +108,11 @@ async function askOnce(
   subject: Subject,
   node: number,
   timeoutMs: number,
+  [api, version, body]: readonly [string, number, Tree] = ['ApiVersions', 0, {}],
 ): Promise<Uint8Array | 'closed' | 'timeout'> {
   const { connection } = await perform(subject, 'wire.open', { node });
   try {
-    const payload = encodeRequest('ApiVersions', 0, {}, { correlationId: 1, clientId: 'ktck' });
+    const payload = encodeRequest(api, version, body, { correlationId: 1, clientId: 'ktck' });
     await perform(subject, 'wire.send', { connection, bytes: toBase64(framed(payload)) });
     const answer = await perform(subject, 'wire.receive', { connection, timeoutMs });
     if ('closed' in answer) return 'closed';
@@ -164,6 +167,31 @@ export async function probeAll(session: Session): Promise<Liveness> {
   }
   const found = await Promise.all(runningNodes(session).map(async ({ id }) => await probe(session, id)));
   return found.find(({ alive }) => !alive) ?? { alive: true };
+}
+
+/** Whether the node answers a Metadata request for no topic on a new connection; `undefined` if it cannot be asked. */
+export async function answersMetadata(session: Session, node: number): Promise<boolean | undefined> {
+  const range = session.common('Metadata');
+  if (!range) return undefined;
+  const request = ['Metadata', versionUpTo(range, 12), { topics: [] }] as const;
+  const answer = await askOnce(session.subject, node, session.deadlines.probeMs, request).catch(
+    () => undefined,
+  );
+  return answer === undefined ? undefined : typeof answer !== 'string';
+}
+
+/** How the message of `outage` begins. */
+export const stoppedServing = 'the cluster has stopped serving';
+
+/** A message if a node no longer answers Metadata. Ask only while no node is stopped or cut off: a correct broker may wait for those. */
+export async function outage(session: Session): Promise<string | undefined> {
+  if (!session.hasServed) return undefined;
+  for (const { id } of runningNodes(session)) {
+    let unanswered = 0;
+    while (unanswered < questions && (await answersMetadata(session, id)) === false) unanswered++;
+    if (unanswered === questions) return `${stoppedServing}: node ${id} no longer answers Metadata`;
+  }
+  return undefined;
 }
 
 /** Why a node that the runner has not stopped is not there any more; see `absenceOf`. */

@@ -7,6 +7,15 @@
 import { CaseEnded } from '../driver/endings.ts';
 import type { Subject } from '../driver/operations.ts';
 
+const disturbances: readonly string[] = [
+  'node.stop',
+  'node.pause',
+  'node.isolate',
+  'link.set',
+  'disk.fail',
+  'remote.set',
+];
+
 /** The subject of one case. */
 export class CaseSubject {
   readonly subject: Subject;
@@ -14,6 +23,7 @@ export class CaseSubject {
   /** Nodes that the runner has not started, that it stopped or paused, or is stopping or starting at this moment. */
   readonly #down: Set<number>;
   #restartMs = 0;
+  #hasDisturbed = false;
 
   constructor(subject: Subject, notStarted: readonly number[] = []) {
     this.#down = new Set(notStarted);
@@ -22,6 +32,7 @@ export class CaseSubject {
       const node = (args as { readonly node?: number }).node;
       const isControl = operation === 'node.stop' || operation === 'node.start';
       if (isControl || operation === 'node.pause') this.#down.add(node!);
+      this.#hasDisturbed ||= disturbances.includes(operation);
       const beganMs = performance.now();
       const answer = await subject.call(operation, args);
       if (isControl) this.#restartMs += performance.now() - beganMs;
@@ -48,6 +59,11 @@ export class CaseSubject {
   /** The time that the case has spent on stopping and starting nodes. */
   get restartMs(): number {
     return this.#restartMs;
+  }
+
+  /** Whether the case has at any time stopped, paused or cut off a node, or made its storage fail. */
+  get hasDisturbed(): boolean {
+    return this.#hasDisturbed;
   }
 
   /** Whether the runner stopped or paused this node, or is starting it, so that its silence is no failure of the subject. */

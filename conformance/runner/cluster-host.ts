@@ -9,7 +9,7 @@ import { CaseEnded, OperationFailed } from '../driver/endings.ts';
 import { AdapterFault } from '../driver/library/subject.ts';
 import { type Subject, SubjectUnavailable } from '../driver/operations.ts';
 import { perform } from '../driver/perform.ts';
-import { measureRoundTrip, openSession, type Session } from '../driver/session.ts';
+import { answersMetadata, measureRoundTrip, openSession, outage, type Session } from '../driver/session.ts';
 import { CaseSubject } from './case-subject.ts';
 import { withControllerFirst } from './controller-first.ts';
 import type { Claims } from './verdicts.ts';
@@ -35,6 +35,7 @@ export class ClusterHost {
   #isSecured = false;
   #isUnused = false;
   #isClosed = false;
+  #hasServed: boolean | undefined;
 
   constructor(subject: Subject, options: HostOptions) {
     this.subject = subject;
@@ -78,7 +79,12 @@ export class ClusterHost {
       const deadlines = deadlinesOf(clock, timeoutScale, roundTripMs);
       const controllers = others.controllers ?? (controller === undefined ? [] : [controller]);
       const session = { ...first, controllers, zookeeper: zookeeper?.id, config, deadlines };
-      this.#session = await withControllerFirst(session);
+      // A further request would change what happens in a simulation with the same seed.
+      const isWatched = clock === 'real' && !secured;
+      if (isWatched) this.#hasServed ??= await answersMetadata(session, nodes[0]!.id);
+      this.#session = await withControllerFirst(
+        isWatched && this.#hasServed ? { ...session, hasServed: true } : session,
+      );
       this.#isUnused = true;
       return roundTripMs;
     } catch (error) {
@@ -106,8 +112,13 @@ export class ClusterHost {
     return isReady ? undefined : await this.#attempt(config, brokers, controllers, secured);
   }
 
-  /** Replaces a cluster that has ended. A subject that somebody else runs is given time to come back. */
+  /** Replaces a cluster that has ended or stopped serving; returns the reason if none serves afterwards. */
   async replace(): Promise<string | undefined> {
+    return (await this.#restart()) ?? (this.#session && (await outage(this.#session)));
+  }
+
+  /** A subject that somebody else runs is given time to come back. */
+  async #restart(): Promise<string | undefined> {
     if (this.subject.reusesClusters) await this.subject.call('cluster.stop', {});
     let why = await this.#attempt(this.#config, this.#brokers, this.#controllers);
     if (this.subject.capabilities.has('lifecycle')) return why;

@@ -18,7 +18,7 @@ import { SubjectUnavailable } from '../driver/operations.ts';
 import { removeSecurityChanges } from '../driver/remove-security-changes.ts';
 import type { Restrictions } from '../driver/restrictions.ts';
 import { CaseSecurity } from '../driver/security.ts';
-import { absence, probeAll, type Session } from '../driver/session.ts';
+import { absence, outage, probeAll, type Session } from '../driver/session.ts';
 import { Transcript, type TranscriptFrame } from '../driver/transcript.ts';
 import { WireError } from '../wire/wire-error.ts';
 import { CaseSubject } from './case-subject.ts';
@@ -97,10 +97,9 @@ export async function execute(execution: Execution): Promise<Executed> {
   const hasFailed = observations.some(({ passed }) => !passed);
   const crash = ranThrough && hasFailed && !definition.destructive ? await crashEnding(probed) : undefined;
   const ending = crash ?? (ranThrough && !hasFailed ? client.waits.unchecked : undefined);
-  const trace = excused(
-    { observations, counters, ...outcome, ...(ending && { ending }) },
-    client.restrictions.excuse,
-  );
+  const seen = { observations, counters, ...outcome, ...(ending && { ending }) };
+  const mayBeOutage = !definition.destructive && lacksResponse(seen, transcript);
+  const trace = excused((mayBeOutage && (await outageTrace(probed))) || seen, client.restrictions.excuse);
   await removeSecurityChanges(session, client).catch(() => undefined);
   const leftovers = execution.tidy ? await tidyUp(session, client, names.given) : [];
   await client.dispose().catch(() => undefined);
@@ -114,6 +113,21 @@ export async function execute(execution: Execution): Promise<Executed> {
     leftovers,
     ...kept,
   };
+}
+
+/** Whether the case went wrong, and has waited for a response in vain or lost a connection. */
+function lacksResponse({ observations, ending }: Trace, { frames }: Transcript): boolean {
+  const hasFailed = ending?.kind !== 'gone' && observations.some(({ passed }) => !passed);
+  const wentWrong = hasFailed || ending?.kind === 'unexpected' || ending?.kind === 'inconclusive';
+  return wentWrong && frames.some(({ what }) => what === 'timeout' || what === 'closed');
+}
+
+/** If the cluster has stopped serving, the checks of the case say nothing about their requirements. */
+async function outageTrace({ session, caseSubject, restrictions }: Probed): Promise<Trace | undefined> {
+  if (caseSubject.hasDisturbed || restrictions.throttledMs > 0) return undefined;
+  const message = await outage(session);
+  if (message === undefined) return undefined;
+  return { observations: [], counters: {}, ending: { kind: 'gone', how: 'timeout', message } };
 }
 
 /** A case that has not passed gets no verdict where a restriction of its account may be the cause. A broker that has ended still counts. */

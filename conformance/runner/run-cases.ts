@@ -10,7 +10,7 @@ import type { Ending } from '../driver/endings.ts';
 import { tooManyTopics } from '../driver/operations.ts';
 import type { Permits } from '../driver/permits.ts';
 import { throttled } from '../driver/restrictions.ts';
-import type { Session } from '../driver/session.ts';
+import { type Session, stoppedServing } from '../driver/session.ts';
 import { waitingMsOf } from './background-work.ts';
 import { caseName, caseResult } from './case-result.ts';
 import type { ClusterHost } from './cluster-host.ts';
@@ -134,7 +134,9 @@ export class CaseRunner {
   async #afterCrash(host: ClusterHost, suspects: readonly Suspect[]): Promise<string | undefined> {
     const { record } = this.#parts;
     const refused = await host.replace();
-    if (suspects.length > 1 && refused === undefined) return await this.#repeatAlone(host, suspects);
+    // An earlier case may have caused an outage, so even a single suspect runs again.
+    const isUnclear = suspects.length > 1 || isOutage(suspects[0]!.result);
+    if (isUnclear && refused === undefined) return await this.#repeatAlone(host, suspects);
     const blamed = mostLikely(suspects);
     record.keep(suspects.length === 1 ? blamed.result : explained(blamed, suspects, 'cannot run again'));
     if (refused === undefined) return undefined;
@@ -157,7 +159,10 @@ export class CaseRunner {
     }
     if (![...results.values()].some(isGone)) {
       const blamed = mostLikely(suspects);
-      results.set(blamed, explained(blamed, suspects, 'did not end it alone'));
+      const outcome = isOutage(blamed.result)
+        ? 'did not stop a new cluster, so the cause may be an earlier request'
+        : 'did not end it alone';
+      results.set(blamed, explained(blamed, suspects, outcome));
     }
     for (const result of results.values()) record.keep(result);
     const rest = suspects.filter((suspect) => !results.has(suspect));
@@ -173,6 +178,7 @@ export class CaseRunner {
         record.notStarted(definition, why);
       return;
     }
+    record.noteGone(why);
     for (const { definition, axis } of planned) record.refuseAsGone(definition, axis, why);
   }
 
@@ -233,6 +239,8 @@ const isCrowded = ({ verdict, reason = '' }: CaseResult): boolean =>
   verdict === 'untestable' && (reason.includes(tooManyTopics) || reason.startsWith(throttled));
 
 const isGone = ({ verdict }: CaseResult): boolean => verdict === 'crash' || verdict === 'timeout';
+
+const isOutage = ({ reason = '' }: CaseResult): boolean => reason.startsWith(stoppedServing);
 
 /** At its end a case has undone what it did to the nodes. */
 const mayHaveEndedEarly = ({ verdict }: CaseResult): boolean =>

@@ -65,9 +65,14 @@ export class RunRecord {
 
   /** Records a case as untestable because the subject is gone and does not come back. */
   refuseAsGone(definition: CaseDefinition, axis: AxisValues, reason: string): void {
-    this.#goneReason ??= reason;
+    this.noteGone(reason);
     this.#leftOut.add(definition.id);
     this.refuse(definition, axis, { verdict: 'untestable', cause: 'subject-gone', reason });
+  }
+
+  /** No further group of cases runs. */
+  noteGone(reason: string): void {
+    this.#goneReason ??= reason;
   }
 
   /** Why the subject can no longer be tested, or `undefined`. */

@@ -1,0 +1,84 @@
+/** Tests runs on a cluster that leaves requests unanswered. It is simulated and only claims a real clock, so nothing waits. */
+import { describe, expect, test } from 'vitest';
+import { openSimulated } from '../../adapters/reference/reference-adapter.ts';
+import { defineCase } from '../../conformance/case.ts';
+import { apiNameOf } from '../../conformance/driver/ranges.ts';
+import { allProfiles, simRun } from '../support/sim-run.ts';
+
+/** `ignores` gets each request's API, and an object that lasts until the cluster is started anew. */
+async function ignoring(ignores, { lifecycle = true } = {}) {
+  const inner = await openSimulated(allProfiles);
+  const ignored = new Set();
+  let state = {};
+  const call = async (name, args) => {
+    if (name === 'cluster.start' && lifecycle) state = {};
+    if (name === 'cluster.start') ignored.clear();
+    if (name === 'wire.send' && ignores(apiNameOf(Buffer.from(args.bytes, 'base64').readInt16BE(4)), state))
+      ignored.add(args.connection);
+    if (name === 'wire.receive' && ignored.has(args.connection)) return { ok: { timedOut: true } };
+    return await inner.call(name, args);
+  };
+  const capabilities = new Set([...inner.capabilities].filter((name) => lifecycle || name !== 'lifecycle'));
+  return { ...inner, call, capabilities, clock: 'real', openAnother: undefined };
+}
+
+const asking = (name, api, { before, ...more } = {}) =>
+  defineCase({
+    id: `own/${name}`,
+    why: 'It sends one request.',
+    checks: ['META-020'],
+    ...more,
+    async run(context) {
+      await before?.(context);
+      const answer = await (await context.client.connect(1)).request(api, 0, {});
+      context.expect('META-020', answer.errorCode, 'error code').equals(0);
+    },
+  });
+
+const verdictsOf = ({ results }) =>
+  results.map(({ caseId, verdict }) => `${caseId.slice(4)} ${verdict}`).sort();
+
+describe('a cluster that answers only ApiVersions after ListGroups', () => {
+  const cases = ['DescribeCluster', 'ListGroups', 'DescribeCluster', 'DescribeCluster'].map((api, at) =>
+    asking('abcd'[at], api),
+  );
+  const stops = (api, state) => {
+    state.hasStopped ||= api === 'ListGroups';
+    return state.hasStopped && api !== 'ApiVersions';
+  };
+
+  test.each([1, 3])('is replaced, and only that case is blamed (%i jobs)', async (jobs) => {
+    const outcome = await simRun(await ignoring(stops), cases, {}, { jobs });
+    expect(verdictsOf(outcome)).toEqual(['a pass', 'b timeout', 'c pass', 'd pass']);
+  });
+
+  test('fails no requirement of the next case if ListGroups itself was answered', async () => {
+    const subject = await ignoring((api, state) => stops(api, state) && api !== 'ListGroups');
+    const { results } = await simRun(subject, cases);
+    expect(results.filter(({ verdict }) => verdict !== 'pass')).toMatchObject([
+      {
+        verdict: 'timeout',
+        checks: [],
+        reason: expect.stringMatching(/stopped serving.*an earlier request/),
+      },
+    ]);
+  });
+
+  test('ends the run if ktck did not start it', async () => {
+    const plan = () => [cases.slice(0, 2), cases.slice(2)].map((some) => ({ cases: some, isBrief: false }));
+    const outcome = await simRun(await ignoring(stops, { lifecycle: false }), cases, {}, { plan });
+    expect(verdictsOf(outcome)).toEqual(['a pass', 'b timeout', 'c untestable', 'd untestable']);
+    expect(outcome.notRun.reason).toContain('no longer answers Metadata');
+  });
+
+  test.each(['pause', 'isolate'])('is no outage after cluster.%s', async (disturb) => {
+    const before = ({ cluster }) => cluster[disturb](3);
+    const disturbing = asking('a', 'ListGroups', { before, nodes: 3 });
+    expect(verdictsOf(await simRun(await ignoring(stops), [disturbing]))).toEqual(['a fail']);
+  });
+});
+
+test('a broker that has never answered Metadata has no outage', async () => {
+  const subject = await ignoring((api) => api !== 'ApiVersions');
+  expect(verdictsOf(await simRun(subject, [asking('a', 'ListGroups')]))).toEqual(['a fail']);
+});
