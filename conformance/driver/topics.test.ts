@@ -87,14 +87,21 @@ test('assigns all partitions to the first node of a cluster; sends no assignment
   expect(single).toMatchObject({ numPartitions: 2, replicationFactor: 1, assignments: [] });
 });
 
-test('creates the topic without an assignment if the broker rejects it', async () => {
-  const refusal: Tree = { topics: [{ errorCode: 39, configs: [] }] };
+test.each([39, 17, -1])('creates the topic without an assignment after error %i', async (errorCode) => {
+  const refusal: Tree = { topics: [{ errorCode, configs: [] }] };
   const { connection, asked } = fixedConnection(({ body }) => {
     const [topic] = body.topics as readonly Tree[];
     return (topic!.assignments as readonly Tree[]).length > 0 ? refusal : created();
   });
   await createTopic(sessionWith(2), connection, 'orders', {});
   expect(asked.at(-1)!.body).toMatchObject({ topics: [{ assignments: [], replicationFactor: 1 }] });
+});
+
+test("gives the broker's error_message as the reason, without control characters", async () => {
+  const refusal: Tree = { topics: [{ errorCode: 17, errorMessage: 'no\nbucket', configs: [] }] };
+  await expect(topicsAsked(sessionWith(2), refusal)).rejects.toThrow(
+    'INVALID_TOPIC_EXCEPTION (17): no·bucket',
+  );
 });
 
 test('asks again while the controller changes', async () => {

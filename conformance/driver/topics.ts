@@ -2,12 +2,13 @@
  * Creates the topics of cases with CreateTopics, or by auto-creation if the subject lacks it. On a single node it waits until every partition
  * has a leader.
  *
- * Shape   on a cluster of several nodes the partitions are assigned to the first node, which cases connect to. If the broker rejects the
- *         assignment, the topic is created without one.
+ * Shape   on a cluster of several nodes the partitions are assigned to the first node, which cases connect to. If the broker refuses
+ *         that request with any error, it is sent again without the assignment.
  * Errors  the case is inconclusive if the topic cannot be created, and untestable if the broker rejects its configuration.
  * Source  OURS: brokers return NOT_LEADER_OR_FOLLOWER for a while after CreateTopics, so ListOffsets is repeated until it succeeds.
  */
 import { errorName } from '../../spec/protocol/errors.ts';
+import { harmless } from '../wire/harmless.ts';
 import type { Tree } from '../wire/tree.ts';
 import type { Requester, TopicOptions } from './client.ts';
 import { defaultsToSay } from './defaults.ts';
@@ -66,6 +67,10 @@ const isPolicyRefusal = (error: unknown): boolean =>
 
 const withName = (code: number): string => `${errorName(code) ?? 'an unknown error'} (${code})`;
 
+/** The error of a refusal, with the start of the broker's `error_message`. */
+const withMessage = (code: number, message: unknown): string =>
+  message ? `${withName(code)}: ${harmless(String(message).slice(0, 300))}` : withName(code);
+
 /** Whether the node that creates the topic also serves it. Of others, the caller has to find the leaders. */
 export const isOnOneNode = (session: Session, options: TopicOptions): boolean =>
   options.replicas === undefined && session.nodes.length < 2;
@@ -121,13 +126,19 @@ async function createByRequest(
       await perform(session.subject, 'time.advance', { ms: 100 });
       continue;
     }
-    const named = errorName(Number(code));
-    if (placed && !options.replicas && placementRefused.has(named)) {
-      placed = false; // Some brokers reject manual assignments.
+    if (typeof code !== 'number') return unexpected('not-created', 'the response has no entry for it');
+    const named = errorName(code);
+    const refusal = withMessage(code, result?.errorMessage);
+    // After REQUEST_TIMED_OUT the topic may exist.
+    if (placed && !options.replicas && named !== 'REQUEST_TIMED_OUT') {
+      placed = false; // Some brokers reject manual assignments, each with its own error.
       continue;
     }
     if (options.replicas && placementRefused.has(named))
-      untestable('declined', 'the subject refuses to put a topic on the brokers that the case has chosen');
+      untestable(
+        'declined',
+        `the subject refuses to put a topic on the brokers that the case has chosen: ${refusal}`,
+      );
     if (
       named === 'INVALID_REPLICATION_FACTOR' &&
       session.nodes.length > 1 &&
@@ -135,12 +146,15 @@ async function createByRequest(
     )
       unexpected(
         'not-created',
-        `${withName(code!)}; if the cluster needs another one than 1, state it as limits.replicationFactor`,
+        `${refusal}; if the cluster needs another one than 1, state it as limits.replicationFactor`,
       );
     if (configs.length > 0 && named === 'INVALID_CONFIG') {
-      untestable('declined', `the subject refuses the topic configuration ${JSON.stringify(said)}`);
+      untestable(
+        'declined',
+        `the subject refuses the topic configuration ${JSON.stringify(said)}: ${refusal}`,
+      );
     }
-    unexpected('not-created', typeof code === 'number' ? withName(code) : 'the response has no entry for it');
+    unexpected('not-created', refusal);
   }
 }
 
