@@ -48,7 +48,7 @@ function fixedConnection(answer: (asked: Asked) => Tree): { connection: Connecti
     asked.push({ api, body });
     return api === 'DeleteTopics' ? { responses: [] } : answer({ api, body });
   };
-  return { connection: { request } as unknown as Connection, asked };
+  return { connection: { call: request } as unknown as Connection, asked };
 }
 
 const created = (...configs: readonly (readonly [string, string])[]): Tree => ({
