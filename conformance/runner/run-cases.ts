@@ -3,7 +3,8 @@
  *
  * Shape   cases that ran beside a crash run again, one at a time: only the case that ended the subject is reported as `crash` or
  *         `timeout`. When the subject does not come back, its remaining cases are untestable, with the reason. A destructive case that
- *         failed may have left stopped nodes and cut links, so a new cluster follows that, too.
+ *         failed may have left stopped nodes and cut links, so a new cluster follows that, too. A failure that only a deadline decided
+ *         runs again after the other cases.
  */
 import type { CaseDefinition } from '../case.ts';
 import type { Ending } from '../driver/endings.ts';
@@ -14,6 +15,7 @@ import { type Session, stoppedServing } from '../driver/session.ts';
 import { waitingMsOf } from './background-work.ts';
 import { caseName, caseResult } from './case-result.ts';
 import type { ClusterHost } from './cluster-host.ts';
+import { DeadlineFailures } from './deadline-failures.ts';
 import { execute } from './execute.ts';
 import { Recorder } from './history/recorder.ts';
 import { hasWaitedInVain, isOtherVersion, mostAtOnce } from './long-waits.ts';
@@ -41,6 +43,13 @@ interface Suspect extends Planned {
   readonly askedNewKind: boolean;
 }
 
+/** Cases that run again, one at a time, after the others of their cluster. */
+interface Postponed {
+  readonly crowded: Planned[];
+  /** Only a deadline has failed them. */
+  readonly late: Suspect[];
+}
+
 /** Objects that all cases of a run share. */
 export interface RunParts {
   readonly options: RunOptions;
@@ -55,6 +64,7 @@ export interface RunParts {
 export class CaseRunner {
   readonly #parts: RunParts;
   readonly #kinds = new RequestKinds();
+  readonly #deadlines = new DeadlineFailures();
   /** Those that no case has used yet. */
   readonly #existingTopics: string[];
 
@@ -66,14 +76,38 @@ export class CaseRunner {
   /** Runs the cases on this host, at most `width` at a time. */
   async runAll(host: ClusterHost, planned: readonly Planned[], width: number): Promise<void> {
     const queue = [...planned];
-    const crowded: Planned[] = [];
-    while (queue.length > 0) {
-      const suspects = await this.#runUntilGone(host, queue, width, crowded);
+    const { crowded, late }: Postponed = { crowded: [], late: [] };
+    let why: string | undefined;
+    while (queue.length > 0 && why === undefined) {
+      const suspects = await this.#runUntilGone(host, queue, width, { crowded, late });
       if (suspects.length === 0 && (queue.length === 0 || !this.#parts.record.mayGoOn())) break;
-      const why = suspects.length > 0 ? await this.#afterCrash(host, suspects) : await host.replace();
-      if (why !== undefined) return this.#leaveOut(host, [...queue, ...crowded], why);
+      why = suspects.length > 0 ? await this.#afterCrash(host, suspects) : await host.replace();
     }
-    if (crowded.length > 0) await this.runAll(host, crowded, 1);
+    why = await this.#repeatLate(host, late, why);
+    if (why !== undefined) this.#leaveOut(host, [...queue, ...crowded], why);
+    else if (crowded.length > 0) await this.runAll(host, crowded, 1);
+  }
+
+  /** Records the cases, after a repetition where there is a cluster for it. Takes and returns the reason why there is none. */
+  async #repeatLate(host: ClusterHost, late: readonly Suspect[], gone?: string): Promise<string | undefined> {
+    const { record, permits, options } = this.#parts;
+    let why = gone;
+    for (const first of late) {
+      const isDue = record.mayGoOn() && this.#deadlines.needsRepetition(first.result);
+      if (isDue && first.definition.destructive) why ??= await host.replace();
+      if (!isDue || why !== undefined) {
+        record.keep(first.result);
+        continue;
+      }
+      const { result } = await permits.use(async () => await this.#runOnce(host, first, 2));
+      if (result.verdict === 'pass')
+        options.listener.note(
+          `${caseName(result.caseId, result.axes)} missed a deadline, and passed when it ran again.`,
+        );
+      record.keep(this.#deadlines.decide(first.result, result));
+      if (isGone(result)) why = await host.replace();
+    }
+    return why;
   }
 
   /** Runs cases from the queue until it is empty, the cluster cannot be used any more or the run is stopped. Returns the cases that lost the subject. */
@@ -81,7 +115,7 @@ export class CaseRunner {
     host: ClusterHost,
     queue: Planned[],
     width: number,
-    crowded: Planned[],
+    { crowded, late }: Postponed,
   ): Promise<Suspect[]> {
     const { record, permits } = this.#parts;
     const suspects: Suspect[] = [];
@@ -90,8 +124,10 @@ export class CaseRunner {
       queue.length > 0 && suspects.length === 0 && !isSpoiled && record.mayGoOn();
     const runAndKeep = async (planned: Planned): Promise<Suspect> => {
       const found = await this.#runOnce(host, planned, planned.isAlone ? 2 : 1);
+      const mayRepeat = host.subject.clock === 'real' && !planned.isAlone;
       if (isGone(found.result)) suspects.push(found);
       else if (width > 1 && isCrowded(found.result)) crowded.push({ ...planned, isAlone: true });
+      else if (mayRepeat && this.#deadlines.needsRepetition(found.result)) late.push(found);
       else record.keep(found.result);
       return found;
     };

@@ -82,3 +82,41 @@ test('a broker that has never answered Metadata has no outage', async () => {
   const subject = await ignoring((api) => api !== 'ApiVersions');
   expect(verdictsOf(await simRun(subject, [asking('a', 'ListGroups')]))).toEqual(['a fail']);
 });
+
+describe('a request without a response', () => {
+  const ignoringOnce = () => {
+    let asked = 0;
+    return ignoring((api) => api === 'ListGroups' && ++asked === 1);
+  };
+  const attemptsOf = ({ results }) => results.map(({ verdict, attempt }) => `${verdict} ${attempt}`);
+
+  test('fails no case that passes when it runs again', async () => {
+    const cases = [asking('a', 'ListGroups'), asking('b', 'DescribeCluster')];
+    expect(attemptsOf(await simRun(await ignoringOnce(), cases))).toEqual(['pass 1', 'pass 2']);
+  });
+
+  test('gives a destructive case a new cluster for its repetition', async () => {
+    const before = async ({ cluster, expect: check }) => {
+      check('META-020', await cluster.isAlive(3), 'node 3 runs').equals(true);
+      await cluster.stop(3, 'kill');
+    };
+    const stopping = asking('a', 'ListGroups', { before, nodes: 3, destructive: true });
+    expect(attemptsOf(await simRun(await ignoringOnce(), [stopping]))).toEqual(['pass 2']);
+  });
+
+  test('counts at once beside another failed check, and on a virtual clock', async () => {
+    const before = ({ expect: check }) => check('META-020', 1, 'a value').equals(2);
+    const wrong = asking('a', 'ListGroups', { before });
+    expect(attemptsOf(await simRun(await ignoringOnce(), [wrong]))).toEqual(['fail 1']);
+    const virtual = { ...(await ignoringOnce()), clock: 'virtual' };
+    expect(attemptsOf(await simRun(virtual, [asking('a', 'ListGroups')]))).toEqual(['fail 1']);
+  });
+
+  test('is confirmed for one value each of five cases', async () => {
+    const cases = [...'abcdefg'].map((name) => asking(name, 'ListGroups', { axes: { round: [1, 2] } }));
+    const { results } = await simRun(await ignoring((api) => api === 'ListGroups'), cases);
+    expect(results.filter(({ verdict }) => verdict === 'fail')).toHaveLength(14);
+    const repeated = results.filter(({ attempt }) => attempt === 2);
+    expect(repeated.map(({ caseId }) => caseId.slice(4))).toEqual([...'abcde']);
+  });
+});
