@@ -262,3 +262,13 @@ test('LOG-003: a log that was empty when the process was killed still gets its t
     disk.kill();
   }
 });
+
+test('a replica that a reassignment has removed holds the high watermark while it is in the ISR', () => {
+  rig.topic('orders', TOPIC, { ...shape, replicas: [1, 3], isr: [1, 2, 3] });
+  const waiting = produce('a');
+  expect(fetch(3, 1)).toBe('hw 0 bytes false');
+  expect(waiting.isDone()).toBe(false);
+  rig.topic('orders', TOPIC, { ...shape, replicas: [1, 3], isr: [1, 3] });
+  expect(fetch(3, 1)).toBe('hw 1 bytes false');
+  expect(waiting.verdict()).toBe('NONE');
+});

@@ -132,7 +132,8 @@ export class PartitionLeader {
   removeLagging(log: PartitionLog, now: Now): void {
     const kept = this.isr.filter((id) => {
       const follower = this.#followers.get(id);
-      return follower === undefined || this.#isCaughtUp(follower, log, now.monotonicMs);
+      if (follower === undefined) return id === this.#context.nodeId;
+      return this.#isCaughtUp(follower, log, now.monotonicMs);
     });
     if (kept.length < this.isr.length) this.#propose(kept, log, now);
   }
@@ -160,6 +161,8 @@ export class PartitionLeader {
   advanceHighWatermark(log: PartitionLog, now: Now): boolean {
     assert(log.logEndOffset >= this.startOffset, 'the log of a leader is never truncated');
     assert(log.highWatermark >= this.#highWatermark, 'the high watermark of a leader never goes back');
+    // OURS: in ZooKeeper mode a reassignment removes a replica before it shrinks the ISR. Until then a new controller could still elect it.
+    if (this.isr.some((id) => !this.#image.replicas.includes(id))) return false;
     const next = nextHighWatermark({
       highWatermark: log.highWatermark,
       logEndOffset: log.logEndOffset,
@@ -215,7 +218,8 @@ export class PartitionLeader {
     if (port === undefined || this.#pending !== undefined) return; // ISR-006
     const changed = [...isr, ...this.isr].filter((id) => isr.includes(id) !== this.isr.includes(id));
     assert(
-      changed.length > 0 && changed.every((id) => this.#followers.has(id)),
+      changed.length > 0 &&
+        changed.every((id) => this.#followers.has(id) || (id !== nodeId && this.isr.includes(id))),
       'a leader proposes to add or remove followers, and never itself',
     );
     const { partition, leaderEpoch, partitionEpoch } = this.#image;
