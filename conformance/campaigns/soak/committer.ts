@@ -4,8 +4,7 @@
  * Shape   a commit without a response may take effect after a later one. So a group gets no commit after its first failure, and the
  *         committer goes on with a new group. Each group must then keep its last acknowledged offset, or have the one after it.
  */
-import type { Tree } from '../../wire/tree.ts';
-import { CoordinatorClient, firstPartition } from './coordinator-client.ts';
+import { offsetsOf } from '../../testkit/groups/commits.ts';
 import type { EnduringClient } from './enduring-client.ts';
 import type { History } from './history.ts';
 
@@ -22,7 +21,7 @@ export class Committer {
   readonly #topic: string;
   readonly #process: string;
   /** The last acknowledged offset of each group. */
-  readonly #acknowledged = new Map<CoordinatorClient, number>();
+  readonly #acknowledged = new Map<string, number>();
 
   constructor(client: EnduringClient, history: History, topic: string, process: string) {
     this.#client = client;
@@ -33,7 +32,7 @@ export class Committer {
 
   async commitUntil(isOver: () => boolean): Promise<void> {
     for (let count = 0; !isOver(); count++) {
-      const group = new CoordinatorClient(this.#client, 'group', `${this.#topic}-${this.#process}-${count}`);
+      const group = `${this.#topic}-${this.#process}-${count}`;
       while (!isOver() && (await this.#offsetOf(group)) === undefined) await this.#client.pause();
       for (let offset = 1; !isOver() && (await this.#commit(group, offset)); offset++)
         await this.#client.pause(pauseMs);
@@ -45,7 +44,7 @@ export class Committer {
   async readBack(): Promise<void> {
     for (const [group, acknowledged] of this.#acknowledged) {
       let looks = 0;
-      const offset = await this.#client.until(`${group.key} has no coordinator`, async () => {
+      const offset = await this.#client.until(`${group} has no coordinator`, async () => {
         const found = await this.#offsetOf(group);
         return found !== undefined && (found >= acknowledged || ++looks === mostLooks) ? found : undefined;
       });
@@ -53,16 +52,14 @@ export class Committer {
     }
   }
 
-  #place({ key }: CoordinatorClient): { process: string; group: string; topic: string; partition: number } {
-    return { process: this.#process, group: key, topic: this.#topic, partition };
+  #place(group: string): { process: string; group: string; topic: string; partition: number } {
+    return { process: this.#process, group, topic: this.#topic, partition };
   }
 
-  async #commit(group: CoordinatorClient, offset: number): Promise<boolean> {
-    const partitions = [
-      { partitionIndex: partition, committedOffset: BigInt(offset), committedMetadata: '' },
-    ];
-    const body = { groupId: group.key, topics: [{ name: this.#topic, partitions }] };
-    const { errorCode } = await group.ask('OffsetCommit', 8, body, errorOfPartition);
+  async #commit(group: string, offset: number): Promise<boolean> {
+    const body = { groupId: group, topics: offsetsOf(this.#topic, partition, BigInt(offset)) };
+    const version = this.#client.version('OffsetCommit', 8);
+    const { errorCode } = await this.#client.askCoordinator('group', group, ['OffsetCommit', version, body]);
     this.#history.record({
       op: 'commit',
       ...this.#place(group),
@@ -75,14 +72,16 @@ export class Committer {
     return true;
   }
 
-  async #offsetOf(group: CoordinatorClient): Promise<number | undefined> {
+  async #offsetOf(group: string): Promise<number | undefined> {
     const topics = [{ name: this.#topic, partitionIndexes: [partition] }];
-    const stable = this.#client.version('OffsetFetch', 7) === 7 ? { requireStable: true } : {}; // AMB-GOF-2
-    const body = { groupId: group.key, topics, ...stable };
-    const { answer, errorCode } = await group.ask('OffsetFetch', 7, body, errorOfPartition);
-    return errorCode === 0 ? Number(firstPartition(answer!.topics)!.committedOffset) : undefined;
+    const version = this.#client.version('OffsetFetch', 7);
+    const body = { groupId: group, topics, ...(version === 7 ? { requireStable: true } : {}) }; // AMB-GOF-2
+    const { response, errorCode } = await this.#client.askCoordinator('group', group, [
+      'OffsetFetch',
+      version,
+      body,
+    ]);
+    const row = errorCode === 0 ? response?.topics?.[0]?.partitions[0] : undefined;
+    return row && Number(row.committedOffset);
   }
 }
-
-const errorOfPartition = ({ errorCode, topics }: Tree): unknown =>
-  errorCode || firstPartition(topics)?.errorCode;

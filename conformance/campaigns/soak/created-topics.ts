@@ -14,7 +14,7 @@ const betweenTopicsMs = 250;
 const topicsOfTheLoad = 2;
 const timeoutMs = 10_000;
 /** Brokers learn of a topic some time after its creation was acknowledged. */
-const mostLooks = 100;
+const metadataTimeoutMs = 10_000;
 const unknown = 3;
 /** The topic is there: an earlier request had no response, and was carried out all the same. */
 const exists = 36;
@@ -57,12 +57,12 @@ export class CreatedTopics {
 
   /** What is wrong with the topics that a broker shows. */
   async problems(node: number): Promise<string[]> {
-    let lost: readonly string[] = [];
-    for (let look = 0; look < mostLooks; look++) {
-      lost = await this.#unknownTo(node);
-      if (lost.length === 0) return [];
-      await this.#client.pause();
-    }
+    const lost = await this.#client.lastWithin(
+      metadataTimeoutMs,
+      async () => await this.#unknownTo(node),
+      (names) => names.length === 0,
+    );
+    if (lost.length === 0) return [];
     return [`broker ${node} does not know ${lost.length} topics that were acknowledged: ${lost.join(', ')}`];
   }
 

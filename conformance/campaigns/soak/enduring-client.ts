@@ -1,20 +1,23 @@
 /**
- * The failover client of a soak. It caches leaders, as real clients do.
+ * The failover client of a soak. It caches leaders and coordinators, as real clients do.
  *
  * Units   timeouts are milliseconds before scaling.
  * Errors  a response that cannot be read throws `CaseEnded`, because no fault of a soak explains it. `Stalled` if a wait times out.
  */
 
+import { NONE } from '../../../spec/protocol/generated/error-codes.ts';
 import { WireConnection } from '../../driver/connection.ts';
+import type { KeyType } from '../../driver/destinations.ts';
 import { OperationFailed } from '../../driver/endings.ts';
 import { FailoverClient } from '../../driver/failover-client.ts';
 import { KafkaClient } from '../../driver/kafka-client.ts';
 import { perform } from '../../driver/perform.ts';
+import { errorCodeOf } from '../../driver/response-errors.ts';
 import { Restrictions } from '../../driver/restrictions.ts';
 import { runningNodes, type Session } from '../../driver/session.ts';
 import { Transcript } from '../../driver/transcript.ts';
 import { poll } from '../../driver/waits.ts';
-import type { Api, RequestOf, ResponseOf } from '../../wire/messages.ts';
+import type { Api, Request, RequestOf, ResponseOf } from '../../wire/messages.ts';
 import type { Tree } from '../../wire/tree.ts';
 
 /** The response timeout is longer than a broker needs on a busy machine, and shorter than a pause. */
@@ -46,6 +49,7 @@ export class EnduringClient extends FailoverClient {
   /** The leaders that Metadata named last, by partition; wrong after an election, as in every client. */
   readonly #leaders = new Map<string, number>();
   readonly #leaderEpochs = new LeaderEpochs();
+  readonly #coordinators = new Map<string, number>();
   #isClosed = false;
 
   constructor(session: Session) {
@@ -73,6 +77,34 @@ export class EnduringClient extends FailoverClient {
     );
     if (value === undefined) throw new Stalled(`the cluster did not recover: ${what}`);
     return value;
+  }
+
+  /** For a state that need not come: returns the last value after this time. */
+  async lastWithin<Value>(
+    timeoutMs: number,
+    read: () => Promise<Value>,
+    isDone: (value: Value) => boolean,
+  ): Promise<Value> {
+    const { intervalMs } = limits;
+    return await this.client.within(timeoutMs, read, isDone, { intervalMs, pause: (ms) => this.pause(ms) });
+  }
+
+  /** One request to the coordinator, which is looked up again after a failure. Without a response there is no error code. */
+  async askCoordinator<Name extends Api>(
+    keyType: KeyType,
+    key: string,
+    request: Request<Name>,
+  ): Promise<{ readonly response?: ResponseOf<Name>; readonly errorCode?: number }> {
+    const name = `${keyType} ${key}`;
+    const node = this.#coordinators.get(name) ?? (await this.findCoordinator(keyType, key));
+    const response = node === undefined ? undefined : await this.ask(node, ...request);
+    const result = response ? { response, errorCode: errorCodeOf(request[0], response) } : undefined;
+    if (result?.errorCode === NONE) this.#coordinators.set(name, node!);
+    else {
+      this.#coordinators.delete(name);
+      this.nextBroker();
+    }
+    return result ?? {};
   }
 
   /** The response of any broker that runs; asks one after the other until there is one. */

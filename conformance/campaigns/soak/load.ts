@@ -9,7 +9,7 @@
 import { errorCodes, errorName } from '../../../spec/protocol/errors.ts';
 import { produceBody, readProduce } from '../../driver/data-requests.ts';
 import { protocolRetriableErrors } from '../../driver/retriable-errors.ts';
-import { buildBatch } from '../../wire/batch.ts';
+import { IdempotentProducer } from '../../testkit/producers/idempotent-producer.ts';
 import type { EnduringClient } from './enduring-client.ts';
 import type { History } from './history.ts';
 import { PartitionReader } from './partition-reader.ts';
@@ -34,7 +34,7 @@ export interface Target {
 /** Appends batches with acks=all until there are no more, or until a problem. */
 export async function produce(target: Target): Promise<void> {
   const { client, history, topic, partition, next } = target;
-  const producer = await newProducer(client);
+  const producer = await newProducer(target);
   for (let batch = next(); batch && history.problems.length === 0; batch = next()) {
     const first = history.acknowledged[partition]!;
     const size = Math.min(batch.records, mostInBatch);
@@ -63,27 +63,25 @@ export async function produce(target: Target): Promise<void> {
   }
 }
 
-type Producer = { readonly producerId: bigint; readonly producerEpoch: number };
-
-async function newProducer(client: EnduringClient): Promise<Producer> {
+async function newProducer({ client, topic }: Target): Promise<IdempotentProducer> {
   const version = client.version('InitProducerId', 4);
   const body = { transactionalId: null, transactionTimeoutMs: 60_000 };
   return await client.until('no broker gives out producer ids', async () => {
-    const { errorCode, producerId, producerEpoch } = await client.callAny('InitProducerId', version, body);
-    return errorCode === 0 ? ({ producerId, producerEpoch } as Producer) : undefined;
+    const response = await client.callAny('InitProducerId', version, body);
+    return response.errorCode === 0 ? new IdempotentProducer(client.client, topic, response) : undefined;
   });
 }
 
 /** Repeats the batch until it is acknowledged; returns its offset, or what was wrong. */
 async function appendBatch(
   { client, history, topic, partition }: Target,
-  producer: Producer,
+  producer: IdempotentProducer,
   first: number,
   size: number,
 ): Promise<number | string> {
   const timestamp = BigInt(Date.now());
   const records = Array.from({ length: size }, (_, at) => ({ value: String(first + at), timestamp }));
-  const bytes = buildBatch({ records, ...producer, baseSequence: first });
+  const bytes = producer.nextBatch(records);
   const version = client.version('Produce', 9);
   const body = produceBody(version, { topic, id: '', partition, records: bytes, timeoutMs: 5_000 });
   let attempts = 0;

@@ -355,16 +355,14 @@ class Soak {
     const cluster = makeCluster(this.#session, () => undefined);
     const client = this.#newClient();
     for (const [partition, acknowledged] of this.#history.acknowledged.entries()) {
-      let problems: string[] = [];
-      for (let attempt = 0; attempt < 100; attempt++) {
+      const compare = async (): Promise<string[]> => {
         const logs = cluster.nodes.map(async (node) => ({
           node,
           batches: await storedBatches(cluster.disk(node), `${this.#topic}-${partition}`),
         }));
-        problems = logProblems(acknowledged, await Promise.all(logs));
-        if (problems.length === 0) break;
-        await client.pause();
-      }
+        return logProblems(acknowledged, await Promise.all(logs));
+      };
+      const problems = await client.lastWithin(10_000, compare, (found) => found.length === 0);
       this.#history.problems.push(...problems.map((problem) => `partition ${partition}: ${problem}`));
     }
   }

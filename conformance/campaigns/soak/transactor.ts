@@ -5,23 +5,17 @@
  *         epoch, which also aborts an open transaction. It adds its partitions itself, as producers before KIP-890 do.
  */
 import { errorCodes } from '../../../spec/protocol/errors.ts';
-import { produceBody, readProduce } from '../../driver/data-requests.ts';
-import { buildBatch } from '../../wire/batch.ts';
-import type { Tree } from '../../wire/tree.ts';
-import { CoordinatorClient, firstPartition } from './coordinator-client.ts';
+import { readProduce } from '../../driver/data-requests.ts';
+import { TransactionalProducer } from '../../testkit/producers/transactional-producer.ts';
+import type { Api, Request } from '../../wire/messages.ts';
 import type { EnduringClient } from './enduring-client.ts';
 import type { History } from './history.ts';
 
 export const transactorApis = ['FindCoordinator', 'InitProducerId', 'AddPartitionsToTxn', 'EndTxn'];
 
 const pauseMs = 20;
-const transactionTimeoutMs = 60_000;
+const versions = { InitProducerId: 4, Produce: 9, EndTxn: 3 };
 const process = 'transactor';
-
-interface Producer {
-  readonly producerId: bigint;
-  readonly producerEpoch: number;
-}
 
 export interface TransactorParts {
   readonly client: EnduringClient;
@@ -37,45 +31,49 @@ export class Transactor {
   /** Transactions whose commit was sent and not acknowledged. A transaction's records have its name as their value. */
   readonly inDoubt = new Set<string>();
   readonly #parts: TransactorParts;
-  readonly #coordinator: CoordinatorClient;
+  readonly #producer: TransactionalProducer;
   #count = 0;
 
   constructor(parts: TransactorParts) {
     this.#parts = parts;
-    this.#coordinator = new CoordinatorClient(parts.client, 'transaction', parts.topic);
+    this.#producer = new TransactionalProducer(parts.client.client, parts.topic, { versions });
   }
 
   /** Leaves no transaction open. */
   async writeUntil(isOver: () => boolean): Promise<void> {
     const { client } = this.#parts;
     while (!isOver()) {
-      const producer = await this.#newEpoch();
-      for (let sequence = 0; producer && !isOver() && (await this.#transact(producer, sequence)); sequence++)
+      const hasEpoch = await this.#newEpoch();
+      for (let sequence = 0; hasEpoch && !isOver() && (await this.#transact(sequence)); sequence++)
         await client.pause(pauseMs);
       await client.pause();
     }
     if (this.#count > 0)
-      await client.until('the last transaction does not end', async () => await this.#newEpoch());
+      await client.until(
+        'the last transaction does not end',
+        async () => (await this.#newEpoch()) || undefined,
+      );
   }
 
-  async #newEpoch(): Promise<Producer | undefined> {
-    const body = { transactionalId: this.#coordinator.key, transactionTimeoutMs };
-    const { answer, errorCode } = await this.#coordinator.ask('InitProducerId', 4, body);
-    if (errorCode !== 0) return undefined;
-    return { producerId: answer!.producerId as bigint, producerEpoch: answer!.producerEpoch as number };
+  async #ask<Name extends Api>(request: Request<Name>) {
+    return await this.#parts.client.askCoordinator('transaction', this.#producer.transactionalId, request);
+  }
+
+  async #newEpoch(): Promise<boolean> {
+    const { response, errorCode } = await this.#ask(this.#producer.initRequest());
+    if (errorCode === 0) this.#producer.take(response!);
+    return errorCode === 0;
   }
 
   /** Returns whether every request succeeded. */
-  async #transact(producer: Producer, sequence: number): Promise<boolean> {
+  async #transact(sequence: number): Promise<boolean> {
     const { history, partitions, random } = this.#parts;
-    for (const partition of partitions) if (!(await this.#add(producer, partition))) return false;
+    for (const partition of partitions) if (!(await this.#add(partition))) return false;
     const transaction = `t${this.#count++}`;
     let isWritten = true;
-    for (const partition of partitions)
-      isWritten &&= await this.#write(producer, sequence, partition, transaction);
+    for (const partition of partitions) isWritten &&= await this.#write(sequence, partition, transaction);
     const committed = isWritten && random(3) > 0;
-    const body = { transactionalId: this.#coordinator.key, ...producer, committed };
-    const hasEnded = isWritten && (await this.#coordinator.ask('EndTxn', 3, body)).errorCode === 0;
+    const hasEnded = isWritten && (await this.#ask(this.#producer.endRequest(committed))).errorCode === 0;
     if (hasEnded) history.transactions++;
     else if (committed) this.inDoubt.add(transaction);
     history.record({
@@ -87,45 +85,22 @@ export class Transactor {
   }
 
   /** The coordinator refuses it until the markers of the last transaction are written. */
-  async #add({ producerId, producerEpoch }: Producer, partition: number): Promise<boolean> {
+  async #add(partition: number): Promise<boolean> {
     const { client, topic } = this.#parts;
-    const body = {
-      v3AndBelowTransactionalId: this.#coordinator.key,
-      v3AndBelowProducerId: producerId,
-      v3AndBelowProducerEpoch: producerEpoch,
-      v3AndBelowTopics: [{ name: topic, partitions: [partition] }],
-    };
-    const errorOf = (answer: Tree): unknown =>
-      firstPartition(answer.resultsByTopicV3AndBelow, 'resultsByPartition')?.partitionErrorCode;
     return await client.until('the markers of a transaction are not written', async () => {
-      const { errorCode } = await this.#coordinator.ask('AddPartitionsToTxn', 3, body, errorOf);
+      const { errorCode } = await this.#ask(this.#producer.addRequest([[topic, partition]]));
       return errorCode === errorCodes.CONCURRENT_TRANSACTIONS ? undefined : errorCode === 0;
     });
   }
 
-  async #write(
-    producer: Producer,
-    baseSequence: number,
-    partition: number,
-    transaction: string,
-  ): Promise<boolean> {
+  async #write(sequence: number, partition: number, transaction: string): Promise<boolean> {
     const { client, history, topic } = this.#parts;
     const record = { value: transaction, timestamp: BigInt(Date.now()) };
-    const records = buildBatch({ records: [record], ...producer, baseSequence, transactional: true });
-    const version = client.version('Produce', 9);
-    const transactionalId = this.#coordinator.key;
-    const body = produceBody(version, {
-      topic,
-      id: '',
-      partition,
-      records,
-      timeoutMs: 5_000,
-      transactionalId,
-    });
-    const leader = await (baseSequence === 0
+    const request = this.#producer.produceRequest(topic, [record], { partition, sequence, timeoutMs: 5_000 });
+    const leader = await (sequence === 0
       ? client.findLeader(topic, partition)
       : client.leader(topic, partition));
-    const answer = await client.ask(leader, 'Produce', version, body);
+    const answer = await client.ask(leader, ...request);
     const result = answer && readProduce(answer);
     const sent = {
       op: 'send',
